@@ -57,6 +57,11 @@ async function show(changes) {
   shown = wanted;
   readAt(wanted.at);
   showPlace(wanted);
+  if (listing && !drawn && /^#?\/?$/.test(location.hash)) {
+    const home = homeOf(await listing);
+    if (shown !== wanted) return undefined;
+    if (home) return location.replace(linkTo(home));
+  }
   const panel = showSheet(wanted);
   /** @type {() => unknown} */
   const draw = () => isMoved && shown === wanted && showScreen(wanted, changes);
@@ -66,13 +71,23 @@ async function show(changes) {
   const [vrfs] = await Promise.allSettled([listing, showing]);
   if (shown !== wanted) return undefined;
   // A user who may not see the default VRF starts in the first one that is visible.
-  const names = (vrfs.status === 'fulfilled' && vrfs.value) || [];
+  const names = ((vrfs.status === 'fulfilled' && vrfs.value) || []).map((one) => one.name);
   if (wanted.vrf === 'default' && names.length > 0 && !names.includes('default'))
     return location.replace(linkTo({vrf: names[0], view: 'net', cidr: ''}));
   await Promise.all([showing, listing]);
   drawn = wanted;
   await followUrl();
   return shown === wanted ? networkPage.pane.choose(wanted.sel) : undefined;
+}
+
+/**
+ * Returns the place that shows all networks, or null if the VRF `default` does.
+ * @param {Api.Vrf[]} vrfs
+ */
+function homeOf(vrfs) {
+  const used = vrfs.filter((one) => Number(one.network_count) > 0);
+  return used.every(({name}) => name === 'default') ? null :
+    {vrf: used[0].name, vrfs: used.length > 1 ? 'all' : ''};
 }
 
 /**

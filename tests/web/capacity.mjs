@@ -1,6 +1,6 @@
 // What runs out and when: the overview, a network's header, its chart and the map of a parent.
 import {api, check, flow, heading, live, row} from './browser.mjs';
-import {boxOf, checkAccessible, checkEqual, exported, listedIn, pane,
+import {boxOf, checkAccessible, checkEqual, dialog, enter, exported, listedIn, pane, press,
   untilEqual} from './steps.mjs';
 
 const growing = '10.1.0.0/24'; // check.py has allocated 17 addresses every 30 days.
@@ -31,20 +31,18 @@ const busyId = await addPool(busy, '<b>Wi-Fi', 100, 199);
 const unseenId = await addPool(unseen, 'Guests', 10, 254);
 
 await flow('an unobserved pool is no alarm, and is called unknown', async (page) => {
-  await region(page, 'Running out').getByRole('row', {name: unseen}).waitFor();
+  await region(page, 'Capacity').getByRole('row', {name: unseen}).waitFor();
   await region(page, 'Needs attention').waitFor();
   checkEqual(await problems(page).filter({hasText: '/24'}).count(), 0);
-  await region(page, 'Running out').getByRole('link', {name: '2 networks'}).click();
+  await region(page, 'Capacity').getByRole('link', {name: '2 networks'}).click();
   await listedIn(pane(page), [busyId, unseenId]);
   await goTo(page, `details/${unseen}`);
   await factsAre(page, ['Static', '0 of 9', 'DHCP', 'No recent data', 'Forecast', '–']);
   await region(page, 'Addresses').getByText('ipam observation import').waitFor();
-  await page.getByRole('img', {name: 'Too little steady growth for a forecast.'}).waitFor();
-  checkEqual(await page.locator('.chart .forecast').count(), 0);
 }, at(''));
 
 await flow('the overview learns of an exhausted pool, and lists it first', async (page) => {
-  const rows = region(page, 'Running out').locator('tbody tr');
+  const rows = region(page, 'Capacity').locator('tbody tr');
   await rows.first().waitFor();
   await live(page);
   await api('observations', {trust: true,
@@ -61,6 +59,42 @@ await flow('the overview learns of an exhausted pool, and lists it first', async
   await row(page, busy).getByTitle('Running out: DHCP, 100 of 100 seen').click();
   await factsAre(page, ['Static', '0 of 154', 'DHCP', '100 of 100 seen', 'DHCP forecast', 'Full']);
 }, at(''));
+
+await flow('a list shows the capacity, and sorts by usage and by the time left', async (page) => {
+  const [{id}] = await api(`networks?cidr=${growing}`);
+  for (const text of [`${busy} <b>Wi-Fi 100 of 100 seen Full`, `${growing} 221 of 254 2 months`,
+    `${unseen} Guests No recent data –`]) await row(page, text).waitFor();
+  checkEqual(await page.getByRole('columnheader').allTextContents(),
+      ['Selection', 'Network', 'Description', 'Usage', 'Full in']);
+  for (const [column, ids] of [['Full in', [busyId, id]], ['Full in', [id, busyId]],
+    ['Usage', [busyId, id]]]) {
+    await press(page, column);
+    await listedIn(pane(page), [...ids, unseenId]);
+  }
+  const [names, first] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n');
+  check(names.startsWith('cidr,description,site,vlan,tenant,used,free,') &&
+    names.endsWith(',capacity_state,capacity_supply,capacity_used,capacity_size,full_in'), names);
+  check(/,39.4,154,.*,full,dhcp,100,100,\d{4}-\d\d-\d\d$/.test(first), first);
+}, at('networks?networks.filter=/24'));
+
+await flow('the search does not call an observed address free', async (page) => {
+  await api('observations', {trust: true, hosts: [{ip: '10.8.0.5', hostname: 'camera'}]});
+  for (const [ip, text] of [['10.8.0.5', 'camera · seen by discovery · unknown'],
+    ['10.7.0.150', 'seen by discovery']]) {
+    await page.getByRole('combobox', {name: 'Search'}).fill(ip);
+    const options = page.locator('#found').getByRole('option');
+    await options.first().filter({hasText: ip}).getByText(text).waitFor();
+    checkEqual(await options.filter({hasText: ip}).count(), 1);
+  }
+}, at(''));
+
+await flow('the preview of leases names the command that measures a pool', async (page) => {
+  await press(page, 'Import');
+  await enter(dialog(page),
+      {Rows: `${Math.floor(Date.now() / 1000) + 3600} 02:00:00:00:00:01 10.8.0.20 phone *`});
+  await press(dialog(page), 'Preview');
+  await dialog(page).getByText('ipam observation import LEASE-FILE --server').waitFor();
+}, {...at(''), isAlone: true});
 
 await flow('the chart shows each week, exports them, and follows changes', async (page) => {
   const [{id}] = await api(`networks?cidr=${growing}`);
@@ -86,6 +120,12 @@ await flow('the chart shows each week, exports them, and follows changes', async
   await api('allocations', {network_id: id});
   await shows('today: 222 of 254');
   await page.locator('.chart:focus').waitFor();
+  // A single week is no curve.
+  await page.route('**/usage*', (route) =>
+    route.fulfill({json: {supply: 'static', size: 254, weeks: weeks.slice(-1)}}));
+  await api('allocations', {network_id: id});
+  await page.locator('.chart').waitFor({state: 'detached'});
+  await page.unroute('**/usage*');
 }, at(`details/${growing}`));
 
 /** Returns the RGBA colors in the middle of cells in the first row of a map. */
@@ -133,9 +173,11 @@ await flow('three networks are named, and more share a row that leads to all', a
   await listedIn(pane(page), ids);
 }, at(''));
 
-await flow('the overview works if an older node refuses the ranking', async (page) => {
-  await page.route('**/stats/fullest?*', (route) => route.fulfill({status: 400, json: {}}));
+await flow('the overview works if an older node refuses the ranking or an action', async (page) => {
+  await page.route(/stats\/fullest\?|history\?.*action=/,
+      (route) => route.fulfill({status: 400, json: {}}));
   await goTo(page, '');
-  await region(page, 'Running out').getByText('Capacity is unknown').waitFor();
+  await region(page, 'Capacity').getByText('Capacity is unknown').waitFor();
+  await region(page, 'Recent changes').getByText('Allocated').first().waitFor();
   await region(page, 'Needs attention').waitFor();
 }, {...at('vlans'), isAlone: true});

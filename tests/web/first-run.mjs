@@ -1,7 +1,7 @@
 // The three choices of an empty address plan, on a server that no other part uses.
 import {execSync} from 'node:child_process';
 import {api, check, flow, heading} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, press} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, press, submit, untilEqual} from './steps.mjs';
 
 const title = 'Start your address plan';
 const counts = () => Promise.all(['networks', 'allocations', 'vlans', 'labels', 'vrfs'].map(
@@ -30,10 +30,35 @@ await flow('one Undo removes the sample data, which can then be loaded again', a
   }
 });
 
+await flow('the main buttons lead to a block, a subnet with a gateway and a host', async (page) => {
+  const pressMain = (hasText) => page.locator('main button.first', {hasText}).click();
+  await pressMain('Add a network');
+  await submit(page, 'Create', {CIDR: '10.0.0.0/8'});
+  await pressMain('Add subnet');
+  await dialog(page).getByText('10.0.0.0/24').waitFor();
+  await dialog(page).getByLabel('Gateway').selectOption('first address');
+  await submit(page, 'Create', {VLAN: '10'});
+  const [block, subnet] = await api('networks');
+  await pressMain('Allocate 10.0.0.2');
+  await api(`networks/${block.id}`, {metadata: {'dhcp.dns': '10.9.0.53 10.9.1.53'}}, 'PATCH');
+  await submit(page, 'Allocate', {Hostname: 'web-1'});
+  await press(page.getByRole('region', {name: 'Network settings'}), 'Copy the settings');
+  checkEqual((await page.evaluate(() => navigator.clipboard.readText())).split('\n'),
+      ['Address: 10.0.0.2', 'Netmask: 255.255.255.0', 'Gateway: 10.0.0.1', 'VLAN: 10',
+        'Name servers: 10.9.0.53, 10.9.1.53']);
+  checkEqual((await api('allocations')).map(({hostname}) => hostname), ['web-1']);
+  await api('transactions', {operations: [{op: 'network.release', id: subnet.id},
+    ...[subnet, block].map(({id}) => ({op: 'network.delete', id}))]});
+}, {permissions: ['clipboard-read']});
+
 await api('vrfs', {name: 'lab'});
-for (const vrf of ['default', 'lab'])
+for (const [vrf, home] of [['lab', 'VRF lab'], ['default', 'All VRFs']]) {
   await flow(`the suggested command reaches this server and the VRF ${vrf}`, async (page) => {
     execSync(`./${await page.locator('.first-run code').textContent()}`);
     await heading(page, 'Overview');
     checkEqual((await api(`networks?vrf=${vrf}`)).map(({cidr}) => cidr), ['10.0.0.0/8']);
   }, {hash: `#/vrf/${vrf}`});
+
+  await flow(`the home page covers all networks: ${home}`, (page) =>
+    untilEqual(() => page.locator('.subtitle').allTextContents(), [home]));
+}

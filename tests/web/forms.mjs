@@ -128,6 +128,7 @@ await flow('metadata is edited in rows that suggest what is in use', async (page
   const key = field(dialog(page), 'Metadata key 5');
   await key.focus();
   await until('keys are suggested', async () => (await suggested(key)).includes('provider'));
+  check((await suggested(key)).includes('capacity.warn'), 'an unused setting is not suggested');
   check(!(await suggested(key)).includes('site'), 'a key with its own field is suggested');
   await key.fill('provider');
   const value = field(dialog(page), 'Metadata value 5');

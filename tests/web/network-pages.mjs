@@ -32,7 +32,7 @@ const made = await api('transactions', {operations: [
   {cidr: office, description: 'Phones', gateway: '10.61.20.1', metadata: {site, vlan: '620',
     tenant: 'Initech', vlan_name: 'VOICE', 'vlan name': 'VOICE', wiki: 'https://example.com/a'}},
   {cidr: '10.61.64.0/19', description: 'Laboratory', metadata: {rir: 'none'}},
-  {cidr: '10.61.30.0/29', description: 'Full'},
+  {cidr: '10.61.30.0/28', description: 'Full'},
   {cidr: '10.61.31.0/30', description: 'Link'},
   {cidr: '10.61.32.0/24', description: 'Divided'},
   {cidr: '10.61.32.0/25'}, {cidr: '10.61.32.128/25'},
@@ -42,7 +42,7 @@ const made = await api('transactions', {operations: [
 const idOf = (cidr) => made.find((one) => one.cidr === cidr).id;
 const allocate = (cidr, count) =>
   api('allocations', {network_id: idOf(cidr), count, contiguous: false});
-await allocate('10.61.30.0/29', 6);
+await allocate('10.61.30.0/28', 14);
 await allocate('10.61.31.0/30', 2);
 const longName = 'a-long-name-of-a-phone.second-floor.example.com';
 await api('transactions', {operations: Array.from({length: 60}, (_, i) => ({op: 'allocation.create',
@@ -144,9 +144,9 @@ await flow('the maps of a /8, a /16 and a /48 label their rows and subnets', asy
 
 await flow('task: see full subnets without links and containers', async (page) => {
   await press(page, 'Running out');
-  await listed(page, '10.61.30.0/29');
+  await listed(page, '10.61.30.0/28');
   await page.getByLabel('Filter networks').fill('used>=80');
-  await listed(page, '10.61.30.0/29', '10.61.31.0/30', '10.61.32.0/24');
+  await listed(page, '10.61.30.0/28', '10.61.31.0/30', '10.61.32.0/24');
   checkEqual(await table(page, 'networks').getByTitle('Running out').count(), 1);
 }, {hash: `${home}/networks`});
 

@@ -24,7 +24,7 @@ await fillNetwork('10.30.1.0/28', 14);
 await fillNetwork('10.30.2.0/28', 7);
 
 await flow('a full subnet needs attention, and full links and containers do not', async (page) => {
-  const fullest = page.getByRole('table', {name: 'Running out'}).getByRole('link', {name: '/'});
+  const fullest = page.getByRole('table', {name: 'Capacity'}).getByRole('link', {name: '/'});
   await fullest.first().waitFor();
   checkEqual(await fullest.allTextContents(), ['10.30.1.0/28', '10.30.2.0/28']);
   await problem(page, '10.30.1.0/28 is full').waitFor();
@@ -99,7 +99,10 @@ await flow('at an earlier time, a write is one row, and later ones are hidden', 
 }, at(`/activity?at=${timestamp}`));
 
 await flow('Undo names the number of changes in its button and in its dialog', async (page) => {
-  await press(page.getByRole('region', {name: 'Recent changes'}), 'Undo 1,000');
+  await changes(page).first().waitFor();
+  checkEqual(await page.getByRole('button', {name: /^Undo/}).count(), 0);
+  await page.getByRole('link', {name: 'All activity'}).click();
+  await press(changes(page).filter({hasText: 'CHG-2104'}), 'Undo 1,000');
   await heading(page, 'Undo 1,000 changes');
   await checkAccessible(page, 'dialog');
   await submit(page, 'Undo 1,000 changes');

@@ -17,4 +17,4 @@ await flow('the picture of the overview', async (page) => {
     await page.locator(sign).first().waitFor();
   await live(page);
   writeFileSync(servers.overviewPicture, withPalette(await page.screenshot()));
-}, {viewport: {width: 1366, height: 760}});
+}, {hash: '#/vrf/default', viewport: {width: 1366, height: 760}});

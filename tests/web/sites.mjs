@@ -36,7 +36,7 @@ await flow('a site has a page with its map, networks, details, grants and change
   await heading(page, 'York');
   await region(page, 'Address space').locator('canvas').waitFor();
   const rows = page.getByRole('table', {name: 'Networks and VLANs'});
-  await rows.getByRole('row', {name: '10.20.12.0/24 Phones 120 Umbrella 50%'}).waitFor();
+  await rows.getByRole('row', {name: '10.20.12.0/24 Phones 120 Umbrella 127 of 254'}).waitFor();
   await link(rows, '130 · spare').waitFor();
   checkEqual(await rows.getByText('10.21.0.0/24').count(), 0);
   await region(page, 'Details').getByText(markup).waitFor();

@@ -106,7 +106,7 @@ await flow('filters and sorting', async (page) => {
   await timed('filter them by site', 1000, filter('site=London'), /^0 of/);
   await filter('')();
   await row(page, wide).waitFor();
-  await timed('sort them by utilization', 3000,
+  await timed('sort them by usage', 3000,
       () => page.getByRole('treegrid').getByRole('button', {name: 'Usage'}).click(),
       /^Only the first 10,000 and the \d+ fullest/);
   note('elements of the sorted table', await elements(page), '', 3000);

@@ -145,6 +145,7 @@ await flow('task: undo a release or deletion', async (page) => {
   await submit(page, 'Release its addresses and delete it');
   checkEqual(await api('networks?cidr=10.101.1.0/24'), []);
   await heading(page, 'Overview');
+  await visit(page, 'Activity');
   await press(pane(page).getByRole('row').filter({hasText: 'Deleted network 10.101.1.0/24'}),
       'Restore 2');
   await dialog(page).getByText('10.101.1.1 will be restored').waitFor();

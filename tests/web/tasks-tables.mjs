@@ -261,8 +261,8 @@ await flow('task: list nearly full subnets', async (page) => {
   const full = (await api(`stats/fullest?vrf=${vrf}`)).filter((one) => one.used_percent >= 80);
   check(full.length === 2 && full[0].threshold_reached, JSON.stringify(full));
   await listed(tree(page), full.map(({cidr}) => cidr));
-  for (const {cidr, used_percent: used} of full)
-    await row(page, cidr).getByTitle('Running out').getByText(`${Math.floor(used)}%`).waitFor();
+  for (const {cidr, capacity: {supplies: [{used, size}]}} of full)
+    await row(page, cidr).getByTitle('Running out').getByText(`${used} of ${size}`).waitFor();
 }, {hash: `${home}/networks`});
 
 await flow('task: use a phone', async (page) => {

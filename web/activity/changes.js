@@ -29,7 +29,7 @@ export const withoutRenewals = {action: ['allocation_updated', 'allocations_move
   'label_created', 'label_deleted', 'label_updated', 'leader_elected', 'network_created',
   'network_deleted', 'network_merged', 'network_moved', 'network_resized', 'network_split',
   'network_updated', 'node_added', 'node_demoted', 'node_moved', 'node_promoted', 'node_removed',
-  'observations_forgotten', 'person_resumed', 'person_suspended', 'person_updated',
+  'observations_forgotten', 'person_resumed', 'person_suspended', 'person_updated', 'pool_low',
   'reservation_created', 'reservation_deleted', 'reservation_updated', 'restored', 'signed_in',
   'signed_out', 'threshold_cleared', 'threshold_reached', 'token_created', 'token_revoked',
   'token_updated', 'unknown_hosts_found', 'vlan_created', 'vlan_deleted', 'vlan_updated',
@@ -335,7 +335,7 @@ function row(item, query, isBrief) {
       cell('what', text, ...(isGroup || (isBrief && !isUpdate) ? [] : differences(item)), button,
           entries),
       cell('why', message && withLinks(message)),
-      cell('end', item.undoable && !isPast() &&
+      cell('end', item.undoable && !isBrief && !isPast() &&
         undoButton(item, !partialFilters.some((name) => query[name]))));
 }
 
@@ -345,15 +345,21 @@ function row(item, query, isBrief) {
  * @param {Element} element
  * @param {import('../core/api.js').Query} query
  * @param {{at?: string, limit?: number}} options `at` hides later changes. `limit` selects the
- *   short form of the list that cards use, which has no renewals.
+ *   short form of the list that cards use, which has no renewals and no Undo.
  */
 export async function showChanges(element, query, {at = '', limit} = {}) {
   if (limit) query = {...query, ...withoutRenewals};
   const key = JSON.stringify([query, at]);
   element.setAttribute('data-wanted', key);
   const until = at && new Date(Date.parse(at) + 1).toISOString(); // The time `at` is included.
+  const parameters = {until, ...query, limit: limit ?? pageSize, group: 'write'};
   /** @type {import('../core/api.js').Answer<Item[]>} */
-  const answer = await read('history', {until, ...query, limit: limit ?? pageSize, group: 'write'});
+  const answer = await read('history', parameters).catch((error) => {
+    // During an upgrade, an older node refuses the actions that it does not know.
+    if (!(error instanceof Refusal) || error.status !== 400 || !query.action) throw error;
+    query = {...query, action: ''};
+    return read('history', {...parameters, ...query});
+  });
   if (element.getAttribute('data-wanted') !== key) return;
   const draw = (/** @type {Item} */ item) => row(item, query, Boolean(limit));
   const old = element.querySelector('.changes');

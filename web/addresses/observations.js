@@ -153,8 +153,9 @@ export class Observations {
         cell: (one) => (one.id ? name.cell?.(one) : make('i', {}, nameOf(one)))},
       {key: 'discovery', label: 'Discovery', value: statusOf, width: 100, isKept: true,
         order: (one) => `${rankOf({status: statusOf(one)})} ${statusOf(one)}`, cell: statusCell},
-      {...mac, cell: (one) => (one.id ? mac.cell?.(one) :
-        make('i', {class: 'quiet'}, one.observation.mac))},
+      {...mac, measured: () => mac.label, // Observed hosts fill it, but are not in the sample.
+        cell: (one) => (one.id ? mac.cell?.(one) :
+          make('i', {class: 'quiet'}, one.observation.mac))},
       description, ...others,
       {key: 'last_seen', label: 'Last seen', width: 80, isOptional: true,
         value: (one) => dayOf(one.observation?.last_seen)},

@@ -1,11 +1,13 @@
-// The lower part of the address panel. It shows the host's other addresses, the state of the DNS
-// and DHCP synchronizers, and the history. This data is read after the panel has opened, so it does
-// not delay the panel.
+// The lower part of the address panel. It shows the host's network settings and other addresses,
+// the state of the DNS and DHCP synchronizers, and the history. This data is read after the panel
+// has opened, so it does not delay the panel.
+import {maskOf} from '../core/addresses.js';
 import {Refusal, isPast, read} from '../core/api.js';
-import {fill, hostName, localTime, make} from '../core/elements.js';
+import {copy, fill, hostName, localTime, make} from '../core/elements.js';
 import {lastHealth} from '../shell/health.js';
+import {prefixOfNetwork} from '../networks/network-columns.js';
 import {linkTo} from '../core/place.js';
-import {addressLink, pairs, stateBadge, timeAgo} from '../core/widgets.js';
+import {addressLink, iconButton, pairs, stateBadge, timeAgo} from '../core/widgets.js';
 
 const othersMax = 10;
 const changesMax = 5;
@@ -40,6 +42,38 @@ async function readOthers(allocation) {
     (query ? listOf(read('addresses', {...query, limit: othersMax + 1})) : [])));
   return [...new Map(lists.flat().map((one) => [one.id, one])).values()]
       .filter((one) => one.id !== id).slice(0, othersMax);
+}
+
+/** Returns the `dhcp.dns` that an IPv4 network has or inherits. @param {Api.Network} network */
+async function readNameServers(network) {
+  const {vrf, cidr, parent_id: parent} = network;
+  if (cidr.includes(':')) return '';
+  const serversOf = (/** @type {Api.Network} */ one) => one.metadata?.['dhcp.dns'] ?? '';
+  /** @type {Api.Network[]} */
+  const around = serversOf(network) || !parent ? [network] :
+    await listOf(read('networks', {vrf, contains: cidr}));
+  const text = around.sort((a, b) => prefixOfNetwork(b).length - prefixOfNetwork(a).length)
+      .map(serversOf).find(Boolean) ?? '';
+  return text === 'none' ? '' : text.split(/[\s,]+/).filter(Boolean).join(', ');
+}
+
+/**
+ * Returns a section with the values that configure a host.
+ * @param {string} ip
+ * @param {Api.Network} network
+ * @param {string} nameServers
+ */
+function settings(ip, network, nameServers) {
+  const prefix = prefixOfNetwork(network);
+  const entries = Object.entries({
+    ...(prefix.family === 4 ? {Netmask: maskOf(prefix)} : {'Prefix length': `${prefix.length}`}),
+    Gateway: network.gateway, VLAN: network.metadata?.vlan, 'Name servers': nameServers})
+      .filter(([, value]) => value);
+  const text = [['Address', ip], ...entries].map((entry) => entry.join(': ')).join('\n');
+  return make('section', {'aria-label': 'Network settings'},
+      make('div', {class: 'line'}, make('h3', {}, 'Network settings'), iconButton('copy',
+          'Copy the settings', () => copy(text, `the settings of ${ip}`), 'plain push')),
+      pairs(entries.map(([label, value]) => [label, value, 'mono'])));
 }
 
 /** @param {Api.Service} service */
@@ -105,8 +139,8 @@ export class Related {
     this.element = make('div', {class: 'related'});
     this.key = '';
     this.readAt = 0;
-    /** @type {Promise<[Other[], Api.HistoryItem[]]>} */
-    this.reading = Promise.resolve([[], []]);
+    /** @type {Promise<[Other[], Api.HistoryItem[], string]>} */
+    this.reading = Promise.resolve([[], [], '']);
     /** @type {(() => Promise<void>) | null} */
     this.redraw = null;
     // The health check reads the states of the synchronizers.
@@ -123,16 +157,17 @@ export class Related {
     if (key !== this.key || Date.now() > this.readAt + keptMs) {
       [this.key, this.readAt] = [key, Date.now()];
       this.reading = Promise.all([readOthers(host), isPast() ? [] : listOf(
-          read('history', {ip, vrf, enclosing: 'true', objects: 'true', limit: changesMax}))]);
+          read('history', {ip, vrf, enclosing: 'true', objects: 'true', limit: changesMax})),
+      network ? readNameServers(network) : '']);
     }
     this.redraw = () => this.draw(vrf, data, host);
     await this.redraw();
   }
 
   /** @param {string} vrf @param {Api.AddressInfo} data @param {Api.Allocation} host */
-  async draw(vrf, {ip, allocation, history}, host) {
+  async draw(vrf, {ip, allocation, history, network}, host) {
     const {key} = this;
-    const [others, changes] = await this.reading;
+    const [others, changes, nameServers] = await this.reading;
     if (key !== this.key) return;
     const holders = history.filter(({id}) => id !== allocation?.id).slice(0, holdersMax);
     const section = (/** @type {string} */ title, /** @type {Node[]} */ lines) =>
@@ -141,7 +176,7 @@ export class Related {
       make('div', {class: 'line'}, make('span', {class: 'cut', title: title || null}, what),
           make('span', {class: 'push quiet small state'}, note));
     const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 10) : '');
-    const fresh = make('div', {},
+    const fresh = make('div', {}, network && settings(ip, network, nameServers),
         section(allocation ? 'Other addresses of this host' : 'The last holder now has',
             others.map((one) => line(addressLink(one.ip, one.vrf), one.vrf !== vrf ?
               `VRF ${one.vrf}` : one.hostname === host.hostname ? '' : 'Same MAC address'))),

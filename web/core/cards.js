@@ -25,15 +25,6 @@ export const cardLink = (text, to) =>
 export const ago = (/** @type {string} */ time) =>
   make('time', {datetime: time, title: localTime(time)}, timeAgo(time));
 
-/**
- * Returns a usage bar with its percentage.
- * @param {number} percent
- */
-export const share = (percent) =>
-  make('span', {class: 'usage'},
-      make('span', {class: 'use'}, make('i', {style: {width: `${percent}%`}})),
-      make('span', {}, percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`));
-
 /** Returns a term for the filter of a table. @param {string} key @param {string} value */
 export const filterTerm = (key, value) =>
   `${key}=${/[\s=!<>~]/.test(value) ? `"${value}"` : value}`;

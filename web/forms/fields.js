@@ -10,6 +10,14 @@ const [{rowsOf, textOfRows}, {customInputs, inRows, requiredInput}] =
 const suggestionsMax = 500;
 // These metadata keys are edited in fields of their own, or are maintained by the server.
 const managedKeys = ['mac', 'vlan', 'vlan_name', 'vlan_group', 'vid_ranges'];
+/**
+ * The keys that change what ipam does, each with a note. They are suggested before their first use.
+ * @type {Partial<Record<Type, [string, string][]>>}
+ */
+const settingKeys = {
+  network: [['capacity.warn', '"no" if the network is meant to be full'],
+    ['dhcp.dns', 'Name servers, separated by commas']],
+  allocation: [['dns.aliases', 'Further DNS names, separated by commas']]};
 
 /**
  * @typedef {import('./dialogs.js').Field} Field
@@ -196,8 +204,10 @@ export function metadataField(fields, type) {
       const {metadata = []} = /** @type {Partial<Api.FieldsInUse>} */ (await inUse);
       if (key)
         return metadata.find((one) => one.key === key)?.values.map(({value}) => [value]) ?? [];
-      return metadata.map((one) => one.key ?? '').filter(
-          (one) => !hasField(one) && !managedKeys.includes(one)).map((one) => [one]);
+      const notes = new Map(settingKeys[type]);
+      return [...new Set([...metadata.map((one) => one.key ?? ''), ...notes.keys()])]
+          .filter((one) => !hasField(one) && !managedKeys.includes(one))
+          .map((one) => [one, notes.get(one) ?? '']);
     })};
 }
 

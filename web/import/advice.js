@@ -1,5 +1,6 @@
 // The part of an import's preview that says what the result will lack, and offers the remedy.
 import {counted, make} from '../core/elements.js';
+import {leaseImportCommand} from '../networks/capacity.js';
 
 /**
  * @typedef {import('./preview.js').Preview} Preview
@@ -49,6 +50,19 @@ const clearingOffer = (preview, {count}) =>
   offer(`The import ignores ${counted(count, 'emptied cell')}.`,
       remedy(preview, 'Clear those values',
           () => (preview.options.clears = preview.clearsBox.checked = true)));
+
+/**
+ * Returns a notice if the file has DHCP leases, which are usually meant to measure a pool.
+ * @param {string} vrf
+ * @param {import('./preview.js').Row[]} rows
+ */
+export function leaseNotice(vrf, rows, format = '') {
+  const isDhcp = ['dnsmasq', 'dhcpd', 'kea', 'windows-dhcp'].includes(format);
+  const hasLeases = rows.some(({values, fields}) => (values ?? fields)?.expires_at &&
+    (isDhcp || (format === 'csv' && values?.['metadata.mac'])));
+  return hasLeases && offer('Leases become allocations. To measure a DHCP pool instead, run:',
+      make('code', {}, leaseImportCommand(vrf)));
+}
 
 /** @param {Preview} preview @param {Advice[]} advice */
 export function offersOf(preview, advice) {

@@ -5,7 +5,7 @@ import {Refusal, screenOf, withQuery, write} from '../core/api.js';
 import {attributeName, builtInKeys, definitions} from '../core/custom-fields.js';
 import {counted, fill, icon, make} from '../core/elements.js';
 
-const {offersOf} = await screenOf('import/advice');
+const {leaseNotice, offersOf} = await screenOf('import/advice');
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
@@ -299,7 +299,7 @@ export class Preview {
       make('p', {role: 'status'}, rows.length === 0 ? 'The file contains no records. ' : '',
           `${format ? `Read as ${format}. ` : ''}Rows that name no VRF go to `,
           make('b', {}, `VRF ${this.vrf}`), '.'),
-    ...offersOf(this, advice),
+    ...offersOf(this, advice), leaseNotice(this.vrf, rows, format),
     !failure && make('div', {class: 'toolbar'}, ...counts),
     notes.length > 0 && make('ul', {class: 'notice', tabindex: 0, 'aria-label': 'Warnings'},
         ...notes.map((text) => make('li', {}, text))), table);

@@ -1,9 +1,10 @@
 // The page of a site, with its address space, networks, VLANs, details, grants and recent changes.
 // Tenants, roles, VLAN groups and tags use the same page, with only the parts that apply to them.
 import {contains, shortNumber} from '../core/addresses.js';
-import {read, screenOf} from '../core/api.js';
+import {isPast, read, screenOf} from '../core/api.js';
 import {fill, make, networkName} from '../core/elements.js';
 import {mapOfNetwork} from '../map/map.js';
+import {forecastOf, supplyText} from '../networks/capacity.js';
 import {prefixOfNetwork, readVlans, usageOf, vlanOf} from '../networks/network-columns.js';
 import {go, linkTo} from '../core/place.js';
 import {labelOf} from '../core/custom-fields.js';
@@ -25,19 +26,22 @@ const blocksMax = 4; // the maximum number of outermost networks that are offere
  * @typedef {Api.Label['kind']} Kind
  * @typedef {import('../shell/screens.js').Context} Context
  * @typedef {{label?: Api.Label, alike: Api.Label[], networks: Api.Network[], count: number,
- *   vlans: Api.Vlan[], byNetwork: Map<string, Api.Vlan>, totals?: Api.Totals}} Data
+ *   vlans: Api.Vlan[], byNetwork: Map<string, Api.Vlan>, totals?: Api.Totals,
+ *   runningOut?: number | null}} Data
  */
 
 /** @param {Kind} kind @param {string} name @returns {Promise<Data>} */
 async function readData(kind, name) {
   const filter = {[kind === 'vlan_group' ? 'metadata.vlan_group' : kind]: name};
-  const [alike, networks, vlans, totals] = await Promise.all([
+  const [alike, networks, vlans, totals, low] = await Promise.all([
     unlessRefused(labels.readAlike(kind, name)),
     read('networks', {...filter, stats: 'true', count: 'true', limit: networksMax}),
     unlessRefused(read('vlans',
         {...(kind === 'vlan_group' ? {group: name} : filter), limit: networksMax})),
     ['site', 'tenant', 'role'].includes(kind) ?
-      unlessRefused(read('stats/totals', {by: kind, ...filter})) : null]);
+      unlessRefused(read('stats/totals', {by: kind, ...filter})) : null,
+    isPast() ? null :
+      read('networks', {...filter, filter: 'capacity=low', count: 'true', limit: 1})]);
   /** @type {Api.Network[]} */
   const list = networks.data;
   const prefixes = new Map(list.map((network) => [network, prefixOfNetwork(network)]));
@@ -52,7 +56,7 @@ async function readData(kind, name) {
   return {byNetwork: vid.length > 0 ? await readVlans({vid}) : new Map(),
     label: alike?.find((one) => one.name === name), alike: alike ?? [],
     networks: list, count: networks.total ?? list.length, vlans: vlans?.data ?? [],
-    totals: totals?.data[0]};
+    totals: totals?.data[0], runningOut: low?.total};
 }
 
 /**
@@ -78,10 +82,10 @@ function networksCard(kind, name, {networks, count, vlans, byNetwork}, vrf) {
     make('span', {}, networkLink(network), network.vrf !== vrf && quiet(` ${network.vrf}`)),
     networkName(network), vlanOf(network, byNetwork.get(network.id)) ?? none(),
     (isTenants ? tenantLink(network.metadata?.tenant) : siteLink(network.metadata?.site)) ?? none(),
-    usageOf(network)];
+    usageOf(network), network.stats && forecastOf(network.stats.capacity)];
   const unused = (/** @type {Api.Vlan} */ {id, vid, name: text, description}) =>
     [quiet('No network'), description, vlanLink(id, text ? `${vid} · ${text}` : String(vid)), '',
-      ''];
+      '', ''];
   const rows = [...networks.slice(0, rowsMax).map(row),
     ...vlans.filter((vlan) => vlan.network_count === 0).slice(0, rowsMax).map(unused)];
   const all = {view: 'networks', cidr: '', 'networks.filter': filterTerm(kind, name),
@@ -90,8 +94,8 @@ function networksCard(kind, name, {networks, count, vlans, byNetwork}, vrf) {
       rows.length === 0 ?
         make('p', {class: 'quiet'}, `No network or VLAN has this ${labels.nounOf(kind)} yet.`) :
         table('Networks and VLANs', [['Network', 'key'], ['Description', 'desktop fill'],
-          ['VLAN', 'name'], [isTenants ? 'Tenant' : 'Site', 'desktop name'], ['Usage', 'bar']],
-            rows),
+          ['VLAN', 'name'], [isTenants ? 'Tenant' : 'Site', 'desktop name'], ['Usage', 'bar'],
+          ['Full in', 'desktop number key']], rows),
       count > rowsMax && make('div', {class: 'card-foot'},
           make('a', {href: linkTo(all)}, `Show all ${numberText(count)} networks`)));
 }
@@ -174,12 +178,10 @@ class LabelPage {
       this.space.querySelector('select')?.focus();
     }}, ...blocks.map(({id, cidr}) => make('option', {value: id, selected: id === block.id},
       cidr)));
-    // Round to one decimal, so that this percentage agrees with those from the server.
-    const used =
-      Math.round(1000 * Number(block.stats?.delegated_ips) / Number(block.stats?.total_ips)) / 10;
+    const supply = block.stats?.capacity?.supplies.find(({kind}) => kind === 'subnets');
     fill(this.space, card('Address space', [networkLink(block),
       make('span', {class: `quiet small desktop${blocks.length > 1 ? '' : ' push'}`},
-          `${used < 1 ? 'Less than 1' : Math.min(100, Math.floor(used))}% is in subnets`),
+          supply && `${supplyText(block.cidr, supply)} in use`),
       blocks.length > 1 && menu], make('div', {class: 'site-map'}, mapOfNetwork(block))));
   }
 
@@ -207,7 +209,7 @@ class LabelPage {
     redraw(this.facts, totals && figures([['Networks', totals.networks],
       ['Addresses', totals.ipv4_allocated + Number(totals.ipv6_allocated)],
       ['IPv4 free', shortNumber(totals.ipv4_available)],
-      ['IPv4 used', totals.ipv4_total ? `${Math.floor(totals.ipv4_used_percent)}%` : null]]),
+      ['Running out', data.runningOut]]),
     label && detailsCard(label));
     const showGrants = async () => {
       if ((kind !== 'site' && kind !== 'tenant') || context.changes instanceof Set) return;

@@ -5,9 +5,9 @@ import {isPast, read, screenOf} from '../core/api.js';
 import {fill, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {Table} from '../table/table.js';
-import {importAction, pageHeader} from '../core/widgets.js';
+import {importAction, pageHeader, stateBadge} from '../core/widgets.js';
 
-const [{numberText, quiet, readAll, redraw, share, unlessRefused},
+const [{numberText, quiet, readAll, redraw, unlessRefused},
   {caseNotice, createLabel, kinds, nounOf, placeOf}] =
   await Promise.all([screenOf('core/cards'), screenOf('labels/labels')]);
 
@@ -17,7 +17,8 @@ const totaledKinds = ['site', 'tenant', 'role'];
 
 /**
  * @typedef {Api.Label['kind']} Kind
- * @typedef {Partial<Api.Label & Api.Totals> & {id: string, name: string}} Row
+ * @typedef {Partial<Api.Label & Api.Totals> & {id: string, name: string,
+ *   running_out?: number}} Row
  */
 
 /**
@@ -47,10 +48,11 @@ function columnsOf(kind) {
     ...(totaledKinds.includes(kind) ? [count('networks', 'Networks'),
       count('vlans', 'VLANs', {width: 72}), count('ipv4_allocated', 'IPv4 hosts'),
       count('ipv4_available', 'IPv4 free'),
-      count('ipv4_used_percent', 'IPv4 used', {isBar: true, width: 128, phone: 'end',
-        cell: (/** @type {Row} */ row) => (row.ipv4_total ? share(row.ipv4_used_percent ?? 0) :
-          '')}),
+      count('ipv4_used_percent', 'IPv4 utilization (%)', {isOptional: true}),
       count('ipv6_allocated', 'IPv6 hosts'),
+      count('running_out', 'Running out', {isDerived: true, phone: 'end',
+        cell: (/** @type {Row} */ {running_out: low}) =>
+          (low ? stateBadge('warn', numberText(low)) : quiet(isPast() ? '–' : '0'))}),
       ...[count('ipv4_total', 'IPv4 total'), count('ipv6_networks', 'IPv6 networks')].map(
           (column) => ({...column, isStandard: false, isOptional: true}))] :
       [count('use_count', 'Objects', {phone: 'end'})])];
@@ -83,9 +85,11 @@ class LabelList {
 
   async refresh() {
     const {kind} = this;
-    /** @type {[Api.Label[] | null, import('../core/api.js').Answer<Api.Totals[]> | null]} */
-    const [labels, totals] = await Promise.all([unlessRefused(readAll('labels', {kind})),
-      totaledKinds.includes(kind) ? unlessRefused(read('stats/totals', {by: kind})) : null]);
+    const hasTotals = totaledKinds.includes(kind);
+    /** @type {[Api.Label[] | null, {data: Api.Totals[]} | null, Api.Network[]]} */
+    const [labels, totals, low] = await Promise.all([unlessRefused(readAll('labels', {kind})),
+      hasTotals ? unlessRefused(read('stats/totals', {by: kind})) : null,
+      hasTotals && !isPast() ? readAll('networks', {filter: 'capacity=low'}) : []]);
     /** @type {Map<string, Row>} */
     const rows = new Map();
     /** @type {Map<string, Api.Label[]>} */
@@ -99,6 +103,10 @@ class LabelList {
     for (const one of rows.size > 0 || totals?.data[0]?.name ? totals?.data ?? [] : [])
       rows.set(one.name,
           {id: `name ${one.name}`, kind, implicit: true, ...rows.get(one.name), ...one});
+    for (const {metadata} of low) {
+      const row = rows.get(metadata?.[kind] ?? '');
+      if (row) row.running_out = (row.running_out ?? 0) + 1;
+    }
     this.rows = [...rows.values()].sort((a, b) =>
       Number(!a.name) - Number(!b.name) || a.name.localeCompare(b.name));
     redraw(this.notices, ...[...alike.values()].filter((group) => group.length > 1)

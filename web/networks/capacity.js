@@ -1,6 +1,6 @@
 // Shows the server's judgment of a network's supplies: static addresses, DHCP pools and subnets.
 import {parsePrefix, shortNumber, subnetUnitOf} from '../core/addresses.js';
-import {commandLine} from '../core/api.js';
+import {commandLine, shellWord} from '../core/api.js';
 import {counted, icon, make} from '../core/elements.js';
 import {stateBadge} from '../core/widgets.js';
 
@@ -12,6 +12,34 @@ export const supplyNames = {subnets: 'Subnets', static: 'Static', dhcp: 'DHCP'};
 
 export const isRunningOut = (/** @type {{state: string} | null | undefined} */ judged) =>
   judged?.state === 'low' || judged?.state === 'full';
+
+/** @typedef {{supplies: Api.Supply[]} | null | undefined} Capacity */
+
+/**
+ * Returns the supply that stands for a network in a list, which is the most urgent one in use.
+ * @param {Capacity} capacity
+ */
+export const mainSupply = (capacity) =>
+  capacity?.supplies.find(({used}) => Number(used) > 0) ?? capacity?.supplies[0];
+
+/** Returns the time at which a supply will be full, or 0 if it is. @param {Api.Supply} supply */
+export const fullAt = ({state, exhaustion_date: date}) =>
+  (state === 'full' ? 0 : date ? Date.parse(date) : Infinity);
+
+/** Returns the supply that is full first, if any has a forecast. @param {Capacity} capacity */
+export const endingSupply = (capacity) => capacity?.supplies.filter((one) => fullAt(one) < Infinity)
+    .sort((a, b) => fullAt(a) - fullAt(b))[0];
+
+export const percentOf = (/** @type {Api.Supply} */ {used, size}) =>
+  (100 * Number(used)) / Number(size);
+
+/**
+ * Whether a chart would show anything. The hosts of a /64 never rise above its axis.
+ * @param {{kind: string | null, size: Api.Count}} supply
+ * @param {unknown[]} weeks
+ */
+export const hasChart = ({kind, size}, weeks) =>
+  weeks.length > 1 && (kind === 'subnets' || (kind === 'static' && Number(size) < 2 ** 31));
 
 /**
  * Returns how a supply is counted. The subnets of a large IPv6 network are counted in /64s.
@@ -34,23 +62,25 @@ export function unitOf(cidr, kind) {
  * @param {string} cidr
  * @param {{kind: string | null, used: Api.Count | null, size: Api.Count}} supply
  */
-export function supplyText(cidr, {kind, used, size}) {
+export function supplyText(cidr, {kind, used, size}, isBrief = false) {
   if (used === null) return 'No recent data';
-  const {format, suffix} = unitOf(cidr, kind);
-  return `${format(used)} of ${format(size)}${kind === 'dhcp' ? ' seen' : suffix}`;
+  const {format, ...unit} = unitOf(cidr, kind);
+  const suffix = kind === 'dhcp' ? ' seen' : isBrief && unit.size === 1 ? '' : unit.suffix;
+  return `${format(used)} of ${format(size)}${suffix}`;
 }
 
-export const leaseImportCommand = () => commandLine('observation import LEASE-FILE');
+export const leaseImportCommand = (/** @type {string} */ vrf) => commandLine(
+    `observation import LEASE-FILE${vrf === 'default' ? '' : ` --vrf ${shellWord(vrf)}`}`);
 
-/** @param {string} cidr @param {Api.Supply} supply */
-export function supplyBar(cidr, supply) {
-  const text = make('span', {}, supplyText(cidr, supply));
+/** @param {{cidr: string, vrf: string}} network @param {Api.Supply} supply */
+export function supplyBar({cidr, vrf}, supply, label = '') {
+  const text = make('span', {}, label || supplyText(cidr, supply, true));
   if (supply.used === null)
     return make('span', {class: 'usage quiet',
-      title: `To measure the pool, run this regularly: ${leaseImportCommand()}`},
+      title: `To measure the pool, run this regularly: ${leaseImportCommand(vrf)}`},
     make('span', {class: 'use unmeasured'}), text);
   const warns = isRunningOut(supply);
-  const width = `${(100 * Number(supply.used)) / Number(supply.size)}%`;
+  const width = `${percentOf(supply)}%`;
   return make('span', {class: warns ? 'usage warn' : 'usage', title: warns && 'Running out'},
       make('span', {class: warns ? 'use full' : 'use'}, make('i', {style: {width}})), text,
       warns && icon('warn'));
@@ -64,29 +94,30 @@ export function timeUntil(date) {
     counted(Math.round(days / 365), 'year');
 }
 
-/** @param {Api.Supply} supply @param {string} lead the words before the remaining time */
-export function forecastOf(supply, lead = '') {
-  const {state, exhaustion_date: date} = supply;
-  if (state === 'full') return stateBadge('bad', 'Full');
+/** @param {Capacity} capacity @param {string} lead the words before the remaining time */
+export function forecastOf(capacity, lead = '') {
+  const supply = endingSupply(capacity);
+  if (supply?.state === 'full') return stateBadge('bad', 'Full');
+  const date = supply?.exhaustion_date;
   if (!date) return make('span', {class: 'quiet', title: 'No estimate'}, '–');
   const text = lead + timeUntil(date);
-  return make('span', {title: `Full around ${date}`},
+  return make('span', {title: `${supplyNames[supply.kind]}: full around ${date}`},
       isRunningOut(supply) ? stateBadge('warn', text, 'rise') : text);
 }
 
 /**
  * Returns the facts for a network's header: a bar for each supply, and the most urgent forecast.
- * @param {string} cidr
+ * @param {Api.Network} network
  * @param {Api.Supply[]} supplies at least one, the most urgent first
  * @returns {import('../core/widgets.js').Entries}
  */
-export function capacityFacts(cidr, supplies) {
-  const ending = supplies.find((one) => one.state === 'full' || one.exhaustion_date);
+export function capacityFacts(network, supplies) {
+  const ending = endingSupply({supplies});
   /** @type {import('../core/widgets.js').Entries} */
   const bars = Object.entries(supplyNames).map(([kind, name]) => {
     const supply = supplies.find((one) => one.kind === kind);
-    return supply && [name, supplyBar(cidr, supply), 'used'];
+    return supply && [name, supplyBar(network, supply), 'used'];
   });
   const label = ending && supplies.length > 1 ? `${supplyNames[ending.kind]} forecast` : 'Forecast';
-  return [...bars, [label, forecastOf(ending ?? supplies[0], 'Full in '), ending ? '' : 'desktop']];
+  return [...bars, [label, forecastOf({supplies}, 'Full in '), ending ? '' : 'desktop']];
 }

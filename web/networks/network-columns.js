@@ -1,11 +1,13 @@
-// How a network is shown in a table and in its header: its usage, its VLAN and its columns.
-import {parsePrefix, shortNumber, subnetUnitOf} from '../core/addresses.js';
+// How a network is shown in a table and in its header: its capacity, its VLAN and its columns.
+import {parsePrefix} from '../core/addresses.js';
 import {Refusal, read} from '../core/api.js';
-import {icon, make, networkName} from '../core/elements.js';
+import {make, networkName} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {metadataColumn, tagsColumn} from '../table/table-layout.js';
+import {phone} from '../table/table.js';
 import {networkLink, vlanLink} from '../core/widgets.js';
-import {isRunningOut, supplyNames, supplyText} from './capacity.js';
+import {endingSupply, forecastOf, fullAt, isRunningOut, mainSupply, percentOf, supplyBar,
+  supplyNames, supplyText, unitOf} from './capacity.js';
 
 // A network of up to this many addresses is a point-to-point link, as in GET /stats/fullest.
 const linkAddressesMax = 4;
@@ -40,40 +42,38 @@ function warningWord(network) {
 }
 
 /**
- * Returns a bar that shows how much of a network is allocated, in subnets and reserved.
- * @param {Api.Stats} stats
+ * Returns a getter for networks. Its result is undefined if a network has no such supply.
+ * @template Result
+ * @param {(supply: Api.Supply, network: Api.Network) => Result} get
  */
-function usageBar(stats, isFull = false) {
-  const total = Number(stats.total_ips);
-  const delegated = Number(stats.delegated_ips);
-  const part = (/** @type {number} */ count) =>
-    make('i', {style: {width: `${total ? (100 * count) / total : 0}%`}});
-  const counts = [Number(stats.allocated_ips), delegated, Number(stats.reserved_ips) - delegated];
-  return make('span', {class: isFull ? 'use full' : 'use'},
-      ...counts.slice(0, counts.findLastIndex(Boolean) + 1).map(part));
-}
+const ofSupply = (get, choose = mainSupply) => (/** @type {Api.Network} */ network) => {
+  const supply = choose(network.stats?.capacity);
+  return supply && get(supply, network);
+};
 
-/** @param {Api.Stats} stats */
-const usedText = ({used_percent: used = 0, allocated_ips: allocated, reserved_ips: kept}) =>
-  (used < 1 && (Number(allocated) || Number(kept)) ? '<1%' : `${Math.floor(used)}%`);
+/** The bar of a network's main supply. A phone has room for only a percentage. */
+export const usageOf = ofSupply((supply, network) => {
+  if (!phone.matches) return supplyBar(network, supply);
+  const percent = percentOf(supply);
+  return supplyBar(network, supply,
+      supply.used === null ? '–' : percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`);
+});
 
-/** The bar and the percentage, with a warning if the network is running out. */
-export function usageOf(/** @type {Api.Network} */ network) {
-  const title = warningOf(network);
-  return network.stats && make('span', {class: title ? 'usage warn' : 'usage', title},
-      usageBar(network.stats, Boolean(title)), make('span', {}, usedText(network.stats)),
-      title && icon('warn'));
-}
+const freeText = ofSupply(({kind, used, size}, {cidr}) => {
+  const unit = unitOf(cidr, kind);
+  return used === null ? '' :
+    unit.format(BigInt(size) - BigInt(used)) + (unit.size > 1 ? unit.suffix : '');
+});
 
-/**
- * Formats a network's free space. An IPv6 network that is larger than a /64 is counted in /64s.
- * @param {Api.Network} network
- */
-function freeText(network) {
-  const unit = network.cidr.includes(':') ? subnetUnitOf(prefixOfNetwork(network)) : 1n;
-  const free = BigInt(network.stats?.available_ips ?? 0);
-  return unit === 1n ? shortNumber(free) : `${shortNumber((free + 1n) / unit)} /64s`;
-}
+/** A supply that is already full has today's date, so that a spreadsheet can sort the column. */
+const fullDate = ofSupply((supply) =>
+  new Date(fullAt(supply) || Date.now()).toISOString().slice(0, 10), endingSupply);
+
+/** The last columns of an export. Its columns `used` and `free` hold the utilization. */
+export const capacityExport = {
+  capacity_state: (/** @type {Api.Network} */ one) => one.stats?.capacity?.state,
+  capacity_supply: ofSupply(({kind}) => kind), capacity_used: ofSupply(({used}) => used),
+  capacity_size: ofSupply(({size}) => size), full_in: fullDate};
 
 /**
  * Returns a map from network IDs to their VLANs. It is empty if the user may not list VLANs.
@@ -120,11 +120,16 @@ export const networkColumns = (table, inset) => [
     cell: (one) => vlanOf(one, table.vlanOf(one.id))},
   {...metadataColumn('tenant'), isStandard: true, widthMin: 70},
   {key: 'used', label: 'Usage', value: (one) => one.stats?.used_percent, isNumber: true,
-    isBar: true, width: 128, isStandard: true, phone: 'end',
+    isBar: true, width: 236, isStandard: true, phone: 'end',
+    order: ofSupply((supply) => (supply.used === null ? null : percentOf(supply))),
+    copied: ofSupply((supply, {cidr}) => supplyText(cidr, supply)),
     cell: (one) => (table.isCompact() ? warningWord(one) : usageOf(one)) || ''},
   {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
-    width: 80, isStandard: true, order: (one) => one.stats && Number(one.stats.available_ips),
-    cell: (one) => one.stats && freeText(one)},
+    width: 80, isStandard: true, isOptional: true, cell: freeText, copied: freeText,
+    order: ofSupply(({used, size}) => (used === null ? null : Number(size) - Number(used)))},
+  {key: 'full_in', label: 'Full in', value: fullDate, order: ofSupply(fullAt, endingSupply),
+    width: 92, isStandard: true, isDerived: true,
+    cell: (one) => one.stats && forecastOf(one.stats.capacity)},
   metadataColumn('role'), tagsColumn,
   {key: 'holds', label: 'Holds', value: holdsOf, isOptional: true, isDerived: true, width: 60},
   ...['Status', 'Gateway', 'Strategy', 'Comments'].map((label) => ({key: label.toLowerCase(), label,

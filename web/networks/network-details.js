@@ -1,26 +1,14 @@
 // The Details tab of a network, with the attributes that are not in its header, and its growth.
-import {formatRange, lastOf, maskOf, shortNumber, subnetUnitOf} from '../core/addresses.js';
+import {formatRange, lastOf, maskOf} from '../core/addresses.js';
 import {screenOf} from '../core/api.js';
 import {customField, customFields, fieldEntries, labelOf} from '../core/custom-fields.js';
 import {duration, fill, localTime, make, tagList} from '../core/elements.js';
 import {leaseImportCommand} from './capacity.js';
 import {prefixOfNetwork, vlanOf} from './network-columns.js';
 import {isParent} from './network.js';
-import {card, pairs, siteLink, stateBadge, tenantLink, withLinks} from '../core/widgets.js';
+import {card, pairs, siteLink, tenantLink, withLinks} from '../core/widgets.js';
 
 const {showUsage} = await screenOf('networks/usage-chart');
-
-/** @param {Api.Network} network @param {Api.Stats} stats */
-function usageText(network, stats) {
-  const unit = subnetUnitOf(prefixOfNetwork(network));
-  const number = (/** @type {bigint} */ value) =>
-    (value < 10n ** 8n ? value.toLocaleString('en') : shortNumber(value));
-  const total = BigInt(stats.total_ips);
-  const used = total - BigInt(stats.available_ips);
-  if (unit > 1n)
-    return `${number((used + unit - 1n) / unit)} of ${number((total + 1n) / unit)} /64s used`;
-  return `${number(used)} of ${number(total)} used or reserved, ${number(total - used)} free`;
-}
 
 /**
  * Returns the DNS and DHCP settings that a network takes from its ancestors, with their source.
@@ -63,13 +51,12 @@ export function showDetails(element, network, ancestors, vlan) {
     fill(element, make('div', {class: 'attributes'}), make('div', {class: 'growth'}));
   const [attributes, growth] = element.children;
   fill(attributes,
-      card('Addresses', [], pairs([['Usage', stats && usageText(network, stats)],
+      card('Addresses', [], pairs([
         ['DHCP usage', hasUnknownPool && make('span', {}, 'To measure it, run this regularly: ',
-            make('code', {}, leaseImportCommand()))],
+            make('code', {}, leaseImportCommand(network.vrf)))],
         ['Netmask', mono(prefix.family === 4 && maskOf(prefix))], ['Hosts', mono(hosts)],
         ['Gateway', mono(network.gateway)],
-        ['Warning threshold', stats?.threshold_reached ?
-          stateBadge('warn', `${threshold}%, reached`) : threshold ? `${threshold}%` : ''],
+        ['Warning threshold', threshold ? `${threshold}%` : ''],
         ['Allocation order', network.strategy],
         ['Pool', network.pool && 'Every address is usable'],
         ['Quarantine', quarantine ? duration(quarantine) : '']])),

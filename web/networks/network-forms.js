@@ -168,7 +168,7 @@ export async function editNetwork(version) {
         textField('vrf', 'VRF', {options: vrfs}),
         {name: 'quarantine_seconds', label: 'Quarantine after release', hint: 'Example: 1 h or 7 d',
           of: ({quarantine_seconds: seconds}) => (seconds ? duration(seconds) : '')},
-        textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'}),
+        textField('threshold_percent', 'Warning threshold (%)', {type: 'number'}),
         {name: 'strategy', label: 'Allocation order', of: (network) => network.strategy ?? 'first',
           options: [...new Set(['first', 'last', 'random', 'sparse', 'sticky',
             version.data.strategy ?? 'first'])]}),

@@ -15,15 +15,25 @@ import {earlierTimeAction, facts, networkLink, pageHeader, siteLink,
 // The query lists every status except `unseen`. The table shows `unseen` for an allocation without
 // an observation.
 const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', limit: 2500};
+const blockLengthMax = 20;
 
 /**
  * @typedef {import('../addresses/address-list.js').Scope} Scope
  * @typedef {import('../core/widgets.js').Action} Action
  */
 
+/** Whether a network is too large for a usual LAN, and shows no sign of being one. */
+function isEmptyBlock(/** @type {Api.Network} */ network) {
+  const {stats, gateway, pool, metadata} = network;
+  return prefixOfNetwork(network).length <= blockLengthMax && !gateway && !pool &&
+    !metadata?.vlan && Number(stats?.allocated_ips) === 0 && !stats?.observed_ips &&
+    !stats?.capacity?.supplies.some(({kind}) => kind === 'dhcp');
+}
+
 /** Whether the network is meant to hold subnets rather than hosts. */
 export const isParent = (/** @type {Api.Network} */ network) => Boolean(network.children_count) ||
-  network.status === 'container' || subnetUnitOf(prefixOfNetwork(network)) > 1n;
+  network.status === 'container' || subnetUnitOf(prefixOfNetwork(network)) > 1n ||
+  isEmptyBlock(network);
 
 /**
  * Returns the storage key and the value of the setting that hides the map. A large IPv6 host
@@ -354,6 +364,6 @@ function usageFacts(network) {
   // The unused static addresses of a parent only repeat what its subnets leave free.
   const supplies = network.stats?.capacity?.supplies.filter(({kind, used}) =>
     kind !== 'static' || Number(used) > 0 || !isParent(network));
-  return supplies?.length ? capacityFacts(network.cidr, supplies) :
+  return supplies?.length ? capacityFacts(network, supplies) :
     [['Usage', usageOf(network), 'used']];
 }

@@ -2,7 +2,7 @@
 // holds the children of one network, or the top-level networks of a VRF, and is loaded in pages.
 import {blocksOf, contains, formatPrefix, lastOf, parsePrefix} from '../core/addresses.js';
 import {canWrite, isPast, read, readNext} from '../core/api.js';
-import {networkColumns, prefixOfNetwork, readVlans} from './network-columns.js';
+import {capacityExport, networkColumns, prefixOfNetwork, readVlans} from './network-columns.js';
 import {withVrf} from '../table/table-layout.js';
 import {Table, phone} from '../table/table.js';
 
@@ -10,7 +10,7 @@ const pageSize = 200;
 // The maximum number of networks of one level in memory. If more are loaded, the first ones are
 // dropped.
 const networksMax = 2000;
-const touchedMax = 50; // the maximum number of networks whose utilization is read in one request
+const touchedMax = 50; // the maximum number of networks whose capacity is read in one request
 // A VRF with up to this many networks is read in one request instead of level by level.
 const smallMax = 1000;
 // The maximum number of top-level networks that are expanded automatically in a larger VRF.
@@ -147,6 +147,7 @@ export class NetworkTable {
       ...(isTree ? {name: 'networks', label: 'Networks', noun: 'network',
         presets: {'Running out': {filter: 'capacity=low', sort: '-used'}}} :
         {name: 'subnets', label: 'Subnets', noun: 'subnet'}),
+      appended: capacityExport,
       example: 'site=London vlan=120', open: ({cidr, vrf}) => actions.choose(cidr, vrf),
       changed: actions.changed, total: () => this.total, list: () => this.list(),
       place: () => ({vrf: this.root.vrf, cidr: this.root.network?.cidr ?? ''}),
@@ -209,11 +210,15 @@ export class NetworkTable {
    */
   list() {
     const {vrf, network} = this.root;
-    const hostsOnly = /\bholds=hosts\b/i.test(this.table.state.filter) ? 'true' : '';
+    const {filter} = this.table.state;
+    // The filters `used` and `free` compare the utilization.
+    const ranking = {vrf, limit: touchedMax,
+      order: /\b(used|free)\b/i.test(filter) ? '' : 'capacity',
+      host_networks: /\bholds=hosts\b/i.test(filter) ? 'true' : ''};
     return {path: 'networks', query: {vrf, within: network?.cidr, stats: 'true'},
       keep: (/** @type {Api.Network} */ one) => !network || one.parent_id === network.id,
       fullest: this.dependsOnUsage && !isPast() ? async () =>
-        (await read('stats/fullest', {vrf, limit: touchedMax, host_networks: hostsOnly})).data.map(
+        (await read('stats/fullest', ranking)).data.map(
             (/** @type {Api.FullNetwork} */ one) => one.cidr) : undefined};
   }
 
@@ -249,11 +254,11 @@ export class NetworkTable {
 
   get dependsOnUsage() {
     const {filter, sort} = this.table.state;
-    return /\b(used|usage|free|capacity)\b/i.test(`${filter} ${sort}`);
+    return /\b(used|usage|free|capacity|full_in)\b/i.test(`${filter} ${sort}`);
   }
 
   /**
-   * Updates the utilization of networks.
+   * Updates the capacity of networks.
    * @param {Set<string>} ids
    * @param {Api.Network[]} known networks that have just been read
    */

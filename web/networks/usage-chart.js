@@ -3,7 +3,7 @@
 import {read, screenOf} from '../core/api.js';
 import {fill, make, makeSvg} from '../core/elements.js';
 import {card, exportButton} from '../core/widgets.js';
-import {dayMs, monthDays, supplyText, unitOf} from './capacity.js';
+import {dayMs, hasChart, monthDays, supplyText, unitOf} from './capacity.js';
 
 const {unlessRefused} = await screenOf('core/cards');
 
@@ -146,6 +146,7 @@ export async function showUsage(element, {id, cidr, stats}) {
   drawn.set(element, key);
   const chart = () => /** @type {SVGElement | null} */ (element.querySelector('.chart'));
   const hadFocus = chart() === document.activeElement;
-  fill(element, usage && usage.weeks.length > 0 && chartCard(cidr, usage));
+  fill(element, usage && hasChart({kind: usage.supply, size: usage.size}, usage.weeks) &&
+    chartCard(cidr, usage));
   if (hadFocus) chart()?.focus({preventScroll: true});
 }

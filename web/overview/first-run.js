@@ -4,8 +4,12 @@ import {definitions} from '../core/custom-fields.js';
 import {fill, icon, make} from '../core/elements.js';
 import {actionButton} from '../core/widgets.js';
 
-/** @param {HTMLElement} element @param {import('../shell/screens.js').Context} context */
-export async function show(element, {place: {vrf}, actions}) {
+/**
+ * @param {HTMLElement} element
+ * @param {import('../shell/screens.js').Context} context
+ * @param {boolean} areAllEmpty whether the other VRFs have no networks either
+ */
+export async function show(element, {place: {vrf}, actions}, areAllEmpty) {
   // A custom field could refuse the sample data.
   const hasSample = vrf === 'default' && definitions.length === 0;
   if (element.querySelector(`.first-run[data-sample=${hasSample}]`)) return;
@@ -14,7 +18,8 @@ export async function show(element, {place: {vrf}, actions}) {
     const [{announce}, {data}] =
       await Promise.all([screenOf('forms/dialogs'), read('sample-plan')]);
     const {revision} = await write('POST', 'transactions', data, {key, message: 'Sample data'});
-    announce('The sample data was loaded. You can also undo this later, in Activity.', revision);
+    announce('The sample data was loaded. Until you change it, you can undo this in Activity.',
+        revision);
     await actions.changed();
   };
   /**
@@ -38,7 +43,8 @@ export async function show(element, {place: {vrf}, actions}) {
           ...['10.0.0.0/9', '10.128.0.0/10', '/11', 'free'].map((text) => make('span', {}, text))),
       make('h1', {}, 'Start your address plan'),
       make('p', {class: 'quiet'},
-          isDefault ? 'There are no networks yet.' : `The VRF ${vrf} has no networks yet.`),
+          isDefault && areAllEmpty ? 'There are no networks yet.' :
+            `The VRF ${vrf} has no networks yet.`),
       make('div', {class: 'choices'},
           choice('plus', 'Start from scratch',
               'Enter your largest block, such as 10.0.0.0/8, and then divide it into subnets.',
@@ -50,7 +56,8 @@ export async function show(element, {place: {vrf}, actions}) {
                 act: async () =>
                   (await screenOf('import/import')).importText(vrf, actions.changed)}),
           hasSample && choice('grid', 'Look around first',
-              'Explore the networks of a small company. One Undo removes it again.',
+              'Explore a small company. Undo removes it until you change it. For a temporary ' +
+                'copy with history and observations, run "ipam demo".',
               {text: 'Load sample data', needs: 'catalog', act: loadSample})),
       make('p', {class: 'quiet'}, 'Or use the command line: ',
           make('code', {}, commandLine(

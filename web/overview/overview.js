@@ -4,7 +4,7 @@ import {fill, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 import {card, earlierTimeAction, importAction, pageHeader} from '../core/widgets.js';
 
-const [{Attention}, {readRanking, runningOutCard}, {refreshTimes, showChanges},
+const [{Attention}, {readRanking, capacityCard}, {refreshTimes, showChanges},
   {cardLink, figures, redraw, unlessRefused}] =
   await Promise.all([screenOf('overview/attention'), screenOf('overview/running-out'),
     screenOf('activity/changes'), screenOf('core/cards')]);
@@ -53,7 +53,7 @@ let parts;
 function showProblems({attention, ranked}, isPoll) {
   const ranking = readRanking(attention.vrf);
   return Promise.all([attention.refresh(ranking, isPoll),
-    ranking.then((found) => redraw(ranked, runningOutCard(found)))]);
+    ranking.then((found) => redraw(ranked, capacityCard(found)))]);
 }
 
 /** @param {HTMLElement} element @param {import('../shell/screens.js').Context} context */
@@ -63,8 +63,9 @@ export async function show(element, context) {
   const vrfs = (await read('vrfs')).data;
   const stored = vrfs.find(({name}) => name === vrf);
   if (!context.isCurrent()) return;
-  if (stored?.network_count === 0 && !at)
-    return void await (await screenOf('overview/first-run')).show(element, context);
+  const isEmpty = vrfs.every((one) => one.network_count === 0);
+  if ((vrf ? stored?.network_count === 0 : isEmpty) && !at)
+    return void await (await screenOf('overview/first-run')).show(element, context, isEmpty);
   const hasVrfs = vrfs.length > 1;
   const layout = !vrf ? 'All VRFs' :
     [hasVrfs && `VRF ${vrf}`, networkName(stored)].filter(Boolean).join(': ');

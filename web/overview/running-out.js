@@ -1,9 +1,9 @@
-// The "Running out" card of the overview, which lists networks in the server's order of urgency.
+// The "Capacity" card of the overview, which lists networks in the server's order of urgency.
 import {Refusal, read, screenOf} from '../core/api.js';
 import {counted, make, makeSvg, networkName} from '../core/elements.js';
 import {linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink} from '../core/widgets.js';
-import {forecastOf, supplyBar, supplyNames} from '../networks/capacity.js';
+import {forecastOf, hasChart, mainSupply, supplyBar, supplyNames} from '../networks/capacity.js';
 
 const {cardLink, quiet, table} = await screenOf('core/cards');
 
@@ -26,9 +26,7 @@ export async function readRanking(vrf) {
     /** @type {import('../core/api.js').Answer<Api.FullNetwork[]>} */
     const {data, header} = await read('stats/fullest', {vrf, order: 'capacity', limit: rowsMax});
     const rows = data.flatMap((network) => {
-      // An unknown pool is shown only if no other supply is in use.
-      const supplies = network.capacity?.supplies ?? [];
-      const supply = supplies.find(({used}) => Number(used) > 0) ?? supplies[0];
+      const supply = mainSupply(network.capacity);
       return supply ? [{network, supply}] : [];
     });
     return {rows, runningOut: Number(header('X-Ipam-Running-Out')),
@@ -42,7 +40,7 @@ export async function readRanking(vrf) {
 
 /** Draws a year from zero to the supply's size. @param {Api.Supply} supply */
 function sparkline(/** @type {Api.FullNetwork} */ {weeks = []}, supply) {
-  if (weeks.length < 2 || supply.kind === 'dhcp') return null;
+  if (!hasChart(supply, weeks)) return null;
   const left = yearWeeks - weeks.length;
   const line = weeks.map((used, i) =>
     `${i ? 'L' : 'M'}${left + i} ${1 - Number(used) / Number(supply.size)}`).join('');
@@ -60,18 +58,18 @@ function cellsOf({network, supply}) {
   return [networkLink(network),
     make('span', {}, !listedVrf() && quiet(`${vrf} · `), description,
         site && quiet(description && ' · ', site)),
-    supplyNames[supply.kind], supplyBar(cidr, supply),
+    supplyNames[supply.kind], supplyBar(network, supply),
     year && make('a', {href: linkTo({vrf, view: 'details', cidr}), title: 'Show the chart'}, year),
-    forecastOf(supply)];
+    forecastOf(network.capacity)];
 }
 
 /** @param {Ranking} ranking */
-export const runningOutCard = ({rows, unknown, isUnsupported}) => card('Running out',
+export const capacityCard = ({rows, unknown, isUnsupported}) => card('Capacity',
     [cardLink('All networks', {view: 'networks'})],
     rows.length === 0 ? make('p', {class: 'quiet'}, isUnsupported ?
       'Capacity is unknown, because the node that responded has an older version.' :
       'No subnet that can run out is in use.') :
-      table('Running out', [['Network', 'key'], ['Name', 'desktop fill'], ['Supply', 'desktop key'],
+      table('Capacity', [['Network', 'key'], ['Name', 'desktop fill'], ['Supply', 'desktop key'],
         ['Usage', 'bar'], ['Year', 'desktop key'], ['Full in', 'number key']], rows.map(cellsOf)),
     unknown > 0 && make('p', {class: 'card-foot quiet'}, 'The DHCP pools of ',
         make('a', {href: linkTo(networksWithCapacity('unknown'))}, counted(unknown, 'network')),

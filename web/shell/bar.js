@@ -43,7 +43,7 @@ const vrfs = make('select', {'aria-label': 'VRF', onchange: async () => {
   return made && actions.choose('', made.name);
 }});
 
-/** Fills the VRF menu, and returns the names. */
+/** Fills the VRF menu, and returns the VRFs. */
 export async function readVrfs() {
   /** @type {{data: Api.Vrf[]}} */
   const {data} = await read('vrfs');
@@ -52,7 +52,7 @@ export async function readVrfs() {
     make('option', {value: name}, name)),
   canWrite('catalog') && make('option', {value: newVrf}, 'New VRF …'));
   vrfs.value = listedVrf();
-  return names;
+  return data;
 }
 
 /** @type {import('./search.js').Search | undefined} */

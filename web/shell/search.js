@@ -24,7 +24,7 @@ const tracesMax = 4;
  * @typedef {{text: string, more: string, vrf?: string, open: () => void}} Suggestion
  */
 
-const typeOrder = ['allocation', 'reservation', 'network', 'vlan'];
+const typeOrder = ['allocation', 'observation', 'reservation', 'network', 'vlan'];
 
 /** Extracts the address from forms such as `10.0.0.5/24`, as routers show it, and
  * `10.0.0.5:443`. */
@@ -73,14 +73,19 @@ function matchOf(/** @type {Found & {type: string}} */ object, /** @type {string
       (name === 'mac' && isInMac(word, value))))?.join(': ') ?? '';
 }
 
+/**
+ * Whether only the former holder of an address was seen.
+ * @param {{status: string, released_on?: string | null}} observation
+ */
+const isFormer = ({status, released_on: released}) =>
+  status === 'unseen' || (status === 'reserved' && Boolean(released));
+
 /** @param {Api.ObservedAddress} observation @returns {Result} */
 function observedResult(observation) {
-  const {ip, vrf, network, hostname, status, released_on: released} = observation;
-  // An address is `unseen` despite an observation if only its former holder was seen.
-  const isFormer = status === 'unseen' || (status === 'reserved' && released);
+  const {ip, vrf, network, hostname, status} = observation;
   return {id: '', type: 'observation', isMention: false, observation, ip, vrf, network, tags: [],
     text: ip, title: hostname ?? '',
-    match: `seen by discovery · ${isFormer ? 'released' : status}`};
+    match: `seen by discovery · ${isFormer(observation) ? 'released' : status}`};
 }
 
 /**
@@ -129,15 +134,17 @@ async function findAll(text, max, {goesOn, filter, signal}) {
       title: one.cidr ? networkName(one) : hostName(one) || one.reason || one.description || '',
       match: matchOf(one, one.isMention ? address : text)};
   });
+  objects.push(...observed);
   const rank = (/** @type {Result} */ one) =>
     (one.isMention ? typeOrder.length : typeOrder.indexOf(one.type));
   if (address || termsIn(text).some((term) => parseAddress(term)))
     objects.sort((a, b) => rank(a) - rank(b));
-  return {objects: [...objects, ...observed], sites, warning, isComplete: !cursor && !hasMore};
+  return {objects, sites, warning, isComplete: !cursor && !hasMore};
 }
 
-/** Whether the result is the allocation of the address that was searched for. */
-const isHolder = (/** @type {Result} */ one) => one.type === 'allocation' && !one.isMention;
+/** Whether the result is a host at the address that was searched for. */
+const isHolder = (/** @type {Result} */ one) =>
+  (one.observation ? !isFormer(one.observation) : one.type === 'allocation' && !one.isMention);
 
 /** @param {Result} one @param {Actions} actions */
 function open(one, actions) {
@@ -274,7 +281,7 @@ export class Search {
 
   /**
    * Returns a suggestion for the typed address or CIDR itself, if the current VRF has no such
-   * allocation or network.
+   * host or network.
    * @param {string} text
    * @param {Result[]} objects
    * @param {AbortSignal} signal
@@ -285,8 +292,11 @@ export class Search {
     const ip = addressIn(text);
     if (ip) {
       if (!isPast() && objects.some((one) => isHolder(one) && one.vrf === vrf)) return [];
-      const {data: {status}} = await read(`addresses/${ip}`, {vrf}, signal);
-      const more = status === 'free' && canWrite('allocator') ? 'Allocate this free address' :
+      const {data: {status, observation}} = await read(`addresses/${ip}`, {vrf}, signal);
+      // The search omits observations if it ends early, or if the node has an older version.
+      const isSeen = observation && !isPast() && !isFormer(observation);
+      const more = isSeen ? observedResult(observation).match :
+        status === 'free' && canWrite('allocator') ? 'Allocate this free address' :
         status === 'unmanaged' ? 'not in any network' : `${status} address`;
       return [{text: ip, more, vrf, open: () => this.actions.openAddress(ip)}];
     }

@@ -61,7 +61,7 @@ function fieldsOf(type, objects) {
       {options: [unchanged, 'active', ...own, 'reserved', 'deprecated']});
   const [first, further] = {
     network: [[site, tenant], [description, role, vlanField(), status('container'),
-      textField('threshold_percent', 'Warn at utilization (%)', {type: 'number'})]],
+      textField('threshold_percent', 'Warning threshold (%)', {type: 'number'})]],
     allocation: [[description, tenant], [role, ...attributes]],
     reservation: [[textField('reason', 'Reason')], []],
     vlan: [[tenant, status()], [description, role]],

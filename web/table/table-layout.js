@@ -22,9 +22,11 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   isMono?: boolean, isNumber?: boolean, isBar?: boolean, isStandard?: boolean,
  *   isOptional?: boolean, isKept?: boolean, isDerived?: boolean, metadata?: string,
  *   phone?: 'below' | 'end', phoneWidth?: number, isRequested?: boolean,
- *   measured?: (object: any) => string}} Column
- *   `value` is exported. `cell`, `order` and `measured` replace it for display, sorting and layout.
- *   `isStandard`: the column appears if it fits.
+ *   measured?: (object: any) => string, copied?: (object: any) => string | undefined}} Column
+ *   `value` is exported. `cell`, `order`, `measured` and `copied` replace it for display, sorting,
+ *   layout and the clipboard.
+ *   `isStandard`: the column appears if it fits, unless it is metadata that the sample lacks. It
+ *   keeps its place in an export even if it does not appear.
  *   `isOptional`: the column appears only if the user chooses it.
  *   A column with neither flag appears if it fits and has a value in the sample.
  *   `isRequested`: the column counts as standard if it has a value in the sample. Otherwise, it
@@ -181,7 +183,8 @@ export class Layout {
       Math.max(this.leastOf(one), one.column.grows ? Math.min(one.width, growingWidthWanted) : 0);
     /** @type {((one: Measured) => unknown)[]} */
     const priorities = [
-      ({column, isEmpty}) => column.isStandard || (column.isRequested && !isEmpty),
+      ({column, isEmpty}) => (column.isStandard || column.isRequested) && !column.isOptional &&
+        !(isEmpty && column.metadata),
       ({column, isEmpty}) => !isEmpty && !column.isOptional,
       ({column}) => column.isRequested];
     for (const isWanted of priorities) {

@@ -238,7 +238,8 @@ function csvField(/** @type {string} */ value) {
 export function copySelected({rows, columns, selected}) {
   const keys = new Set([...rows.map(({key}) => key), ...selected.keys()]);
   const lines = [...keys].filter((key) => selected.has(key)).map((key) =>
-    columns.map((column) => csvField(textOf(column, selected.get(key)))).join('\t'));
+    columns.map((column) => csvField(
+        column.copied?.(selected.get(key)) ?? textOf(column, selected.get(key)))).join('\t'));
   copy(lines.join('\n'), counted(lines.length, 'row'));
 }
 
@@ -249,7 +250,8 @@ const plainFields = ['hostname', 'name', 'start', 'end', 'vid', 'group', 'descri
   'comments'];
 const knownNames = new Set([...plainFields, 'ipam_type', 'vrf', 'cidr', 'ip', 'tags', 'expires_at',
   'lease', 'implied', 'metadata', 'used', 'free', 'allocated_at', 'networks', 'network', 'object',
-  'match', 'type', 'discovery', 'last_seen', 'observed_mac', 'observed_hostname', 'ipam_kind']);
+  'match', 'type', 'discovery', 'last_seen', 'observed_mac', 'observed_hostname', 'ipam_kind',
+  'capacity_state', 'capacity_supply', 'capacity_used', 'capacity_size', 'full_in']);
 // The further names that are known in a file with labels.
 const labelNames = new Set(['slug', 'use_count', 'vlans', 'ipv4_allocated', 'ipv4_available',
   'ipv4_total', 'ipv4_used_percent', 'ipv6_allocated', 'ipv6_networks']);
@@ -314,13 +316,17 @@ function storedFields(table) {
 }
 
 /**
- * Returns the visible columns, then the other fields that have a value, and then the metadata.
+ * Returns the chosen or default columns, the other fields that have a value, the metadata, and the
+ * table's appended columns.
  * @param {Table} table
  * @param {Stored[]} objects
  */
 function exportedColumns(table, objects) {
   const fields = storedFields(table);
-  const visible = table.columns.flatMap((column) =>
+  const leading = table.layout.measured.map(({column}) => column).filter((column) =>
+    table.columns.some(({key}) => key === column.key) ||
+      (column.isStandard && !table.state.columns));
+  const visible = leading.flatMap((column) =>
     (column.key === 'name' ? [{key: 'hostname', label: '', value: () => ''}, column] : [column]));
   const all = [...visible, ...table.options.columns,
     ...Object.keys(fields).map((key) => ({key, label: '', value: () => ''})),
@@ -344,7 +350,9 @@ function exportedColumns(table, objects) {
       objects.some((object) => textOf(exported, object));
     if (isWanted && !columns.has(key)) columns.set(key, exported);
   }
-  return [...columns.values()];
+  return [...columns.values(),
+    ...Object.entries(table.options.appended ?? {})
+        .map(([key, value]) => ({key, label: '', value}))];
 }
 
 /**

@@ -38,7 +38,9 @@ const paper = matchMedia('print');
  *   browse?: {load: () => Promise<unknown>, rows: () => Row[]}, isTree?: boolean,
  *   place?: () => {vrf: string, cidr: string}, sample?: () => Promise<any[]>,
  *   hasSelection?: boolean, filterFields?: string[],
- *   showsFree?: boolean, example?: string, presets?: Record<string, Partial<State>>}} Options
+ *   showsFree?: boolean, example?: string, presets?: Record<string, Partial<State>>,
+ *   appended?: Record<string, (object: any) => unknown>}} Options
+ *   `appended` has the last columns of an export.
  *   `list` or `objects` supplies the objects to filter, sort and export. `browse` supplies the rows
  *   page by page while there is no filter and no sort order. Objects without an `id` are counted
  *   separately as `otherNoun`, and their only action is `adopt`. `place` is the rows' network.
