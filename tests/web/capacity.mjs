@@ -77,17 +77,6 @@ await flow('a list shows the capacity, and sorts by usage and by the time left',
   check(/,39.4,154,.*,full,dhcp,100,100,\d{4}-\d\d-\d\d$/.test(first), first);
 }, at('networks?networks.filter=/24'));
 
-await flow('the search does not call an observed address free', async (page) => {
-  await api('observations', {trust: true, hosts: [{ip: '10.8.0.5', hostname: 'camera'}]});
-  for (const [ip, text] of [['10.8.0.5', 'camera · seen by discovery · unknown'],
-    ['10.7.0.150', 'seen by discovery']]) {
-    await page.getByRole('combobox', {name: 'Search'}).fill(ip);
-    const options = page.locator('#found').getByRole('option');
-    await options.first().filter({hasText: ip}).getByText(text).waitFor();
-    checkEqual(await options.filter({hasText: ip}).count(), 1);
-  }
-}, at(''));
-
 await flow('the preview of leases names the command that measures a pool', async (page) => {
   await press(page, 'Import');
   await enter(dialog(page),
@@ -181,3 +170,14 @@ await flow('the overview works if an older node refuses the ranking or an action
   await region(page, 'Recent changes').getByText('Allocated').first().waitFor();
   await region(page, 'Needs attention').waitFor();
 }, {...at('vlans'), isAlone: true});
+
+await flow('the search does not call an observed address free', async (page) => {
+  await api('observations', {trust: true, hosts: [{ip: '10.8.0.5', hostname: 'camera'}]});
+  for (const [ip, text] of [['10.8.0.5', 'camera · seen by discovery · unknown'],
+    ['10.7.0.150', 'seen by discovery']]) {
+    await page.getByRole('combobox', {name: 'Search'}).fill(ip);
+    const options = page.locator('#found').getByRole('option');
+    await options.first().filter({hasText: ip}).getByText(text).waitFor();
+    checkEqual(await options.filter({hasText: ip}).count(), 1);
+  }
+}, at(''));

@@ -114,17 +114,17 @@ def start_wordless(env):
 
 
 def grow_network(env, directory):
-    """Allocates ten addresses on each of the past five days."""
-    allocate = ['allocate', '-c', '10.200.0.0/25', '--count', '10']
-    for days, command in [(6, ['network', 'add', '10.200.0.0/25']),
-                          *((days, allocate) for days in range(5, 0, -1))]:
+    """Allocates 16 addresses in each of the past five weeks."""
+    allocate = ['allocate', '-c', '10.200.0.0/25', '--count', '16']
+    for days, command in [(36, ['network', 'add', '10.200.0.0/25']),
+                          *((days, allocate) for days in range(31, 0, -7))]:
         run_days_ago(env, days, directory, command)
 
 
 def start_standalone(env):
     """Starts two standalone servers for the everyday tasks, and one with the demo data.
 
-    The second server has a week of history. The picture in the README shows the demo server.
+    The second server has five weeks of history. The picture in the README shows the demo server.
     """
     ways = {}
     grow_network(env, env.path('migration'))
