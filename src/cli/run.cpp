@@ -255,8 +255,8 @@ CommandError with_login_advice(CommandError error, const Target& target, bool ha
   if (error.code == ExitCode::not_reachable && target.login_use == LoginUse::urls_and_credentials)
     error.message += ". To change the login, run `ipam login URL` or `ipam logout URL`";
   else if (error.status == 401 && target.login_use == LoginUse::credentials && !has_own_token)
-    error.message +=
-        fmt::format(". To replace the saved token, run `ipam login --server {}`", target.name);
+    error.message += fmt::format(". To replace the saved token, run `ipam login{}`",
+                                 shell_option("server", target.name));
   else if (error.status == 401 && target.login_use != LoginUse::none)
     error.message += has_own_token ? ". --token or IPAM_TOKEN has overridden your login"
                                    : ". To replace the saved token, run `ipam login` again";
