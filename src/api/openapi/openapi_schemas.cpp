@@ -254,7 +254,7 @@ const SchemaText schemas[] = {
 "reservation":{"$ref":"#/components/schemas/Reservation"},
 "network":{"$ref":"#/components/schemas/Network"},
 "allocation":{"$ref":"#/components/schemas/Allocation"}}}},
-"observations":{"description":"The hosts whose observed hostname or MAC address matches",
+"observations":{"description":"The observed hosts whose address, hostname or MAC address matches",
 "type":"array","items":{"$ref":"#/components/schemas/ObservedAddress"}},
 "more_observations":{"description":"More observations match than the limit allows",
 "type":"boolean"},
