@@ -20,7 +20,8 @@ constexpr sqlite::Tuning tiny_tuning{.wal_pages_max = 8,
 struct BusyStore {
   explicit BusyStore(std::uint64_t seed = 1) : disk(seed) {
     node.emplace(1, start());
-    write(10);
+    node->apply(*store, ipam::CreateNetwork{ipam::parse_prefix("10.0.0.0/16").value(), "", {}});
+    write(9);
     pass_delay();
     pass_delay();
     REQUIRE(durable == 10);
