@@ -1,8 +1,7 @@
 """Reads an export of llvm-cov (JSON), counts the branches taken, names the others.
 
 Each condition has two branches. Not counted, as no test of the production code can take them:
-the failing branch of an ASSERT, the points of mutants (MUTANT, false in this build, and what stands
-behind one), and comparisons that the compiler writes (= default).
+the failing branch of an ASSERT, and comparisons that the compiler writes (= default).
 """
 import json
 import sys
@@ -28,10 +27,7 @@ for (name, line, column, end_line, end_column), (true, false) in sorted(counts.i
             sources[name] = file.read().split('\n')
     text = sources[name][line - 1]
     condition = text[column - 1:end_column - 1] if line == end_line else text[column - 1:]
-    before = text[:column - 1]
-    if '= default' in text or 'MUTANT' in condition or name.endswith('mutant.hpp'):
-        continue
-    if 'MUTANT(' in before and true == false == 0:
+    if '= default' in text:
         continue
     sides = [('true', true)] if 'ASSERT' in text else [('true', true), ('false', false)]
     for side, count in sides:

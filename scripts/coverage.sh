@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Branch coverage of raft/core by its unit tests, the scenarios and the simulation, with no mutant
-# active. Fails below the percentage given (default 95), and names the branches never taken. What
-# counts as a branch: scripts/branches.py.
+# Branch coverage of raft/core by its unit tests, the scenarios and the simulation. Fails below the
+# percentage given (default 95), and names the branches never taken. What counts as a branch:
+# scripts/branches.py.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 case ${1:-} in
@@ -15,7 +15,7 @@ wanted=${1:-95}
 build=build-coverage
 mkdir -p build-logs
 tests=(tests/unit/raft_core/test_raft_core tests/unit/raft_node/test_raft_node
-  tests/simulation/test_scenarios tests/simulation/test_simulation)
+  tests/simulation/scenarios_without_mutants tests/simulation/test_simulation)
 
 command -v llvm-cov-19 > /dev/null ||
   { echo "coverage: llvm-cov-19 is missing; run scripts/setup.sh ci" >&2; exit 1; }
@@ -23,7 +23,7 @@ if [[ ! -e $build/build.ninja ]]; then
   CC=clang-19 CXX=clang++-19 CXX_LD=${CXX_LD:-mold} meson setup "$build" \
     -Dtests=true -Dportable=false -Dbuildtype=plain -Doptimization=1 > build-logs/coverage.log \
     -Dunity=on -Dunity_size=100 \
-    '-Dcpp_args=-fprofile-instr-generate -fcoverage-mapping -DRAFT_MUTANTS' \
+    '-Dcpp_args=-fprofile-instr-generate -fcoverage-mapping -DCOVERAGE_COUNTERS' \
     '-Dcpp_link_args=-fprofile-instr-generate'
 fi
 jobs=$(scripts/jobs.sh)
@@ -33,7 +33,7 @@ profiles=() objects=()
 for test in "${tests[@]}"; do
   profile=$build/$(basename "$test").profraw
   arguments=()
-  [[ $test == */test_scenarios ]] && arguments=('--test-case=golden traces*,every scenario passes*')
+  [[ $test == */scenarios_* ]] && arguments=('--test-case=golden traces*,every scenario passes*')
   LLVM_PROFILE_FILE=$profile "$build/$test" "${arguments[@]}" > "$build/test.log" 2>&1 ||
     { tail -n 40 "$build/test.log"; echo "failed: $test"; exit 1; }
   profiles+=("$profile")

@@ -6,6 +6,7 @@ if get_option('b_sanitize') == 'thread'
 endif
 subdir('unit')
 subdir('library')
+subdir('mutants')
 subdir('simulation')
 subdir('search')
 subdir('fuzz')

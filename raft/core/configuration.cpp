@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "raft/core/mutant.hpp"
 
 namespace raft {
 namespace {
@@ -18,7 +17,7 @@ constexpr std::size_t member_bytes_min = 22;  // with an empty address
 
 bool is_of(const Member& member, const ProcessInfo& process) {
   return member.incarnation == 0 || process.incarnation == 0 ||
-         member.incarnation == process.incarnation || MUTANT(incarnation_is_ignored);
+         member.incarnation == process.incarnation;
 }
 
 bool Configuration::is_voter(NodeId id) const {

@@ -2,8 +2,6 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "base/mutant.hpp"
-#include "raft/core/mutant.hpp"
 #include "raft/core/node.hpp"
 
 namespace raft {
@@ -59,7 +57,6 @@ void RaftCore::on_committed_elsewhere(const LogPosition& position) {
 
 // Stickiness (thesis §4.2.3): a node that hears from a leader helps nobody to replace it.
 bool RaftCore::hears_leader() const {
-  if (MUTANT(votes_despite_leader)) return false;
   if (is_leader()) return true;
   return leader_ && !leader_connection_broken_ &&
          election_elapsed_ticks_ < options_.election_timeout_ticks;
@@ -136,7 +133,7 @@ void RaftCore::campaign(bool transfer) {
 }
 
 void RaftCore::begin_pre_vote() {
-  if (!MUTANT(deposed_leader_is_shunned)) leader_ = NodeId();
+  leader_ = NodeId();
   PreCandidate candidate;
   candidate.votes[id()] = true;
   if (const auto* timed_out = std::get_if<Candidate>(&role_)) candidate.candidacy = *timed_out;
@@ -178,7 +175,7 @@ bool RaftCore::is_bootstrapping() const {
 // voters do not change, so this configuration need not wait for a commit in the leader's term.
 // REQUIRES: this node is a candidate that has won.
 std::optional<Configuration> RaftCore::first_configuration() const {
-  if (!is_bootstrapping() || MUTANT(first_entry_is_empty)) return std::nullopt;
+  if (!is_bootstrapping()) return std::nullopt;
   Configuration first = membership_.current();
   if (first.voter_count() == 1) return std::nullopt;
   for (const auto& [voter, incarnation] : std::get<Candidate>(role_).incarnations)
@@ -194,9 +191,8 @@ void RaftCore::count_votes() {
     const auto it = votes.find(voter);
     return it == votes.end() ? unknown : it->second;
   };
-  Configuration configuration = membership_.current();
-  if (MUTANT(joint_needs_one_half)) configuration.joint = false;
-  const bool founds = is_bootstrapping() && !MUTANT(majority_bootstraps);
+  const Configuration& configuration = membership_.current();
+  const bool founds = is_bootstrapping();
   const auto wins = [&](bool unknown) {
     const auto granted = [&](NodeId voter) { return answer(voter, unknown); };
     if (!founds) return has_quorum(configuration, granted);
@@ -215,20 +211,16 @@ void RaftCore::count_votes() {
 }
 
 void RaftCore::handle(NodeId from, Term term, const RequestVote& request) {
-  if (MUTANT(pre_vote_clears_vote) && request.pre_vote) vote_ = NodeId();
-  const bool not_voted = vote_ == from || (!vote_ && !leader_) || MUTANT(votes_twice);
-  if (MUTANT(learner_refuses_vote) && !membership_.current().is_voter(id())) return;
+  const bool not_voted = vote_ == from || (!vote_ && !leader_);
   const bool as_good =
       up_to_date(request.last_log, log_.last()) && up_to_date(request.last_log, lost_);
-  const bool grant = may_vote() &&
-                     (as_good || MUTANT(votes_for_shorter_log)) &&
+  const bool grant = may_vote() && as_good &&
                      (request.pre_vote ? term > term_ || not_voted : not_voted && !is_leader());
   if (grant && !request.pre_vote) {
     vote_ = from;
     reset_election_timer();
     send_after_persist(from, RequestVoteResponse{false, true});
   } else {
-    if (MUTANT(pre_vote_resets_timer) && grant) reset_election_timer();
     send_with_term(from, grant ? term : term_, RequestVoteResponse{request.pre_vote, grant});
   }
 }
@@ -240,10 +232,6 @@ void RaftCore::handle(NodeId from, const ProcessInfo& voter,
   if (!continue_candidacy(from, response)) return;
   auto* pre_candidate = std::get_if<PreCandidate>(&role_);
   auto* candidate = std::get_if<Candidate>(&role_);
-  if (MUTANT(pre_vote_counts_as_vote) && candidate != nullptr && response.pre_vote) {
-    candidate->votes.emplace(from, response.granted);
-    return count_votes();
-  }
   if (response.pre_vote ? pre_candidate == nullptr : candidate == nullptr) return;
   auto& votes = response.pre_vote ? pre_candidate->votes : candidate->votes;
   votes.emplace(from, response.granted);
@@ -258,8 +246,7 @@ void RaftCore::handle(NodeId from, const ProcessInfo& voter,
 // election after a network failure.)
 bool RaftCore::continue_candidacy(NodeId voter, const RequestVoteResponse& response) {
   auto* waiting = std::get_if<PreCandidate>(&role_);
-  if (waiting == nullptr || !waiting->candidacy || waiting->candidacy->votes.contains(voter) ||
-      NODE_MUTANT(election_ignores_slow_disks))
+  if (waiting == nullptr || !waiting->candidacy || waiting->candidacy->votes.contains(voter))
     return true;
   if (response.pre_vote) {
     if (response.granted) send_after_persist(voter, RequestVote{log_.last(), false, false});
@@ -326,7 +313,6 @@ void RaftCore::become_leader() {
   ASSERT(std::holds_alternative<Candidate>(role_));
   const auto first = first_configuration();
   leader_ = id();
-  if (MUTANT(term_raised_after_winning)) ++term_;
   Leader leader;
   leader.term_start = log_.last_index() + 1;
   for (Index index = commit_ + 1; index <= log_.last_index(); ++index)
@@ -348,7 +334,6 @@ bool RaftCore::accept_term(const Message& message) {
   const auto* vote = std::get_if<RequestVote>(&message.body);
   const auto* vote_response = std::get_if<RequestVoteResponse>(&message.body);
   if (vote != nullptr) tell_if_removed(message.from);
-  if (MUTANT(deposed_leader_is_shunned) && vote != nullptr && leader_ == message.from) return false;
   if (vote != nullptr && !vote->leadership_transfer && message.term > term_ && hears_leader() &&
       leader_ != message.from)
     return false;
@@ -378,7 +363,6 @@ bool RaftCore::accept_term(const Message& message) {
 // A sender of an earlier term must learn of ours, or it would neither lead nor follow for ever
 // (tests/simulation/scenarios, 05).
 void RaftCore::answer_lower_term(const Message& message) {
-  if (MUTANT(lower_term_is_ignored)) return;
   if (const auto* vote = std::get_if<RequestVote>(&message.body))
     send(message.from, RequestVoteResponse{vote->pre_vote, false});
   else if (std::holds_alternative<AppendEntries>(message.body) ||

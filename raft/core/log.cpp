@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "raft/core/mutant.hpp"
 
 namespace raft {
 namespace {
@@ -53,13 +52,8 @@ std::vector<Entry> Log::slice(Index from, Index last, std::size_t bytes_max) con
   for (Index index = from; index <= std::min(last, last_index()); ++index) {
     const Entry& entry = at(index);
     bytes += entry.data->size();
-    if (!out.empty() && bytes > bytes_max) {
-      if (!MUTANT(oversized_append_skips)) break;
-      bytes -= entry.data->size();
-      continue;
-    }
+    if (!out.empty() && bytes > bytes_max) break;
     out.push_back(entry);
-    if (MUTANT(oversized_append_skips)) out.back().index = from + (out.size() - 1);
   }
   return out;
 }
@@ -78,7 +72,7 @@ void Log::truncate_from(Index index) {
     bytes_ -= bytes_of(entries_.back());
     entries_.pop_back();
   }
-  if (!MUTANT(overwritten_is_not_rewritten)) handed_out_ = std::min(handed_out_, index - 1);
+  handed_out_ = std::min(handed_out_, index - 1);
   persisted_ = std::min(persisted_, index - 1);
   ++truncations_;
 }
@@ -111,10 +105,6 @@ std::vector<Entry> Log::take_unwritten() {
 }
 
 bool Log::on_persisted(const PersistToken& token) {
-  if (MUTANT(overwritten_write_counts)) {
-    persisted_ = std::max(persisted_, std::min(token.last.index, last_index()));
-    return true;
-  }
   if (token.truncations != truncations_) return false;
   ASSERT(token.last.index <= last_index());
   persisted_ = std::max(persisted_, token.last.index);

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "raft/core/mutant.hpp"
 
 namespace raft {
 
@@ -14,7 +13,7 @@ const Configuration& Membership::at(Index index) const {
 }
 
 void Membership::append(const LogPosition& position, Configuration configuration) {
-  ASSERT(is_mutant_active() || position.index > current_index());
+  ASSERT(position.index > current_index());
   history_.push_back({position, std::move(configuration)});
 }
 
@@ -23,9 +22,7 @@ void Membership::truncate_from(Index index) {
 }
 
 void Membership::compact(Index index) {
-  while (history_.size() > 1 &&
-         (history_[1].position.index <= index || MUTANT(rollback_configuration_compacted)))
-    history_.pop_front();
+  while (history_.size() > 1 && history_[1].position.index <= index) history_.pop_front();
 }
 
 void Membership::reset(const LogPosition& position, Configuration configuration) {
@@ -38,7 +35,7 @@ Configuration with_learner(const Configuration& from, NodeId id, const std::stri
   Member member;
   member.address = address;
   member.promote = true;
-  if (!MUTANT(new_member_lowers_version)) member.command_version = from.command_version();
+  member.command_version = from.command_version();
   to.members[id] = member;
   return to;
 }

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "raft/core/mutant.hpp"
 #include "raft/core/node.hpp"
 
 namespace raft {
@@ -11,9 +10,8 @@ std::optional<Refusal> RaftCore::refuse_change(const Leader* leader) const {
   if (leader == nullptr) return Refusal::not_leader;
   if (leader->transfer_target) return Refusal::transferring;
   // Erratum of the thesis: no change before an entry of the own term is committed.
-  if (!term_committed() && !MUTANT(change_before_term_commit)) return Refusal::not_ready;
-  if (membership_.current().joint ||
-      (membership_.current_index() > commit_ && !MUTANT(change_during_change)))
+  if (!term_committed()) return Refusal::not_ready;
+  if (membership_.current().joint || membership_.current_index() > commit_)
     return Refusal::change_in_progress;
   return std::nullopt;
 }
@@ -58,7 +56,7 @@ void RaftCore::note_process(NodeId peer, const ProcessInfo& process) {
   Progress* progress = progress_of(peer);
   if (progress == nullptr || process.incarnation == 0 || progress->process == process) return;
   const std::uint64_t before = progress->process.incarnation;
-  if (before != 0 && before != process.incarnation && !MUTANT(progress_id_is_ignored)) {
+  if (before != 0 && before != process.incarnation) {
     leader_role()->progress.erase(peer);
     on_configuration_changed();
     progress = progress_of(peer);
@@ -202,14 +200,13 @@ void RaftCore::step_down_removed(Leader& leader) {
 
 void RaftCore::tell_departed(Leader& leader) {
   for (const NodeId peer : leader.departed)
-    if (!MUTANT(removed_is_not_told)) send(peer, NotMember{{commit_, *log_.term_at(commit_)}});
+    send(peer, NotMember{{commit_, *log_.term_at(commit_)}});
   leader.departed.clear();
 }
 
 // A node that was removed while it was away does not know: its elections would never end.
 void RaftCore::tell_if_removed(NodeId sender) {
   const Configuration& committed = membership_.at(commit_);
-  if (MUTANT(removed_is_not_told)) return;
   if (committed.members.empty() || committed.contains(sender) ||
       membership_.current().contains(sender))
     return;

@@ -317,7 +317,6 @@ class RaftCore {
   Leader* leader_role() { return std::get_if<Leader>(&role_); }
   const Leader* leader_role() const { return std::get_if<Leader>(&role_); }
   bool term_committed() const;
-  HardState hard_state_to_write(const Ready& ready) const;
   void send(NodeId to, MessageBody body) { send_with_term(to, term_, std::move(body)); }
   void send_with_term(NodeId to, Term term, MessageBody body);
   void send_after_persist(NodeId to, MessageBody body);

@@ -1,6 +1,5 @@
 // Linearizable reads without a log entry: ReadIndex, thesis §6.4.
 #include "base/assert.hpp"
-#include "raft/core/mutant.hpp"
 #include "raft/core/node.hpp"
 
 namespace raft {
@@ -33,7 +32,7 @@ void RaftCore::handle(NodeId, const ReadIndexResponse& response) {
 // committed entry yet does not know the commit index: its reads wait (etcd 7332).
 void RaftCore::begin_read_round(Leader& leader) {
   if (!leader.reads.has_open()) return;
-  if (!term_committed() && !MUTANT(read_before_term_commit)) return;
+  if (!term_committed()) return;
   leader.reads.begin_round(commit_);
   send_heartbeats(leader);
   answer_reads(leader);  // a single voter is its own quorum
@@ -58,8 +57,7 @@ void RaftCore::answer_reads(Leader& leader) {
     return has_counting_quorum(leader, [&](NodeId peer) {
       if (peer == id()) return true;
       const Progress& progress = leader.progress.at(peer);
-      if (MUTANT(any_answer_confirms_read) && progress.heard) return true;
-      return progress.read_round >= round || MUTANT(read_without_quorum);
+      return progress.read_round >= round;
     });
   };
   for (const auto& read : leader.reads.take_confirmed(confirmed)) answer_read(read, true);

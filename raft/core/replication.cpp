@@ -5,9 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/coverage.hpp"
-#include "base/mutant.hpp"
 #include "raft/core/entry_size.hpp"
-#include "raft/core/mutant.hpp"
 #include "raft/core/node.hpp"
 
 namespace raft {
@@ -33,7 +31,7 @@ void RaftCore::tick_leader(Leader& leader) {
       return peer == id() || leader.progress.at(peer).recently_active;
     });
     for (auto& [peer, progress] : leader.progress) progress.recently_active = false;
-    if (!heard && !MUTANT(leads_without_quorum)) {
+    if (!heard) {
       become_follower(term_, NodeId());
       return note_role(RoleEvent::leads_no_more, RoleCause::no_quorum, NodeId());
     }
@@ -125,22 +123,20 @@ void RaftCore::send_heartbeats(Leader& leader) {
 // The largest index that a quorum holds durably: in a joint configuration, one of each half.
 Index RaftCore::quorum_match(const Leader& leader) const {
   const auto match_of = [&](NodeId peer) {
-    if (peer == id())
-      return MUTANT(leader_counts_unwritten) ? log_.last_index() : log_.persisted();
+    if (peer == id()) return log_.persisted();
     return counts(leader, peer) ? leader.progress.at(peer).match() : Index();
   };
   const auto half = [&](bool Member::*votes) {
     std::array<Index, members_max> matches;
     std::size_t count = 0;
     for (const auto& [peer, member] : membership_.current().members)
-      if (member.*votes || (MUTANT(learner_counts_for_commit) && member.learner()))
-        matches[count++] = match_of(peer);
+      if (member.*votes) matches[count++] = match_of(peer);
     ASSERT(count > 0);
     std::sort(matches.begin(), matches.begin() + count);
     return matches[(count - 1) / 2];
   };
   const Index incoming = half(&Member::voter);
-  if (!membership_.current().joint || MUTANT(joint_needs_one_half)) return incoming;
+  if (!membership_.current().joint) return incoming;
   return std::min(incoming, half(&Member::outgoing));
 }
 
@@ -148,13 +144,13 @@ void RaftCore::advance_commit(Leader& leader) {
   const Index index = quorum_match(leader);
   // Raft §5.4.2: only an entry of the own term is committed by counting.
   if (index <= commit_) return;
-  if (log_.term_at(index) != term_ && !MUTANT(commits_earlier_term)) return;
+  if (log_.term_at(index) != term_) return;
   commit_to(index);
   on_committed_as_leader(leader);
 }
 
 void RaftCore::commit_to(Index index) {
-  ASSERT(index >= commit_ && (is_mutant_active() || index <= log_.last_index()));
+  ASSERT(index >= commit_ && index <= log_.last_index());
   if (auto* leader = leader_role())
     for (Index committed = commit_ + 1; committed <= index; ++committed) {
       const Entry& entry = log_.at(committed);
@@ -184,21 +180,19 @@ void RaftCore::handle(NodeId from, const AppendEntriesResponse& response) {
   COVER_IF(old_acknowledgement_in_transfer, progress->state() == Progress::State::snapshot &&
                                                 !response.rejected &&
                                                 response.index < log_.compacted().index);
-  if (progress->id() != response.progress_id && !MUTANT(progress_id_is_ignored)) return;
+  if (progress->id() != response.progress_id) return;
   progress->recently_active = progress->heard = true;
   progress->disconnected = false;
   progress->ticks_since_heard = 0;
   if (response.rejected) {
     // What it acknowledged is gone there (its disk lost it), or the answer is late: it proves anew
     // what it has, under a new number, so that no earlier answer counts.
-    if (response.index <= progress->match() && progress->state() != Progress::State::snapshot &&
-        !MUTANT(progress_id_is_ignored)) {
+    if (response.index <= progress->match() && progress->state() != Progress::State::snapshot) {
       leader_role()->progress.erase(from);
       return on_configuration_changed();
     }
-    Index agreement =
+    const Index agreement =
         log_.last_index_with_term_at_most(response.hint.term, response.hint.index);
-    if (guesses_too_low()) agreement = std::max(progress->match(), log_.compacted().index);
     const bool pipelined = progress->state() == Progress::State::replicate;
     // Everything behind it in the pipeline will be rejected as well, and is sent anew: under a new
     // number, or each of those answers would have it all sent once more.
@@ -253,11 +247,6 @@ void RaftCore::on_snapshot_sent(NodeId peer, Index index, bool arrived) {
 void RaftCore::handle(NodeId from, const AppendEntries& request) {
   if (is_leader()) return;  // nobody else leads in our term
   heard_from_leader(from);
-  if (MUTANT(compacted_is_conflict) && request.previous.index < log_.compacted().index) {
-    log_.truncate_from(log_.first_index());
-    membership_.truncate_from(log_.first_index());
-    commit_ = applied_ = log_.compacted().index;
-  }
   // What is committed here equals the leader's log, even where it is compacted away.
   if (request.previous.index + request.entries.size() < commit_) {
     matched_ = std::max(matched_, commit_);
@@ -266,7 +255,6 @@ void RaftCore::handle(NodeId from, const AppendEntries& request) {
   }
   if (request.previous.index < commit_ || log_.matches(request.previous))
     return accept_entries(request);
-  if (MUTANT(rejected_append_commits)) commit_to(std::max(commit_, request.commit));
   const Index limit = std::min(request.previous.index, log_.last_index());
   const Index hint = log_.last_index_with_term_at_most(request.previous.term, limit);
   send(from, AppendEntriesResponse{request.progress_id, true, request.previous.index,
@@ -275,14 +263,10 @@ void RaftCore::handle(NodeId from, const AppendEntries& request) {
 
 // REQUIRES: the log agrees with the leader's at request.previous.
 void RaftCore::accept_entries(const AppendEntries& request) {
-  if (MUTANT(stale_append_truncates) && request.previous.index >= log_.compacted().index) {
-    log_.truncate_from(request.previous.index + 1);
-    membership_.truncate_from(request.previous.index + 1);
-  }
   // Two leaders have committed different entries there: disks were set back, or lost what they had
   // acknowledged. None of it is taken, nor acknowledged.
   for (const Entry& entry : request.entries) {
-    if (entry.index > commit_ || is_mutant_active()) break;
+    if (entry.index > commit_) break;
     if (entry.index <= log_.compacted().index || log_.term_at(entry.index) == entry.term) continue;
     contradiction_ = entry.index;
     return;
@@ -295,9 +279,9 @@ void RaftCore::accept_entries(const AppendEntries& request) {
         (entry.index <= known || *log_.at(entry.index).data == *entry.data))
       continue;
     if (entry.index <= log_.last_index()) {
-      ASSERT(is_mutant_active() || entry.index > commit_);
+      ASSERT(entry.index > commit_);
       log_.truncate_from(entry.index);
-      if (!MUTANT(configuration_not_rolled_back)) membership_.truncate_from(entry.index);
+      membership_.truncate_from(entry.index);
     }
     log_.append(entry);
     if (entry.kind == EntryKind::configuration) {
@@ -307,15 +291,10 @@ void RaftCore::accept_entries(const AppendEntries& request) {
     }
   }
   // Only what this message proved is acknowledged and committed (tests/simulation/scenarios, 10).
-  Index proven = request.previous.index + request.entries.size();
+  const Index proven = request.previous.index + request.entries.size();
   matched_ = std::max(matched_, proven);
-  if (MUTANT(commits_beyond_message) && request.commit > commit_)
-    commit_to(std::min(request.commit, log_.last_index()));
   if (request.commit > commit_) commit_to(std::max(commit_, std::min(request.commit, proven)));
-  if (MUTANT(acknowledges_own_last)) proven = log_.last_index();
-  const AppendEntriesResponse response{request.progress_id, false, proven, {}};
-  if (MUTANT(acknowledges_before_write)) return send(leader_, response);
-  send_after_persist(leader_, response);
+  send_after_persist(leader_, AppendEntriesResponse{request.progress_id, false, proven, {}});
 }
 
 void RaftCore::handle(NodeId from, const Heartbeat& heartbeat) {
@@ -334,9 +313,8 @@ void RaftCore::handle(NodeId from, const InstallSnapshot& request) {
   heard_from_leader(from);
   const LogPosition last = request.meta.last;
   COVER_IF(snapshot_older_than_applied, last.index < applied_);
-  const bool goes_back = NODE_MUTANT(old_snapshot_is_installed) && last.index < applied_;
-  if (last.index > commit_ || goes_back) {
-    if (log_.matches(last) && !goes_back) {
+  if (last.index > commit_) {
+    if (log_.matches(last)) {
       commit_to(last.index);  // the log is whole up to there: keep its tail
     } else {
       COVER_IF(log_beyond_snapshot, log_.last_index() > last.index);

@@ -5,7 +5,6 @@
 
 #include "base/assert.hpp"
 #include "base/coverage.hpp"
-#include "base/mutant.hpp"
 #include "raft/node/envelope.hpp"
 
 namespace raft {
@@ -87,15 +86,14 @@ void Driver::tick(const ClockReading& now) {
 
 void Driver::tick_core() {
   for (const NodeId peer : std::exchange(arriving_from_, {}))
-    if (histories_.is_open(peer) && !NODE_MUTANT(arriving_bytes_are_ignored))
-      core_.on_bytes_arriving(peer);
+    if (histories_.is_open(peer)) core_.on_bytes_arriving(peer);
   // A candidate's requests wait for its disk, so slow disks make rivals likely. Two rivals
   // would start a new term together while the deciding voter, which may need two writes, is busy.
   // The delay outlasts the measurement of the own write for as long as a disk is stalled.
   const auto is_stalled = [this](const auto& one) { return storage_watch_.is_stalled(one.first); };
   const bool keeps_delay = !core_.leader() && !is_writing_vote() &&
                            std::ranges::any_of(core_.configuration().members, is_stalled);
-  if (!keeps_delay && !NODE_MUTANT(election_ignores_slow_disks))
+  if (!keeps_delay)
     core_.set_election_delay(static_cast<unsigned>(2 * storage_watch_.own_write_ticks()));
   if (!is_writing_vote() && !abstains()) core_.tick();
   // The order of the responses shows an idle leader which successor is the quickest.
@@ -114,7 +112,7 @@ bool Driver::abstains() const {
 // Returns true while an undecided election waits for this node's disk. The node then neither times
 // out nor responds to pre-votes, so only a quorum that does not need it can start another term.
 bool Driver::is_writing_vote() const {
-  if (core_.leader() || NODE_MUTANT(election_ignores_slow_disks)) return false;
+  if (core_.leader()) return false;
   const auto is_vote = [](const Message& message) {
     return std::holds_alternative<RequestVoteResponse>(message.body);
   };
@@ -170,7 +168,7 @@ void Driver::leave_stalled_storage(HandOverCause cause) {
              return peer.id == voter && storage_watch_.is_better_off(voter);
            });
   };
-  if (cause == HandOverCause::disk_stalled && !NODE_MUTANT(needed_leader_hands_over) &&
+  if (cause == HandOverCause::disk_stalled &&
       !(core_.can_do_without(core_.id()) && has_quorum(core_.configuration(), is_fast)))
     return;
   if (!transfer_to(target, cause)) return;
@@ -274,10 +272,7 @@ void Driver::handle_driver_message(Message& message) {
     member_changes_.on_silent(*silent);
   } else if (const auto* changed = std::get_if<ChangeMembersResponse>(&message.body)) {
     member_changes_.on_response(*changed);
-  } else if (auto* appended = std::get_if<AppendEntriesResponse>(&message.body)) {
-    if (NODE_MUTANT(late_ack_counts_for_snapshot) && !appended->rejected && sender_.active() &&
-        message.from == sender_.peer())
-      *appended = {core_.progress_id(message.from), false, *sender_.needed_after(), {}};
+  } else if (const auto* appended = std::get_if<AppendEntriesResponse>(&message.body)) {
     core_.step(message);
     // Where the log was cut further meanwhile, the next snapshot is asked for at once.
     if (sender_.on_appended(message.from, *appended))
@@ -286,7 +281,7 @@ void Driver::handle_driver_message(Message& message) {
     // Only with its bytes here can the core take it; the sender repeats itself until then.
     const bool needed = message.term >= core_.term() && install->meta.last.index > core_.commit();
     if (installing_) return receiver_.tell_complete(message.from, install->meta.last);
-    if (needed && !receiver_.complete(install->meta.last) && !NODE_MUTANT(incomplete_is_installed))
+    if (needed && !receiver_.complete(install->meta.last))
       return receiver_.tell_missing(message.from, *install);
     core_.step(message);
     // At once: a chunk of another snapshot must not take the place of these bytes any more.
@@ -394,8 +389,6 @@ bool Driver::append_own(std::vector<Proposal> proposals, const ClockReading& now
 void Driver::forward_own(std::vector<Proposal> proposals) {
   if (proposals.empty()) return;
   proposals_.forwarded(proposals, core_.leader());
-  if (NODE_MUTANT(forwards_twice))
-    output_.messages.push_back({core_.id(), core_.leader(), Term(), ForwardProposals{proposals}});
   output_.messages.push_back(
       {core_.id(), core_.leader(), Term(), ForwardProposals{std::move(proposals)}});
 }
@@ -440,9 +433,6 @@ void Driver::ask_reads() {
     it = reads_asked_.erase(it);
   }
   std::erase_if(reads_new_, is_over);
-  if (NODE_MUTANT(read_without_asking))
-    for (const WaitingRead& read : std::exchange(reads_new_, {}))
-      reads_known_.emplace(core_.commit(), read);
   if (reads_new_.empty()) return;
   const std::uint64_t context = next_read_context_;
   if (!core_.read_index(context)) return;
@@ -451,10 +441,7 @@ void Driver::ask_reads() {
 }
 
 void Driver::answer_reads() {
-  const bool too_early = NODE_MUTANT(reads_while_installing) && installing_;
-  const Index known = too_early ? core_.applied() : applied_;
-  while (!reads_known_.empty() &&
-         (reads_known_.begin()->first <= known || NODE_MUTANT(reads_ahead_of_apply))) {
+  while (!reads_known_.empty() && reads_known_.begin()->first <= applied_) {
     output_.reads.push_back({reads_known_.begin()->second.id, true});
     reads_known_.erase(reads_known_.begin());
   }
@@ -505,8 +492,7 @@ void Driver::tell_role() {
 void Driver::take_ready() {
   Ready ready = core_.take_ready();
   for (Message& message : ready.messages) output_.messages.push_back(std::move(message));
-  if (ready.hard_state && !NODE_MUTANT(hard_state_not_written))
-    gathered_.hard_state = ready.hard_state;
+  if (ready.hard_state) gathered_.hard_state = ready.hard_state;
   if (ready.snapshot) {
     gathered_.snapshot = ready.snapshot;
     gathered_.entries.clear();
@@ -517,20 +503,15 @@ void Driver::take_ready() {
   if (!ready.entries.empty()) {
     auto& entries = gathered_.entries;
     // What gathered and was cut from the log since then must not be written after all.
-    while (!entries.empty() && entries.back().index >= ready.entries.front().index &&
-           !NODE_MUTANT(gathered_not_truncated))
+    while (!entries.empty() && entries.back().index >= ready.entries.front().index)
       entries.pop_back();
     entries.insert(entries.end(), std::make_move_iterator(ready.entries.begin()),
                    std::make_move_iterator(ready.entries.end()));
   }
   if (ready.compacted) gathered_.compacted = ready.compacted;
   if (ready.token) gathered_token_ = ready.token;
-  for (Message& message : ready.messages_after_persist) {
-    if (NODE_MUTANT(messages_before_write) && message.to != core_.id())
-      output_.messages.push_back(std::move(message));
-    else
-      gathered_messages_.push_back(std::move(message));
-  }
+  for (Message& message : ready.messages_after_persist)
+    gathered_messages_.push_back(std::move(message));
   for (const Entry& entry : ready.committed) apply(entry);
   for (const ReadState& state : ready.reads) {
     const auto it = reads_asked_.find(state.context);
@@ -548,7 +529,7 @@ void Driver::take_ready() {
 }
 
 void Driver::begin_persist() {
-  if (writing_ || (installing_ && !NODE_MUTANT(log_emptied_before_state))) return;
+  if (writing_ || installing_) return;
   if (gathered_.empty()) {
     // Everything those messages wait for is durable already.
     std::vector<Message> messages = std::exchange(gathered_messages_, {});
@@ -611,8 +592,7 @@ void Driver::compact_log() {
   const std::uint64_t kept = options_.log_entries_kept;
   const bool is_large = log.bytes() > options_.log_bytes_max;
   if (!is_large && last - compacted < 2 * kept) return;
-  const Index durable = NODE_MUTANT(cut_without_state) ? core_.applied() : state_durable_;
-  const Index possible = std::min(durable, core_.applied());
+  const Index possible = std::min(state_durable_, core_.applied());
   if (is_large) {
     const Index half = compacted + (last - compacted + 1) / 2;
     if (possible >= half) core_.compact(half);
@@ -651,8 +631,7 @@ void Driver::receive_chunk(const Message& message, const SnapshotChunk& chunk) {
   COVER_IF(second_snapshot_during_install, is_new && installing_);
   COVER_IF(chunk_of_committed_snapshot, !is_new);
   receiver_.on_chunk(message.from, chunk, is_new && !installing_);
-  if (is_new && !(installing_ && NODE_MUTANT(second_snapshot_is_taken))) return;
-  if (NODE_MUTANT(old_snapshot_is_only_rejected)) return;
+  if (is_new) return;
   // The leader does not know how much this node has, for example because the acknowledgement of an
   // installation was lost. It sends no entries until it knows, so the core acknowledges its commit.
   core_.step({message.from, message.to, message.term,
@@ -690,10 +669,6 @@ void Driver::on_snapshot_installed() {
   proposals_.skipped(applied_);
   state_durable_ = std::max(state_durable_, applied_);
   COVER_IF(entries_during_install, core_.log().last_index() > applied_);
-  if (NODE_MUTANT(install_drops_later_entries)) {
-    take_ready();
-    gathered_.entries.clear();
-  }
 }
 
 }  // namespace raft

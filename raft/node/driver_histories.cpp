@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "base/crc32c.hpp"
-#include "base/mutant.hpp"
 #include "raft/node/driver.hpp"
 
 namespace raft {
@@ -33,12 +32,10 @@ void Driver::on_latest_record(const Record& latest) {
 
 void Driver::hear_history(const Message& message, const HistoryNews& news) {
   histories_.receive(message.from, message.sender.run, news, message.sender.incarnation);
-  if (histories_.is_open(message.from, message.sender.run) &&
-      !histories_.is_outdated(message.from) && !NODE_MUTANT(less_does_not_wait))
+  if (histories_.is_open(message.from, message.sender.run) && !histories_.is_outdated(message.from))
     core_.on_committed_elsewhere(news.committed);
   follow_verdicts();
-  const bool is_taken_back = news.takes_back || NODE_MUTANT(sets_aside_without_quorum);
-  if (is_taken_back && histories_.verdict_on(message.from) == Verdict::rolled_back_here)
+  if (news.takes_back && histories_.verdict_on(message.from) == Verdict::rolled_back_here)
     output_.taken_back_by = message.from;
 }
 

@@ -6,7 +6,6 @@
 
 #include "base/assert.hpp"
 #include "base/coverage.hpp"
-#include "base/mutant.hpp"
 #include "raft/core/time_text.hpp"
 
 namespace raft {
@@ -229,9 +228,7 @@ bool Histories::is_hidden(const Other& other) {
 // node may still show the other node that it was rolled back.
 Verdict Histories::weigh(const Other& other) const {
   if (other.log_match == LogMatch::same) return Verdict::results_differ;
-  const auto& [ours, theirs] = *other.different;
-  if (NODE_MUTANT(only_dates_tell))
-    return ours.time_ms > theirs.time_ms ? Verdict::rolled_back_here : Verdict::rolled_back_there;
+  const Record& ours = other.different->first;
   const bool has_evidence = client_record_ && other.evidence;
   const bool may_wait =
       other.verdict == Verdict::none && ticks_ < *other.fork_found_tick + interval_;
@@ -337,7 +334,6 @@ std::optional<std::set<NodeId>> Histories::take_undecided() {
 // ---- queries ----
 
 bool Histories::is_open(NodeId id, std::uint64_t run) const {
-  if (NODE_MUTANT(histories_not_compared) || NODE_MUTANT(foreign_data_is_let_in)) return true;
   if (stands_aside()) return false;
   if (run == 0) return true;
   const auto other = others_.find(id);
@@ -366,10 +362,7 @@ bool Histories::is_outdated(NodeId id) const {
   });
 }
 
-bool Histories::stands_aside() const {
-  return (set_back_ && !NODE_MUTANT(set_back_goes_on)) ||
-         (!undecided_.empty() && !NODE_MUTANT(undecided_goes_on));
-}
+bool Histories::stands_aside() const { return set_back_ || !undecided_.empty(); }
 
 // Returns true if the other node was rolled back and the fork was found at least three intervals
 // ago. The delay is needed because the other node may only be lagging behind a third node on the

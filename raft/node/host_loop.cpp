@@ -5,8 +5,6 @@
 #include <cstdlib>
 #include <utility>
 
-#include "base/mutant.hpp"
-
 namespace raft {
 
 HostLoop::HostLoop(base::Logger& logger, const DriverOptions& options, DurableState durable,
@@ -130,10 +128,9 @@ void HostLoop::perform(Output output) {
     shell_.flush_messages();
   if (output.persist) {
     shell_.persist(std::move(*output.persist), [this] {
-      if (!NODE_MUTANT(answers_before_write)) driver_.on_persisted();
+      driver_.on_persisted();
       shell_.schedule_turn();
     });
-    if (NODE_MUTANT(answers_before_write)) driver_.on_persisted();
   }
   for (const AppliedEntry& entry : output.applied) {
     host_.apply(entry);

@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutant.hpp"
-
 namespace raft {
 namespace {
 
@@ -19,7 +17,7 @@ std::optional<std::int64_t> agreed(const Configuration& members, const ClockBase
       const auto said = says(id);
       return said && agrees(*said, *value);
     };
-    if (has_quorum(members, supports) || NODE_MUTANT(single_clock_moves_time)) best = value;
+    if (has_quorum(members, supports)) best = value;
   }
   return best;
 }

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/coverage.hpp"
-#include "base/mutant.hpp"
 #include "raft/node/envelope.hpp"
 
 namespace raft {
@@ -89,8 +88,7 @@ void Proposals::skipped(Index index) {
     const ProposalId own = appended_.begin()->second;
     appended_.erase(appended_.begin());
     COVER_IF(proposal_overtaken_by_snapshot, pending_.contains(own));
-    fail(own, NODE_MUTANT(overtaken_is_called_refused) ? ProposalFailure::refused
-                                                       : ProposalFailure::unknown);
+    fail(own, ProposalFailure::unknown);
   }
 }
 
@@ -109,9 +107,7 @@ void Proposals::tick(bool may_extend) {
       deadlines_.push_back({now_ticks_ + timeout_ticks_, it->first, extensions - 1});
     else if (it != pending_.end())
       fail(it->first,
-           it->second.stage == Stage::queued || NODE_MUTANT(unknown_is_called_refused)
-               ? ProposalFailure::refused
-               : ProposalFailure::unknown);
+           it->second.stage == Stage::queued ? ProposalFailure::refused : ProposalFailure::unknown);
     deadlines_.pop_front();
   }
   // The commands of those go, too, whether there is a leader that could take them or not.

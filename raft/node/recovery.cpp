@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "base/mutant.hpp"
 #include "raft/core/epoch.hpp"
 
 namespace raft {
@@ -84,7 +83,6 @@ PersistBatch finish_installation(LoadedLog& log, const SnapshotMeta& applied) {
     log.hard_state.term = applied.last.term;
     log.hard_state.vote = NodeId();
   }
-  if (NODE_MUTANT(reconcile_forgets_vote)) log.hard_state.vote = NodeId();
   log.hard_state.commit = applied.last.index;
   PersistBatch batch;
   batch.snapshot = applied;

@@ -1,12 +1,9 @@
 #include "raft/node/removal_check.hpp"
 
-#include "base/mutant.hpp"
-
 namespace raft {
 
 std::optional<Refusal> RemovalCheck::check(RaftCore& core, NodeId leaver) {
   silent_.clear();
-  if (NODE_MUTANT(removes_without_asking)) return std::nullopt;
   Configuration remaining = core.configuration();
   // No check is needed unless a leader removes a voter. If the removal is invalid, RaftCore refuses
   // it with a more specific reason.

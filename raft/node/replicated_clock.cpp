@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "base/mutant.hpp"
 
 namespace raft {
 namespace {
@@ -110,7 +109,6 @@ void ReplicatedClock::draw_to(std::optional<std::int64_t> at_least_base_ms,
 
 std::int64_t ReplicatedClock::lead(const ClockReading& now) {
   ASSERT(is_known_);
-  if (NODE_MUTANT(wall_clock_leads)) return std::max(floor_ms_, now.wall_ms);
   continue_from_floor(now);
   slew(now);
   return now_ms(now);
@@ -140,7 +138,6 @@ std::optional<std::int64_t> ReplicatedClock::time_to_advance_to(const ClockReadi
 
 std::int64_t ReplicatedClock::now_ms(const ClockReading& now) {
   begin(now);
-  if (NODE_MUTANT(wall_clock_leads)) return std::max(floor_ms_, now.wall_ms);
   return std::max(floor_ms_, now.monotonic_ms + base_ms_);
 }
 

@@ -5,7 +5,6 @@
 
 #include "base/coverage.hpp"
 #include "base/crc32c.hpp"
-#include "base/mutant.hpp"
 
 namespace raft {
 namespace {
@@ -83,7 +82,6 @@ void SnapshotSender::on_made(std::optional<SnapshotMeta> meta, std::uint64_t tot
     state_ = State::idle;
     return;
   }
-  if (!meta && NODE_MUTANT(failed_snapshot_blocks_sender)) return fail();
   if (!meta) {
     // There is no file, and nothing more to be heard of it.
     failed_ = peer_;
@@ -213,8 +211,7 @@ void SnapshotReceiver::on_chunk(NodeId from, const SnapshotChunk& chunk, bool wa
     work_.push_back(BeginReceive{total_bytes_});
     return;
   }
-  if ((chunk.offset != next_offset_ && !NODE_MUTANT(chunk_offset_unchecked)) ||
-      next_offset_ + chunk.data->size() > total_bytes_)
+  if (chunk.offset != next_offset_ || next_offset_ + chunk.data->size() > total_bytes_)
     return answer(false);
   held_ = {WriteChunk{chunk.offset, chunk.data}};
   write_next();

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/mutant.hpp"
-
 namespace raft {
 namespace {
 
@@ -42,7 +40,7 @@ void StorageWatch::measure(const HostState& state) {
     timed_during_snapshot_ = state.has_snapshot_to_send;
   }
   current_ = {now_ticks_ - write_began_tick_.value_or(now_ticks_), 0};
-  if (limits_.state_stall_ticks > 0 && !NODE_MUTANT(state_stall_is_ignored))
+  if (limits_.state_stall_ticks > 0)
     current_.state_ticks =
         std::max(now_ticks_ - timed_since_tick_, state.is_behind ? limits_.state_stall_ticks : 0);
   if (now_ticks_ % std::max<std::uint64_t>(1, delay_window_stalls * limits_.disk_stall_ticks) == 0)
@@ -95,8 +93,7 @@ bool StorageWatch::is_stalled(NodeId member) const {
 }
 
 bool StorageWatch::is_better_off(NodeId member) const {
-  return better_off_factor * severity(recent(member)) <= severity(current_) ||
-         NODE_MUTANT(slow_successor_is_chosen);
+  return better_off_factor * severity(recent(member)) <= severity(current_);
 }
 
 }  // namespace raft

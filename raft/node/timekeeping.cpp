@@ -4,7 +4,6 @@
 #include <cstdlib>
 
 #include "base/coverage.hpp"
-#include "base/mutant.hpp"
 #include "raft/node/envelope.hpp"
 
 namespace raft {
@@ -39,8 +38,7 @@ void Timekeeping::hear(const AppendEntries& append) {
 void Timekeeping::hear(Term term, const LeaderTime& time) {
   // Ignore messages from the leaders of earlier terms. A term above the core's term is accepted,
   // because this may be the first message from a new leader.
-  if (term < std::max(core_.term(), received_term_) && !NODE_MUTANT(earlier_leader_sets_time))
-    return;
+  if (term < std::max(core_.term(), received_term_)) return;
   if (std::exchange(received_term_, term) != term) received_leader_ms_.reset();
   received_leader_ms_ = std::max(received_leader_ms_.value_or(time.time_ms), time.time_ms);
 }
@@ -84,7 +82,7 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
     leads_since_tick_ = now_ticks_;
   }
   leads_ = core_.is_leader();
-  is_caught_up_ = leads_ && (has_applied_earlier_commands() || NODE_MUTANT(stamps_before_replay));
+  is_caught_up_ = leads_ && has_applied_earlier_commands();
   if (is_caught_up_ && !clock_.is_known()) agree(now);
   if (can_stamp()) clock_.continue_from_floor(now);
   // Send a clock report immediately if the leader has changed, or if is_known() or can_stamp() has
@@ -113,8 +111,6 @@ bool Timekeeping::has_applied_earlier_commands() const {
 // the time from the voters' estimates.
 void Timekeeping::agree(const ClockReading& now) {
   const Configuration& members = core_.configuration();
-  if (NODE_MUTANT(first_leader_believes_itself))
-    return clock_.agree(clock_.now_ms(now) - now.monotonic_ms, now);
   const auto says = [&](bool known) {
     return [&, known](NodeId id) { return members_.time_base(id, now.monotonic_ms, known); };
   };
@@ -171,8 +167,6 @@ std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
     lag_ms_ = by_ms;
     return std::nullopt;
   }
-  if (NODE_MUTANT(first_step_is_never_back) && by_ms < 0 && step_index_ == Index())
-    return std::nullopt;
   // Step to a time that is at least `lag_ms_` behind the wall clock. The remaining difference is
   // corrected gradually. The step does not move every deadline, so stepping all the way would make
   // the unmoved deadlines expire `lag_ms_` too early.

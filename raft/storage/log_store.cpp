@@ -6,7 +6,6 @@
 
 #include "base/assert.hpp"
 #include "base/crc32c.hpp"
-#include "base/mutant.hpp"
 #include "raft/storage/log_rows.hpp"
 #include "raft/storage/side_file.hpp"
 #include "sqlite/database.hpp"
@@ -317,8 +316,7 @@ std::string LogStore::Implementation::read_entries(std::vector<Entry>& entries) 
 // Adds what the row has of the log, which ends at `last`.
 std::string LogStore::Implementation::append_row(const LogRow& row, std::uint64_t crc,
                                                  std::vector<Entry>& entries) {
-  if (row.crc(meta.identity.cluster_id) != crc && !NODE_MUTANT(entry_checksum_unchecked))
-    return "wrong checksum";
+  if (row.crc(meta.identity.cluster_id) != crc) return "wrong checksum";
   auto decoded = decode(row);
   if (!decoded) return "the entries cannot be decoded";
   // A compaction may have ended within the first row; otherwise none has what another one has.
@@ -343,9 +341,8 @@ void LogStore::Implementation::compare_with_side_file(LoadedLog& loaded) {
   loaded.side_file_last = side->last;
   // A vote that was given is given: forgotten here, it would be given again to another candidate.
   HardState& hard_state = meta.hard_state;
-  if ((side->term > hard_state.term ||
-       (side->term == hard_state.term && side->vote && !hard_state.vote)) &&
-      !NODE_MUTANT(lost_vote_not_restored)) {
+  if (side->term > hard_state.term ||
+      (side->term == hard_state.term && side->vote && !hard_state.vote)) {
     hard_state.term = side->term;
     hard_state.vote = side->vote;
     begin.run();
@@ -372,7 +369,6 @@ void LogStore::Implementation::or_poison(Work work) {
   try {
     work();
   } catch (const sqlite::Error& error) {
-    if (NODE_MUTANT(failed_write_is_retried)) return;
     poison = sqlite::describe(path, format, error);
   } catch (const std::system_error& error) {
     poison = error.what();
@@ -458,10 +454,7 @@ void LogStore::Implementation::write(const PersistBatch& batch) {
   }
   begin.run();
   if (batch.snapshot) {
-    if (NODE_MUTANT(snapshot_keeps_later_rows))
-      delete_to.run(batch.snapshot->last.index.value(), last.index.value());
-    else
-      delete_from.run(std::uint64_t{0});
+    delete_from.run(std::uint64_t{0});
     meta.compacted = last = batch.snapshot->last;
     has_old_rows = false;
   }
@@ -486,7 +479,6 @@ void LogStore::Implementation::write(const PersistBatch& batch) {
       (batch.hard_state && !is_commit_in_row))
     write_meta();
   delete_compacted();
-  if (NODE_MUTANT(side_file_before_commit)) note_durable();
   commit.run();
   guard.after_commit();
   note_durable();
@@ -496,10 +488,6 @@ void LogStore::Implementation::write_entries(const std::vector<Entry>& entries) 
   const Index first = entries.front().index;
   ASSERT(first > meta.compacted.index && first <= last.index + 1);
   if (first <= last.index) cut_from(first);
-  if (NODE_MUTANT(truncation_in_own_transaction) && first <= last.index) {
-    commit.run();
-    begin.run();
-  }
   Index row_first = first;
   row_bytes.clear();
   for (std::size_t i = 0; i < entries.size(); ++i) {
@@ -566,7 +554,6 @@ void LogStore::Implementation::delete_compacted() {
 void LogStore::Implementation::note_durable() {
   const bool has_recovered = regressed_from && up_to_date(last, *regressed_from);
   if (has_recovered) regressed_from.reset();
-  if (NODE_MUTANT(side_file_not_written)) return;
   side_file->write({regressed_from.value_or(last), meta.hard_state.term, meta.hard_state.vote});
   if (has_recovered) side_file->sync();  // see side_file.hpp
 }

@@ -6,7 +6,6 @@
 #include "base/assert.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
-#include "base/mutant.hpp"
 
 namespace raft {
 
@@ -73,7 +72,6 @@ void get(base::Decoder& in, AppendEntries& body) {
   Index index = body.previous.index;
   if (body.entries.size() > std::numeric_limits<std::uint64_t>::max() - index.value()) in.fail();
   for (Entry& entry : body.entries) entry.index = ++index;
-  if (NODE_MUTANT(codec_drops_commit)) body.commit = Index();
 }
 
 void get(base::Decoder& in, SnapshotChunk& body) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
-#include "base/mutant.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/epoch.hpp"
 #include "raft/core/time_text.hpp"
@@ -23,9 +22,7 @@ bool printable(base::BytesView text) {
 // Says nothing of which of the two is to give way: each of them says this.
 std::optional<PeerRefusal> check_founding(const Handshake& self, const Handshake& other) {
   const Record &own = self.first_record, &its = other.first_record;
-  if (own.number == 0 || its.number == 0 || own.hash == its.hash ||
-      NODE_MUTANT(foreign_data_is_let_in))
-    return std::nullopt;
+  if (own.number == 0 || its.number == 0 || own.hash == its.hash) return std::nullopt;
   return PeerRefusal{
       RefusalReason::other_cluster,
       fmt::format("node {} has data of another cluster, created {}. The cluster of this node (node "
@@ -199,7 +196,6 @@ bool reports_upgrade(const Handshake& dialer, const Handshake& acceptor) {
 }
 
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard) {
-  if (NODE_MUTANT(clone_is_let_in)) return 0;
   if (reached_run != 0) return reached_run;
   return is_heard ? first_run : 0;
 }

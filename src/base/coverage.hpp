@@ -2,8 +2,8 @@
 // counter stays at zero, because the invariants were then never checked in that situation.
 //
 // To add a counter, add a row to the table and put COVER(name) or COVER_IF(name, condition) where
-// the situation occurs. The macros count only in the build with RAFT_MUTANTS. In every other build
-// they generate no code and do not evaluate the condition. Simulator code calls count() directly.
+// the situation occurs. The macros count only if COVERAGE_COUNTERS is defined. Otherwise they
+// generate no code and do not evaluate the condition. Simulator code calls count() directly.
 #pragma once
 
 #include <array>
@@ -91,7 +91,7 @@ inline void count(Situation situation, bool occurred = true) {
 
 }  // namespace base::coverage
 
-#ifdef RAFT_MUTANTS
+#ifdef COVERAGE_COUNTERS
 #define COVER_IF(name, condition) \
   ::base::coverage::count(::base::coverage::Situation::name, (condition))
 #else

@@ -51,8 +51,8 @@ ipam_variant_sources = files(
 ipam_lib = [static_library('ipam_core', ipam_sources, dependencies: [busy, base]),
   static_library('ipam_variants', ipam_variant_sources, dependencies: [busy, base])]
 
-# These sources use base/mutant.hpp, so the simulator compiles them a second time.
-ipam_mutable_sources = files(
+# This library is separate so that the simulator can replace it without compiling the others again.
+ipam_machine_sources = files(
   'keys/key_store.cpp', 'rules/upkeep/clock_decisions.cpp', 'rules/limits.cpp', 'state_machine.cpp')
 ipam = declare_dependency(dependencies: base, link_with: [ipam_lib,
-  static_library('ipam_mutable', ipam_mutable_sources, dependencies: [busy, base])])
+  static_library('ipam_machine', ipam_machine_sources, dependencies: [busy, base])])

@@ -6,7 +6,6 @@
 #include <stdexcept>
 
 #include "base/assert.hpp"
-#include "base/mutant.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/keys/key_store.hpp"
 #include "ipam/model/audit_chain.hpp"
@@ -33,7 +32,6 @@ StateMachine::StateMachine(StateMachine&&) noexcept = default;
 StateMachine& StateMachine::operator=(StateMachine&&) noexcept = default;
 
 void Decision::audit(std::string action, std::string resource, std::string details) {
-  if (TRIAL_DECISION(version)) details += " (as of version 2)";
   if (is_importing && ((rules.imports_merge_edits && action.ends_with("_updated")) ||
                        (rules.imports_have_one_rule && is_creation_of_addresses(action))))
     details += imported_mark;

@@ -6,8 +6,6 @@
 #include <algorithm>
 #include <system_error>
 
-#include "base/mutant.hpp"
-
 #include "sqlite/files.hpp"
 
 namespace sqlite {
@@ -93,8 +91,7 @@ std::string set_up(Connection& connection, const fs::path& path, const Format& f
   // SQLite makes the log at the next read, and lets pass that its directory could not be synced. So
   // it is made now, before make_durable().
   connection.integer("PRAGMA user_version");
-  connection.execute(NODE_MUTANT(commit_without_sync) ? "PRAGMA synchronous=NORMAL"
-                                                      : "PRAGMA synchronous=FULL");
+  connection.execute("PRAGMA synchronous=FULL");
   // No PRAGMA wal_autocheckpoint: it would take the place of the hook that counts the log's pages,
   // as the hook takes the place of what checkpoints by itself.
   connection.execute(
@@ -121,7 +118,7 @@ base::Result<Connection, std::string> open_database(FileSystem& files, const fs:
     connection.checkpoint_on_close(!files.exists(log) || files.file_size(log) == 0);
     if (std::string text = set_up(connection, path, format, check); !text.empty())
       return base::fail(text);
-    if (!NODE_MUTANT(open_believes_page_cache)) make_durable(files, path);
+    make_durable(files, path);
     return connection;
   } catch (const Error& error) {
     return base::fail(describe(path, format, error));

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "base/mutant.hpp"
 #include "sqlite/files.hpp"
 
 namespace state {
@@ -101,10 +100,6 @@ void Worker::perform_one(Append append, Moment now) {
     }
     uncommitted_.push_back(std::move(append));
     if (!is_repeatable()) uncommitted_.clear();
-    if (NODE_MUTANT(durable_before_commit) && durable_listener_)
-      post_([listener = durable_listener_, index = database_->position().index] {
-        listener(index);
-      });
     if (recent_changes_ >= changes_per_delay_max) commit_or_postpone();
   });
 }

@@ -122,6 +122,7 @@ CI = [
     Check('links', 'python3 tests/style/test_links.py', cores=0),
     Check('names', 'python3 tests/style/test_names.py', cores=0),
     Check('test runner', 'python3 tests/runner/test_runner.py', cores=0),
+    Check('planting of mutants', 'python3 tests/mutants/test_plant.py', cores=0),
     Check('script linters', 'python3 tests/style/lint.py --scripts', (SET_UP,), cores=0),
     BUILD,
     SERVER_BUILD,

@@ -8,7 +8,7 @@
 #include <stdexcept>
 
 #include "base/text.hpp"
-#include "raft/core/mutant.hpp"
+#include "tests/mutants/selection.hpp"
 #include "tests/search/search.hpp"
 #include "violation.hpp"
 
@@ -24,25 +24,22 @@ constexpr std::string_view usage = R"(usage: explore WORD...       run one searc
   bootstrap      start with empty disks instead of a leader
   slow_disks     make each disk write a step
   states=N       fail as unfinished after N states
-  mutant=NAME    enable a bug from raft/core/mutant.hpp
+  mutant=NAME    enable a bug from core.txt or search.txt in tests/mutants
   expect=NAME    succeed only if this property is violated
   replay=STEPS   take only these steps, and print them
 )";
 
 struct Job {
   Bounds bounds;
-  raft::Mutant mutant = raft::Mutant::none;
+  mutants::Number mutant = mutants::none;
   std::string expected = "complete";
   std::string path;
 };
 
-raft::Mutant parse_mutant(std::string_view wanted) {
-#define X(name) \
-  if (wanted == #name) return raft::Mutant::name;
-  RAFT_MUTANT_LIST(X)
-  RAFT_SEARCH_MUTANT_LIST(X)
-#undef X
-  throw std::invalid_argument(fmt::format("raft/core/mutant.hpp has no mutant '{}'", wanted));
+mutants::Number parse_mutant(std::string_view wanted) {
+  for (const auto level : {mutants::Level::core, mutants::Level::search})
+    if (const mutants::Number number = mutants::number_of(wanted, level)) return number;
+  throw std::invalid_argument(fmt::format("tests/mutants has no core mutant '{}'", wanted));
 }
 
 Job parse_job(std::string_view line) {
@@ -76,7 +73,7 @@ Job parse_job(std::string_view line) {
 // Returns whether the result was the expected one.
 bool run_line(std::string_view program, std::string_view line) {
   const Job job = parse_job(line);
-  raft::active_mutant = job.mutant;
+  mutants::active = job.mutant;
   if (!job.path.empty()) {
     const Replay replayed = replay(job.bounds, job.path);
     const bool holds = replayed.violated.empty();

@@ -9,7 +9,12 @@ simulator = declare_dependency(link_with: simulation_lib, dependencies: base,
 
 test('simulation', executable('test_simulation', 'simulation_test.cpp',
   dependencies: [usual, unit, simulator, raft_core]), timeout: 300)
+scenario_arguments = '-DTESTS="' + meson.project_source_root() / 'tests' + '"'
 test('scenarios', executable('test_scenarios', 'scenario_test.cpp',
-  dependencies: [usual, unit, simulator, raft_core_mutants],
-  cpp_args: '-DTESTS="' + meson.project_source_root() / 'tests' + '"'), timeout: 600)
+  dependencies: [usual, unit, simulator, raft_core_mutants], cpp_args: scenario_arguments),
+  timeout: 600)
+# scripts/coverage.sh measures the original sources, so it cannot use the copies.
+executable('scenarios_without_mutants', 'scenario_test.cpp', mutant_table,
+  dependencies: [usual, unit, simulator, raft_core], cpp_args: scenario_arguments,
+  build_by_default: false)
 subdir('node')

@@ -57,7 +57,7 @@ ScenarioResult run_with(const Scenario& scenario, const std::string& mutant) {
   SimulationOptions options;
   if (!mutant.empty()) REQUIRE(put_in(mutant, options));
   const ScenarioResult result = run_scenario(scenario, options.mutant, nullptr);
-  raft::active_mutant = raft::Mutant::none;
+  mutants::active = mutants::none;
   return result;
 }
 

@@ -16,7 +16,7 @@ struct SimulationOptions {
   std::uint64_t seed = 0;
   Time duration = 600 * second;  // the last tenth without faults
   Mutant mutant = Mutant::none;
-  bool has_node_mutant = false;  // one of base/mutant.hpp is active
+  bool has_node_mutant = false;  // one of tests/mutants/node.txt is active
   std::FILE* trace_out = nullptr;
   std::vector<bool> skipped_faults;  // by number in the plan
 };

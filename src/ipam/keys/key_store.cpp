@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/mutant.hpp"
 #include "ipam/model/outcome_codec.hpp"
 #include "ipam/model/outcome_summary.hpp"
 #include "ipam/model/versions.hpp"
@@ -35,7 +34,6 @@ const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
   if (owned == nullptr && key.owner.empty() && key.command.actor == local_token_owner)
     return index.find(fingerprint_of(local_token_owner, key.command.idempotency.key));
   if (owned != nullptr || key.owner.empty() || !index.has_owner("")) return owned;
-  if (NODE_MUTANT(retry_misses_anonymous_key)) return nullptr;
   return index.find(fingerprint_of("", key.command.idempotency.key));
 }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <bit>
 
-#include "base/mutant.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/records/kinds.hpp"
 #include "ipam/model/versions.hpp"
@@ -443,7 +442,6 @@ struct BodyCheck {
       if (auto error = check_prefix(*prefix)) return error;
     if (auto error = check_vrf(command.vrf)) return error;
     if (command.count == 0) return invalid("count must be at least 1");
-    if (TRIAL_DECISION(version) && command.count > 2) return invalid("count must be at most 2");
     if (auto error = check_ttl(command.ttl_seconds.value_or(1))) return error;
     if (auto error = check_text("hostname", command.hostname, hostname_bytes_max)) return error;
     if (auto error = check_text("description", command.description, description_bytes_max))

@@ -5,7 +5,6 @@
 
 #include <optional>
 
-#include "base/mutant.hpp"
 #include "ipam/state_machine.hpp"
 #include "raft/node/replicated_clock.hpp"
 
@@ -41,7 +40,7 @@ class BootWatch {
   // Returns the guard, or nullopt once the machine has been up long enough for its clock to be
   // trusted. While is_replaying() is true, the guard is valid only for tokens and idempotency keys.
   std::optional<ipam::BootGuard> guard(const raft::ClockReading& now) const {
-    if (!is_young(now) || NODE_MUTANT(boot_guard_is_missing)) return std::nullopt;
+    if (!is_young(now)) return std::nullopt;
     ipam::BootGuard current = guard_;
     current.uptime_ms = now.monotonic_ms;
     return current;

@@ -5,7 +5,6 @@
 #include <system_error>
 #include <utility>
 
-#include "base/mutant.hpp"
 #include "raft/node/recovery.hpp"
 #include "server/replica/set_aside.hpp"
 #include "server/replica/storage_advice.hpp"
@@ -27,8 +26,7 @@ bool has_state_wal(sqlite::FileSystem& files, const NodeSpec& spec) {
 // be added begins with none.
 raft::Configuration initial_configuration(sqlite::FileSystem& files, const NodeSpec& spec) {
   raft::Configuration configuration;
-  const bool had_data =
-      has_data_aside(files, spec.data_dir) && !NODE_MUTANT(set_aside_founds);
+  const bool had_data = has_data_aside(files, spec.data_dir);
   if (!spec.initial_members.contains(spec.node_id) || had_data) return configuration;
   for (const auto& [id, address] : spec.initial_members) {
     raft::Member member;

@@ -7,7 +7,6 @@
 
 #include "base/assert.hpp"
 #include "base/coverage.hpp"
-#include "base/mutant.hpp"
 #include "ipam/gap.hpp"
 #include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/catalog/catalog.hpp"
@@ -150,11 +149,9 @@ void Replica::write(const ipam::Command& command, Written done) {
   if (node_->stopping() || !failure_.empty()) return done(WriteFailure::stopping);
   if (is_behind()) return done(WriteFailure::overloaded);
   const ipam::CommandVersion version =
-      NODE_MUTANT(writes_own_version)                              ? spec_.command_version
-      : std::holds_alternative<ipam::SaveRecords>(command.body) ? active_version()
-                                                                   : command_version();
-  auto bytes = NODE_MUTANT(key_is_dropped) ? ipam::encode({command.actor, command.body}, version)
-                                           : ipam::encode(command, version, boot_guard());
+      std::holds_alternative<ipam::SaveRecords>(command.body) ? active_version()
+                                                              : command_version();
+  auto bytes = ipam::encode(command, version, boot_guard());
   if (!bytes) return done(WriteFailure::too_new);
   if (!LargeWrites::covers(command, version, bytes->size()))
     return propose(base::share(*std::move(bytes)), std::move(done));
@@ -174,8 +171,6 @@ void Replica::propose(base::SharedBytes command, Written done) {
 // A node that is alone need not wait until its log says what it knows itself. Who is in its log is
 // with it already, applied or not.
 ipam::CommandVersion Replica::active_version() const {
-  if (NODE_MUTANT(appended_version_is_used) && !is_only_member())
-    return version_in_force(node_->core().configuration());
   return is_only_member() ? spec_.command_version : version_in_force(configuration_);
 }
 
@@ -304,7 +299,7 @@ base::SharedBytes Replica::time_step_command(const raft::TimeStep& step) {
   std::optional<ipam::BootGuard> guard;
   if (!step.is_at_start)
     guard = boot_guard();
-  else if (boot_ && (step.by_ms < 0 || NODE_MUTANT(forward_step_is_downtime)))
+  else if (boot_ && step.by_ms < 0)
     guard = boot_->guard_of_everything(state_machine_);
   COVER_IF(starts_with_forward_step, step.is_at_start && step.by_ms > 0);
   COVER_IF(starts_with_backward_step, step.is_at_start && step.by_ms < 0);
@@ -386,10 +381,7 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
   }
   lease_expiry_.before_apply(state_machine_, entry.timestamp_ms, *logged);
   ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
-                                               entry.timestamp_ms, logged->command,
-                                               NODE_MUTANT(decides_by_own_version)
-                                                   ? spec_.command_version
-                                                   : logged->version,
+                                               entry.timestamp_ms, logged->command, logged->version,
                                                keep_leading_);
   changes = std::move(applied.changes);
   const bool is_authenticated = logged->command.token || !logged->command.groups.empty();
@@ -419,7 +411,7 @@ void Replica::apply_configuration(const raft::AppliedEntry& entry,
   const bool is_of_file = std::all_of(
       configuration_.members.begin(), configuration_.members.end(),
       [](const auto& member) { return member.second.incarnation == 0; });
-  if (is_of_file && !NODE_MUTANT(founders_are_forgotten)) configuration_ = founders(*next);
+  if (is_of_file) configuration_ = founders(*next);
   const ipam::Revision revision(entry.position.index.value());
   const ipam::CommandVersion version = version_in_force(*next);
   for (const auto& [id, member] : next->members)
@@ -563,7 +555,6 @@ void Replica::make_snapshot(Made done) {
     send_failure_.clear();
     raft::SnapshotMeta meta;
     meta.last = {raft::Index(file->position.index), raft::Term(file->position.term)};
-    if (NODE_MUTANT(snapshot_meta_is_latest)) meta.last = applied_;
     const auto configuration = raft::decode_configuration(file->position.configuration);
     ASSERT(configuration);  // written with the first entry
     meta.configuration = *configuration;
@@ -621,7 +612,7 @@ void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
     applied_ = meta.last;
     plan_changed_ = meta.last.index;
     no_history_.clear();
-    if (!NODE_MUTANT(members_not_of_snapshot)) configuration_ = meta.configuration;
+    configuration_ = meta.configuration;
     configuration_stored_ = true;
     if (events_.on_replaced)
       events_.on_replaced(ipam::Revision(applied_.index.value()),

@@ -4,7 +4,6 @@
 
 #include <sstream>
 
-#include "base/mutant.hpp"
 #include "sqlite/sqlite.hpp"
 
 namespace server {
@@ -52,7 +51,7 @@ void note_set_back(sqlite::FileSystem& files, const fs::path& directory) {
 }
 
 bool was_set_back(sqlite::FileSystem& files, const fs::path& directory) {
-  return files.exists(directory / note_name) && !NODE_MUTANT(set_back_is_forgotten);
+  return files.exists(directory / note_name);
 }
 
 void note_undecided_forks(sqlite::FileSystem& files, const fs::path& directory,
@@ -74,7 +73,7 @@ void note_undecided_forks(sqlite::FileSystem& files, const fs::path& directory,
 
 std::set<raft::NodeId> undecided_forks(sqlite::FileSystem& files, const fs::path& directory) {
   std::set<raft::NodeId> nodes;
-  if (!files.exists(directory / diverged_name) || NODE_MUTANT(set_back_is_forgotten)) return nodes;
+  if (!files.exists(directory / diverged_name)) return nodes;
   const auto file = files.open(directory / diverged_name, sqlite::FileMode::read);
   std::istringstream lines(file->read_at(0, file->size()));
   for (std::uint64_t id = 0; lines >> id;) nodes.emplace(id);

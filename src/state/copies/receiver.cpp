@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "base/mutant.hpp"
 #include "sqlite/files.hpp"
 
 namespace state {
@@ -28,11 +27,6 @@ Receiver::~Receiver() {
 bool Receiver::write(std::uint64_t offset, base::BytesView data) {
   if (!file_ || offset > received_bytes_ || data.size() > total_bytes_ - offset)
     return false;
-  if (NODE_MUTANT(chunk_offset_unchecked)) {
-    file_->write_at(offset, data);
-    received_bytes_ += data.size();
-    return true;
-  }
   if (offset + data.size() <= received_bytes_) return true;
   if (offset != received_bytes_) return false;
   file_->write_at(offset, data);

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/crc32c.hpp"
-#include "base/mutant.hpp"
 #include "sqlite/database.hpp"
 #include "sqlite/files.hpp"
 #include "state/checks/verification.hpp"
@@ -443,8 +442,6 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    allocation_versions_.note_brief(allocation.id.value(), revision);
                  },
                  [&](const ipam::AuditAppended& appended) {
-                   if (NODE_MUTANT(audit_not_written) && appended.entry.action == "ip_expired")
-                     return;
                    put(new_audit_, appended.entry, last_allocation_);
                  },
                  [&](const ipam::QuarantinePut& put_) { put(put_quarantine_, put_.quarantine); },
@@ -560,10 +557,6 @@ void Database::commit() {
   if (catalog_) catalog_->write_meta(counters_);
   if (grants_) grants_->write_meta(counters_);
   if (row_counts_) row_counts_->flush();
-  if (NODE_MUTANT(position_in_own_transaction)) {
-    commit_.run();
-    begin_.run();
-  }
   update_meta_.run(position_.index, position_.term, sqlite::Blob{position_.configuration},
                    counters_.next_network, counters_.next_allocation, counters_.next_audit,
                    counters_.next_vrf, counters_.next_reservation, counters_.next_token,

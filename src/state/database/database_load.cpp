@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/mutant.hpp"
 #include "ipam/index/usage/usage_index.hpp"
 #include "sqlite/database.hpp"
 #include "sqlite/files.hpp"
@@ -185,10 +184,8 @@ base::Result<Loaded, std::string> Database::load() {
         machine.load_grant(std::move(grant));
       });
     sqlite::Statement outcomes = connection_.prepare("SELECT * FROM idempotency ORDER BY key");
-    while (!NODE_MUTANT(keys_not_loaded) && outcomes.step())
-      machine.load_outcome(read_outcome(outcomes));
-    if (keys_ && !NODE_MUTANT(keys_not_loaded))
-      keys_->load(machine, ipam::Revision(position_.index));
+    while (outcomes.step()) machine.load_outcome(read_outcome(outcomes));
+    if (keys_) keys_->load(machine, ipam::Revision(position_.index));
     machine.finish_loading();
     ipam::UsageIndex& usage = machine.usage();
     if (oldest_known_) {

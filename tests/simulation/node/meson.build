@@ -10,14 +10,6 @@ node_simulation_lib = static_library('node_simulation', 'drills.cpp', 'opening_d
 node_simulator = declare_dependency(link_with: node_simulation_lib,
   dependencies: [simulator, sqlite, threads])
 node_simulation = declare_dependency(dependencies: [node_simulator, server_node, raft_transport])
-
-# The code of the node with the bugs of base/mutant.hpp in it.
-ipam_mutants_lib = static_library('ipam_mutants', ipam_mutable_sources, link_with: ipam_lib,
-  dependencies: [usual, raft_core_mutants], build_by_default: false)
-node_mutants_lib = static_library('node_mutants', sqlite_wrapper_sources, raft_storage_sources,
-  raft_driver_sources, raft_wire_sources, state_sources, server_node_sources,
-  link_with: ipam_mutants_lib, dependencies: [usual, raft_core_mutants, sqlite, threads],
-  build_by_default: false)
 node_simulation_mutants = declare_dependency(link_with: node_mutants_lib,
   dependencies: [node_simulator, raft_core_mutants])
 

@@ -1,5 +1,5 @@
 // Seeds of whole nodes without a violation, and the same trace from the same seed. The canaries are
-// the mutants of base/mutant.hpp, which tools/mutants runs.
+// the mutants of tests/mutants/node.txt, which tools/mutants runs.
 #include "node_simulation.hpp"
 
 #include <doctest/doctest.h>

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/coverage.hpp"
-#include "base/mutant.hpp"
 #include "ipam/gap.hpp"
 #include "ipam/model/released_text.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
@@ -43,7 +42,6 @@ TimeMs moved_by(TimeMs deadline, TimeMs by) {
 std::size_t move_leases(Decision& decision, const ExpiryClock& clock, TimeMs by) {
   std::vector<AllocationId> leases;
   for (const Lease& lease : decision.plan.leases()) leases.push_back(lease.id);
-  if (NODE_MUTANT(leases_stay_behind)) leases.clear();
   std::size_t count = 0;
   for (const AllocationId id : leases) {
     Allocation allocation = decision.plan.allocation(id).unpacked();
@@ -52,7 +50,7 @@ std::size_t move_leases(Decision& decision, const ExpiryClock& clock, TimeMs by)
     // moved and the unmoved deadline.
     const bool stays =
         is_guarded(clock, id) && (by < 0 || allocation.revision <= clock.guard->revision);
-    if (stays && !NODE_MUTANT(step_moves_old_deadlines)) continue;
+    if (stays) continue;
     allocation.expires_at = moved_by(*allocation.expires_at, by);
     decision.put_allocation(allocation);
     ++count;
