@@ -389,6 +389,26 @@ TEST_CASE("a moved host or a former client is unknown only if it stays without a
       }
 }
 
+TEST_CASE("a host that is replaced and moved between two scans leaves no unknown device") {
+  for (const int recorded : {0, 2}) {
+    CAPTURE(recorded);
+    Office office;
+    const std::string id = office.allocate(2, recorded);
+    office.report({entry("cache", 2, 2)});
+    office.wait(1);
+    office.edit("allocations/" + id, R"({"mac":"02:00:00:00:00:03"})");
+    office.send("transactions",
+                fmt::format(R"({{"operations":[{},{{"op":"allocation.release","id":"{}"}}]}})",
+                            entry("", 3, 3, R"(,"op":"allocation.create","network_id":"net-1")"),
+                            id));
+    CHECK(office.seen(2) == "reserved");
+    office.report({entry("cache", 2, 3), entry("cache", 3, 3)});
+    CHECK(office.seen(2) == "reserved");
+    CHECK(office.withheld() == 1);
+    CHECK(office.events() == 0);
+  }
+}
+
 TEST_CASE("the network cards in more_macs are one host") {
   Office office;
   const std::string id = office.allocate(2, 2);

@@ -99,10 +99,16 @@ void note_departure(Decision& decision, const Network& network, const Allocation
 void note_move(Decision& decision, const Network& network, const Allocation& ended) {
   const std::vector<MacNumber> macs = recorded_macs(ended);
   record_departures(decision, network.vrf, ended.first, macs);
+  // The observation may still show the device that the host has just replaced.
+  const auto has_departed = [&decision](const Observation& seen) {
+    return std::ranges::any_of(
+        decision.plan.departures().at(seen.vrf, seen.address),
+        [&seen](const Departure& one) { return one.mac == seen.mac && one.day >= seen.mac_seen; });
+  };
   for (Observation& seen :
        observations_between(decision, network.vrf, ended.first, ended.last.value))
     if (macs.empty() || seen.mac == 0 || seen.released_on != 0 ||
-        std::ranges::count(macs, seen.mac) > 0)
+        std::ranges::count(macs, seen.mac) > 0 || has_departed(seen))
       record_leaving(decision, std::move(seen));
 }
 
