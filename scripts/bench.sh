@@ -7,7 +7,7 @@ case ${1:-} in
     cat <<'TEXT'
 Usage: scripts/bench.sh [WHAT] [OPTION...]    run one benchmark (see build/tools/bench --help)
        scripts/bench.sh --all [OPTION...]     run every benchmark three times, which takes hours
-       scripts/bench.sh --document FILE...    update tables and plots in docs/design/performance.md
+       scripts/bench.sh --document FILE...    update the tables in docs/design/performance.md
                                               and tools/bench/README.md from files of --json FILE
 
 Before a benchmark, the script installs missing packages and builds ipam. With --all, it measures
@@ -19,12 +19,11 @@ TEXT
     ;;
   --document)
     shift
-    tools/bench/results.py "$@" --write docs/design/performance.md tools/bench/README.md
-    exec tools/bench/plots.py "$@"
+    exec tools/bench/results.py "$@" --write docs/design/performance.md tools/bench/README.md
     ;;
   --all)
     shift
-    set -- all "$@"
+    set -- all --tls --kills 3 --late-age 1000000 "$@"
     ;;
 esac
 [ $# -gt 0 ] || set -- writes --clients 64

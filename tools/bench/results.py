@@ -165,6 +165,27 @@ def writes_of(results):
               without_keys)))
 
 
+TURNOVER = 'release and allocate'
+
+
+def sustained_of(results: Results) -> str:
+    names = {'ipam': 'ipam', 'tls': 'ipam with TLS and tokens', 'pg': 'PostgreSQL'}
+    for writes in results.values('sustained', 'earlier writes', 'late'):
+        names['late'] = f'ipam after {writes:,.0f} writes'
+    postgres = results.get('sustained', TURNOVER, 'pg')
+    rows = []
+    for system, name in names.items():
+        if result := results.get('sustained', TURNOVER, system):
+            written = results.values('sustained', 'written for each request', system)
+            memory = results.values('sustained', 'the largest node', system)
+            rows.append((name, spread(result['rates']),
+                         multiple(ratios_of(result, postgres) if system in ('ipam', 'tls') else []),
+                         p99_of(result), spread(written) if written else '–',
+                         number(max(memory)) if memory else '–'))
+    return table(('System', 'Writes/s', 'Multiple of PostgreSQL', 'p99 (ms)',
+                  'kB that a node writes per request', 'Memory of a node (MiB)'), rows)
+
+
 def comparison_of(results):
     """Returns the rates and the p99 of ipam with keys, PostgreSQL and etcd, without goals."""
     rates, latencies = [], []
@@ -190,8 +211,12 @@ def comparison_of(results):
 # title, {} is the number of samples.
 SIZING = {
     ('idle', 'the largest node'): ('Memory of an idle node', ' MiB'),
-    ('memory', 'memory for each, as they came'): ('Memory for each of 10 million hosts', ' bytes'),
-    ('memory', 'from the start of the process to ready'): ('Restart with 10 million hosts', ' s'),
+    ('memory', 'memory for each, as they came'): ('Memory for each of {hosts:,} hosts', ' bytes'),
+    ('memory', 'from the start of the process to ready'): ('Restart with {hosts:,} hosts', ' s'),
+    ('sustained', 'start after kill -9'):
+        ('Start after `kill -9` under sustained writes, {} kills', ' s'),
+    ('sustained', 'growth of state.db for each write'):
+        ('Growth of `state.db` for each sustained write, with its idempotency key', ' bytes'),
     ('reads of an address', 'linearizable at leader, 64'):
         ('Linearizable address lookups at the leader, 64 connections', '/s'),
     ('import', 'the whole command'): ('Import of 1 million prefixes', ' s'),
@@ -200,9 +225,15 @@ SIZING = {
 }
 
 
+def hosts_of(results: Results) -> int:
+    """Returns the number of hosts in `bench memory`, with which its title begins."""
+    result = results.get('memory', 'memory for each, as they came')
+    return int(result['title'].split()[0]) if result else 0
+
+
 def sizing_of(results):
     return table(('Measurement', 'Result'),
-                 [(title.format(len(values)), spread(values, unit))
+                 [(title.format(len(values), hosts=hosts_of(results)), spread(values, unit))
                   for key, (title, unit) in SIZING.items() if (values := results.values(*key))])
 
 
@@ -240,8 +271,8 @@ class Goals:
 
     def add(self, goal, values, is_met, unit='', key=None):
         """A goal for one number: `is_met` gets the values of all tries."""
-        measured = reported(key, values, is_met(values), unit) if values else 'not measured'
-        self.rows.append((goal, measured))
+        if values:
+            self.rows.append((goal, reported(key, values, is_met(values), unit)))
 
     def value(self, goal, what, work, is_met, unit=''):
         values = self.results.values(what, work)
@@ -254,12 +285,10 @@ class Goals:
         keys = self.results.values('retries', 'keys sent')
         passed = all(self.results.values('retries', f'first response after {event}') == [1]
                      for event in ('the load', 'a restart', 'a snapshot'))
-        measured = 'not measured'
         if keys:
-            measured = marked(f'{"Yes" if passed else "No"}, after {keys[0]:,.0f} other keys',
-                              passed)
-        self.rows.append(('A retry gets its first response after full load, after a restart and '
-                          'on a node that received a snapshot', measured))
+            measured = f'{"Yes" if passed else "No"}, after {keys[0]:,.0f} other keys'
+            self.rows.append(('A retry gets its first response after full load, after a restart '
+                              'and on a node that received a snapshot', marked(measured, passed)))
 
     def steady(self, goal, column, most):
         """A goal for the last minute of each round beside its second one."""
@@ -300,26 +329,18 @@ def goals_of(results):
                 'idle', 'the busiest node', median_at_most(1), ' %')
     goals.value('An idle node uses at most 30 MB of memory', 'idle', 'the largest node',
                 lambda values: statistics.median(values) <= 30e6 / 2**20, ' MiB')
-    goals.value('Each of 10 million hosts uses at most 120 bytes of memory', 'memory',
-                'memory for each, as they came', median_at_most(120), ' bytes')
-    goals.value('After a restart, each host uses at most 120 bytes of memory',
-                'memory', 'memory for each, after a restart',
-                median_at_most(120), ' bytes')
-    goals.value('A restart with 10 million hosts takes at most 10 s', 'memory',
-                'from the start of the process to ready', median_at_most(10), ' s')
+    if hosts_of(results) == 10_000_000:
+        goals.value('Each of 10 million hosts uses at most 120 bytes of memory', 'memory',
+                    'memory for each, as they came', median_at_most(120), ' bytes')
+        goals.value('After a restart, each host uses at most 120 bytes of memory', 'memory',
+                    'memory for each, after a restart', median_at_most(120), ' bytes')
+        goals.value('A restart with 10 million hosts takes at most 10 s', 'memory',
+                    'from the start of the process to ready', median_at_most(10), ' s')
+    add_long_goals(goals)
     return table(('Goal', 'Measured'), goals.rows)
 
 
-LONG_MEASUREMENTS = {'retries', 'steady', 'catchup', 'growth', 'snapshot'}
-
-
-def long_goals_of(results):
-    """Returns None if no long benchmark was run, so that the document keeps its last results."""
-    runs = [run for run in results.runs
-            if any(result['measurement'] in LONG_MEASUREMENTS for result in run['results'])]
-    if not runs:
-        return None
-    goals = Goals(results)
+def add_long_goals(goals):
     goals.retries()
     goals.steady('Under steady load, p99 latency grows to at most 1.5 times its early value',
                  'p99 ms', 1.5)
@@ -335,7 +356,6 @@ def long_goals_of(results):
     for what in ('allocations', 'networks'):
         goals.value(f'Median latency rises by at most 20 % as {what} are added', 'growth',
                     f'p50 above the reference, {what}', median_at_most(20), ' %')
-    return runs_of(runs) + '\n' + table(('Goal', 'Measured'), goals.rows)
 
 
 # ---- where the time goes, and on what it was measured ----
@@ -345,6 +365,7 @@ def costs_of(results):
               f'{WRITERS[writer][0]}, {connections_of(clients)}')
              for clients in (64, 256, 1)
              for writer, keys in (('keyed', 'with keys'), ('unkeyed', 'without keys'))]
+    works.insert(0, ('Sustained writes', 'sustained', TURNOVER))
     works.append(('In a transaction', 'batches', 'transaction, 4 connections'))
     columns = [f'{role}{thread}' for role in ('leader', 'follower')
                for thread in ('/io', '/raft.db', '/state.db')]
@@ -383,18 +404,6 @@ def runs_of(all_runs):
     return '\n'.join(paragraphs)
 
 
-def nodes_of(results):
-    rows = []
-    for nodes in (1, 3, 5, 7):
-        work = f'allocate, {nodes} node{"" if nodes == 1 else "s"}'
-        result = results.get('nodes', work)
-        if result is not None:
-            p99_ms = statistics.median(result['p99_ms'])
-            rows.append((str(nodes), spread(result['rates']), number(p99_ms),
-                         number(result['cpu_us']['all'])))
-    return table(('Nodes', 'Allocations/s', 'p99 (ms)', 'CPU time per allocation (µs)'), rows)
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -403,10 +412,9 @@ def main():
     arguments = parser.parse_args()
     results = Results(arguments.files)
     parts = {'writes': writes_of(results), 'reads': reads_of(results), 'goals': goals_of(results),
-             'nodes': nodes_of(results), 'costs': costs_of(results), 'runs': runs_of(results.runs),
-             'comparison': comparison_of(results), 'sizing': sizing_of(results),
-             'long': long_goals_of(results)}
-    parts = {name: part for name, part in parts.items() if part is not None}
+             'costs': costs_of(results), 'runs': runs_of(results.runs),
+             'sustained': sustained_of(results), 'comparison': comparison_of(results),
+             'sizing': sizing_of(results)}
     if arguments.write is None:
         print('\n'.join(parts.values()))
         return 0

@@ -1,13 +1,12 @@
-"""The benchmark report and the performance page: their commands, tables and plots."""
+"""The benchmark report and the performance page: their commands and tables."""
 import glob
 import json
 import os
 import re
 import shutil
 import sys
-from xml.etree import ElementTree
 
-from harness import ROOT, Skip, check, check_equal, test
+from harness import ROOT, Environment, Skip, check, check_equal, test
 from operations.documents import commands_in, read_document
 
 sys.path.insert(0, os.path.join(ROOT, 'tools', 'bench'))
@@ -59,9 +58,6 @@ def benchmark_results_fill_both_documents(env):
         check(line in read_document(path), f'{path} lacks {line}')
     for figure in ('| 600 |', '| 200 |', '| 3.00', '| 20.0 |', '111 ms', 'Z80'):
         check(figure not in read_document(report), f'the report repeats {figure}')
-    before, after = (read_document(path).partition('<!-- long: begin -->')[2].partition('<!--')[0]
-                     for path in (DOCUMENT, report))
-    check(before and before == after, 'the results of the long benchmarks were not kept')
 
 
 @test()
@@ -132,10 +128,8 @@ def performance_document(env):
         for role in ('leader/io', 'leader/raft.db', 'leader/state.db', 'follower/io', 'generator'):
             check(result['cpu_us'][role] > 0, f'no processor time of {role}: {result}')
     document, page = copies_of_documents(env)
-    for script, *options in (('results.py', '--write', document, page),
-                             ('plots.py', '--into', env.path('plots'))):
-        env.run(['python3', os.path.join(ROOT, 'tools/bench', script), env.path('results.json'),
-                 *options])
+    env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'), env.path('results.json'),
+             '--write', document, page])
     with open(document, encoding='utf-8') as file:
         text = file.read()
     measured = next(result['cpu_us']['all'] for result in results['results']
@@ -144,21 +138,38 @@ def performance_document(env):
     runs = read_document(page).partition('<!-- runs: begin -->')[2].partition('<!--')[0]
     check_equal(re.findall(r'commit \w+|^`.*`', runs, re.M),
                 ['commit abc123', '`writes --clients 1,64 --seconds 1 --rounds 2`'], 'runs')
-    drawn = sorted(os.listdir(env.path('plots')))
-    check_equal(drawn, ['latency-1.svg', 'latency-64.svg'], 'plots')
-    for name in drawn:
-        ElementTree.parse(env.path('plots', name))
 
 
-@test()
-def writes_are_compared_with_postgresql(env):
+def postgres_directory(env: Environment) -> str:
     installed = glob.glob('/usr/lib/postgresql/*/bin/initdb')
     if not os.path.exists(BENCH) or not installed:
         raise Skip('build/tools/bench is not built, or PostgreSQL is not installed')
     os.chmod(env.directory, 0o711)  # Under root, PostgreSQL runs as another user.
+    return os.path.dirname(installed[0])
+
+
+@test(seconds_max=180)
+def sustained_writes_are_compared_with_postgresql(env: Environment) -> None:
+    env.run([BENCH, 'sustained', '--ipam', env.binary, '--folder', env.directory, '--tls',
+             '--postgres', postgres_directory(env), '--hosts', '256', '--age', '100',
+             '--late-age', '200', '--kills', '1', '--clients', '2', '--seconds', '2',
+             '--rounds', '1', '--json', env.path('results.json')], seconds_max=150)
+    with open(env.path('results.json'), encoding='utf-8') as file:
+        rates = {result['system']: result['rates'][0]
+                 for result in json.load(file)['results'] if 'rates' in result}
+    tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
+                      env.path('results.json')]).stdout
+    for row in (f'| ipam | {number(rates["ipam"])} | {number(rates["ipam"] / rates["pg"])} |',
+                f'tokens | {number(rates["tls"])} | {number(rates["tls"] / rates["pg"])} |',
+                f'writes | {number(rates["late"])} | – |', '| Start after `kill -9`'):
+        check(row in tables, f'{row} is missing from {tables}')
+
+
+@test()
+def writes_are_compared_with_postgresql(env):
     # On a busy machine, pgbench can spend its whole run on opening many connections.
     env.run([BENCH, 'writes', '--ipam', env.binary, '--etcd', 'none', '--folder', env.directory,
-             '--postgres', os.path.dirname(installed[0]), '--clients', '1', '--seconds', '2',
+             '--postgres', postgres_directory(env), '--clients', '1', '--seconds', '2',
              '--rounds', '1', '--leader-only', '--json', env.path('results.json')])
     with open(env.path('results.json'), encoding='utf-8') as file:
         results = json.load(file)['results']
