@@ -88,7 +88,7 @@ struct HostsOnDisk : CountingWorld {
       ++*static_cast<std::size_t*>(sum);
       return 0;
     };
-    database->flush();
+    database->commit();  // Otherwise the read would insert the index rows of earlier writes.
     sqlite3_progress_handler(database->connection().handle(), 1, count, &work);
     from_disk(target);
     sqlite3_progress_handler(database->connection().handle(), 0, nullptr, nullptr);
