@@ -44,8 +44,10 @@ std::uint64_t first_id_of_block(U128 entry) {
 // processor's cache, unlike the term's first entry.
 template <class Tree>
 bool borders_on_term(const Tree& entries, typename Tree::Iterator it, Term term) {
-  return (it != entries.end() && is_posting_of(term, *it)) ||
-         (it != entries.begin() && is_posting_of(term, *--it));
+  if (it != entries.end() && is_posting_of(term, *it)) return true;
+  if (it == entries.begin()) return false;
+  --it;
+  return is_posting_of(term, *it);
 }
 
 }  // namespace
