@@ -92,9 +92,9 @@ def preview_creates_a_repeated_address_once(env):
 @test()
 def name_of_a_subnet_stands_in_for_its_description(env):
     with open(env.path('plan.csv'), 'w', encoding='ascii') as file:
-        file.write('VLAN,Name,Subnet,Site\n10,Scanners,10.1.0.0/29,Leeds\n')
+        file.write('VLAN,Name,Subnet,Site\n10,Scanners,10.1.0.0/28,Leeds\n')
     env.ipam('import', 'plan.csv')
-    env.ipam('allocate', 'net-1', '-k', '6')
+    env.ipam('allocate', 'net-1', '-k', '14')
     for line in ('network list', 'network show net-1', 'network fullest', 'tree', 'search Scan',
                  'site show Leeds'):
         check_has(terminal_output(env, line.split(), 160), 'Scanners')
