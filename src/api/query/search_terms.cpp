@@ -26,7 +26,7 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
       meaning.words.emplace_back(term.value);
   }
   if (is_broad) {
-    // A site's name by itself finds its networks. All of their hosts would bury the other results.
+    // A search for only a site finds its networks, because their hosts would bury other results.
     meaning.inherits = terms.size() > 1;
     if (auto cause = add_filter_terms(comparisons, scope, meaning.filter))
       return base::fail(*std::move(cause));

@@ -18,7 +18,7 @@ struct PoolPeak {
   friend bool operator==(const PoolPeak&, const PoolPeak&) = default;
 };
 
-// The peaks of the latest two days with reports.
+// The peaks of the latest day with a report, and of one earlier day.
 struct PoolUse {
   NetworkId network_id = {};
   PoolPeak latest = {};
