@@ -117,6 +117,16 @@ TEST_CASE("reserved space fills a container") {
   CHECK(world.judged(1) == "full, subnets 512/512");
 }
 
+TEST_CASE("the hosts of a parent count only in its static supply") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"10.0.0.0/23","threshold_percent":80})"));
+  add_network(world, "10.0.0.0/24");
+  world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.0","end":"10.0.1.199"})"));
+  CHECK(world.judged(1) == "low, subnets 456/512, static 0/55");
+  world.allocate(1, 55);
+  CHECK(world.judged(1) == "full, static 55/55, subnets 256/512");
+}
+
 TEST_CASE("a forecast of subnets ranks their parent, but does not change its state") {
   Planner world;
   world.must(post("networks", R"({"cidr":"10.0.0.0/20","status":"container"})"));

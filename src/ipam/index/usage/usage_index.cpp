@@ -56,9 +56,13 @@ U128 free_for_subnets(const NetworkState& state, const AddressSet& free) {
   return free.free_count() + std::min(ends, saturated_size(prefix) - free.free_count());
 }
 
-SupplyUse measure_subnets(const NetworkState& state, const AddressSet& free, Day today) {
+SupplyUse measure_subnets(const NetworkState& state, const AddressSet& free, const SupplyUse& hosts,
+                          Day today) {
   SupplyUse use{.size = saturated_size(state.network.prefix)};
-  use.used = use.size - free_for_subnets(state, free);
+  // If a parent also serves hosts, its static supply accounts for the space outside its children.
+  const bool serves_hosts = state.network.status() != NetworkStatus::container &&
+                            !state.allocations.empty() && hosts.size > 0;
+  if (!serves_hosts) use.used = use.size - free_for_subnets(state, free);
   if (state.children_count == 0) return use;
   const SubnetChanges& changes = *state.usage.subnets;
   use.used = std::max(use.used, changes.total());  // A subnet can consist of the first address.
@@ -94,7 +98,7 @@ MeasuredUse UsageIndex::measure(NetworkId id) const {
   use.hosts.history = history_of_hosts(state, use.today);
   if (use.pools.size > 0) use.peaks = plan_.pool_use(id);
   if (state.children_count > 0 || state.network.status() == NetworkStatus::container)
-    use.subnets = measure_subnets(state, plan_.allocatable(state), use.today);
+    use.subnets = measure_subnets(state, plan_.allocatable(state), use.hosts, use.today);
   return use;
 }
 
