@@ -67,8 +67,10 @@ def run_one(test, binary, arguments):
     signal.alarm(seconds_max)
     failure, reason, outcome = None, '', 'ok'
     try:
-        test.function(env)
-        env.check_sanitizers()
+        try:
+            test.function(env)
+        finally:
+            env.check_sanitizers()
     except harness.Skip as skip:
         outcome, reason = 'skipped', f': {skip}'
     except Exception as error:
@@ -117,7 +119,8 @@ def main():
     parser.add_argument('--timed', action='store_true',
                         help='enforce the limits on time, which needs an idle machine')
     parser.add_argument('--slower', type=int, default=1, metavar='N',
-                        help='give each test N times as long, for a binary with a sanitizer')
+                        help='for a binary with a sanitizer: wait N times as long, and ignore the '
+                             'limits on memory')
     parser.add_argument('--jobs', type=int, default=1, metavar='N', help='run N tests at once')
     parser.add_argument('--times', action='store_true',
                         help='record the durations in times.txt, which sets the test order')
@@ -133,6 +136,7 @@ def main():
     arguments = parser.parse_args()
     arguments.binary = os.path.abspath(arguments.binary)
 
+    harness.slower = arguments.slower
     import_tests()
     tests = harness.TESTS
     if arguments.selection:

@@ -106,6 +106,7 @@ def main():
     try:
         install_from_npm(env.directory, [VERIFIER])
         run(env)
+        env.check_sanitizers()
     except AssertionError:
         env.print_logs(print)
         raise

@@ -42,6 +42,7 @@ def main():
     try:
         install_from_npm(env.directory, PACKAGES)
         generate_and_run(env)
+        env.check_sanitizers()
     finally:
         env.end_processes()
         env.remove()

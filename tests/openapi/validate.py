@@ -30,6 +30,7 @@ def main():
             if (done.returncode == 0) != (name == 'openapi'):
                 sys.exit(f'{name}.json: exit code {done.returncode}\n{done.stdout}{done.stderr}')
             print(f'{name}.json: ' + ('accepted' if done.returncode == 0 else 'refused, as it must'))
+        env.check_sanitizers()
     finally:
         env.end_processes()
         env.remove()

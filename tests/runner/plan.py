@@ -38,9 +38,16 @@ def sanitized_build(name: str, arguments: str) -> Check:
                  in_background=True)
 
 
-def sanitized_end_to_end(name: str, folder: str, build: Check) -> Check:
-    return end_to_end(name, f'--selection sanitized --slower 5 --binary {folder}/{BINARY}', build,
-                      jobs=CORES + 1)
+def client_checks(prefix: str, folder: str, build: Check) -> list[Check]:
+    """These checks use the server through a browser or through libraries from npm."""
+    return [Check(prefix + name, f'python3 tests/{script} {folder}/{BINARY}', (SET_UP, build))
+            for name, script in (('web UI', 'web/check.py --binary'),
+                                 ('openapi validator', 'openapi/validate.py'),
+                                 ('generated clients', 'openapi/clients.py'),
+                                 ('webhook receiver', 'notifications/kills.py'),
+                                 ('single sign-on', 'web/single_sign_on.py --binary'),
+                                 ('openid sign-in', 'web/openid_sign_in.py --binary'),
+                                 ('directory sign-in', 'web/directory_sign_in.py --binary'))]
 
 
 def simulator(name: str, command: str) -> Check:
@@ -128,16 +135,10 @@ CI = [
     SERVER_BUILD,
     UNIT,
     END_TO_END,
-    Check('web UI', 'python3 tests/web/check.py', (SET_UP, BUILD)),
+    *client_checks('', 'build', BUILD),
     Check('instruction counts', f'python3 tools/bench/instructions.py build/{BINARY} --check',
           (SET_UP, BUILD)),
     Check('kubernetes types', 'python3 tests/kubernetes/validate.py', (SET_UP, BUILD)),
-    Check('openapi validator', 'python3 tests/openapi/validate.py', (SET_UP, BUILD)),
-    Check('generated clients', 'python3 tests/openapi/clients.py', (SET_UP, BUILD)),
-    Check('webhook receiver', 'python3 tests/notifications/kills.py', (SET_UP, BUILD)),
-    Check('single sign-on', 'python3 tests/web/single_sign_on.py', (SET_UP, BUILD)),
-    Check('openid sign-in', 'python3 tests/web/openid_sign_in.py', (SET_UP, BUILD)),
-    Check('directory sign-in', 'python3 tests/web/directory_sign_in.py', (SET_UP, BUILD)),
     Check('history checker', 'python3 tests/e2e/torture/test_checker.py'),
     Check('clang-tidy', f'{HUGE_PAGES} python3 tests/style/lint.py --c++', (SET_UP,),
           in_background=True),
@@ -155,7 +156,10 @@ GUARD = f'build/tools/bench guard --ipam build/{BINARY}'
 
 PARTS = {
     'ci': CI,
-    'asan': [sanitized_end_to_end('asan e2e', 'build-asan', ASAN_SERVER_BUILD),
+    'asan': [end_to_end('asan e2e',
+                        f'--selection sanitized --slower 5 --binary build-asan/{BINARY}',
+                        ASAN_SERVER_BUILD, jobs=2 * CORES, seconds_max=100 * 60),
+             *client_checks('asan ', 'build-asan', ASAN_SERVER_BUILD),
              unit_tests('asan unit', 'build-asan', ASAN_BUILD, slower=15),
              trace_hashes('core', minutes=5, seeds=10),
              trace_hashes('node', minutes=1, seeds=4)],

@@ -26,7 +26,7 @@ import harness  # noqa: E402
 from api import sign_in  # noqa: E402
 from cli import demo, standalone  # noqa: E402
 from cluster import preloads  # noqa: E402
-from harness.programs import copy_of_binary, install_from_npm, need  # noqa: E402
+from harness.programs import BINARY, copy_of_binary, install_from_npm, need  # noqa: E402
 from harness.rewriting_proxy import start_proxy  # noqa: E402
 from imports import workbook_files  # noqa: E402
 
@@ -191,6 +191,7 @@ def main():
                         help='authentication method for all parts (default: set by each part)')
     parser.add_argument('--tools', metavar='DIR',
                         help='use the node_modules in this folder instead of installing them')
+    parser.add_argument('--binary', default=BINARY, help='the ipam binary to test')
     parser.add_argument('--no-lint', action='store_true', help='skip TypeScript and ESLint')
     parser.add_argument('--timed', action='store_true',
                         help='also check time limits, which needs an idle machine')
@@ -200,7 +201,7 @@ def main():
                         help='save each state of the part `cluster` in this folder')
     arguments = parser.parse_args()
     parts = choose_parts(arguments)
-    binary = copy_of_binary()
+    binary = copy_of_binary(arguments.binary)
     environments = [harness.Environment(name, binary)
                     for name in ('web', 'web-guarded', 'web-disposable', 'web-relayed')]
     env, guarded_env, disposable_env, relayed_env = environments
@@ -241,7 +242,10 @@ def main():
         processes = [] if arguments.no_lint else start_lint(env, scripts)
         if parts:
             processes.append(subprocess.Popen(['node', 'flows.mjs'], cwd=env.directory))
-        if failed := [' '.join(process.args[:2]) for process in processes if process.wait()]:
+        failed = [' '.join(process.args[:2]) for process in processes if process.wait()]
+        for one in environments:
+            one.check_sanitizers()
+        if failed:
             sys.exit(f'These programs failed: {", ".join(failed)}')
     finally:
         for one in environments:

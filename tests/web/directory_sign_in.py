@@ -52,6 +52,7 @@ def main() -> None:
             shutil.copy(os.path.join(ROOT, 'tests/web', name), env.directory)
         subprocess.run(['node', 'directory.mjs'], cwd=env.directory, check=True,
                        timeout=BROWSER_SECONDS_MAX)
+        env.check_sanitizers()
     except Exception:
         env.print_logs(print)
         raise

@@ -132,6 +132,8 @@ def main() -> None:
             shutil.copy(os.path.join(ROOT, 'tests/web', name), env.directory)
         subprocess.run(['node', 'openid.mjs'], cwd=env.directory, check=True,
                        timeout=BROWSER_SECONDS_MAX)
+        for one in environments:
+            one.check_sanitizers()
     except Exception:
         for one in environments:
             one.print_logs(print)

@@ -98,6 +98,7 @@ def main():
         install(env)
         follow_readme(env)
         print(env.run(['node', 'flows.mjs'], seconds_max=BROWSER_SECONDS_MAX).stdout, end='')
+        env.check_sanitizers()
     except Exception:
         env.print_logs(print)
         raise

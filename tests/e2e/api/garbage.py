@@ -231,7 +231,7 @@ def garbage_at_both_ports(env):
     check_equal(summary['failures'], [], f'what the server did wrong ({counts})')
     check(flood > (10_000 if env.full else 5000), f'only {flood} connections of garbage')
     check(counts.get('forms judged', 0) > 0.5 * counts['form'], f'judged: {counts}')
-    check(grown < MEMORY_BYTES_MAX, f'the server took {grown >> 20} MiB more')
+    env.check_memory(grown < MEMORY_BYTES_MAX, f'the server took {grown >> 20} MiB more')
     env.check_time(part >= wanted, f'victims had {part:.0%} of their throughput, {wanted:.0%} was '
                                    f'asked for: {pairs}')
     cluster.wait_healthy()

@@ -242,7 +242,7 @@ def one_team_leaves_the_other_its_share(env):
         most = int(re.search(r'VmHWM:\s*(\d+)', file.read())[1]) >> 10
     env.notes.append(f'{most} MiB at most')
     env.check_time(not missed, '; '.join([f'blue suffered from {missed}', *env.notes]))
-    check(most < stated(r'stays under ([\d,]+) MiB'), '\n'.join(env.notes))
+    env.check_memory(most < stated(r'stays under ([\d,]+) MiB'), '\n'.join(env.notes))
 
 
 @test()

@@ -242,7 +242,7 @@ def garbage_on_the_raft_port(env):
     verify_nothing_lost(cluster.nodes, [load], [network])
     check(leader.get('/health').status == 200, 'the attacked node is not healthy')
     grown = resident_bytes(leader.process) - before
-    check(grown < 64 << 20, f'the attacked node has grown by {grown >> 20} MiB')
+    env.check_memory(grown < 64 << 20, f'the attacked node has grown by {grown >> 20} MiB')
     refused = refusals(leader, 'not_a_node') + refusals(leader, 'crowded')
     check(refused > connections // 4, f'{refused} refusals were counted')
     lines = leader.process.log().count('\n') - lines_before

@@ -11,7 +11,6 @@ import http.client
 import json
 import os
 import random
-import re
 import shutil
 import signal
 import socket
@@ -22,6 +21,7 @@ import threading
 import time
 
 from harness.record import record_response
+from harness.sanitizers import Reports
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 # Optional lists of real prefixes; see data/README.md.
@@ -37,7 +37,8 @@ START_SECONDS_MAX = 30
 IDLE_SECONDS_MAX = 45
 REQUEST_SECONDS_MAX = 30
 LOG_TAIL_LINES = 25
-SANITIZER_REPORT = re.compile(r'(?:ERROR|WARNING): \w+Sanitizer: |:\d+: runtime error: ')
+# Each deadline is this many times as long. run.py --slower sets it for a sanitized binary.
+slower = 1
 
 
 class Skip(Exception):
@@ -87,6 +88,7 @@ def p50_p99(milliseconds):
 
 def wait_until(what, condition, seconds_max=START_SECONDS_MAX):
     """Polls until condition() is true and returns its value. Network errors count as not yet."""
+    seconds_max *= slower
     deadline = time.monotonic() + seconds_max
     while True:
         try:
@@ -169,9 +171,10 @@ class Broken(OSError):
 class Client:
     """One keep-alive connection to one server. For one thread."""
 
-    def __init__(self, port, host='127.0.0.1', seconds_max=REQUEST_SECONDS_MAX, root='/api/v1'):
+    def __init__(self, port, host='127.0.0.1', seconds_max=None, root='/api/v1'):
         self.root = root
-        self.host, self.port, self.seconds_max = host, port, seconds_max
+        self.host, self.port = host, port
+        self.seconds_max = seconds_max or REQUEST_SECONDS_MAX * slower
         self.connection = None
         self.used_at = time.monotonic()
 
@@ -264,6 +267,7 @@ class Process:
         return self.wait(seconds_max)
 
     def wait(self, seconds_max=20):
+        seconds_max *= slower
         try:
             return self.popen.wait(seconds_max)
         except subprocess.TimeoutExpired:
@@ -289,6 +293,8 @@ class Environment:
         self.closers = []
         # As in the repository after a build; nothing of the caller's settings reaches a test.
         os.symlink(binary, os.path.join(self.directory, 'ipam'))
+        self.reports = Reports()
+        os.environ.update(self.reports.variables)
         self.variables = {key: value for key, value in os.environ.items()
                           if not key.startswith('IPAM_')}
         # No process may use or replace the developer's `ipam login`, even if it is started
@@ -312,7 +318,7 @@ class Environment:
         options.setdefault('cwd', self.directory)
         options.setdefault('env', self.variables)
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              errors='replace', timeout=seconds_max, **options)
+                              errors='replace', timeout=seconds_max * slower, **options)
         if expect is not None:
             check(done.returncode == expect,
                   f'{command} gave exit code {done.returncode}, expected {expect}\n'
@@ -328,12 +334,13 @@ class Environment:
         if not is_in_time:
             self.notes.append(f'over a limit that --timed enforces: {message}')
 
+    def check_memory(self, is_within_limit, message):
+        """Checks a limit on memory, except under a sanitizer, which pads and keeps each block."""
+        check(is_within_limit or slower > 1, message)
+
     def check_sanitizers(self):
-        """A cluster survives a node that a sanitizer ends, so the test may not have noticed."""
-        for process in {process.log_path: process for process in self.processes}.values():
-            log = process.log() if os.path.isfile(process.log_path) else ''
-            if report := SANITIZER_REPORT.search(log):
-                raise AssertionError(f'{process.name}: {log[report.start():][:4000]}')
+        report = self.reports.first({process.log_path for process in self.processes})
+        check(not report, report)
 
     def end_processes(self):
         for process in reversed(self.processes):
@@ -352,9 +359,12 @@ class Environment:
             out(f'  --- {process.name} ({state}), the end of {process.log_path}')
             for line in lines:
                 out(f'  | {line[:400]}')
+        if report := self.reports.first(()):
+            out(report)
 
     def remove(self):
         shutil.rmtree(self.directory, ignore_errors=True)
+        self.reports.remove()
 
 
 # ---- nodes and clusters ----

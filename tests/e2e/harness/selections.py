@@ -45,6 +45,13 @@ SHORT = (
     'smuggled_requests_are_not_answered', 'clients_disconnect_in_the_middle_of_requests',
     'runner_keeps_tests_apart_and_passes_over_none')
 
+# These tests of CI cannot run under AddressSanitizer, for the given reasons.
+NOT_SANITIZED = {
+    'debian_package': 'A package contains the binary with static libraries.',
+    'binary_needs_only_glibc_2_34': 'The sanitized binary uses shared libraries.',
+    'own_code_is_hardened': 'The sanitizer replaces the options for hardening.',
+}
+
 
 def names_in(code: CodeType) -> set[str]:
     return set(code.co_names).union(*map(names_in, filter(inspect.iscode, code.co_consts)))
@@ -72,6 +79,10 @@ def is_seeded(test: Test) -> bool:
     return uses(test, 'seed') or 'env.seed' in inspect.getsource(module)
 
 
+def runs_in_ci(test: Test) -> bool:
+    return test.alone or SELECTIONS['ci'](test)
+
+
 SELECTIONS: dict[str, Callable[[Test], bool]] = {
     # Together, the first eight selections contain every test.
     'ci': lambda test: not any(SELECTIONS[name](test) for name in (
@@ -84,16 +95,15 @@ SELECTIONS: dict[str, Callable[[Test], bool]] = {
     'active-directory': lambda test: uses(test, 'DomainController') and not uses(test, 'Soak'),
     'soak': lambda test: uses(test, 'Soak'),
     'short': lambda test: test.name in SHORT,
-    # libfaketime crashes at its start, when the allocator of AddressSanitizer reads the clock.
-    'sanitized': lambda test: test.name in SHORT and not uses(test, 'FAKETIME'),
+    'sanitized': lambda test: runs_in_ci(test) and test.name not in NOT_SANITIZED,
     'package': lambda test: test.name in (*SHORT, 'debian_package', 'binary_needs_only_glibc_2_34'),
-    'seeded': lambda test: is_seeded(test) and (test.alone or SELECTIONS['ci'](test)),
+    'seeded': lambda test: is_seeded(test) and runs_in_ci(test),
     'timed': lambda test: uses(test, 'check_time'),
     'sized': lambda test: uses(test, 'full') and not SELECTIONS['released'](test),
 }
 
 
 def select(tests: list[Test], selection: str) -> list[Test]:
-    if unknown := set(SHORT) - {test.name for test in tests}:
-        raise LookupError(f'SHORT names tests that do not exist: {sorted(unknown)}')
+    if unknown := {*SHORT, *NOT_SANITIZED} - {test.name for test in tests}:
+        raise LookupError(f'selections.py names tests that do not exist: {sorted(unknown)}')
     return list(filter(SELECTIONS[selection], tests))

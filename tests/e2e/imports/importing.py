@@ -146,7 +146,7 @@ def larger_files_take_no_more_memory(env):
             node.kill()
             shutil.rmtree(node.directory)
     check(f'100000 of {rows} rows processed' in command.log(), command.log()[-500:])
-    check(memory[1] < 1.25 * memory[0], f'MiB of the two imports: {memory}')
+    env.check_memory(memory[1] < 1.25 * memory[0], f'MiB of the two imports: {memory}')
 
 
 NETBOX = os.path.join(ROOT, 'tests/e2e/data/netbox-demo-ipam.json')

@@ -333,4 +333,4 @@ def cni_gc_needs_no_memory_for_stale_entries(env):
         host.runtime.cache(host.cache, f'stale{number}', netns=env.path('netns', 'gone'),
                            result={'ips': [{'address': '10.88.0.9/24'}]}, padding='x' * 100_000)
     growth = peak_kib() - before
-    check(growth < 30_000, f'100 MB of cache entries took {growth} KiB')
+    env.check_memory(growth < 30_000, f'100 MB of cache entries took {growth} KiB')

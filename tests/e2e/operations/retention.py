@@ -133,8 +133,8 @@ def a_snapshot_needs_little_more_memory_than_a_start(env):
     check('snapshot' in away.process.log(), 'the node got no snapshot')
     check_equal(len(away.get('/allocations?q=meanwhile').json()), 1, 'the later allocation')
     peak = peak_bytes(away)
-    check(peak <= 1.25 * usual, f'{peak >> 20} MiB with a snapshot, {usual >> 20} MiB for a start')
     env.notes.append(f'{peak >> 20} MiB with a snapshot, {usual >> 20} MiB for a start')
+    env.check_memory(peak <= 1.25 * usual, env.notes[-1])
 
 
 def churn(client, network, thousands):

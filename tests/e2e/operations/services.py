@@ -128,7 +128,8 @@ class Machine:
         if name in self.services and self.services[name].alive():
             return
         self.services[name] = self.env.start(
-            name, unit.confined(self.env), env={'PATH': '/usr/sbin:/usr/bin', **unit.variables()})
+            name, unit.confined(self.env),
+            env={'PATH': '/usr/sbin:/usr/bin', **self.env.reports.variables, **unit.variables()})
         if name == 'ipam':
             wait_until('ipam is ready', lambda: os.path.exists('/run/ipam/server/server.json')
                        and Client(8080).request('GET', '/health').status == 200)

@@ -67,6 +67,7 @@ def start(root, name):
         if not path.startswith('-') or Path(path[1:]).exists():
             settings += re.findall(r'^\w+=.*', Path(path.lstrip('-')).read_text(), re.M)
     variables = dict(setting.split('=', 1) for setting in settings)
+    variables |= {key: value for key, value in os.environ.items() if key.endswith('SAN_OPTIONS')}
     command = [variables[word[2:-1]] if word.startswith('${') else word
                for word in words('ExecStart')]
     make_state_directory(root, *words('StateDirectory'))
