@@ -249,3 +249,15 @@ def takeover_of_a_read_only_zone_file_names_the_cause(env: Environment) -> None:
     edit(site, '-/etc/bind/db.10\n+/var/lib/bind/db.10')
     env.run(['rndc', 'reconfig'])
     wait_until('BIND accepts updates', lambda: env.ipam(*sync.split(), expect=None).returncode == 0)
+
+
+@test()
+def takeover_of_a_zone_recognizes_short_names(env: Environment) -> None:
+    env.ipam('network', 'add', '10.77.0.0/24')
+    for name in ('printer', 'till'):
+        env.ipam('allocate', '10.77.0.0/24', '--hostname', name)
+    Path(env.path('example.zone')).write_text(
+        '$ORIGIN example.com.\nPrinter 60 IN A 10.77.0.1\ntill2 60 IN A 10.77.0.2\n')
+    done = env.ipam('import', 'example.zone', '--on-conflict', 'skip')
+    check_equal(re.findall(r'(\S+) may have another holder', done.stdout + done.stderr),
+                ['10.77.0.2'], 'addresses with a warning')

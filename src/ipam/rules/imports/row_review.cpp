@@ -6,6 +6,7 @@
 #include <array>
 #include <span>
 
+#include "base/ascii.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
@@ -59,6 +60,15 @@ RowConcern concern_of_network_cell(const Network& held, const RowTerms& terms,
 bool is_own_cell(const RowTerms& terms, const CellDifference& cell) {
   const auto own = terms.own.find(cell.name);
   return own != terms.own.end() && own->second == cell.held;
+}
+
+// A DHCP server usually has a host's short name, and the DNS zone its full name.
+bool differs_only_by_domain(const CellDifference& cell) {
+  const auto is_short_for = [](const std::string& name, const std::string& full) {
+    return base::equal_ignoring_case(name, full.substr(0, full.find('.')));
+  };
+  return cell.name == "hostname" &&
+         (is_short_for(cell.held, cell.wanted) || is_short_for(cell.wanted, cell.held));
 }
 
 std::string loss_text(const CommandBody& row, const CellDifference& cell) {
@@ -144,6 +154,7 @@ void RowReview::skipped() const {
     if (loss.concern != RowConcern::replaces ||
         (!names_every_loss && loss.spares_own_imports && is_own_cell(terms, cell)))
       continue;
+    if (names_every_loss && differs_only_by_domain(cell)) continue;
     warnings.push_back(
         {number,
          fmt::format("the row is skipped, and {} may have another holder: its {} is {}",
