@@ -341,8 +341,9 @@ const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& pl
     constexpr std::size_t named_hosts_max = 5;
     unserved.resize(std::min(count, named_hosts_max));
     warn(entry, fmt::format("has hosts that are left out, because the subnet has no allocation "
-                            "with their MAC address: {} ({} in all). Allocate them, or correct or "
-                            "remove them in that file",
+                            "with their MAC address: {} ({} in all). Give each an allocation with "
+                            "a MAC address, and make that its hw-address in the base file, or "
+                            "remove it there",
                             fmt::join(unserved, ", "), count));
   }
   return make_list("reservations", std::move(hosts));
