@@ -177,7 +177,8 @@ std::string undecided_format(std::string_view text, const Candidates& candidates
   names.erase(names.begin());
   return fmt::format("the format of the file was not recognized. If it is a table, add a header "
                      "line with column names such as cidr, ip and hostname, and separate the "
-                     "columns with commas. Otherwise, {}: {}",
+                     "columns with commas. If it is a list or prose, copy its addresses into such "
+                     "a table. Otherwise, {}: {}",
                      format_advice, one_of_names(names));
 }
 

@@ -61,6 +61,7 @@ transfer_sources = files(
   'tables/sheet_reader.cpp',
   'tables/site_table.cpp',
   'tables/stray_addresses.cpp',
+  'tables/mentioned_addresses.cpp',
   'tables/table_columns.cpp',
   'tables/table_dialects.cpp',
   'tables/table_reader.cpp',

@@ -204,6 +204,7 @@ Body import_rows(const Call& call) {
     transfer::Reader reader(format, ipam::operations_max + 1, named ? &*named : nullptr,
                             file.clears_empty);
     reader.options() = options;
+    reader.options().subnet_lengths = file.subnet_lengths;
     return read_upload(reader, body, state, file);
   };
   return import_write(std::move(piece), call.caller);

@@ -47,7 +47,7 @@ NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t row
 // Returns whether the key has a purpose that another mapping would end, or must not be displayed.
 bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
   return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group"}) ||
-         key.ends_with("interface") || transfer::is_secret_name(key) ||
+         key.substr(0, key.find('/')).ends_with("interface") || transfer::is_secret_name(key) ||
          (options.custom_fields &&
           std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0);
 }
@@ -84,6 +84,13 @@ std::vector<transfer::ColumnUse> name_candidates(const transfer::Findings& findi
 std::string ImportAdvice::detail() const {
   if (parameter == transfer::clearing_parameter)
     return fmt::format("{} emptied cell{} ignored", count, count == 1 ? " is" : "s are");
+  if (parameter == for_new_column)
+    return fmt::format("the file gives no name to {} {}{}: enter the names in a new column {:?}",
+                       count,
+                       value == "Name"     ? "host"
+                       : value == "Reason" ? "range"
+                                           : "network",
+                       count == 1 ? "" : "s", value);
   if (parameter == for_names)
     return fmt::format("no column gives a name to {} {}{}", count,
                        value.ends_with("=name")     ? "host"
@@ -92,6 +99,17 @@ std::string ImportAdvice::detail() const {
                        count == 1 ? "" : "s");
   return fmt::format("{} row{} a subnet that does not exist yet", count,
                      count == 1 ? " needs" : "s need");
+}
+
+std::vector<transfer::ReadError> settle_advice(std::vector<ImportAdvice>& advice, bool all_exist) {
+  std::vector<transfer::ReadError> warnings;
+  std::erase_if(advice, [&](const ImportAdvice& one) {
+    if (all_exist) return one.parameter != transfer::clearing_parameter;
+    if (one.parameter != ImportAdvice::for_new_column) return false;
+    warnings.push_back({0, one.detail()});
+    return true;
+  });
+  return warnings;
 }
 
 void NameAdvisor::add(const transfer::Row& row) {
@@ -114,38 +132,63 @@ void NameAdvisor::add(const transfer::Row& row) {
       column.text_hashes.insert(std::hash<std::string_view>()(value));
     if (is_named) continue;
     ++column.unnamed;
+    if (host != nullptr && host->description.empty()) ++column.undescribed;
     if (column.first == 0 && column.unnamed <= sampled_names_max && is_wording(value))
       column.first = sheet.count;
     column.last = sheet.count;
   }
 }
 
+// Counts the nameless rows of the largest table that has details but no column for names. A bare
+// list of addresses, or a table with ipam's own headings, lacks names on purpose.
+std::uint64_t NameAdvisor::count_without_column(const Sheet& sheet, std::string_view field,
+                                                const transfer::Findings& findings) {
+  std::uint64_t count = 0;
+  for (const transfer::ColumnUse& use : findings.columns()) {
+    const auto found = sheet.columns.find(transfer::metadata_key(use.field));
+    if (found == sheet.columns.end() || use.header == found->first ||
+        was_mapped_by_user(use, findings.options()) || !findings.has_neighbor(use.header, ""))
+      continue;
+    count = std::max(count, field == "name" ? found->second.undescribed : found->second.unnamed);
+  }
+  return count;
+}
+
 std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings) const {
   constexpr std::string_view prefix = "metadata.";
   std::map<std::string, ImportAdvice> by_header;
+  std::map<std::string, std::uint64_t> new_columns;
   const std::vector<transfer::ColumnUse> uses = name_candidates(findings);
   for (const auto& [place, sheet] : sheets_) {
     std::vector<const Column*> chosen;
     const bool has_hosts = place.second == "name";
     const bool is_field_used =
         sheet.has_names && std::ranges::count(uses, place.second, &transfer::ColumnUse::field) > 0;
-    for (std::size_t i = 0; i < name_ranks.size() * uses.size(); ++i) {
+    // Each rank has two passes. The first omits the columns whose rows mostly have names already.
+    for (std::size_t i = 0; i < 2 * name_ranks.size() * uses.size(); ++i) {
+      const std::size_t pass = i / uses.size();
       const transfer::ColumnUse& use = uses[i % uses.size()];
       if (!use.field.starts_with(prefix) || was_mapped_by_user(use, findings.options())) continue;
       const bool names_vlan = transfer::squeezed(use.header) == "vlanname";
       auto found = sheet.columns.find(use.field.substr(prefix.size()));
       if (found == sheet.columns.end() && names_vlan) found = sheet.columns.find("vlan_name");
+      if (found == sheet.columns.end() && use.header == "vlan_name")
+        found = sheet.columns.find("vlan");
       if (found == sheet.columns.end() || (has_hosts && names_vlan)) continue;
       const Column& column = found->second;
-      const NameRank rank = name_ranks[i / uses.size()];
+      const NameRank rank = name_ranks[pass / 2];
       if (rank != rank_as_name(found->first, column.text_hashes.size(), column.rows, has_hosts))
         continue;
       // A mapping also applies to the named rows, and may displace the column that names them.
       const bool is_mostly_unnamed = 2 * column.unnamed > column.rows;
+      if (!is_mostly_unnamed && pass % 2 == 0) continue;
       const bool is_specific = rank <= NameRank::distinct;
-      const bool helps = is_field_used ? is_mostly_unnamed && column.unnamed > 1 &&
-                                             (is_specific || column.unnamed == column.rows)
-                                       : is_mostly_unnamed || is_specific;
+      bool helps = is_mostly_unnamed || is_specific;
+      if (is_field_used)
+        helps = findings.has_neighbor(use.header, place.second)
+                    ? is_mostly_unnamed && column.unnamed > 1 &&
+                          (is_specific || column.unnamed == column.rows)
+                    : is_mostly_unnamed || rank == NameRank::device;
       const auto shares_rows = [&column](const Column* other) {
         return other->first <= column.last && column.first <= other->last;
       };
@@ -161,10 +204,15 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
         one.value = fmt::format("{}={}", use.header, place.second);
       one.count += column.unnamed;
     }
+    if (chosen.empty())
+      new_columns[has_hosts ? "Name" : place.second == "reason" ? "Reason" : "Description"] +=
+          count_without_column(sheet, place.second, findings);
   }
   std::vector<ImportAdvice> all;
   all.reserve(by_header.size());
   for (auto& [header, one] : by_header) all.push_back(std::move(one));
+  for (const auto& [heading, count] : new_columns)
+    if (count > 0) all.push_back({std::string(ImportAdvice::for_new_column), heading, count});
   return all;
 }
 

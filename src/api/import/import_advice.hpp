@@ -17,6 +17,8 @@ namespace api {
 struct ImportAdvice {
   static constexpr std::string_view for_names = "column";
   static constexpr std::string_view for_subnets = "create_subnets";
+  // No parameter helps, and `value` is the heading of a column that the file needs.
+  static constexpr std::string_view for_new_column = {};
 
   std::string parameter;  // the parameter of POST /import that supplies what is missing
   std::string value;
@@ -24,6 +26,10 @@ struct ImportAdvice {
 
   std::string detail() const;
 };
+
+// Removes the advice that is needless if all objects exist, because they may have what the file
+// lacks. Advice without a parameter is removed too, and returned as warnings.
+std::vector<transfer::ReadError> settle_advice(std::vector<ImportAdvice>& advice, bool all_exist);
 
 // If hosts, ranges or networks lack names although their rows have text, proposes the best column.
 class NameAdvisor {
@@ -35,6 +41,7 @@ class NameAdvisor {
   struct Column {
     std::uint64_t rows = 0;  // with a value
     std::uint64_t unnamed = 0;
+    std::uint64_t undescribed = 0;  // The unnamed rows that have no description either.
     // The numbers of the first and the last unnamed row, which tell a sheet's tables apart.
     std::uint64_t first = 0;  // 0 if no such row has text
     std::uint64_t last = 0;
@@ -45,6 +52,9 @@ class NameAdvisor {
     bool has_names = false;
     std::map<std::string, Column> columns;  // by metadata key
   };
+
+  static std::uint64_t count_without_column(const Sheet& sheet, std::string_view field,
+                                            const transfer::Findings& findings);
 
   // The key has the sheet's name and the field to propose, which differs for hosts and networks.
   std::map<std::pair<std::string, std::string_view>, Sheet> sheets_;

@@ -9,7 +9,6 @@
 #include "api/core/text.hpp"
 #include "base/stable_sort.hpp"
 #include "ipam/model/released_text.hpp"
-#include "transfer/rows/blank_cells.hpp"
 
 namespace api {
 namespace {
@@ -48,7 +47,10 @@ void write_how_read(JsonWriter& json, const ImportedFile& file,
   write_file_messages(json, "warnings", warnings);
 }
 
-void write_import_advice(JsonWriter& json, const std::vector<ImportAdvice>& advice) {
+void write_import_advice(JsonWriter& json, std::vector<ImportAdvice> advice) {
+  std::erase_if(advice, [](const ImportAdvice& one) {
+    return one.parameter == ImportAdvice::for_new_column;
+  });
   if (advice.empty()) return;
   json.key("advice");
   json.begin_array();
@@ -300,14 +302,12 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
     json.end_object();
   }
   json.end_array();
-  write_how_read(json, file, all_row_warnings(report, file));
-  // If all objects exist, they may have what the file lacks.
+  std::vector<transfer::ReadError> warnings = all_row_warnings(report, file);
   std::vector<ImportAdvice> advice = file.plan.advice;
-  if (report.created == 0 && refused.empty())
-    std::erase_if(advice, [](const ImportAdvice& one) {
-      return one.parameter != transfer::clearing_parameter;
-    });
-  write_import_advice(json, advice);
+  for (transfer::ReadError& warning : settle_advice(advice, report.created == 0 && refused.empty()))
+    warnings.push_back(std::move(warning));
+  write_how_read(json, file, warnings);
+  write_import_advice(json, std::move(advice));
   if (file.is_dry_run) {
     const auto changes = applied_changes(with_repeats_compared(file, report), report);
     write_import_changes(json, changes);

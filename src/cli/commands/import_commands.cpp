@@ -93,11 +93,9 @@ class Importer {
     if (spool_.count() == 0) context_.io.err << "the file has no rows\n";
     totals_.advice = names_.advice(reader_.findings());
     auto sent = send_rows();
-    // If all objects exist, they may have what the file lacks.
-    if (sent && totals_.created == 0 && totals_.refused.empty())
-      std::erase_if(totals_.advice, [](const api::ImportAdvice& one) {
-        return one.parameter != transfer::clearing_parameter;
-      });
+    const bool all_exist = sent && totals_.created == 0 && totals_.refused.empty();
+    for (transfer::ReadError& warning : api::settle_advice(totals_.advice, all_exist))
+      reader_.findings().add_warning(std::move(warning));
     return sent;
   }
 
@@ -155,6 +153,8 @@ class Importer {
     options.custom_fields = std::bind_front(&Importer::custom_fields, this);
     for (const std::string& text : context_.arguments.all("column"))
       options.columns.push_back(*transfer::parse_column_use(text));
+    if (const auto lengths = context_.arguments.get("create-subnets"))
+      options.subnet_lengths = *api::parse_subnet_lengths(*lengths);
     options.now = std::chrono::duration_cast<std::chrono::milliseconds>(
                       std::chrono::system_clock::now().time_since_epoch()).count();
     options.read_include = [this](std::string_view path) {

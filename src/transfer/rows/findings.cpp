@@ -115,12 +115,27 @@ void Findings::note_dropped(std::uint64_t position, std::string_view place, std:
   skipped_.add_text({position, source_, place, vrf}, text, true);
 }
 
+void Findings::note_mention(std::uint64_t position, SkippedAddresses::Kind kind, const Range& range,
+                            std::string_view vrf) {
+  // One column "Range" would not do, because a range that equals a prefix becomes a network there.
+  constexpr std::string_view remedy =
+      "to protect those in use, list them in a new table with the columns \"Start\", \"End\" and "
+      "\"Reason\"";
+  const std::string in_vrf =
+      vrf.empty() ? "" : fmt::format("{}, and with {:?} in a column \"VRF\"", remedy, vrf);
+  const std::string_view subject = kind == SkippedAddresses::Kind::last_octets
+                                       ? "abbreviated addresses may mean"
+                                       : "the file mentions";
+  skipped_.add_note({position, source_, subject, vrf, vrf.empty() ? remedy : in_vrf}, kind, range);
+}
+
 // Adds the warnings about skipped addresses. They have a separate limit, so they are reported even
 // if other warnings have reached theirs.
 void Findings::warn_about_skipped() {
-  for (SkippedAddresses::Warning& warning : std::exchange(skipped_, {}).warnings(errors_max))
+  for (SkippedAddresses::Warning& warning :
+       std::exchange(skipped_, {}).warnings(errors_max, options_.subnet_lengths))
     warnings_.push_back({warning.position, std::move(warning.text), std::move(warning.source),
-                         "ADDRESS_UNPROTECTED"});
+                         warning.stops_strict_import ? "ADDRESS_UNPROTECTED" : ""});
 }
 
 void Findings::set_source(std::string source) {
@@ -158,6 +173,15 @@ void Findings::note_column(ColumnUse use) {
     if (word_of(options_.columns[i].header) == word_of(use.header)) used_corrections_.insert(i);
   if (columns_.size() < columns_max && std::ranges::count(columns_, use) == 0)
     columns_.push_back(std::move(use));
+}
+
+void Findings::note_neighbor(ColumnUse use) {
+  if (std::ranges::count(columns_, use.header, &ColumnUse::header) > 0)
+    neighbors_.emplace(std::move(use.header), std::move(use.field));
+}
+
+bool Findings::has_neighbor(const std::string& header, std::string_view field) const {
+  return neighbors_.contains({header, std::string(field)});
 }
 
 std::vector<Row> Findings::take_rows() { return std::exchange(rows_, {}); }

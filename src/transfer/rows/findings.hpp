@@ -88,6 +88,7 @@ struct ReadOptions {
   // Returns the custom fields. It is called only for a table with a column that might name one.
   // They must stay unchanged while the file is read.
   std::function<const std::vector<ipam::CustomField>&()> custom_fields = {};
+  SkippedAddresses::Lengths subnet_lengths = {};  // The value of --create-subnets.
 };
 
 class Findings {
@@ -132,12 +133,18 @@ class Findings {
   // reported if they are outside the networks of the file.
   void note_dropped(std::uint64_t position, std::string_view place, std::string_view text,
                     std::optional<std::string_view> vrf = std::nullopt);
-  // Reports the addresses from note_skipped() and note_dropped() that remain free. Reader calls
-  // this once, after the last row.
+  // Records addresses that any text mentions. Their warning never stops a strict import. An empty
+  // `vrf` means the default VRF.
+  void note_mention(std::uint64_t position, SkippedAddresses::Kind kind, const Range& range,
+                    std::string_view vrf);
+  // Reports the noted addresses that remain free. Reader calls this once, after the last row.
   void warn_about_skipped();
   // Records which field a column was mapped to. If several tables have the same mapping, it is
   // recorded only once.
   void note_column(ColumnUse use);
+  // Records that a table with the column `use.header` also has a column for `use.field`.
+  void note_neighbor(ColumnUse use);
+  bool has_neighbor(const std::string& header, std::string_view field) const;
   // Sets the sheet or included file to which later positions refer. An empty string means the main
   // file.
   void set_source(std::string source);
@@ -181,6 +188,7 @@ class Findings {
   std::vector<ReadError> errors_, warnings_;
   SkippedAddresses skipped_;
   std::vector<ColumnUse> columns_;
+  std::set<std::pair<std::string, std::string>> neighbors_;
   // The indexes of the entries in options_.columns that have matched a column header.
   std::set<std::size_t> used_corrections_;
   std::string source_;

@@ -10,7 +10,6 @@
 #include "base/assert.hpp"
 #include "base/stable_sort.hpp"
 #include "base/text.hpp"
-#include "transfer/rows/range_set.hpp"
 
 namespace transfer {
 namespace {
@@ -19,6 +18,8 @@ namespace {
 // addresses than this, each warning lists several of them.
 constexpr std::size_t warnings_per_place = 20;
 constexpr std::size_t addresses_per_warning_max = 100;
+// Last octets are tried in at most this many subnets, which bounds the work.
+constexpr std::size_t abbreviated_subnets_max = 100;
 
 bool is_address_word_byte(char c) {
   const char lower = base::lower_case(c);
@@ -32,12 +33,6 @@ std::string_view take_address_word(std::string_view& text) {
   const std::string_view word = text.substr(0, size);
   text.remove_prefix(size);
   return base::trim(word, ".");
-}
-
-ipam::Prefix prefix_around(const ipam::Address& address, int length) {
-  ipam::Prefix prefix{address, length};
-  prefix.base.value &= prefix.mask();
-  return prefix;
 }
 
 // Reads the "/24" or "-10.0.0.9" that may follow an address, and returns the resulting range.
@@ -101,6 +96,12 @@ ipam::Address unpack_address(base::ByteReader& in) {
 
 }  // namespace
 
+ipam::Prefix prefix_around(const ipam::Address& address, int length) {
+  ipam::Prefix prefix{address, length};
+  prefix.base.value &= prefix.mask();
+  return prefix;
+}
+
 bool is_secret_name(std::string_view name) {
   const std::string lower = base::lower_case(name);
   for (const std::string_view word : {"passw", "passphrase", "secret", "token", "credential"})
@@ -128,24 +129,56 @@ class SkippedAddresses::Plan {
     if (rows.last_taken) taken_.add(*rows.last_taken);
   }
 
+  // Adds the subnets of the hosts and ranges that lie outside the networks of the file.
+  void add_host_subnets(const Rows& rows, const Lengths& lengths) {
+    const auto add_subnet = [this](const ipam::Prefix& prefix) {
+      networks_.emplace(prefix, false);
+      lengths_.insert(prefix.length);
+    };
+    const auto add_around = [&](const ipam::Address& address) {
+      if (network_of(address) == nullptr)
+        add_subnet(prefix_around(address, lengths.at(address.family)));
+    };
+    for (base::ByteReader in(rows.host_networks); in.remaining() > 0;)
+      add_subnet({unpack_address(in), in.u8()});
+    for (base::ByteReader in(rows.taken); in.remaining() > 0;) add_around(unpack_address(in));
+    if (!rows.last_taken) return;
+    add_around(rows.last_taken->first);
+    add_around(rows.last_taken->last);
+  }
+
+  // Returns the range with these last octets in each subnet that has exactly one such range.
+  std::vector<Range> ranges_ending_in(const Range& octets) const {
+    constexpr int length_min = 24;
+    std::vector<Range> ranges;
+    std::size_t count = 0;
+    for (const auto& [prefix, is_pool] : networks_) {
+      if (++count > abbreviated_subnets_max) break;
+      if (prefix.base.family != ipam::Family::ipv4 || prefix.length < length_min) continue;
+      Range range = octets;
+      range.first.value |= prefix_around(prefix.base, length_min).base.value;
+      range.last.value |= prefix_around(prefix.base, length_min).base.value;
+      if (prefix.contains(range.first) && prefix.contains(range.last)) ranges.push_back(range);
+    }
+    return ranges;
+  }
+
   // Returns the addresses in `range` that need a warning, and marks them as taken. Each address is
   // therefore reported once, and the total work stays linear even if many ranges overlap.
-  std::vector<std::string> report(Kind kind, const Range& range) {
+  std::vector<Range> report(Kind kind, const Range& range) {
     const auto* const network = network_of(range.first);
     if (kind == Kind::dropped_range) {
       const bool is_imported = network != nullptr && network->first.base == range.first &&
                                network->first.last() == range.last;
       if (is_imported || taken_.add(range).empty()) return {};
-      return {block_or_range_text(range)};
+      return {range};
     }
     if (network == nullptr) return {};
     const ipam::UsableRange usable = ipam::usable_range(network->first, network->second);
     const Range inside{std::max(range.first, usable.first), std::min(range.last, usable.last)};
     if (inside.last < inside.first) return {};
-    if (kind == Kind::range && stands_for_network(range, inside, usable)) return {};
-    std::vector<std::string> texts;
-    for (const Range& part : taken_.add(inside)) texts.push_back(range_text(part));
-    return texts;
+    if (range.first != range.last && stands_for_network(range, inside, usable)) return {};
+    return taken_.add(inside);
   }
 
  private:
@@ -176,7 +209,7 @@ class SkippedAddresses::Plan {
 };
 
 void SkippedAddresses::add_row(const Object& object) {
-  const auto take = [this](const std::string& vrf, const Range& range) {
+  const auto take = [this](const std::string& vrf, const Range& range) -> Rows& {
     Rows& rows = rows_[vrf];
     std::optional<Range>& latest = rows.last_taken;
     // Consecutive addresses are merged into one range, which saves memory because most files list
@@ -189,6 +222,7 @@ void SkippedAddresses::add_row(const Object& object) {
       pack_address(out, ended->first);
       pack_address(out, ended->last);
     }
+    return rows;
   };
   const auto is_range = [](const auto* row) {
     return row != nullptr && row->first.family == row->last.family && row->first <= row->last;
@@ -200,8 +234,15 @@ void SkippedAddresses::add_row(const Object& object) {
     out.boolean(network->is_pool);
     if (network->gateway) take(network->vrf, {*network->gateway, *network->gateway});
   }
-  if (const auto* const host = std::get_if<AllocationRow>(&object); is_range(host))
-    take(host->vrf, {host->first, host->last});
+  if (const auto* const host = std::get_if<AllocationRow>(&object); is_range(host)) {
+    Rows& rows = take(host->vrf, {host->first, host->last});
+    if (host->has_network && rows.last_host_network != host->network) {
+      rows.last_host_network = host->network;
+      base::ByteWriter out(rows.host_networks);
+      pack_address(out, host->network.base);
+      out.u8(static_cast<std::uint8_t>(host->network.length));
+    }
+  }
   if (const auto* const reserved = std::get_if<ReservationRow>(&object); is_range(reserved))
     take(reserved->vrf, {reserved->first, reserved->last});
 }
@@ -237,45 +278,110 @@ void SkippedAddresses::add_text(const SourceLocation& location, std::string_view
 
 void SkippedAddresses::add_note(const SourceLocation& location, Kind kind, const Range& range) {
   ASSERT(range.first.family == range.last.family && range.first <= range.last);
-  if (note_count_ >= skipped_addresses_max) {
-    has_unchecked_ = true;
+  NoteSet& notes = kind <= Kind::range ? skipped_ : mentions_;
+  if (notes.count >= skipped_addresses_max) {
+    notes.has_unchecked = true;
     return;
   }
   const auto [note, is_new] =
-      notes_[Vrf(location.vrf)].try_emplace({kind, range.first, range.last});
+      notes.by_vrf[Vrf(location.vrf)].try_emplace({kind, range.first, range.last});
   if (!is_new) return;
-  ++note_count_;
+  ++notes.count;
   const auto known = locations_.try_emplace(
       LocationKey(location.source, location.name, location.remedy), locations_.size());
   note->second = {location.position, known.first->second};
 }
 
-SkippedAddresses::FindingsByPlace SkippedAddresses::free_addresses() const {
+// An unknown VRF has the rows of all VRFs, so that an address is reported only if none uses it.
+std::vector<const SkippedAddresses::Rows*> SkippedAddresses::rows_in(const Vrf& vrf) const {
+  std::vector<const Rows*> all;
+  if (!vrf)
+    for (const auto& entry : rows_) all.push_back(&entry.second);
+  else if (const auto rows = rows_.find(*vrf); rows != rows_.end())
+    all.push_back(&rows->second);
+  return all;
+}
+
+std::vector<const SkippedAddresses::LocationKey*> SkippedAddresses::locations_by_id() const {
+  std::vector<const LocationKey*> locations(locations_.size());
+  for (const auto& [location, number] : locations_) locations.at(number) = &location;
+  return locations;
+}
+
+SkippedAddresses::FindingsByPlace SkippedAddresses::free_addresses(RangeSet& reported) const {
   FindingsByPlace found;
-  for (const auto& [vrf, notes] : notes_) {
-    // Collect the rows of this VRF. If the VRF is not known, collect the rows of all VRFs, so that
-    // an address is reported only if no VRF uses it.
+  for (const auto& [vrf, notes] : skipped_.by_vrf) {
     Plan plan;
-    if (!vrf)
-      for (const auto& entry : rows_) plan.add(entry.second);
-    else if (const auto rows = rows_.find(*vrf); rows != rows_.end())
-      plan.add(rows->second);
+    for (const Rows* rows : rows_in(vrf)) plan.add(*rows);
     for (const auto& [key, note] : notes) {
       const auto& [kind, first, last] = key;
-      for (std::string& text : plan.report(kind, {first, last}))
-        found[{note.location, kind == Kind::dropped_range}].push_back(
-            {note.position, std::move(text)});
+      const bool is_dropped = kind == Kind::dropped_range;
+      for (const Range& part : plan.report(kind, {first, last})) {
+        reported.add(part);
+        found[{note.location, is_dropped}].push_back(
+            {note.position, is_dropped ? block_or_range_text(part) : range_text(part)});
+      }
     }
   }
   return found;
 }
 
-std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t count_max) const {
-  std::vector<const LocationKey*> locations(locations_.size());
-  for (const auto& [location, number] : locations_) locations.at(number) = &location;
+SkippedAddresses::FindingsByPlace SkippedAddresses::free_mentions(const Lengths& lengths,
+                                                                  const RangeSet& reported) const {
+  FindingsByPlace found;
+  for (const auto& [vrf, notes] : mentions_.by_vrf) {
+    if (std::get<Kind>(notes.rbegin()->first) == Kind::host_gateway) continue;
+    Plan plan;
+    for (const Rows* rows : rows_in(vrf)) plan.add(*rows);
+    for (const Rows* rows : rows_in(vrf)) plan.add_host_subnets(*rows, lengths);
+    for (const auto& [key, note] : notes) {
+      const auto& [kind, first, last] = key;
+      std::vector<Range> ranges = {Range{first, last}};
+      if (kind == Kind::last_octets) ranges = plan.ranges_ending_in({first, last});
+      for (const Range& range : ranges)
+        for (const Range& unused : plan.report(kind, range)) {
+          if (kind == Kind::host_gateway) continue;
+          for (const Range& part : reported.parts_outside(unused))
+            found[{note.location, false}].push_back({note.position, range_text(part)});
+        }
+    }
+  }
+  return found;
+}
+
+std::vector<SkippedAddresses::Warning> SkippedAddresses::mention_warnings(
+    FindingsByPlace places, std::size_t count_max) const {
+  const std::vector<const LocationKey*> locations = locations_by_id();
+  std::vector<Warning> result;
+  bool has_more = mentions_.has_unchecked;
+  for (auto& [key, found] : places) {
+    has_more = has_more || result.size() == count_max || found.size() > addresses_per_warning_max;
+    if (result.size() == count_max) break;
+    const auto& [source, name, remedy] = *locations.at(key.first);
+    found.resize(std::min(found.size(), addresses_per_warning_max));
+    std::string addresses;
+    for (const Finding& one : found)
+      addresses += fmt::format("{} (row {}), ", one.addresses, one.position);
+    result.push_back(
+        {0, fmt::format("{} {}which no row allocates or reserves: {}", name, addresses, remedy),
+         source, false});
+  }
+  if (has_more)
+    result.push_back({0,
+                      "the file mentions more addresses than one report covers: reserve the listed "
+                      "ones and preview the import again, or split the file",
+                      {},
+                      false});
+  return result;
+}
+
+std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t count_max,
+                                                                  Lengths lengths) const {
+  const std::vector<const LocationKey*> locations = locations_by_id();
+  RangeSet reported;
   std::vector<Warning> result;
   std::size_t unnamed_count = 0;
-  for (auto& [key, found] : free_addresses()) {
+  for (auto& [key, found] : free_addresses(reported)) {
     const auto& [source, name, remedy] = *locations.at(key.first);
     base::stable_sort(found,
                       [](const Finding& a, const Finding& b) { return a.position < b.position; });
@@ -294,7 +400,7 @@ std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t co
     }
     unnamed_count += rest.size();
   }
-  if (has_unchecked_)
+  if (skipped_.has_unchecked)
     result.push_back({0,
                       fmt::format("the parts of the file that are not imported have more than "
                                   "{} addresses, and the others were not checked: some "
@@ -307,6 +413,9 @@ std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t co
                                   "are not imported remain free",
                                   unnamed_count),
                       {}});
+  lengths.insert({{ipam::Family::ipv4, 24}, {ipam::Family::ipv6, 64}});
+  for (Warning& warning : mention_warnings(free_mentions(lengths, reported), count_max))
+    result.push_back(std::move(warning));
   return result;
 }
 

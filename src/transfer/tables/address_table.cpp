@@ -144,6 +144,15 @@ void AddressTable::start(Findings& findings) {
           findings.note_column({column.header, use.field});
   }
   read_title(findings);
+  if (setting_.dialect != TableDialect::ipam_export &&
+      setting_.dialect != TableDialect::ipam_web_table) {
+    TableColumns columns = columns_;
+    if (is_skipped_)
+      for (TableColumn& column : columns) column.field.clear();
+    mentions_ = RowMentions(columns);
+    for (const std::string& cell : header_.cells)
+      note_mentions(header_.line, cell, interpreter_.networks(), findings);
+  }
   free_rows_ = FreeRows(columns_, sample_);
   FieldCells& cells = interpreter_.field_cells();
   cells = FieldCells(columns_, setting_.dialect, findings.options());
@@ -212,6 +221,7 @@ void AddressTable::read_title(Findings& findings) {
 void AddressTable::read(const CsvRecord& row, Findings& findings) {
   if (!row.error.empty()) return findings.refuse(row.line, row.error);
   if (is_skipped_) {
+    mentions_.note(row, interpreter_.networks(), findings);
     if (std::ranges::any_of(row.cells, mentions_address))
       findings.warn(row.line, fmt::format("the table that begins at line {} was not imported, "
                                           "because no column was recognized as complete addresses: "
@@ -220,7 +230,9 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
     return findings.ignore("row of a table without addresses");
   }
   if (setting_.dialect == TableDialect::kea) return hold_lease(row, findings);
-  if (!skips_heading(row, findings) && !skips_unused(row, findings)) read_fields(row, findings);
+  if (skips_heading(row, findings) || skips_unused(row, findings)) return;
+  mentions_.note(row, interpreter_.networks(), findings);
+  read_fields(row, findings);
 }
 
 // Returns whether the row is a heading, a remark or a total, which is not imported as an object.
@@ -341,6 +353,13 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
       ip != nullptr && has_hosts_ && has_plain_hosts_ && ip->value.find('/') != std::string::npos &&
       names_network(ip->value))
     ip->name = "cidr";
+  // In a sheet, a subnet of one address is usually a loopback, which could still be allocated.
+  if (const Field* const cidr = filled_field(fields, "cidr");
+      cidr != nullptr && (cidr->value.ends_with("/32") || cidr->value.ends_with("/128")) &&
+      setting_.dialect == TableDialect::general && cidr->label != "cidr") {
+    const Field* const vrf = filled_field(fields, "vrf");
+    note_mentions(row.line, cidr->value, {}, findings, vrf != nullptr ? vrf->value : "");
+  }
   interpreter_.add(std::move(fields), row.line, findings);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "transfer/tables/free_rows.hpp"
+#include "transfer/tables/mentioned_addresses.hpp"
 #include "transfer/tables/table_dialects.hpp"
 #include "transfer/tables/table_row.hpp"
 #include "transfer/tables/table_title.hpp"
@@ -66,6 +67,7 @@ class AddressTable {
   bool may_list_vrfs_ = false;    // If true, a row that has only a name is imported as a VRF.
   DialectRows dialect_rows_;
   FreeRows free_rows_;
+  RowMentions mentions_;
   RowInterpreter interpreter_;
   // The latest row for each address in a Kea lease file. Kea appends a row for each change of a
   // lease, so only the last row counts.

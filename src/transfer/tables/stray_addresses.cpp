@@ -61,6 +61,13 @@ void note_skipped_row(const CsvRecord& row, Findings& findings) {
 
 std::string mapping_remedy(const CsvRecord& header, const CsvRecord& row) {
   constexpr std::string_view remedy = "map its columns to fields";
+  const auto is_ipv4_subnet = [](const std::string& cell) {
+    return kind_of_cell(cell) == CellKind::prefix && cell.find(':') == std::string::npos &&
+           !cell.ends_with("/32");
+  };
+  if (std::ranges::count_if(row.cells, is_ipv4_subnet) > 1)
+    return "to import several subnets from one row, give each one a row in a table with the "
+           "columns \"Subnet\" and \"Name\", or " + std::string(remedy);
   for (std::size_t i = 0; i < std::min(header.cells.size(), row.cells.size()); ++i) {
     if (header.cells[i].empty() || !is_address_kind(kind_of_cell(row.cells[i]))) continue;
     return fmt::format("{0}. If it lists hosts, map {1:?} to ip. If it lists only subnets, map "
@@ -77,10 +84,8 @@ void StrayAddresses::add_network(const ipam::Prefix& network) {
 
 bool StrayAddresses::is_imported(const ipam::Address& address) const {
   return hosts_.contains(address) || std::ranges::any_of(lengths_, [&](int length) {
-           if (length > ipam::bits_of(address.family)) return false;
-           ipam::Prefix prefix{address, length};
-           prefix.base.value &= prefix.mask();
-           return networks_.contains(prefix);
+           return length <= ipam::bits_of(address.family) &&
+                  networks_.contains(prefix_around(address, length));
          });
 }
 
@@ -88,6 +93,12 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
                            Findings& findings) {
   if (is_secret_name(cell.label) || says_broadcast(cell.label)) return;
   const std::optional<ipam::Prefix> network = network_of_object(object);
+  // Released versions read "End IP" only as the end of an allocation, and their results must stay.
+  if (cell.name == "end_ip" && std::holds_alternative<ReservationRow>(object) &&
+      warned_.insert(cell.label).second)
+    findings.warn(line, fmt::format("the ranges do not end at the addresses in the column {:?}, so "
+                                    "their other addresses can still be allocated: map the column "
+                                    "to end", cell.label));
   const bool may_warn = cell.name != shown_field && !std::holds_alternative<NetworkRow>(object);
   const std::string place = fmt::format("the column {:?}", cell.label);
   for (const Mention& mention : mentions_in(cell.value)) {

@@ -421,7 +421,17 @@ void report_columns(const TableColumns& columns, const TableSample& sample, Find
          is_one_of(field, {"name", "hostname", "owner"}));
     if (is_one_of(field, {"", "setting"}) || (fits_no_row && !has_types))
       field = std::string(metadata_column_prefix) + metadata_key(columns[i].label);
+    if (sample.dialect == TableDialect::general && columns[i].field.empty() &&
+        is_secret_name(columns[i].header) && !std::ranges::all_of(sample.rows, is_empty))
+      findings.warn(0, fmt::format("the column {:?} is stored as metadata, which all readers can "
+                                   "see: if it holds secrets, map it to ignore",
+                                   columns[i].header));
     findings.note_column({columns[i].header, std::move(field)});
+    for (const char* const name : {"name", "description", "reason"})
+      if (has_column_for(columns, {name})) findings.note_neighbor({columns[i].header, name});
+    // The empty field stands for a table without any column for names.
+    if (!has_column_for(columns, {"name", "hostname", "description", "reason"}))
+      findings.note_neighbor({columns[i].header, ""});
   }
 }
 

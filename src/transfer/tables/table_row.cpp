@@ -413,11 +413,16 @@ void add_chosen_network_names(std::vector<Field>& fields, Findings& findings) {
   if (const Field* cell = filled_field(fields, "description");
       cell != nullptr && squeezed(cell->label) == "vlanname")
     fields.push_back({"", cell->value, cell->label});
-  const auto split = std::ranges::find(fields, "vlan_name", &Field::label);
-  if (split == fields.end() || !split->name.empty() ||
-      !is_mapped_to("description", *split, findings))
-    return;
-  findings.note_column({split->label, "description"});
+  if (!is_mapped_to("description", {"", "", "vlan_name"}, findings)) return;
+  auto split = std::ranges::find(fields, "vlan_name", &Field::label);
+  if (split != fields.end() && !split->name.empty()) return;
+  // A cell such as "10 Office" is not split, so all of it is the name.
+  if (split == fields.end())
+    split = std::ranges::find_if(fields, [](const Field& field) {
+      return field.name == "vlan" && kind_of_cell(field.value) == CellKind::text;
+    });
+  if (split == fields.end()) return;
+  findings.note_column({"vlan_name", "description"});
   if (filled_field(fields, "description") == nullptr)
     fields.insert(fields.begin(), Field{"description", split->value, {}});
 }
@@ -437,8 +442,11 @@ bool has_text_in_address(std::vector<Field>& fields) {
   const Field* cell = filled_field(fields, "ip");
   if (cell == nullptr && filled_field(fields, "cidr") == nullptr)
     cell = filled_field(fields, "range");
-  return cell != nullptr &&
-         cell->value.find_first_not_of("0123456789abcdefABCDEF.:/-") != std::string::npos &&
+  // split_cells() leaves only the remark of a cell such as "DHCP (10.0.0.50+)".
+  if (cell == nullptr)
+    return filled_field(fields, "cidr") == nullptr &&
+           std::ranges::any_of(fields, [](const Field& f) { return f.label.ends_with(" note"); });
+  return cell->value.find_first_not_of("0123456789abcdefABCDEF.:/-") != std::string::npos &&
          !read_interface(cell->value, "") && !read_range(cell->value, "");
 }
 
@@ -469,6 +477,8 @@ bool mark_host_gateway(const Field& cell, Reading& reading, std::uint64_t line,
   const bool is_mapped = is_mapped_to("gateway", cell, findings);
   reading.derived.push_back(std::string(is_mapped ? mapped_gateway_mark : host_gateway_mark) +
                             text);
+  findings.note_mention(line, SkippedAddresses::Kind::host_gateway, {*gateway, *gateway},
+                        host->vrf);
   if (!is_mapped)
     findings.note_skipped(line, fmt::format("the column {:?}", cell.label), text, host->vrf);
   return true;
@@ -641,8 +651,13 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   if (has_text && !reading.errors.empty())
     reading.errors.front() += ". Write one address or one range (FIRST-LAST) in each row, and "
                               "move other text to another column";
-  for (std::string& error : reading.errors)
+  const Field* const gateway = filled_field(suspects, "gateway");
+  for (std::string& error : reading.errors) {
     if (error.find("host bits are set") != std::string::npos) error += remedy;
+    if (gateway != nullptr && error.starts_with(gateway->label + ": ") &&
+        kind_of_cell(gateway->value) == CellKind::text)
+      error += ". Keep only one address in this cell, and move the rest to a column \"Details\"";
+  }
   field_cells_.normalize(reading, line, findings);
   auto* const range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
   // A range is displayed by its reason. As a derived field, this never replaces a recorded one.
@@ -661,7 +676,6 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
     return findings.ignore("repeated range");
   if (const auto* network = reading.object ? std::get_if<NetworkRow>(&*reading.object) : nullptr)
     strays_.add_network(network->prefix);
-  const Field* const gateway = filled_field(suspects, "gateway");
   for (const Field& field : suspects) {
     if (!reading.object) break;
     // The further routers in a cell have only the label of the first one.

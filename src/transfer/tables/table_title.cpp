@@ -9,6 +9,7 @@
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/mentioned_addresses.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/html_entities.hpp"
 
@@ -278,7 +279,9 @@ std::vector<ipam::Prefix> add_title(const std::vector<TitleLine>& lines,
     if (!parser.read(lines[i], has_mask ? next : std::string_view()))
       findings.ignore("line above the header");
   }
-  return parser.finish();
+  std::vector<ipam::Prefix> networks = parser.finish();
+  for (const TitleLine& line : lines) note_mentions(line.line, line.text, networks, findings);
+  return networks;
 }
 
 }  // namespace transfer

@@ -143,3 +143,38 @@ def document_advice_spares_a_heading_that_has_subnets_elsewhere(env: Environment
                         table('Network,Address,Details', 'Office,10.0.0.9,Printer'))
     document.add_advised_options()
     check_equal(document.imported('network', 'gateway'), ['10.1.0.1'], 'the gateways')
+
+
+@test()
+def document_names_a_device_beside_a_table_with_names(env: Environment) -> None:
+    document = Document(env, table('Device,IP', 'till,10.0.0.1') + table('Name,IP', 'nas,10.0.0.2'))
+    document.add_advised_options()
+    check_equal(document.imported('allocation', 'hostname'), ['till', 'nas'], 'the names')
+
+
+@test()
+def document_names_the_subnets_of_a_matrix(env: Environment) -> None:
+    document = Document(env, table('VLAN,Quay,Mill', '7 Tills,10.1.0.0/24,10.2.0.0/24'))
+    columns, = document.remedies('each one a row in a table with the columns "(.*)" and "(.*)"')
+    document.text = table(','.join(columns), '10.2.0.0/24,Mill')
+    document.text += table('VLAN,Subnet', '7 Tills,10.1.0.0/24')
+    document.add_advised_options()
+    check_equal(document.imported('network', 'description'), ['7 Tills'], 'the names')
+    check('Mill' in env.ipam('network', 'list').stdout, 'a name is not displayed')
+
+
+@test()
+def document_keeps_its_passwords_out_of_the_plan(env: Environment) -> None:
+    document = Document(env, table('Name,IP,Password,Rack', 'till,10.0.0.1,invented,4'))
+    mapping, = document.remedies(r'column "(.*)" is stored .* secrets, map it to (\w+)')
+    document.options += ['--column', '='.join(mapping)]
+    check('secrets' not in document.load(), 'the warning remains')
+    check_equal(document.imported('allocation', 'metadata'), [{'rack': '4'}], 'the metadata')
+
+
+@test()
+def document_advice_prefers_a_column_of_the_nameless_table(env: Environment) -> None:
+    document = Document(env, table('Name,Subnet,Rack', 'a,10.1.0.0/24,r1', 'b,10.2.0.0/24,r2') +
+                        table('Zone,Subnet,Rack', 'Tills,10.3.0.0/24,r3'))
+    document.add_advised_options()
+    check_equal(document.imported('network', 'description'), ['Tills'], 'the descriptions')
