@@ -139,14 +139,14 @@ void NameAdvisor::add(const transfer::Row& row) {
   }
 }
 
-// Counts the nameless rows of the largest table that has details but no column for names. A bare
-// list of addresses, or a table with ipam's own headings, lacks names on purpose.
+// Counts the nameless rows of the largest table that has text but no column for names. A table of
+// addresses and numbers, or one with ipam's own headings, lacks names on purpose.
 std::uint64_t NameAdvisor::count_without_column(const Sheet& sheet, std::string_view field,
                                                 const transfer::Findings& findings) {
   std::uint64_t count = 0;
   for (const transfer::ColumnUse& use : findings.columns()) {
     const auto found = sheet.columns.find(transfer::metadata_key(use.field));
-    if (found == sheet.columns.end() || use.header == found->first ||
+    if (found == sheet.columns.end() || found->second.first == 0 || use.header == found->first ||
         was_mapped_by_user(use, findings.options()) || !findings.has_neighbor(use.header, ""))
       continue;
     count = std::max(count, field == "name" ? found->second.undescribed : found->second.unnamed);

@@ -429,8 +429,9 @@ void report_columns(const TableColumns& columns, const TableSample& sample, Find
     findings.note_column({columns[i].header, std::move(field)});
     for (const char* const name : {"name", "description", "reason"})
       if (has_column_for(columns, {name})) findings.note_neighbor({columns[i].header, name});
-    // The empty field stands for a table without any column for names.
-    if (!has_column_for(columns, {"name", "hostname", "description", "reason"}))
+    // The empty field stands for a handwritten table without any column for names.
+    if (sample.dialect == TableDialect::general &&
+        !has_column_for(columns, {"name", "hostname", "description", "reason"}))
       findings.note_neighbor({columns[i].header, ""});
   }
 }

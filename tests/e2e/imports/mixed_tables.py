@@ -32,7 +32,7 @@ REMEDIES = [
            '10.2.0.0/24,edge (.1),\n', '"gateway":"10.2.0.1"', (r'edge \(.1\),', '.1,edge')),
     Remedy('map the column to end', 'Start IP,End IP,Notes\n10.0.0.9,10.0.0.40,Guests\n',
            '"end":"10.0.0.40"', options='--column "End IP=end"'),
-    Remedy('names in a new column "Reason"', 'Range,Floor\n10.0.0.8-10.0.0.16,2\n',
+    Remedy('names in a new column "Reason"', 'Range,Site\n10.0.0.8-10.0.0.16,Quay\n',
            '"reason":"Phones"', ('\n(.*)\n', r',Reason\n\1,Phones\n')),
     Remedy('To set the names', 'IP,Device / interface\n10.0.0.9,edge e0\n', '"name":"edge e0"'),
     Remedy('separate the columns with commas', '10.0.0.9 - relay\n', '"hostname":"relay"',

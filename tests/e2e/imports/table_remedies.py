@@ -34,7 +34,7 @@ REMEDIES = [
     Remedy('a name to 1 network', 'VLAN,VLAN Name,Subnet\n7,Lab,10.1.0.0/24\n', 'name":"Lab"'),
     Remedy('To set the names', 'Subnet,Use\n10.1.0.0/24,Lab\n\nIP,Use\n10.1.0.5,a\n',
            '"name":"Lab"'),
-    Remedy('names in a new column "Description"', 'VLAN,Subnet\n7,10.1.0.0/24\n',
+    Remedy('names in a new column "Description"', 'Site,Subnet\nQuay,10.1.0.0/24\n',
            '"description":"Lab"', ('\n(.*)\n', r',Description\n\1,Lab\n')),
     Remedy('names in a new column "Name"', 'Interface,IP\nGi0,10.0.0.9\n', '"hostname":"a"',
            ('\n(.*)\n', r',Name\n\1,a\n')),
