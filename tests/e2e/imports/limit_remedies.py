@@ -1,13 +1,17 @@
 """Follows the remedies for a file that is too large, or that the server does not read."""
+import io
 import json
 import random
+import re
+import zipfile
 from pathlib import Path
 from typing import Callable, NamedTuple
 
 from harness import Environment, check_equal, test
 from imports.command_remedies import preview
-from imports.reader_remedies import BOOK, CSV, DECLARED, ROUTEROS, ROWS, UCI, ZONE, with_parts
-from imports.repeating import UPDATE, Plan, check_has
+from imports.reader_remedies import (BOOK, CSV, DECLARED, PFSENSE, ROUTEROS, ROWS, STYLED, UCI,
+                                     ZONE, dump, with_parts, with_xml)
+from imports.repeating import MAC, UPDATE, Plan, check_has
 from imports.table_remedies import NINE, follow_all
 from imports.workbook_files import xls, xlsx
 
@@ -18,6 +22,33 @@ class Limit(NamedTuple):
     size: int
     file: Callable[[int], str | bytes]
     result: str = '"cidr":"10.1.0.0/24"'
+
+
+def enlarged(before: str, text: str, book: bytes = BOOK) -> bytes:
+    """Inserts XML into a workbook. A random part keeps the compression ratio within its limit."""
+    file = io.BytesIO(with_xml(f'(?={re.escape(before)})', text, book))
+    with zipfile.ZipFile(file, 'a') as parts:
+        parts.writestr('image', random.Random(1).randbytes(len(text) // 100))
+    return file.getvalue()
+
+
+def with_values(count: int) -> str:
+    return dump(('ipam.prefix', 1, {'prefix': '10.1.0.0/24'}), ('core.job', 1, {'data': 'X'})
+                ).replace('"X"', f'[{"0," * count}0]')
+
+
+def with_image(mebibytes: int) -> bytes:
+    file = io.BytesIO(BOOK)
+    with zipfile.ZipFile(file, 'a') as parts:
+        parts.writestr('image', bytes(mebibytes << 20))
+    return file.getvalue()
+
+
+def ended_leases(count: int) -> str:
+    return ('address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,'
+            f'state,user_context\n10.0.0.9,{MAC},,3600,4000000000,1,0,0,a,0,\n' +
+            ''.join(f'10.2.{i // 250}.{i % 250 + 1},{MAC},,0,1,1,0,0,b,2,{"x" * 60_000}\n'
+                    for i in range(count)))
 
 
 def comments(kibibytes: int) -> str:
@@ -33,6 +64,27 @@ LIMITS = [
           lambda count: xlsx({'Hosts': ROWS, **{f's{i}': [] for i in range(count)}}), NINE),
     Limit('parts: split it', 20_000,
           lambda count: with_parts({str(i): '' for i in range(count)}), NINE),
+    Limit('elements: export only a part', 2_000_000,
+          lambda count: f'{PFSENSE}{"<vlans/>" * count}</pfsense>'),
+    Limit('it unpacks to more than 4 MiB: split the workbook', 5 << 20,
+          lambda count: with_xml('(?=</sheetData>)', ' ' * count), NINE),
+    Limit('its cells take more than 4 MiB: split the workbook', 100,
+          lambda count: xlsx({'Hosts': ROWS, 'Notes': [['x' * 60_000, 1]] * count}), NINE),
+]
+# These files need hundreds of megabytes, so only --full tries them.
+LARGE_LIMITS = [
+    Limit('16000000 values: split the file', 16_000_000, with_values),
+    Limit('its file has more than 256 MiB: split the workbook', 256, with_image, NINE),
+    Limit('different strings: split it', 10_000_000,
+          lambda count: enlarged('</sst>', '<si/>' * count), NINE),
+    Limit('its strings take more than 192 MiB: split the workbook', 3400,
+          lambda count: enlarged('</sst>', f'<si><t>{"x" * 60_000}</t></si>' * count), NINE),
+    Limit('split the file by subnet', 4500, ended_leases, NINE),
+    Limit('MiB of memory: split the file', 500_000, lambda count: (
+        f'{ROUTEROS}\n/ip dns static\n' + 'add address=10.1.0.9 name=a\n' * count)),
+    Limit('too many subnets: split the file', 30_000, lambda count: json.dumps([{
+        'name': 'a', 'tags': {f'k{i}': 'v' for i in range(30)}, 'addressSpace': {
+            'addressPrefixes': [f'10.{i >> 8}.{i & 255}.0/24' for i in range(count)]}}])),
 ]
 
 
@@ -49,9 +101,45 @@ def follow_limit(env: Environment, limit: Limit, database: str) -> None:
     check_has(env.ipam('export', '--db', database).stdout, limit.result)
 
 
-@test()
+def follow_lack_of_memory(env: Environment) -> None:
+    plan, file = Plan(env), Path(env.path('file'))
+    command = ['prlimit', f'--data={256 << 20}', './ipam', 'import', 'file',
+               '--server', f'http://127.0.0.1:{plan.client.port}']
+    file.write_text(with_values(12_000_000))
+    check_has(env.run(command, expect=1).stderr, 'memory to read the document: split the file')
+    file.write_text(with_values(1_000_000))
+    env.run(command)
+    check_has(plan.export(), '"cidr":"10.1.0.0/24"')
+
+
+@test(seconds_max=600)
 def limit_remedies_halve_a_file(env: Environment) -> None:
     follow_all(env, follow_limit, LIMITS)
+    for number, limit in enumerate(LARGE_LIMITS if env.full else []):
+        follow_limit(env, limit, f'large-{number}')
+        Path(env.path(f'large-{number}-rows')).unlink()
+    if env.full:
+        follow_lack_of_memory(env)
+
+
+@test()
+def limit_remedies_save_a_workbook_in_another_format(env: Environment) -> None:
+    plan, file = Plan(env), Path(env.path('file'))
+    # The limit on the size of files keeps the CLI from passing a workbook to its child process.
+    command = ['sh', '-c', 'trap "" XFSZ; ulimit -f 1; exec ./ipam import file --server '
+               f'http://127.0.0.1:{plan.client.port}']
+    merges = '<mergeCells>' + '<mergeCell ref="D1:E1"/>' * 1_000_001 + '</mergeCells>'
+    for words, data, saved in (
+            (['cannot start the process', 'workbook as .xlsx'], xls({'Hosts': ROWS}), BOOK),
+            (['ranges: save it as CSV'], enlarged('</worksheet>', merges), CSV),
+            (['styles: save its sheets as CSV'],
+             enlarged('</cellXfs>', '<xf/>' * 500_000, STYLED), CSV)):
+        file.write_bytes(data)
+        check_has(env.run(command, expect=1).stderr, *words)
+        file.write_bytes(saved)
+        env.run(command)
+        check_has(plan.export(), NINE)
+        plan.run('release', '10.0.0.9')
 
 
 @test()

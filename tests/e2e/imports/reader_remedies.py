@@ -104,6 +104,8 @@ OF_DHCP_SERVERS = [
     Remedy('missing semicolon or quotation', SUBNET + RANGE + '}\nauthoritative', POOL, (END, ';')),
     Remedy('a semicolon is missing', SUBNET + 'range 10.1.0.5 10.1.0.9\n' + RANGE + '}',
            POOL, ('9\n', '9;\n')),
+    Remedy('check for a missing semicolon', SUBNET + RANGE[:-2] + ' ddns-updates off;}',
+           POOL, ('99 ', '99; ')),
     Remedy('the lease file of the server', 'lease {\n  fixed-address 10.0.0.9;\n}\n', NINE,
            ('(?s).+', 'lease 10.0.0.9 {\n  ends never;\n  binding state active;\n}\n')),
     Remedy('whether the file is truncated', '{"Dhcp4": {"subnet4": [{"subnet": "10.1.0.0/24"}',
@@ -235,6 +237,10 @@ OF_WORKBOOKS = [
     replaced('save it as .xlsx', b'<html><table><tr><td>10.0.0.9</td></tr></table></html>'),
     *(replaced('unpack it', packed, CSV) for packed in (
         archive({'hosts.csv': CSV}), gzip.compress(CSV), bz2.compress(CSV), lzma.compress(CSV))),
+    # Python cannot write these formats, and ipam reads only their signatures.
+    replaced('with zstd: unpack it', b'\x28\xb5\x2f\xfd' + CSV, CSV),
+    replaced('7-Zip archive: unpack it', b'7z\xbc\xaf\x27\x1c' + CSV, CSV),
+    replaced('RAR archive: unpack it', b'Rar!\x1a\x07\x01\x00' + CSV, CSV),
 ]
 
 CYRILLIC = 'ip,description\n10.0.0.9,Сервер\n'.encode('windows-1251').decode('latin-1')
@@ -267,6 +273,8 @@ OF_VALUES = [
     Remedy('write the prefix length instead', '{"cidr":"0.0.0.0 0.0.0.0"}', '"cidr":"0.0.0.0/0"',
            (' 0.0.0.0', '/0')),
     Remedy('add a header line', 'a is at 10.0.0.9 now\n', NINE, ('.+', CSV.decode())),
+    Remedy('copy its addresses into such a table', '# Shop\n\n- Till: 10.0.0.9\n', NINE,
+           ('(?s).*- (.*): ', r'hostname,ip\n\1,')),
     Remedy('add a table with', '| A | B |\n|---|---|\n| x | y |\n', NINE,
            (END, '\n| IP address |\n|---|\n| 10.0.0.9 |\n')),
     Remedy('convert it to CSV', '<?xml version="1.0"?><hosts><ip>10.0.0.9</ip></hosts>', NINE,

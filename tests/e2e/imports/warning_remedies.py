@@ -11,7 +11,7 @@ from imports.command_remedies import preview
 from imports.from_netbox import Netbox, exported, only_row
 from imports.from_phpipam import Phpipam
 from imports.moved_fields import NetboxWithFields
-from imports.moved_ranges import import_cloud
+from imports.moved_ranges import import_cloud, next_subnet
 from imports.reader_remedies import DNSMASQ
 from imports.repeating import UPDATE, Plan, check_has
 from netbox import netbox
@@ -186,3 +186,40 @@ def remedies_by_new_id_find_a_site_after_earlier_labels(env: Environment) -> Non
                                              '10.1.0.0/24'):
         found = box.all(f'{netbox.PREFIXES}?site_id={number}')
         check_equal(netbox.column(found, 'prefix'), [cidr], f'the prefixes of site {number}')
+
+
+@test()
+def remedies_by_second_import_reserve_a_moved_range(env: Environment) -> None:
+    words = '10.26.0.0/21 in the VRF a remains free in the VRF default: to reserve it, import the'
+    check_has(import_cloud(env, 'aws'), words)
+    env.ipam('network', 'add', '10.26.0.0/16', '--status', 'container', '--vrf', 'default')
+    check(words not in import_cloud(env, 'aws', *UPDATE), 'the warning remains')
+    check_equal(next_subnet(env, '10.26.0.0/16', 24), '10.26.16.0/24', 'the next subnet')
+
+
+@test()
+def remedies_by_conflict_mode_import_an_existing_host(env: Environment) -> None:
+    plan, rows = Plan(env), 'ip,hostname\n10.0.0.1,new\n'
+    plan.allocate(hostname='old')
+    check_has(plan.load(rows, code=1), 'use --on-conflict skip or update')
+    for mode, hostname in ('skip', 'old'), ('update', 'new'):
+        plan.load(rows, '--on-conflict', mode)
+        check_equal(plan.host()['hostname'], hostname, f'the hostname after {mode}')
+
+
+@test()
+def remedies_by_remaining_id_find_a_repeated_object(env: Environment) -> None:
+    plan = Plan(env)
+    box = netbox.Netbox(plan.client.port)
+
+    def records(path: str, *numbers: int, **fields: str) -> str:
+        return json.dumps([{'id': i, 'url': f'/api/{path}/{i}/', **fields} for i in numbers])
+
+    check_has(plan.load(records('ipam/prefixes', 7, 8, prefix='10.1.0.0/24')),
+              'ID 7 is not kept: update the clients')
+    check_equal(box.get(netbox.PREFIXES + '8/')['prefix'], '10.1.0.0/24', 'the prefix')
+    first, second = (records('dcim/sites', i, name='Quay', slug='quay') for i in (5, 6))
+    plan.load(first, '--format', 'netbox')
+    number, = re.findall(r'already has the ID (\d+) here: update the clients',
+                         plan.load(second, '--format', 'netbox'))
+    check_equal(box.get(f'/dcim/sites/{number}/')['name'], 'Quay', 'the site')
