@@ -198,6 +198,10 @@ asio::awaitable<Dialer::Dialled> Dialer::dial() {
 void Dialer::found_the_node(bool yes) {
   if (yes) return elsewhere_.clear();
   if (last_ == seen_) seen_.reset();
+  got_no_response();
+}
+
+void Dialer::got_no_response() {
   if (last_) elsewhere_.insert(*last_);
   const std::vector<Endpoint> endpoints = in_order();
   const bool all = std::all_of(endpoints.begin(), endpoints.end(), [this](const auto& endpoint) {

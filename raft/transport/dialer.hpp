@@ -48,6 +48,9 @@ class Dialer {
   // Records whether the node was found at the address that dial() last returned. If it was not, the
   // next call tries the other addresses first.
   void found_the_node(bool yes);
+  // Does the same as found_the_node(false), but keeps the fallback address. A handshake that times
+  // out or breaks off does not show that another server is there.
+  void got_no_response();
 
   // Sets a fallback address, which is tried if the node's own address is unreachable.
   void seen_at(std::optional<Sighting> sighting);

@@ -126,7 +126,6 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
         connection->close();
         break;
       }
-      self->dialer_.found_the_node(failure.empty());
       // That somebody else was found where the node came from says nothing of its address.
       if (!failure.empty() && !dialled.failure.empty()) failure = std::move(dialled.failure);
     } else {
@@ -161,10 +160,14 @@ asio::awaitable<std::string> Peer::connect(Connection& connection, std::string h
   connection.expire_after(limits_.handshake_timeout);
   const std::optional<PeerRefusal> refusal = co_await introduce(connection, std::move(host));
   twin_ = refusal && refusal->reason == RefusalReason::twin ? refusal->text : std::string();
+  const bool is_silent = refusal && (refusal->reason == RefusalReason::timed_out ||
+                                     refusal->reason == RefusalReason::broke_off);
+  if (is_silent)
+    dialer_.got_no_response();
+  else
+    dialer_.found_the_node(!refusal);
   if (refusal) {
-    const bool nothing_came = refusal->reason == RefusalReason::timed_out ||
-                              refusal->reason == RefusalReason::broke_off ||
-                              refusal->reason == RefusalReason::not_a_node;
+    const bool nothing_came = is_silent || refusal->reason == RefusalReason::not_a_node;
     co_return fmt::format("{} at {}: {}{}", nothing_came ? "no response" : "rejected the node",
                           address_, refusal->text, dialer_.hint());
   }

@@ -382,6 +382,29 @@ TEST_CASE_FIXTURE(Fixture, "a report counts only at the member's configured addr
   }
 }
 
+TEST_CASE_FIXTURE(Fixture, "a moved leader is dialed where it was seen, also after a timeout") {
+  asio::io_context leader_io;
+  TransportLimits limits = fast_limits();
+  limits.handshake_timeout = 200ms;
+  TestNode follower(io, logger, 1, 0, limits);
+  TestNode leader(leader_io, logger, 2);
+  const auto run_both_until = [&](bool PeerStatus::*has_happened) {
+    return run_until(io, [&] {
+      leader_io.poll();
+      return follower.transport->peers().at(0).*has_happened;
+    });
+  };
+  follower.transport->set_peers({{leader.id, "127.0.0.1:" + std::to_string(free_port(io))}});
+  leader.transport->set_peers({{follower.id, follower.address}});
+  REQUIRE(run_both_until(&PeerStatus::reaches_us));
+
+  // The leader pauses during the first handshake at the address from which it has connected.
+  follower.transport->follow(leader.id);
+  follower.transport->set_peers({{leader.id, "127.0.0.2:1"}});
+  REQUIRE(run_until(io, [&] { return !failure_of(follower, leader).empty(); }));
+  CHECK(run_both_until(&PeerStatus::is_reached));
+}
+
 TEST_CASE_FIXTURE(Fixture, "nodes that turn out to have data of two clusters part") {
   TestNode one(io, logger, 1), two(io, logger, 2);
   one.transport->set_first_record({1, 5, 0});
