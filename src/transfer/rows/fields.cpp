@@ -420,7 +420,8 @@ Object reservation_of(Record& record, std::vector<std::string>& resets) {
   row.vrf = vrf_named_by(record);
   const std::string_view place = record.has("start") ? "start" : record.has("ip") ? "ip" : "range";
   const std::string first = record.take(place);
-  const std::string last = record.take(place == "ip" ? "end_ip" : "end");
+  const bool uses_end_ip = place == "ip" || (place == "start" && !record.has("end"));
+  const std::string last = record.take(uses_end_ip ? "end_ip" : "end");
   if (first.empty()) {
     record.refuse("", "a reservation needs addresses in the columns start and end, or in the "
                       "column range");

@@ -93,12 +93,6 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
                            Findings& findings) {
   if (is_secret_name(cell.label) || says_broadcast(cell.label)) return;
   const std::optional<ipam::Prefix> network = network_of_object(object);
-  // Released versions read "End IP" only as the end of an allocation, and their results must stay.
-  if (cell.name == "end_ip" && std::holds_alternative<ReservationRow>(object) &&
-      warned_.insert(cell.label).second)
-    findings.warn(line, fmt::format("the ranges do not end at the addresses in the column {:?}, so "
-                                    "their other addresses can still be allocated: map the column "
-                                    "to end", cell.label));
   const bool may_warn = cell.name != shown_field && !std::holds_alternative<NetworkRow>(object);
   const std::string place = fmt::format("the column {:?}", cell.label);
   for (const Mention& mention : mentions_in(cell.value)) {

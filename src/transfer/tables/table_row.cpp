@@ -458,8 +458,8 @@ std::string_view no_subnet_remedy(std::vector<Field>& fields) {
     return {};
   const std::size_t slash = cell->value.find('/');
   if (slash != std::string::npos && cell->value.find_first_of("-\xe2 ") > slash) return {};
-  return ". If this is not a subnet, move addresses to a column \"IP\" and other text to a column "
-         "\"Notes\"";
+  return ". If this is not a subnet, move addresses to a column \"IP\", their names to a column "
+         "\"Name\", and other text to a column \"Notes\"";
 }
 
 // Passes the gateway in a host's row on to the server. Returns false if the cell has none.

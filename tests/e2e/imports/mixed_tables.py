@@ -18,6 +18,8 @@ REMEDIES = [
            '"name":"Front desk"'),
     Remedy('move addresses to a column "IP"', 'Subnet\n10.1.0.0/24\n10.0.0.9\n', NINE,
            (r'\n(.*)\n', r',IP\n\1,\n,')),
+    Remedy('their names to a column "Name"', 'Subnet\n10.1.0.0/24\n10.0.0.9 Front desk\n',
+           '"name":"Front desk"', (r'\n(.*)\n(\S+) ', r',IP,Name\n\1,,\n,\2,')),
     Remedy('other text to a column "Notes"', 'Subnet,Use\n10.1.0.0/24,Lab\nfrom the ISP,WAN\n',
            '"cidr":"10.1.0.0/24"', (r'(?s)Use(.*)(from the ISP),WAN', r'Use,Notes\1,WAN,\2')),
     Remedy('one range (FIRST-LAST)', 'IP,Notes\n10.0.0.9+,Guests\n', '"10.0.0.40"',
@@ -30,8 +32,6 @@ REMEDIES = [
            (r'DHCP \(.*,', '10.0.0.9-10.0.0.40,DHCP for ')),
     Remedy('Keep only one address in this cell', 'Subnet,Gateway,Details\n10.1.0.0/24,.1,a\n'
            '10.2.0.0/24,edge (.1),\n', '"gateway":"10.2.0.1"', (r'edge \(.1\),', '.1,edge')),
-    Remedy('map the column to end', 'Start IP,End IP,Notes\n10.0.0.9,10.0.0.40,Guests\n',
-           '"end":"10.0.0.40"', options='--column "End IP=end"'),
     Remedy('names in a new column "Reason"', 'Range,Site\n10.0.0.8-10.0.0.16,Quay\n',
            '"reason":"Phones"', ('\n(.*)\n', r',Reason\n\1,Phones\n')),
     Remedy('To set the names', 'IP,Device / interface\n10.0.0.9,edge e0\n', '"name":"edge e0"'),

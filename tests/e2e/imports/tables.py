@@ -160,6 +160,7 @@ def ranges_of_scopes_and_networks_are_reserved_around_exclusions(env):
             ('Name,SubnetMask,StartRange,EndRange\nLab,255.255.255.0,@1,@254', '1-254 dhcp'),
             ('Scope name,Mask,Start IP,End IP\nLab,255.255.255.0,@10,@99', '10-99 dhcp'),
             ('Network,Start address,End address\n@0/24,@10,@99', '10-99'),
+            ('Network\n@0/24\n\nStart IP,End IP\n@10,@99', '10-99'),
             ('Network,Start,End,Use\n@0/24,@10,@99,DHCP', '10-99 dhcp'),
             ('Network,Start,End\n@0/24,@1,@254', ''),
             ('ID,Prefix,Start address,End address,Tenant,Role,Tags\n1,@0/24,,,,,\n'
