@@ -60,6 +60,9 @@ class DiscoveryChecks:
             if not problem.is_reported and not problem.is_missed:
                 self.verdict.add('missed incidents', f'{" ".join(key)} ended without a warning')
             self.ended[key] = Problem(problem.network)
+            # The second device was an unrecorded one, which shows once the address is released.
+            if key[0] in causes('conflict'):
+                self.ended['unrecorded', key[1]] = Problem(problem.network)
         for key, network in problems.items():
             self.present.setdefault(key, Problem(network))
 

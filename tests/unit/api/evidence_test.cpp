@@ -389,6 +389,22 @@ TEST_CASE("a moved host or a former client is unknown only if it stays without a
       }
 }
 
+TEST_CASE("a released host is not unknown while its predecessor keeps the address protected") {
+  Office office;
+  office.report({entry("cache", 2, 9)});
+  office.wait(3);
+  const std::string id = office.allocate(2, 2);
+  office.report({entry("cache", 2, 2)});
+  office.wait(3);
+  office.release(id);
+  office.wait(3);
+  office.scan_without_hosts("cache");
+  CHECK(office.seen(2) == "reserved");
+  CHECK(office.withheld() == 1);
+  office.report({entry("reply", 2, 9)});
+  CHECK(office.seen(2) == "unknown");
+}
+
 TEST_CASE("a host that is replaced and moved between two scans leaves no unknown device") {
   for (const int recorded : {0, 2}) {
     CAPTURE(recorded);

@@ -76,11 +76,20 @@ void note_departure(Decision& decision, const Network& network, const Allocation
       !plan.observations().first_in(vrf, network.prefix.base, network.prefix.last().value))
     return;
   std::vector<Observation> own;
+  // These stay for the sake of an earlier device, but the released host is not an unknown one.
+  std::vector<Observation> shared;
+  const Day arrival = day_of(ended.allocated_at);
+  const bool marks_shared = decision.rules.discovery_follows_devices && planned != 0 &&
+                            ended.status == AllocationStatus::released;
   plan.observations().visit(vrf, ended.first, ended.last.value, [&](PackedObservation one) {
     Observation seen = one.unpacked(vrf);
-    if (!shows_other_device(seen, planned, plan.today())) own.push_back(std::move(seen));
-    return own.size() < observe_sightings_max;
+    if (!shows_other_device(seen, planned, plan.today()))
+      own.push_back(std::move(seen));
+    else if (marks_shared && seen.mac == planned && seen.other_mac_seen <= arrival)
+      shared.push_back(std::move(seen));
+    return own.size() + shared.size() < observe_sightings_max;
   });
+  for (Observation& seen : shared) record_leaving(decision, std::move(seen));
   const auto record = [&](const Address& address, MacNumber mac) {
     record_departure(decision, {vrf, address, mac, plan.today(), decision.revision});
   };
