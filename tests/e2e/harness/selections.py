@@ -47,6 +47,8 @@ SHORT = (
 
 # These tests of CI cannot run under AddressSanitizer, for the given reasons.
 NOT_SANITIZED = {
+    'cni_500_concurrent_adds_survive_a_killed_leader':
+        'Its 500 sanitized processes starve the nodes of all tests.',
     'debian_package': 'A package contains the binary with static libraries.',
     'binary_needs_only_glibc_2_34': 'The sanitized binary uses shared libraries.',
     'own_code_is_hardened': 'The sanitizer replaces the options for hardening.',
