@@ -171,10 +171,11 @@ class Broken(OSError):
 class Client:
     """One keep-alive connection to one server. For one thread."""
 
-    def __init__(self, port, host='127.0.0.1', seconds_max=None, root='/api/v1'):
+    def __init__(self, port, host='127.0.0.1', seconds_max=REQUEST_SECONDS_MAX, root='/api/v1'):
         self.root = root
         self.host, self.port = host, port
-        self.seconds_max = seconds_max or REQUEST_SECONDS_MAX * slower
+        # A shorter limit imitates an impatient client.
+        self.seconds_max = seconds_max * (slower if seconds_max >= REQUEST_SECONDS_MAX else 1)
         self.connection = None
         self.used_at = time.monotonic()
 

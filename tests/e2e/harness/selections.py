@@ -47,6 +47,8 @@ SHORT = (
 
 # These tests of CI cannot run under AddressSanitizer, for the given reasons.
 NOT_SANITIZED = {
+    'nothing_is_left_of_a_wait_for_a_revision_that_never_comes':
+        'It reads the statistics of tcmalloc, which the sanitizer replaces.',
     'cni_500_concurrent_adds_survive_a_killed_leader':
         'Its 500 sanitized processes starve the nodes of all tests.',
     'debian_package': 'A package contains the binary with static libraries.',
