@@ -59,7 +59,7 @@ def read_lists(paths: list[Path]) -> tuple[dict[str, str], list[Replacement]]:
                 replacements.append(Replacement(f'{place}: {owner}', file, keyword, text))
             elif keyword == 'put' and previous in ('replace', 'before', 'after', 'put'):
                 if owner.startswith('mutant'):
-                    text = text.replace('ACTIVE', f'(::mutants::active == {len(levels)})')
+                    text = text.replace('ACTIVE', f'bool(::mutants::active == {len(levels)})')
                 replacements[-1].new += f' {text} '
             else:
                 raise Mistake(f'{place}: {owner}: `{keyword}` is not expected here.')

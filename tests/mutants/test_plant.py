@@ -31,8 +31,9 @@ class Planting(unittest.TestCase):
     def test_mutants_share_a_line_of_the_copy(self):
         self.plant(MUTANT + 'replace 1\nput (ACTIVE ? 2 : 1)\nmutant other\nin vote.cpp\n'
                    'after 1\nput + ACTIVE\nbefore 1\nput ACTIVE +\n').check_returncode()
-        self.assertIn('votes = (::mutants::active == 2) + ((::mutants::active == 1) ? 2 : 1) '
-                      '+ (::mutants::active == 2) ;', ' '.join(self.copy.read_text().split()))
+        self.assertIn('votes = bool(::mutants::active == 2) '
+                      '+ (bool(::mutants::active == 1) ? 2 : 1) '
+                      '+ bool(::mutants::active == 2) ;', ' '.join(self.copy.read_text().split()))
         self.assertRegex((self.root / 'table.cpp').read_text(),
                          r'"miscounts", Level::core},\s+{"other"')
         self.assertEqual((self.root / 'vote.cpp').read_text(), SOURCE)
