@@ -8,7 +8,8 @@ import signal
 import socket
 import sys
 
-from harness import ROOT, Skip, Test, check_equal, jobs, private_network, test, wait_until
+from harness import ROOT, Skip, Test, check, check_equal, jobs, private_network, test, wait_until
+from harness.programs import need
 
 EXPECTED = {'one': 'ok', 'other': 'ok', 'wrong': 'FAILED', 'broken': 'FAILED', 'killed': 'FAILED',
             'impossible': 'skipped', 'last': 'ok'}
@@ -45,6 +46,26 @@ def runner_keeps_tests_apart_and_passes_over_none(env):
     printed, _, outcomes = done.stdout.rstrip().rpartition('\n')
     check_equal(json.loads(outcomes), EXPECTED, f'outcomes after {printed}')
     check_equal(printed.count('ValueError: this text is printed'), 1, f'its text in {printed}')
+
+
+@test()
+def runner_finds_the_sanitizer_report_of_an_ignored_process(env):
+    with open(env.path('bugs.c'), 'w', encoding='ascii') as file:
+        file.write('int main(int count, char **words) {\n'
+                   '  char *one = __builtin_malloc(1);\n'
+                   '  return count == 1 ? one[1] : count + __INT_MAX__;\n}\n')
+    env.run([need('clang-19'), '-fsanitize=address,undefined', '-fno-sanitize-recover=all',
+             '-o', 'bugs', 'bugs.c'])
+    for command, words in ('./bugs', 'heap-buffer-overflow'), ('./bugs 1', 'integer overflow'):
+        env.run(['sh', '-c', f'{command} 2>/dev/null | cat'])
+        failure = ''
+        try:
+            env.check_sanitizers()
+        except AssertionError as error:
+            failure = str(error)
+        check(words in failure, f'{command} gave {failure!r}')
+        for report in env.reports.folder.iterdir():
+            report.unlink()
 
 
 if __name__ == '__main__':
