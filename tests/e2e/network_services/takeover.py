@@ -252,6 +252,23 @@ def takeover_of_a_read_only_zone_file_names_the_cause(env: Environment) -> None:
 
 
 @test()
+def takeover_of_a_dynamic_zone_keeps_recent_updates(env: Environment) -> None:
+    """Without the option `journal`, BIND looks for the journal beside the zone's new file."""
+    site = Site(env, 'dnsmasq')
+    shutil.chown('/etc/bind', 'bind')
+    (freeze, thaw), = re.findall(r'run `(.*?)` now and `(.*?)` after `rndc reconfig`',
+                                 read_document('docs/connect/takeover.md'))
+    (_, create_key), (_, copy_zones), (_, diff), (_, reconfigure), *_ = steps_in(site, '3')
+    site.machine.run_block(f'{freeze}\n{create_key}{copy_zones}')
+    edit(site, diff)
+    edit(site, '-journal "/var/cache/bind/example.com.jnl";')
+    site.machine.run_block(f'{reconfigure}{thaw}')
+    site.check_service('the move of the zone')
+    site.register('till')
+    site.check_service('an update of the moved zone')
+
+
+@test()
 def takeover_of_a_zone_recognizes_short_names(env: Environment) -> None:
     env.ipam('network', 'add', '10.77.0.0/24')
     for name in ('printer', 'till'):
