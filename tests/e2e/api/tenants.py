@@ -124,6 +124,34 @@ def tenants_are_warned_if_only_the_size_prevents_reuse(env: Environment) -> None
 
 
 @test()
+def tenants_are_warned_if_a_returned_subnet_is_reused(env: Environment) -> None:
+    client = start_server(env)[1]
+    client.post('/networks', network('10.0.0.0/16', status='container'))
+    same: dict[str, Any] = {'description': 'order-1', 'reuse': True}
+    quiet(order(client, 'A', 24, **same))
+    patch(client, '/networks/10.0.0.0/24', status='deprecated')
+    warning = '10.0.0.0/24 was reused, but it is deprecated'
+    warned(order(client, 'A', 24, 200, **same), warning)
+    carve = {'op': 'network.carve', 'where': LEEDS, 'prefix_length': 24, **same}
+    warned(client.post('/transactions', {'operations': [carve]}, 200), warning)
+    quiet(order(client, 'A', 24, description='order-2', reuse=True))
+    patch(client, '/networks/10.0.0.0/24', status='active')
+    quiet(order(client, 'A', 24, 200, **same))
+
+
+@test()
+def tenants_learn_that_a_subnet_cannot_fill_its_parent(env: Environment) -> None:
+    client = start_server(env)[1]
+    client.post('/networks', network('10.0.0.0/24', status='container'))
+    for length, count in ((23, 1), (24, 1), (25, 3)):
+        detail = order(client, 'A', length, 409, count=count).json()['detail']
+        check_equal('smaller than its parent' in detail, length <= 24, detail)
+    quiet(order(client, 'A', 25))
+    client.post('/networks', network('10.0.2.0/23', status='container'))
+    quiet(order(client, 'A', 24))
+
+
+@test()
 def tenants_with_a_grant_get_the_outermost_match_that_they_may_use(env: Environment) -> None:
     client = start_server(env, '--auth', 'required')[1]
     ipam(env, 'vrf add hidden')

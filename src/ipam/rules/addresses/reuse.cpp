@@ -227,6 +227,15 @@ void keep_closest(std::map<NetworkId, SubnetMatch>& matches, std::size_t count) 
                 [&](const auto& entry) { return entry.second.distance() > distances[count - 1]; });
 }
 
+void warn_of_reused_subnet(Decision& decision, const SubnetMatch& match) {
+  const Network& subnet = *match.network;
+  warn_of_differences(decision, to_string(subnet.prefix), match.differences);
+  if (decision.rules.subnets_have_holders && subnet.status() == NetworkStatus::deprecated)
+    decision.warn(fmt::format("{} was reused, but it is deprecated and may be due for deletion. "
+                              "Make it active, or choose another description.",
+                              name_in_alert(decision, subnet)));
+}
+
 }  // namespace
 
 std::optional<Outcome> reuse_allocation(Decision& decision, const Allocate& command) {
@@ -293,8 +302,7 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
     if (auto error = check_role_in(decision, Role::editor, subnet)) return *std::move(error);
     found.push_back({subnet, plan.context(subnet), 0, true});
   }
-  for (const auto& [id, match] : matches)
-    warn_of_differences(decision, to_string(match.network->prefix), match.differences);
+  for (const auto& [id, match] : matches) warn_of_reused_subnet(decision, match);
   return Outcome(std::move(found));
 }
 

@@ -426,7 +426,9 @@ base::Result<const NetworkState*, Error> select_parent(
   const std::string_view tenant = tenant_in(command.metadata);
   room.nesting_tenant.emplace(tenant);
   const Network* assigned = nullptr;
+  bool is_any_larger = false;
   auto nested = first_that([&](const NetworkState& match) {
+    is_any_larger = is_any_larger || match.network.prefix.length < command.prefix_length;
     if (nesting.may_divide(match, tenant)) return has_room(match);
     if (assigned == nullptr && has_room(match)) assigned = &match.network;
     return false;
@@ -436,12 +438,16 @@ base::Result<const NetworkState*, Error> select_parent(
         "No outermost network that matches the filter has room for {}, so the nested network {} "
         "was chosen. Check that it is meant to be divided.",
         wanted, name_in_alert(decision, nested.value()->network)));
-  if (nested || assigned == nullptr) return nested;
-  return base::fail(Error{
-      ErrorCode::network_full,
-      fmt::format("{}, except assigned subnets such as {}: add a network that matches, or name "
-                  "the parent instead of a filter",
-                  nested.error().detail, name_in_alert(decision, *assigned))});
+  if (nested || nested.error().code != ErrorCode::network_full) return nested;
+  Error error = nested.error();
+  if (assigned != nullptr)
+    error.detail += fmt::format(", except assigned subnets such as {}: add a network that matches, "
+                                "or name the parent instead of a filter",
+                                name_in_alert(decision, *assigned));
+  else if (!is_any_larger)
+    error.detail += ", because a subnet must be smaller than its parent: request a longer prefix, "
+                    "or add a larger network that matches";
+  return base::fail(std::move(error));
 }
 
 std::vector<const NetworkState*> selected_networks(Decision& decision,
