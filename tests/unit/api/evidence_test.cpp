@@ -425,6 +425,28 @@ TEST_CASE("a host that is replaced and moved between two scans leaves no unknown
   }
 }
 
+TEST_CASE("a replacement uncovers another device only if that was seen recently") {
+  for (const int days : {0, 30, 31})
+    for (const bool moves : {false, true}) {
+      INFO(fmt::format("{}, {}", days, moves));
+      Office office;
+      const std::string id = office.allocate(2, 2);
+      office.report({entry("reply", 2, 2), entry("reply", 2, 9)});
+      office.wait(days);
+      office.report({entry("reply", 2, 2)});
+      office.edit("allocations/" + id, R"({"mac":"02:00:00:00:00:03"})");
+      const bool is_recent = days <= 30;
+      CHECK(office.seen(2) == (is_recent ? "mismatch" : "ok"));
+      Entries operations{R"({"op":"allocation.release","id":")" + id + "\"}"};
+      if (moves)
+        operations.push_back(entry("", 3, 3, R"(,"op":"allocation.create","network_id":"net-1")"));
+      office.send("transactions",
+                  fmt::format(R"({{"operations":[{}]}})", fmt::join(operations, ",")));
+      CHECK((office.seen(2) == "unknown") == is_recent);
+      CHECK(office.withheld() == (is_recent || moves ? 1 : 0));
+    }
+}
+
 TEST_CASE("the network cards in more_macs are one host") {
   Office office;
   const std::string id = office.allocate(2, 2);

@@ -30,8 +30,10 @@ Observation with_main_mac(Observation seen, const std::vector<MacNumber>& macs) 
 void drop_device(Observation& seen, MacNumber mac) {
   if (mac != seen.other_mac) {
     if (mac != seen.mac) return;
-    seen.mac = seen.other_mac;
-    seen.mac_seen = seen.other_mac_seen;
+    // A device that left long ago must not become the latest one.
+    const bool keeps_other = is_recent(seen.other_mac_seen, seen.mac_seen);
+    seen.mac = keeps_other ? seen.other_mac : 0;
+    seen.mac_seen = keeps_other ? seen.other_mac_seen : 0;
     seen.hostname.clear();
   }
   seen.other_mac = 0;
