@@ -442,8 +442,12 @@ TEST_CASE("a replacement uncovers another device only if that was seen recently"
         operations.push_back(entry("", 3, 3, R"(,"op":"allocation.create","network_id":"net-1")"));
       office.send("transactions",
                   fmt::format(R"({{"operations":[{}]}})", fmt::join(operations, ",")));
-      CHECK((office.seen(2) == "unknown") == is_recent);
+      CHECK((office.seen(2) == "unknown") == (moves ? days == 0 : is_recent));
+      office.wait(2);
+      office.scan_without_hosts("reply");
       CHECK(office.withheld() == (is_recent || moves ? 1 : 0));
+      office.report({entry("reply", 2, 9)});
+      CHECK(office.seen(2) == "unknown");
     }
 }
 

@@ -115,10 +115,12 @@ void note_move(Decision& decision, const Network& network, const Allocation& end
         [&seen](const Departure& one) { return one.mac == seen.mac && one.day >= seen.mac_seen; });
   };
   for (Observation& seen :
-       observations_between(decision, network.vrf, ended.first, ended.last.value))
-    if (macs.empty() || seen.mac == 0 || seen.released_on != 0 ||
+       observations_between(decision, network.vrf, ended.first, ended.last.value)) {
+    const bool is_latest_unidentified = seen.mac == 0 || seen.mac_seen < seen.last_seen;
+    if (macs.empty() || is_latest_unidentified || seen.released_on != 0 ||
         std::ranges::count(macs, seen.mac) > 0 || has_departed(seen))
       record_leaving(decision, std::move(seen));
+  }
 }
 
 void note_former_clients(Decision& decision, const Reservation& pool, const Reservation* rest) {
