@@ -11,6 +11,7 @@
 #include <optional>
 #include <system_error>
 #include <utility>
+#include <variant>
 
 #include "api/core/action.hpp"
 #include "app/unmade_database.hpp"
@@ -82,17 +83,19 @@ class EmbeddedConnection : public client::Connection {
   base::Result<http::Response, client::ConnectionError> stream(const http::Request& request,
                                                                Wait /*wait*/,
                                                                const TakeBytes& take) override {
-    if (mode_ == Mode::unstarted) start_for(request);
+    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+        std::chrono::system_clock::now().time_since_epoch());
+    api::Action action = api::route(request, caller_, now.count());
+    // Starting the node writes to the log and expires leases, which an invalid request must not do.
+    if (mode_ == Mode::unstarted && !std::holds_alternative<api::Answer>(action.body))
+      start_for(request);
     // A server does that four times a second.
     while (mode_ == Mode::running && failure_.empty() && instance_->expire_due_leases()) {
       io_.run_one();
     }
     std::optional<http::Response> answer;
-    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
-        std::chrono::system_clock::now().time_since_epoch());
     instance_->executor().perform(
-        api::route(request, caller_, now.count()),
-        [&answer](http::Response response) { answer = std::move(response); });
+        std::move(action), [&answer](http::Response response) { answer = std::move(response); });
     while (!answer && failure_.empty() && io_.run_one() > 0) {
     }
     if (!answer) return base::fail(no_answer("the database failed: " + failure_));

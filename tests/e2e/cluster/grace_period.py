@@ -87,9 +87,9 @@ def lease_ends_with_the_grace_period_of_a_restore(env):
     check_equal(machine.current(made[0])['expires_at'], report['grace_ends_at'], 'its end')
 
 
-def run_without_server(env, *words):
+def run_without_server(env, *words, expect=0):
     command = env.start('command', [*with_uptime(10 * HOUR), './ipam', *words])
-    check_equal(command.popen.wait(60), 0, f'the exit code of {words}')
+    check_equal(command.popen.wait(60), expect, f'the exit code of {words}')
 
 
 def stored_files(env):
@@ -116,6 +116,24 @@ def reads_of_a_stopped_server_change_nothing_and_keep_the_grace_period(env):
     machine.wait_for_end(machine.lease(1))
     left = seconds_until(machine.current(short)['expires_at']) - HOUR
     check(left > HOUR - 90, f'the lease has {left:.0f} s left')
+
+
+@test()
+def invalid_writes_to_a_stopped_server_change_nothing_and_keep_the_grace_period(env):
+    machine = Machine(env)
+    machine.boot(uptime=10 * HOUR, clock=0)
+    short = fill(machine.client)[0]
+    machine.process.stop()
+    machine.set_clock(HOUR)
+    before = stored_files(env)
+    for words in (('network', 'add', '10.1.0.5/24'), ('vrf', 'add', 1000 * 'x'),
+                  ('allocate', '-n', 'net-1', '--mac', 'nonsense')):
+        run_without_server(env, *words, expect=1)
+        changed = {name for name, _ in stored_files(env).items() ^ before.items()}
+        check_equal(changed, set(), f'the files that {words} changed')
+    machine.boot(uptime=10 * HOUR, clock=HOUR)
+    machine.wait_for_end(machine.lease(1))
+    check_equal(machine.current(short)['status'], 'allocated', 'the lease')
 
 
 @test()
