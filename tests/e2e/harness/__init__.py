@@ -20,6 +20,7 @@ import tempfile
 import threading
 import time
 
+from harness.faketime import remove_shared_memory
 from harness.record import record_response
 from harness.sanitizers import Reports
 
@@ -348,6 +349,7 @@ class Environment:
             if os.path.basename(process.popen.args[0]) == 'nginx':
                 process.stop()  # a kill would leave its workers
             process.kill()
+            remove_shared_memory(process.popen.pid)
         for closer in self.closers:
             closer()
         self.closers = []
