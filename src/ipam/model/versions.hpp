@@ -167,6 +167,8 @@ struct Rules {
   bool audit_names_changed_groups = version >= 8;
   // A pool keeps the peak of a week instead of two days, and the audit log reports its shortage.
   bool pools_keep_weekly_peaks = version >= 8;
+
+  // Version 9.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
