@@ -169,6 +169,7 @@ struct Rules {
   bool pools_keep_weekly_peaks = version >= 8;
 
   // Version 9.
+  bool imports_name_both_holders = version >= 9;  // See rules/imports/rival_holders.hpp.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
