@@ -128,7 +128,7 @@ http::Response store_service_report(const ReceivedReport& report, const Caller& 
                                     ServiceTable& table, const ipam::StateMachine& state,
                                     ipam::TimeMs now) {
   const ipam::Vrf* const vrf = state.vrf(report.vrf);
-  if (vrf == nullptr || !caller.may_see(vrf->id)) return vrf_not_found(report.vrf);
+  if (vrf == nullptr || !caller.may_see(vrf->id)) return api::vrf_not_found(report.vrf);
   Service service = report.service;
   service.vrf = vrf->id;
   service.reported_at = now;

@@ -150,7 +150,7 @@ Task<http::Response> read_current_address(Steps& steps, const WantedAddress& wan
     // Memory is read in the step of the query, so that both describe the same revision.
     const ipam::StateMachine& state = steps.state();
     Known known = look_at(state, wanted.address, wanted.vrf, wanted.caller);
-    if (!known.vrf_exists) co_return vrf_not_found(wanted.vrf);
+    if (!known.vrf_exists) co_return api::vrf_not_found(wanted.vrf);
     const ipam::Day today = ipam::day_of(state.counters().now);
     if (known.finding && status_of(*known.finding, today) == FindingStatus::stale &&
         !newest.advance(state, *state.network(known.network->id),
@@ -199,7 +199,7 @@ Task<http::Response> read_address_at(Steps& steps, const WantedAddress& wanted, 
   const PointInTime when = co_await revision_at(steps, moment);
   const PlanAt plan = co_await plan_at(steps, when.revision);
   Known known = look_at_plan(*plan, wanted.address, wanted.vrf, wanted.caller);
-  if (!known.vrf_exists) co_return vrf_not_found(wanted.vrf);
+  if (!known.vrf_exists) co_return api::vrf_not_found(wanted.vrf);
   // Holders in deleted networks are read even if they are not shown, since they cause quarantines.
   ipam::AddressQuery query{.address = wanted.address, .limit = holders_asked, .at = when.revision};
   query.networks.not_of = known.networks.not_of;
