@@ -146,6 +146,7 @@ void RaftCore::begin_pre_vote() {
 void RaftCore::begin_vote(bool transfer) {
   ++term_;
   vote_ = id();
+  matched_ = Index();
   leader_ = NodeId();
   leader_connection_broken_ = false;
   Candidate candidate;

@@ -86,6 +86,18 @@ bool RaftCore::can_do_without(NodeId peer) const {
          });
 }
 
+bool RaftCore::expects_voter_change() const {
+  const auto* leader = leader_role();
+  if (leader == nullptr) return false;
+  return std::ranges::any_of(leader->progress, [this](const auto& item) {
+    const Member& other = membership_.current().members.at(item.first);
+    const Progress& known = item.second;
+    if (known.process.incarnation == 0) return false;
+    if (known.ticks_since_heard >= options_.election_timeout_ticks) return false;
+    return other.learner() ? other.promote : !is_of(other, known.process);
+  });
+}
+
 // What a leader changes of the members by itself, one thing at a time.
 void RaftCore::maintain_members(Leader& leader) {
   if (refuse_change(&leader)) return;

@@ -123,6 +123,8 @@ class RaftCore {
   // The member listens there now. The index is that of the configuration that says so. Not taken
   // from handshakes: what a node says of itself may be wrong from where the others are.
   base::Result<Index, Refusal> move_member(NodeId id, const std::string& address);
+  // Returns true on a leader that hears a member which it is going to promote or demote.
+  bool expects_voter_change() const;
   // Answered by a ReadState with this context; by another one for each time that the host asks the
   // same again, which it does only for the same reads. False: refused now.
   bool read_index(std::uint64_t context);

@@ -20,6 +20,10 @@ bool only_announces_commit(const Message& message) {
   return append != nullptr && append->entries.empty() && append->previous.index <= append->commit;
 }
 
+bool is_heartbeat(const Message& message) {
+  return std::holds_alternative<Heartbeat>(message.body);
+}
+
 // Returns true for the messages of a leader or a candidate.
 bool claims_leadership(const MessageBody& body) {
   const auto is_one_of = [&body]<class... Bodies>() {
@@ -477,7 +481,21 @@ Output Driver::take_output(const ClockReading& now) {
   output_.messages_can_wait = !output_.messages.empty() &&
                               now_ticks_ >= followers_busy_until_tick_ &&
                               std::ranges::all_of(output_.messages, only_announces_commit);
+  if (std::ranges::any_of(output_.messages, is_heartbeat)) heartbeat_sent_ms_ = now.monotonic_ms;
   return std::exchange(output_, {});
+}
+
+// An empty heartbeat commits nothing and confirms no read, so it needs no turn. (Rejected: an extra
+// tick. Its turn would wait behind the next step, or apply entries in the middle of a request.)
+std::vector<Message> Driver::take_overdue_heartbeats(const ClockReading& now) {
+  const std::uint64_t overdue_ms = options_.tick_ms * (options_.core.heartbeat_ticks + 1);
+  if (std::cmp_less(now.monotonic_ms - heartbeat_sent_ms_, overdue_ms)) return {};
+  if (!core_.is_leader() || core_.lacks_entries()) return {};
+  heartbeat_sent_ms_ = now.monotonic_ms;
+  std::vector<Message> heartbeats;
+  for (const auto& [id, member] : core_.configuration().members)
+    if (id != core_.id()) heartbeats.push_back({core_.id(), id, core_.term(), Heartbeat{}});
+  return heartbeats;
 }
 
 void Driver::tell_role() {

@@ -58,7 +58,7 @@ struct DriverOptions {
   std::uint64_t log_entries_kept = 10000;
   // It is cut to the half when it takes more memory, whoever needs it.
   std::uint64_t log_bytes_max = 512u << 20;
-  std::uint64_t tick_ms = 50;  // for what people are told
+  std::uint64_t tick_ms = 50;  // Node sets this to NodeOptions::tick.
   // What Host::on_undecided_forks last reported in an earlier process.
   std::set<NodeId> undecided_forks = {};
   // Works like disk_stall_ticks for an applied entry that Driver::on_state_durable has not covered
@@ -207,6 +207,9 @@ class Driver {
 
   // ---- output ----
   Output take_output(const ClockReading& now);
+  // Returns the heartbeats of a leader whose ticks are late. This may be called in the middle of
+  // performing an Output.
+  std::vector<Message> take_overdue_heartbeats(const ClockReading& now);
   // False: the two have not found yet that they have one history, or have found that they have not.
   // To be asked before each message is sent; on_not_sent() wants to know.
   bool may_send(const Message& message) const;
@@ -296,6 +299,7 @@ class Driver {
   Term led_term_;  // The latest term in which this process was the leader.
   RecoveryReport recovery_report_ = RecoveryReport::none;
   std::uint64_t leader_since_tick_ = 0;
+  std::int64_t heartbeat_sent_ms_ = 0;  // This is a reading of the monotonic clock.
   std::set<NodeId> arriving_from_;  // See on_bytes_arriving().
 
   // Writing: what has gathered since the write under way began.

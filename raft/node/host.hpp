@@ -37,6 +37,9 @@ class Host {
   // at once, and later entries are stamped with the new time. With nullptr, time is corrected as in
   // a cluster.
   virtual base::SharedBytes time_step_command(const TimeStep&) { return nullptr; }
+  // Called in each turn while this leader is about to promote or demote a member. A configuration
+  // has no timestamp, so a host that records the time of such a change can propose a command first.
+  virtual void on_voter_change_expected() {}
   // A host that returns a value is also asked for steps when the time of a cluster is ahead of a
   // majority of its clocks (TimeStep::keeps_stamps). The value is the sum of these steps in its
   // state, as a positive number. The host subtracts it from the timestamps of entries to get dates,

@@ -98,6 +98,7 @@ void HostLoop::turn() {
   if (driver_.histories().has_diverged()) driver_.on_client_record(host_.latest_client_record());
   const ClockReading now = shell_.clocks();
   follow_wall_clock(now);
+  if (core().expects_voter_change()) host_.on_voter_change_expected();
   perform(driver_.take_output(now));
 }
 
@@ -118,9 +119,20 @@ void HostLoop::follow_wall_clock(const ClockReading& now) {
                static_cast<double>(std::abs(step->by_ms)) / 1000);
 }
 
-void HostLoop::perform(Output output) {
-  for (const Message& message : output.messages)
+void HostLoop::send_overdue_heartbeats() {
+  if (failed_) return;
+  const std::vector<Message> heartbeats = driver_.take_overdue_heartbeats(shell_.clocks());
+  send(heartbeats);
+  if (!heartbeats.empty()) shell_.flush_messages();
+}
+
+void HostLoop::send(const std::vector<Message>& messages) {
+  for (const Message& message : messages)
     if (!driver_.may_send(message) || !shell_.send(message)) driver_.on_not_sent(message);
+}
+
+void HostLoop::perform(Output output) {
+  send(output.messages);
   // Before the write is begun: the other nodes' disks work beside this one's.
   if (output.messages_can_wait)
     shell_.flush_messages_soon();

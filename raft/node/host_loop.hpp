@@ -64,6 +64,8 @@ class HostLoop {
 
   // Takes what the driver wants done and does it.
   void turn();
+  // See Proposer.
+  void send_overdue_heartbeats();
   // The log cannot be written any more: nothing is done from now on, and the host is told.
   void fail(const std::string& reason);
 
@@ -95,6 +97,7 @@ class HostLoop {
   std::uint64_t new_request_id() { return ++request_count_ + shell_.entropy(); }
   void read_host_time();
   void follow_wall_clock(const ClockReading& now);
+  void send(const std::vector<Message>& messages);
   void perform(Output output);
   void perform(SnapshotWork& work);
   void tell_role(const Output& output);

@@ -37,7 +37,16 @@ double seconds(std::chrono::nanoseconds time) {
   return std::chrono::duration<double>(time).count();
 }
 
-NodeOptions with_incarnation(NodeOptions options, const LogStore& store) {
+// A learner that no leader has ever heard cannot have continued this cluster. If it reports a
+// recovery, it was added with the data of another one.
+bool has_joined(const Configuration& configuration, NodeId id) {
+  const auto found = configuration.members.find(id);
+  return found != configuration.members.end() &&
+         (!found->second.learner() || found->second.incarnation != 0);
+}
+
+NodeOptions completed(NodeOptions options, const LogStore& store) {
+  options.driver.tick_ms = static_cast<std::uint64_t>(options.tick.count());
   options.driver.core.process.incarnation = store.identity().incarnation;
   return options;
 }
@@ -53,7 +62,7 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
            std::unique_ptr<LogStore> store, DurableState durable, Host& host)
     : io_(io),
       logger_(logger),
-      options_(with_incarnation(options, *store)),
+      options_(completed(options, *store)),
       host_(host),
       loop_(logger, options_.driver, with_loss(std::move(durable), *store), host, *this),
       storage_(io, std::move(store), [this](const std::string& reason) { loop_.fail(reason); },
@@ -117,15 +126,8 @@ void Node::broadcast(const base::SharedBytes& data, std::uint32_t command_versio
   flush_messages();
 }
 
-// An empty heartbeat commits nothing and confirms no read, so it needs no turn. (Rejected: an extra
-// tick. Its turn would wait behind the next step, or apply entries in the middle of a request.)
 void Node::send_overdue_heartbeats() {
-  if (!transport_ || !core().is_leader() || core().lacks_entries() || loop_.failed()) return;
-  const auto overdue_after = options_.tick * (options_.driver.core.heartbeat_ticks + 1);
-  if (clocks().monotonic_ms - heartbeat_sent_ms_ < overdue_after.count()) return;
-  for (const auto& [id, member] : core().configuration().members)
-    if (id != core().id()) send({core().id(), id, core().term(), Heartbeat{}});
-  flush_messages();
+  if (transport_) loop_.send_overdue_heartbeats();
 }
 
 // A broadcast does not concern Raft, so the driver never sees it.
@@ -145,10 +147,7 @@ std::chrono::milliseconds Node::write_stall() const {
 
 // ---- the shell ----
 
-bool Node::send(const Message& message) {
-  if (std::holds_alternative<Heartbeat>(message.body)) heartbeat_sent_ms_ = clocks().monotonic_ms;
-  return transport_ && transport_->send(message);
-}
+bool Node::send(const Message& message) { return transport_ && transport_->send(message); }
 
 void Node::flush_messages() {
   if (transport_) transport_->flush();
@@ -298,7 +297,7 @@ void Node::watch_clocks() {
 void Node::watch_reports() {
   const std::vector<PeerStatus> all = peers();
   for (const PeerStatus& peer : all) {
-    if (peer.reports_recovery) dropped_by_ = peer.id;
+    if (peer.reports_recovery && has_joined(core().configuration(), peer.id)) dropped_by_ = peer.id;
     if (peer.reports_upgrade) outdated_by_ = peer.id;
   }
   const auto is_untried = [](const PeerStatus& peer) {

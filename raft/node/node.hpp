@@ -183,7 +183,6 @@ class Node : public Proposer, private HostLoop::Shell {
   NodeId logged_leader_;
   NodeId dropped_by_;
   NodeId outdated_by_;
-  std::int64_t heartbeat_sent_ms_ = 0;  // This is a reading of the monotonic clock.
   NodeId last_leader_;  // also while there is none
   // What this leader has appended and when, until it is committed; a turn's entries share one.
   std::deque<std::pair<Index, std::chrono::steady_clock::time_point>> appended_;

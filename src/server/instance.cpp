@@ -41,7 +41,6 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
     return static_cast<unsigned>(std::max<std::int64_t>(1, time / out.tick));
   };
   out.driver.origin = origin;
-  out.driver.tick_ms = static_cast<std::uint64_t>(out.tick.count());
   out.driver.log_entries_kept = options.log_entries_kept;
   out.driver.proposal_timeout_ticks = ticks(std::chrono::seconds(5));
   out.driver.read_timeout_ticks = ticks(std::chrono::seconds(5));

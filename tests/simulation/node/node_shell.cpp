@@ -64,6 +64,8 @@ void SimulatedNode::on_state_durable(Index index) {
 
 void SimulatedNode::on_state_progress(Index index) { process_->loop->on_state_progress(index); }
 
+void SimulatedNode::send_overdue_heartbeats() { process_->loop->send_overdue_heartbeats(); }
+
 bool SimulatedNode::send(const raft::Message& message) {
   observe();
   if (message.to == id_ || message.from != id_ || message.to.value() > nodes_max)

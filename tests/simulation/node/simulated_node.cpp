@@ -271,6 +271,7 @@ void SimulatedNode::end_process() {
 
 void SimulatedNode::tick() {
   world_.events.push(world_.now + tick_period, EventKind::tick, place_, generation_);
+  send_overdue_heartbeats();
   process_->loop->tick();
   ++process_->ticks;
   check_leads_with_quorum();
@@ -279,6 +280,7 @@ void SimulatedNode::tick() {
 void SimulatedNode::on_turn() {
   process_->turn_scheduled = false;
   process_->work_wanted = true;  // by what it performs
+  send_overdue_heartbeats();
   process_->loop->turn();
 }
 

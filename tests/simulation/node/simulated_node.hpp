@@ -254,6 +254,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   std::optional<raft::ProposalId> propose(base::SharedBytes command) override;
   void on_state_durable(raft::Index index) override;
   void on_state_progress(raft::Index index) override;
+  void send_overdue_heartbeats() override;
   bool stopping() const override { return false; }
   std::int64_t time_ms() override { return process_->loop->time_ms(); }
   std::optional<std::int64_t> time_to_advance_to() override {

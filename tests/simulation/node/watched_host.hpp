@@ -22,6 +22,7 @@ class SimulatedNode::WatchedHost : public raft::Host {
   std::optional<std::uint64_t> latest_client_record() override {
     return replica().latest_client_record();
   }
+  void on_voter_change_expected() override { replica().on_voter_change_expected(); }
   base::SharedBytes time_step_command(const raft::TimeStep& step) override {
     return replica().time_step_command(step);
   }

@@ -642,3 +642,12 @@ TEST_CASE("append_entries neither overwrites nor acknowledges another entry at a
   CHECK(node.core().log().last() == LogPosition{Index(2), Term(1)});
   CHECK(node.take<AppendEntriesResponse>(3).empty());
 }
+
+TEST_CASE("a candidate forgets what the leader of an earlier term has proven") {
+  Node node(1, with_log(3, {1, 1}));
+  node.receive(2, 1, AppendEntries{{Index(2), Term(1)}, Index(1), 7, {}});
+  REQUIRE(node.core().proven_index() == Index(2));
+  node.receive(2, 1, TimeoutNow{});
+  REQUIRE(node.core().term() == Term(2));
+  CHECK(node.core().proven_index() == Index(1));
+}
