@@ -3,7 +3,7 @@ server_sources = files(
   'certificate_keeper.cpp', 'config/file_watch.cpp',
   'config/peer_tls.cpp', 'datadir/directory_lock.cpp', 'datadir/directory_use.cpp',
   'datadir/local_token.cpp', 'datadir/machine_servers.cpp', 'instance.cpp',
-  'requests/auth_requirement.cpp',
+  'requests/audited_change.cpp', 'requests/auth_requirement.cpp',
   'requests/backup_performer.cpp', 'requests/costs.cpp', 'requests/executor.cpp',
   'requests/provider_calls.cpp', 'requests/sign_in_log.cpp', 'requests/sign_in_performer.cpp',
   'requests/gate.cpp', 'requests/effects.cpp', 'serve.cpp', 'status/free_memory.cpp',

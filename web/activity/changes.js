@@ -20,7 +20,8 @@ const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', '
   'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug', 'key'];
 /**
  * The filter that hides lease renewals, which would bury all other changes. The API cannot exclude
- * an action, so this names all others. A test compares them with those of the server.
+ * an action, so this names all others. A test compares them with those of the server. It also omits
+ * `node_change_requested`, which a node with 1.6.0 would refuse during a rolling upgrade.
  */
 export const withoutRenewals = {action: ['allocation_updated', 'allocations_moved', 'audit_cut',
   'clock_advanced', 'clock_set_back', 'conflict_found', 'custom_field_created',

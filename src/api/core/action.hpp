@@ -126,6 +126,7 @@ struct ChangeMembers {
   // `silent`: who does not answer, where the quorum would be lost.
   std::function<http::Response(MemberChangeResult, const std::vector<std::uint64_t>& silent)>
       render;
+  std::string actor = {};  // The audit log records the request under this name.
 };
 // As of a revision that is not before the request; stale: of what this node has.
 struct MakeBackup {

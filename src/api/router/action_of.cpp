@@ -126,6 +126,7 @@ void set_write_message(const http::Request& request, Body& body) {
 void set_caller(const Caller& caller, Body& body) {
   ipam::Command* const command = command_in_action(body);
   if (auto* const stream = std::get_if<Watch>(&body)) stream->caller = caller;
+  if (auto* const change = std::get_if<ChangeMembers>(&body)) change->actor = caller.actor;
   if (command == nullptr) return;
   command->actor = caller.actor;
   command->token = caller.token;

@@ -133,6 +133,7 @@ class Replica : public raft::Host {
   }
   std::optional<std::uint64_t> latest_client_record() override;
   base::SharedBytes time_step_command(const raft::TimeStep& step) override;
+  void on_voter_change_expected() override;
   void on_applied_batch() override;
   void on_proposal_failed(const raft::FailedProposal& failed) override;
   void on_became_leader(raft::Term term, const std::string& why) override;
@@ -167,6 +168,9 @@ class Replica : public raft::Host {
   bool has_unsaved_records() const;
   void save_records();
   void cut_audit_log();
+  // Proposes an entry that changes nothing if the latest one is older than `age_max_ms`, and
+  // returns whether it did.
+  bool refresh_log_time(ipam::TimeMs age_max_ms);
   // It is the only member, and its commands can step the time and carry a boot guard.
   bool follows_own_clock() const;
   std::optional<ipam::BootGuard> boot_guard() const;
@@ -188,7 +192,7 @@ class Replica : public raft::Host {
   std::unique_ptr<state::StateStore> store_;
   bool is_probing_store_ = false;
   std::uint64_t migration_index_ = 0;  // This entry starts a long migration and is not durable yet.
-  bool is_tidying_ = false;  // a CutAudit or SaveRecords of ours is in flight
+  bool is_tidying_ = false;  // A command from replica_upkeep.cpp is in flight.
   ipam::TimeMs searched_for_cut_ = 0;  // The audit entries before this time have been cut.
   bool is_replacing_state_ = false;
   AuditRecords records_;

@@ -79,22 +79,30 @@ void Replica::set_retention(ipam::TimeMs history_ms, ipam::TimeMs audit_ms) {
     store_->keep_history(history_ms);
 }
 
+bool Replica::refresh_log_time(ipam::TimeMs age_max_ms) {
+  if (node_->time_ms() - state_machine_.counters().now <= age_max_ms) return false;
+  is_tidying_ = true;
+  const ipam::TimeMs before_all_deadlines = 1;
+  const bool can_limit = ipam::rules_of(command_version()).has_expiry_limits;
+  write({"system", ipam::ExpireLeases{can_limit ? before_all_deadlines : 0}},
+        [this](const WriteResult&) { is_tidying_ = false; });
+  return true;
+}
+
+// The audit entry of a promotion or demotion gets the time of the command before it.
+void Replica::on_voter_change_expected() {
+  constexpr ipam::TimeMs precision_ms = 1000;
+  if (!is_tidying_) refresh_log_time(precision_ms);
+}
+
 void Replica::cut_audit_log() {
   const ipam::TimeMs retention = audit_retention_ms_;
   if (retention == 0 || !ipam::rules_of(command_version()).has_cut_audit) return;
   const ipam::TimeMs interval = std::min(retention / cuts_per_retention, cut_interval_max_ms);
   // Only the time of the log counts. This node's own time may be a guess, or include a jump that
   // the audit log does not show yet. An idle leader brings the log up to date with an entry.
-  const ipam::TimeMs now = state_machine_.counters().now;
-  if (node_->time_ms() - now > interval) {
-    is_tidying_ = true;
-    const ipam::TimeMs before_all_deadlines = 1;
-    const bool can_limit = ipam::rules_of(command_version()).has_expiry_limits;
-    write({"system", ipam::ExpireLeases{can_limit ? before_all_deadlines : 0}},
-          [this](const WriteResult&) { is_tidying_ = false; });
-    return;
-  }
-  const ipam::TimeMs oldest = now - retention;
+  if (refresh_log_time(interval)) return;
+  const ipam::TimeMs oldest = state_machine_.counters().now - retention;
   if (oldest <= 0 || std::abs(oldest - searched_for_cut_) < interval) return;
   is_tidying_ = true;
   // Find the newest entry that is older than the retention period. All entries of a revision have

@@ -14,6 +14,7 @@
 #include "ipam/index/usage/usage_index.hpp"
 #include "ipam/model/versions.hpp"
 #include "server/config/secret.hpp"
+#include "server/requests/audited_change.hpp"
 #include "server/requests/costs.hpp"
 #include "server/status/service_keeper.hpp"
 
@@ -371,9 +372,10 @@ void Executor::perform(api::ChangeMembers&& change, Reply&& reply) {
     for (const raft::NodeId id : result.silent) silent.push_back(id.value());
     done(render(result_of(result, named), silent));
   };
-  node_.change_members({action_of(change.action), raft::NodeId(change.node_id),
-                        std::move(change.address)},
-                       std::move(finished));
+  raft::MemberChange wanted{action_of(change.action), raft::NodeId(change.node_id),
+                            std::move(change.address)};
+  change_members_as(std::move(change.actor), std::move(wanted), io_, replica_, node_,
+                    std::move(finished));
 }
 
 std::function<void(http::Response)> Executor::limited(Reply&& reply) {

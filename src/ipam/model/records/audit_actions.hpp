@@ -13,6 +13,7 @@ namespace ipam {
 inline constexpr std::string_view unknown_hosts_action = "unknown_hosts_found";
 inline constexpr std::string_view conflict_action = "conflict_found";
 inline constexpr std::string_view pool_low_action = "pool_low";  // from version 8 on
+inline constexpr std::string_view member_request_action = "node_change_requested";
 
 // The list is in alphabetical order. Never remove an action, because old logs still contain it.
 inline constexpr auto audit_actions = std::to_array<std::string_view>({
@@ -22,12 +23,12 @@ inline constexpr auto audit_actions = std::to_array<std::string_view>({
     "ip_allocated", "ip_expired", "ip_released", "ip_renewed", "label_created", "label_deleted",
     "label_updated", "leader_elected", "network_created", "network_deleted", "network_merged",
     "network_moved", "network_resized", "network_split", "network_updated", "node_added",
-    "node_demoted", "node_moved", "node_promoted", "node_removed", "observations_forgotten",
-    "person_resumed", "person_suspended", "person_updated", "pool_low", "reservation_created",
-    "reservation_deleted", "reservation_updated", "restored", "signed_in", "signed_out",
-    "threshold_cleared", "threshold_reached", "token_created", "token_revoked", "token_updated",
-    "unknown_hosts_found", "vlan_created", "vlan_deleted", "vlan_updated", "vrf_created",
-    "vrf_deleted", "vrf_updated", "write_undone",
+    "node_change_requested", "node_demoted", "node_moved", "node_promoted", "node_removed",
+    "observations_forgotten", "person_resumed", "person_suspended", "person_updated", "pool_low",
+    "reservation_created", "reservation_deleted", "reservation_updated", "restored", "signed_in",
+    "signed_out", "threshold_cleared", "threshold_reached", "token_created", "token_revoked",
+    "token_updated", "unknown_hosts_found", "vlan_created", "vlan_deleted", "vlan_updated",
+    "vrf_created", "vrf_deleted", "vrf_updated", "write_undone",
 });
 static_assert(std::ranges::is_sorted(audit_actions));
 
