@@ -6,9 +6,11 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <vector>
 
 #include "base/file_descriptor.hpp"
 #include "client/liveness.hpp"
@@ -88,6 +90,23 @@ base::Result<std::size_t, std::string> receive_some(const base::FileDescriptor& 
   }
 }
 
+std::string sockaddr_bytes(const addrinfo& address) {
+  std::string bytes(address.ai_addrlen, '\0');
+  std::memcpy(bytes.data(), address.ai_addr, bytes.size());
+  return bytes;
+}
+
+std::vector<const addrinfo*> in_dialing_order(const addrinfo* first, const Dialing& dialing) {
+  std::vector<const addrinfo*> all;
+  for (const addrinfo* address = first; address != nullptr; address = address->ai_next)
+    all.push_back(address);
+  const auto silent = std::ranges::find_if(all, [&dialing](const addrinfo* address) {
+    return dialing.alternatives && sockaddr_bytes(*address) == dialing.alternatives->silent_address;
+  });
+  if (silent != all.end()) std::rotate(all.begin(), silent + 1, all.end());
+  return all;
+}
+
 std::string names_text(const std::vector<std::string>& names) {
   std::string text;
   for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
@@ -108,15 +127,21 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
   if (!addresses) return base::fail(hop + addresses.error());
   std::string connect_error = "no address";
   std::optional<std::string> handshake_error;  // It explains more than an unreachable address.
-  for (const addrinfo* address = addresses->get(); address != nullptr; address = address->ai_next) {
+  const auto candidates = in_dialing_order(addresses->get(), dialing);
+  for (const addrinfo* const address : candidates) {
     auto socket = connect_address(*address, {timeout, limits});
     if (!socket) {
       connect_error = socket.error();
       continue;
     }
-    if (dialing.checks_liveness) enable_liveness_checks(socket->get());
+    if (dialing.alternatives) {
+      const bool can_leave = dialing.alternatives->has_other_host || candidates.size() > 1;
+      enable_liveness_checks(socket->get(),
+                             can_leave ? unacknowledged_seconds_max : outage_seconds_max);
+    }
     Channel channel(std::move(*socket), endpoint, limits);
-    channel.checks_liveness_ = dialing.checks_liveness;
+    channel.alternatives_ = dialing.alternatives;
+    channel.address_ = sockaddr_bytes(*address);
     if (proxy) {
       if (auto reason = channel.tunnel(*proxy, timeout)) return base::fail(hop + *reason);
     }
@@ -129,6 +154,17 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
     if (!handshake_error || handshake_error == wait_timed_out) handshake_error = std::move(reason);
   }
   return base::fail(handshake_error.value_or(hop + connect_error));
+}
+
+void Channel::wait_out_outages() {
+  if (checks_liveness()) enable_liveness_checks(socket_.get(), outage_seconds_max);
+}
+
+std::optional<Channel::Timeout> Channel::note_outage() {
+  if (!checks_liveness()) return std::nullopt;
+  const auto outage = measure_outage(socket_.get());
+  if (outage) alternatives_->silent_address = address_;
+  return outage;
 }
 
 std::optional<std::string> Channel::tunnel(const Proxy& proxy, Timeout timeout) {
@@ -200,14 +236,14 @@ std::string Channel::advice() {
 std::optional<std::string> Channel::send_output(Timeout timeout) {
   std::string bytes;
   tls_->take_output(bytes);
-  return send_all(socket_, bytes, {timeout, limits_, checks_liveness_});
+  return send_all(socket_, bytes, {timeout, limits_, checks_liveness()});
 }
 
 std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
   // A server can send TLS records without data forever, so that no wait would notice the limits.
   if (auto reason = limits_.wait(-1, 0, {}); reason != wait_timed_out) return reason;
   std::array<char, receive_bytes> bytes;
-  const auto received = receive_some(socket_, bytes, {timeout, limits_, checks_liveness_});
+  const auto received = receive_some(socket_, bytes, {timeout, limits_, checks_liveness()});
   if (!received) return received.error();
   ended = *received == 0;
   tls_->feed({bytes.data(), *received});
@@ -215,13 +251,13 @@ std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
 }
 
 std::optional<std::string> Channel::send(std::string_view bytes, Timeout timeout) {
-  if (!tls_) return send_all(socket_, bytes, {timeout, limits_, checks_liveness_});
+  if (!tls_) return send_all(socket_, bytes, {timeout, limits_, checks_liveness()});
   if (tls_->write(bytes) != net::TlsEngine::Step::done) return advice();
   return send_output(timeout);
 }
 
 base::Result<std::size_t, std::string> Channel::receive(std::span<char> into, Timeout timeout) {
-  if (!tls_) return receive_some(socket_, into, {timeout, limits_, checks_liveness_});
+  if (!tls_) return receive_some(socket_, into, {timeout, limits_, checks_liveness()});
   while (true) {
     std::size_t size = 0;
     const auto step = tls_->read(into, size);

@@ -21,13 +21,19 @@
 
 namespace client {
 
+// What the successive channels to one host know about the alternatives to a silent machine.
+struct Alternatives {
+  bool has_other_host = false;
+  std::string silent_address = {};  // The bytes of a sockaddr, which is tried after the others.
+};
+
 // How a connection reaches its host. The default is a direct connection.
 struct Dialing {
   std::optional<Proxy> proxy = {};  // The proxy resolves the host's name.
   // The WaitLimits also end a DNS lookup, which then needs a thread of its own.
   bool limits_lookup = false;
-  // The connection fails soon after the host has lost its power or its network (liveness.hpp).
-  bool checks_liveness = false;
+  // If set, the connection notices that the host has lost its power or its network (liveness.hpp).
+  std::shared_ptr<Alternatives> alternatives = {};
 };
 
 class Channel {
@@ -53,6 +59,12 @@ class Channel {
   // Replaces the limits, for the next request on a connection that stays open.
   void limit_waits(WaitLimits limits) { limits_ = limits; }
 
+  // From now on, the channel waits for a silent machine as if there were no other address.
+  void wait_out_outages();
+  // Returns for how long the machine has been unreachable, if it is. Later channels then prefer the
+  // host's other addresses.
+  std::optional<Timeout> note_outage();
+
   // The server has refused to speak TLS with us, so that nothing that was sent has been read.
   bool refused() const { return refused_; }
 
@@ -64,13 +76,15 @@ class Channel {
   std::optional<std::string> send_output(Timeout timeout);
   std::optional<std::string> feed(Timeout timeout, bool& ended);
   std::string advice();
+  bool checks_liveness() const { return alternatives_ != nullptr; }
 
   base::FileDescriptor socket_;
   Endpoint endpoint_;
   WaitLimits limits_;
   TlsSettingNames names_;
   std::unique_ptr<net::TlsEngine> tls_;
-  bool checks_liveness_ = false;
+  std::shared_ptr<Alternatives> alternatives_;
+  std::string address_;  // The bytes of the peer's sockaddr.
   bool has_received_ = false;
   bool refused_ = false;
 };

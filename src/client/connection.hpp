@@ -37,6 +37,8 @@ struct ConnectionError {
   bool is_final = false;      // Sending the request again cannot help.
   bool lacks_leader = false;  // A node refused a read that it could have served as a stale read.
   std::vector<NodeFailure> failures = {};  // A FailoverConnection lists the nodes that it tried.
+  // For how long the server's machine had been unreachable, if that broke the connection.
+  std::optional<std::chrono::milliseconds> outage = {};
 };
 
 // Returns the error's message with each server's explanation as `reword` gives it. A program uses
@@ -87,6 +89,9 @@ class Connection {
   virtual void limit_waits(WaitLimits /*limits*/) {}
   // Applies `policy` to all later requests, if this connection repeats requests.
   virtual void set_retry_policy(RetryPolicy /*policy*/) {}
+  // The `take` of a stream calls this once the stream cannot be repeated elsewhere. The stream then
+  // waits for an unreachable machine as if there were no other node.
+  virtual void keep_streaming_node() {}
   // Prefers another node than the one that served the latest stream. Returns false if there is no
   // other node.
   virtual bool leave_streaming_node() { return false; }

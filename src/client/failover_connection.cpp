@@ -44,9 +44,10 @@ FailoverConnection::FailoverConnection(const std::vector<ServerUrl>& urls,
 FailoverConnection::FailoverConnection(std::vector<Node> nodes, FailoverOptions options)
     : nodes_(std::move(nodes)), options_(std::move(options)) {
   ASSERT(!nodes_.empty());
+  const Alternatives alternatives{.has_other_host = nodes_.size() > 1};
   for (const Node& node : nodes_)
     if (auto* const remote = dynamic_cast<HttpConnection*>(node.connection.get()))
-      remote->set_dialing({.checks_liveness = true});
+      remote->set_dialing({.alternatives = std::make_shared<Alternatives>(alternatives)});
   FailoverConnection::limit_waits({});
 }
 
@@ -74,6 +75,7 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
       const Node& node = nodes_[current_];
       const Attempts::Duration began = clock.now() - start;
       Answer answer = attempt(*node.connection, request);
+      track_outage(answer);
       was_silent = !answer && clock.now() - start - began > silent_attempt_time_min;
       const Attempts::Next next = attempts.note(current_, node.name, began, answer);
       has_working_node_ = next == Attempts::Next::accept;
@@ -81,9 +83,20 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
       current_ = (current_ + 1) % nodes_.size();
       if (next == Attempts::Next::give_up || has_delivered) return base::fail(attempts.error());
     }
-  } while (attempts.end_round(clock.now() - start) &&
+  } while ((attempts.end_round(clock.now() - start) || clock.now() < outage_end_) &&
            clock.wait_until(limits_, clock.now() + options_.retry.pause));
   return base::fail(attempts.error());
+}
+
+void FailoverConnection::track_outage(const Answer& answer) {
+  if (answer || options_.retry.time.count() == 0) {
+    outage_end_ = RetryClock::TimePoint::min();
+    return;
+  }
+  const auto outage = answer.error().outage;
+  // A machine that accepts every connection and then falls silent must not prolong the wait.
+  if (outage && outage_end_ == RetryClock::TimePoint::min())
+    outage_end_ = options_.clock.now() - *outage + std::chrono::seconds(outage_seconds_max);
 }
 
 std::size_t FailoverConnection::choose_node(std::vector<std::size_t> candidates,

@@ -63,6 +63,7 @@ class FailoverConnection : public Connection {
 
   void limit_waits(WaitLimits limits) override;
   void set_retry_policy(RetryPolicy policy) override { options_.retry = policy; }
+  void keep_streaming_node() override { nodes_[streaming_].connection->keep_streaming_node(); }
   bool leave_streaming_node() override;
   std::string node_in_use() const override;
 
@@ -72,6 +73,7 @@ class FailoverConnection : public Connection {
   // Runs `attempt` on one node after another until it succeeds or the retries end. `has_delivered`
   // becomes true when an attempt has passed response bytes to the caller.
   Answer try_nodes(http::Request request, const Attempt& attempt, const bool& has_delivered);
+  void track_outage(const Answer& answer);
   // Returns the element of `candidates`, which are node indexes, that should get the request next.
   std::size_t choose_node(std::vector<std::size_t> candidates, const http::Request& request) const;
 
@@ -82,6 +84,9 @@ class FailoverConnection : public Connection {
   bool has_working_node_ = false;  // True if the current node served the latest request.
   // The node that leave_streaming_node() has left. The next attempt goes to another node.
   std::optional<std::size_t> avoided_;
+  // After an outage has broken a connection, rounds continue until this time or until any node
+  // responds. It outlasts a request, because the caller repeats a broken stream with a new one.
+  RetryClock::TimePoint outage_end_ = RetryClock::TimePoint::min();
   std::size_t streaming_ = 0;  // The index of the node that received the latest stream request.
 };
 

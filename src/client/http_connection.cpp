@@ -106,13 +106,16 @@ class HttpExchange : public BodyReader {
 
   bool is_complete() const { return is_complete_; }
   bool has_head_of_200() const { return parser_.has_head() && parser_.head().status == 200; }
+  bool awaits_unreachable_machine() { return !unsent_ && channel_.note_outage().has_value(); }
+  void wait_out_outages() { channel_.wait_out_outages(); }
   http::ResponseParser& parser() { return parser_; }
 
-  ConnectionError failure(const std::string& reason) const {
+  ConnectionError failure(const std::string& reason) {
     // A server that refuses our certificate says so behind our handshake, and reads no request.
-    return {channel_.refused() ? ConnectionError::Kind::not_reachable
-                               : ConnectionError::Kind::no_answer,
-            fmt::format("no answer from {}: {}", server_, unsent_.value_or(reason))};
+    return {.kind = channel_.refused() ? ConnectionError::Kind::not_reachable
+                                       : ConnectionError::Kind::no_answer,
+            .message = fmt::format("no answer from {}: {}", server_, unsent_.value_or(reason)),
+            .outage = channel_.note_outage()};
   }
 
  private:
@@ -150,12 +153,19 @@ base::Result<http::Response, ConnectionError> HttpConnection::exchange(
   if (!begun) return base::fail(begun.error());
   HttpExchange& current = **begun;
   const auto idle = wait == Wait::long_work ? timeouts_.idle_of_long_work : timeouts_.idle;
+  const bool has_deadline = limits_.deadline != WaitLimits::Clock::time_point::max();
+  keeps_node_ = false;
   while (!current.is_complete()) {
     // A server that sends without a pause causes no wait that would notice the deadline.
     if (WaitLimits::Clock::now() >= limits_.deadline)
       return base::fail(current.failure(std::string(deadline_passed)));
-    if (const auto reason = current.receive(idle)) return base::fail(current.failure(*reason));
+    const auto reason = current.receive(idle);
+    // The idle timeout is meant for a stuck server. The liveness checks limit an outage.
+    if (reason == wait_timed_out && !has_deadline && current.awaits_unreachable_machine()) continue;
+    if (reason) return base::fail(current.failure(*reason));
+    const bool kept_node = keeps_node_;
     if (take && current.has_head_of_200() && !take(current.parser().take_body_so_far())) break;
+    if (keeps_node_ && !kept_node) current.wait_out_outages();
   }
   return current.parser().take_response();
 }

@@ -41,6 +41,7 @@ class HttpConnection : public Connection {
   }
   base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
   void limit_waits(WaitLimits limits) override { limits_ = limits; }
+  void keep_streaming_node() override { keeps_node_ = true; }
   // A larger body is an error. This does not apply to a body that is streamed.
   void limit_response(std::size_t bytes_max) { body_bytes_max_ = bytes_max; }
   void set_dialing(Dialing dialing) { dialing_ = std::move(dialing); }
@@ -55,6 +56,7 @@ class HttpConnection : public Connection {
   const TlsSettingNames names_;
   WaitLimits limits_;
   Dialing dialing_;
+  bool keeps_node_ = false;  // It applies to the stream in flight.
   std::size_t body_bytes_max_ = std::size_t{1} << 30;  // A list of ten million records fits.
 };
 

@@ -48,23 +48,38 @@ std::optional<SendQueue> read_send_queue(int socket) {
 
 // A peer that lacks memory can close its window on data in flight. It is then probed so rarely that
 // its silence proves nothing.
-bool is_unacknowledged(const SendQueue& queue) {
-  return queue.window_bytes > 0 &&
-         queue.silence >= std::chrono::seconds(unacknowledged_seconds_max);
+bool is_silent_for(const SendQueue& queue, int seconds) {
+  return (queue.bytes == 0 || queue.window_bytes > 0) &&
+         queue.silence >= std::chrono::seconds(seconds);
+}
+
+// Returns the limit that enable_liveness_checks() has stored in the socket.
+int silent_seconds_max_of(int socket) {
+  int probes = outage_seconds_max - 1;
+  socklen_t size = sizeof probes;
+  ::getsockopt(socket, IPPROTO_TCP, TCP_KEEPCNT, &probes, &size);
+  return probes + 1;
 }
 
 }  // namespace
 
-void enable_liveness_checks(int socket) {
+void enable_liveness_checks(int socket, int silent_seconds_max) {
   // If the kernel lacks an option, the timeouts of the request still apply.
   const auto set = [socket](int level, int option, int value) {
     ::setsockopt(socket, level, option, &value, sizeof value);
   };
   set(IPPROTO_TCP, TCP_KEEPIDLE, 1);
   set(IPPROTO_TCP, TCP_KEEPINTVL, 1);
-  set(IPPROTO_TCP, TCP_KEEPCNT, unacknowledged_seconds_max - 1);
+  set(IPPROTO_TCP, TCP_KEEPCNT, silent_seconds_max - 1);
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
   set(IPPROTO_TCP, TCP_NODELAY, 1);  // The short segment that fills a window must not wait.
+}
+
+std::optional<std::chrono::milliseconds> measure_outage(int socket) {
+  const auto queue = read_send_queue(socket);
+  // The margin of a second includes every connection that keepalive has ended.
+  if (!queue || !is_silent_for(*queue, unacknowledged_seconds_max - 1)) return std::nullopt;
+  return queue->silence;
 }
 
 std::optional<std::string> wait_while_alive(int socket, short events, const WaitLimits& limits,
@@ -77,7 +92,7 @@ std::optional<std::string> wait_while_alive(int socket, short events, const Wait
     if (reason != wait_timed_out) return reason;
     const auto queue = read_send_queue(socket);
     if (!queue || queue->bytes == 0) return limits.wait(socket, events, until);
-    if (is_unacknowledged(*queue)) {
+    if (is_silent_for(*queue, silent_seconds_max_of(socket))) {
       // Closing now discards the queue, so that a machine that returns gets no outdated request.
       const linger discard{.l_onoff = 1, .l_linger = 0};
       ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &discard, sizeof discard);

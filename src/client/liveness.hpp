@@ -17,12 +17,18 @@
 
 namespace client {
 
-// A connection fails if nothing is acknowledged for this long. A client then has another five
-// seconds to resume at the next node, because we promise ten in all.
+// If there is another address to try, a connection fails after nothing is acknowledged for this
+// long. A client then has another five seconds to resume there, because we promise ten in all.
 inline constexpr int unacknowledged_seconds_max = 5;
+// Otherwise, giving up gains nothing, so a client waits this long for the network to return.
+inline constexpr int outage_seconds_max = 60;
 
-// Prepares the socket for the following functions.
-void enable_liveness_checks(int socket);
+// Prepares the socket for the following functions. A later call replaces the limit.
+void enable_liveness_checks(int socket, int silent_seconds_max);
+
+// Returns for how long the machine has been silent, or nullopt if it appears to be reachable. This
+// also works after the connection has failed.
+std::optional<std::chrono::milliseconds> measure_outage(int socket);
 
 // Works like WaitLimits::wait(), but also fails if the machine no longer acknowledges our data.
 std::optional<std::string> wait_while_alive(int socket, short events, const WaitLimits& limits,

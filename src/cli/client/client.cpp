@@ -77,7 +77,11 @@ base::Result<std::unique_ptr<client::BodyReader>, CommandError> Client::open(std
 
 base::Result<http::Response, CommandError> Client::stream_post(
     std::string_view path, const Query& query, const client::Connection::TakeBytes& take) {
-  return exchange(client::api_request(http::Method::post, path, query), take, Wait::long_work);
+  const auto receive = [&](std::string_view bytes) {
+    if (!bytes.empty() && connection_.node_in_use().empty()) connection_.keep_streaming_node();
+    return take(bytes);
+  };
+  return exchange(client::api_request(http::Method::post, path, query), receive, Wait::long_work);
 }
 
 base::Result<std::string, CommandError> Client::post(std::string_view path,
@@ -141,10 +145,12 @@ base::Result<base::Ok, CommandError> Client::read_list(const ListRequest& reques
                                                        const std::function<bool()>& restart) {
   has_more_rows_ = false;
   if (request.paged_limit) return read_pages(request, *request.paged_limit, take);
+  const bool has_other_node = !connection_.node_in_use().empty();
   for (int attempt = 1;; ++attempt) {
     bool has_begun = false;
     const auto answer = stream(request.path, request.query, [&](std::string_view bytes) {
       has_begun = has_begun || !bytes.empty();
+      if (has_begun && !has_other_node) connection_.keep_streaming_node();
       return take(bytes);
     });
     if (answer) {
@@ -153,7 +159,6 @@ base::Result<base::Ok, CommandError> Client::read_list(const ListRequest& reques
       return base::Ok{};
     }
     // The connection tries the other nodes itself until the first byte of the list arrives.
-    const bool has_other_node = !connection_.node_in_use().empty();
     if (!has_begun || !has_other_node || attempt == list_attempts_max || !restart())
       return base::fail(answer.error());
   }
@@ -216,6 +221,10 @@ std::string Client::host_of(const std::string& allocation_id) {
 base::Result<http::Response, CommandError> Client::take_result(
     const http::Request& request, base::Result<http::Response, client::ConnectionError> result) {
   lacks_leader_ = !result && result.error().lacks_leader;
+  const auto is_temporary = [](const client::NodeFailure& failure) {
+    return !failure.problem || failure.problem->status >= 500;
+  };
+  is_unavailable_ = !result && std::ranges::all_of(result.error().failures, is_temporary);
   if (!result) return base::fail(error_of(request, result.error()));
   note_write(request, *result);
   return std::move(*result);

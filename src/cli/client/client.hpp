@@ -85,6 +85,8 @@ class Client {
   void set_message(std::string message) { message_ = std::move(message); }
   // Returns true if the latest request failed because no leader confirmed a read.
   bool lacks_leader() const { return lacks_leader_; }
+  // Returns true if the latest request failed only because no node was reachable and ready.
+  bool is_unavailable() const { return is_unavailable_; }
 
   client::Connection& connection() { return connection_; }
 
@@ -130,6 +132,7 @@ class Client {
   std::string message_;
   bool is_stale_ = false;
   bool lacks_leader_ = false;
+  bool is_unavailable_ = false;
   bool has_more_rows_ = false;
   std::vector<std::string> warnings_;
   std::vector<std::string> server_warnings_;

@@ -75,6 +75,7 @@ CommandResult export_rows(Context& context) {
   std::ostream& out = context.io.out;
   std::string tail;
   const auto streamed = context.client.stream("/export", query, [&](std::string_view bytes) {
+    if (!bytes.empty()) context.client.connection().keep_streaming_node();
     out << bytes;
     tail.append(bytes.substr(bytes.size() - std::min(bytes.size(), tail_bytes)));
     tail.erase(0, tail.size() - std::min(tail.size(), tail_bytes));

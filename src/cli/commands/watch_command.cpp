@@ -132,6 +132,8 @@ CommandResult watch(Context& context) {
   if (const auto text = context.arguments.get("count"))
     count = *parse_number("--count", *text, 1, UINT64_MAX);
   Printer printer(context, count);
+  bool is_interrupted = false;  // The latest stream broke, rather than being ended by its server.
+  bool has_warned = false;
   while (true) {
     const std::string began_at = printer.last_id();
     if (!began_at.empty()) query = Query{{"since", began_at}};
@@ -139,7 +141,17 @@ CommandResult watch(Context& context) {
     const auto streamed = context.client.stream(
         "/watch", query, [&printer](std::string_view bytes) { return printer.take(bytes); });
     if (printer.finished()) return base::Ok{};
-    if (!printer.can_resume() || !context.client.connection().leave_streaming_node()) {
+    const bool is_unavailable = !streamed && context.client.is_unavailable();
+    bool resumes = is_interrupted && is_unavailable;
+    if (printer.can_resume()) {
+      is_interrupted = is_unavailable;
+      has_warned = false;
+      resumes = context.client.connection().leave_streaming_node() || is_interrupted;
+    } else if (resumes && !std::exchange(has_warned, true)) {
+      context.io.err << "warning: the watch is interrupted and keeps reconnecting: "
+                     << streamed.error().message << '\n' << std::flush;
+    }
+    if (!resumes) {
       const CommandError why = streamed ? failed("the server ended the watch") : streamed.error();
       return base::fail(CommandError{why.code, printer.ended(why.message)});
     }

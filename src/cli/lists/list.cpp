@@ -25,6 +25,7 @@ CommandResult copy_json_list(Context& context, const ListRequest& request) {
   const auto take = [&](std::string_view bytes) {
     if (!bytes.empty()) ends_line = bytes.back() == '\n';
     output->write(bytes);
+    if (output->has_printed()) context.client.connection().keep_streaming_node();
     return !output->has_failed();
   };
   const auto restart = [&] {
@@ -79,6 +80,7 @@ CommandResult print_list(Context& context, const ListRequest& request, const Lis
   const auto take = [&](boost::json::object& row) {
     if (layout.prepare && !is_json) layout.prepare(row);
     printer->add(row);
+    if (printer->output().has_printed()) context.client.connection().keep_streaming_node();
   };
   const auto restart = [&] {
     if (printer->output().has_printed()) return false;

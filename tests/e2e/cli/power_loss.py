@@ -40,14 +40,15 @@ def socket_on(machine: Machine) -> socket.socket:
 
 class Relay:
     """Refuses connections until start(). `holds` is 'request' or 'response', and names the part
-    of each POST that waits for `released`."""
+    of each POST that waits for `released`. With 'start' or 'end', every response waits before its
+    first or last bytes."""
 
-    def __init__(self, machine: Machine, port: int, holds: str = '') -> None:
+    def __init__(self, machine: Machine, port: int, holds: str = '', own_port: int = 0) -> None:
         self.port, self.holds = port, holds
         self.requests: list[bytes] = []
         self.reached, self.released = threading.Event(), threading.Event()
         self.listener = socket_on(machine)
-        self.listener.bind((address(machine.node), 0))
+        self.listener.bind((address(machine.node), own_port))
         machine.env.closers.append(self.listener.close)
         self.url = 'http://%s:%d' % self.listener.getsockname()
 
@@ -72,6 +73,12 @@ class Relay:
                 self.requests.append(request)
             with socket.create_connection(('127.0.0.1', self.port)) as server:
                 server.sendall(request)
+                if self.holds in ('start', 'end') and not request.startswith(PROBE):
+                    response = b''.join(iter(lambda: server.recv(65536), b''))
+                    cut = 0 if self.holds == 'start' else -10
+                    client.sendall(response[:cut])
+                    self.hold()
+                    client.sendall(response[cut:])
                 while piece := server.recv(65536):
                     if holds == 'response':
                         self.hold()
@@ -87,10 +94,10 @@ class Sites:
 
     def __init__(self, env: Environment) -> None:
         self.env = env
-        self.failing, surviving = make_machines(env, 2)
+        self.failing, self.surviving = make_machines(env, 2)
         self.server = start_server(env)[1]
         self.neighbor = Relay(self.failing, self.server.port)
-        self.survivor = Relay(surviving, self.server.port)
+        self.survivor = Relay(self.surviving, self.server.port)
         self.relays: dict[str, Relay] = {}
         prepare_plan(env)
 
@@ -249,3 +256,68 @@ def power_loss_is_not_assumed_of_a_server_that_reads_or_responds_late(env: Envir
     check_equal(sites.survivor.requests, [], 'the requests at the other node')
     check(len(sites.relays['upload'].requests[-1]) > UPLOAD_BYTES, 'the upload is complete')
     check_equal(sites.count_hosts(), UPLOAD_HOSTS + 2, 'the number of hosts')
+
+
+@test()
+def power_loss_moves_a_client_to_another_address_of_the_name(env: Environment) -> None:
+    sites = Sites(env)
+    with open(env.path('hosts'), 'a', encoding='ascii') as file:
+        file.writelines(f'{address(node)} ipam.example.com\n' for node in (1, 2))
+    sites.relays['allocate'] = Relay(sites.failing, sites.server.port, 'response', 8080)
+    sites.relays['allocate'].start()
+    sites.survivor = Relay(sites.surviving, sites.server.port, own_port=8080)
+    client = env.start('allocate',
+                       ['./ipam', 'allocate', CIDR, '--server', 'ipam.example.com:8080'])
+    sites.wait_until_held()
+    sites.cut_power()
+    check_failover(sites, 'the client ends', lambda: not client.alive())
+    sites.check_success(client)
+    check_equal(sites.count_hosts(), 2, 'the number of hosts')
+
+
+@test(120)
+def short_outage_ends_no_command(env: Environment) -> None:
+    """No node is reachable for longer than the retry time and the idle timeout."""
+    sites = Sites(env)
+
+    def start(count: int, holds: str, *words: str) -> Process:
+        name = f'{words[0]}-{count}'
+        urls = ','.join(sites.urls(name, holds)[:count])
+        if not holds:
+            del sites.relays[name]
+        return env.start(name, ['./ipam', *words, '--server', urls])
+    commands = [start(count, *line) for count in (1, 3) for line in (
+        ('end', 'export'), ('end', 'backup', f'{count}.db'), ('start', 'list'),
+        ('response', 'allocate', CIDR))]
+    sites.wait_until_held()
+    watches = [start(count, '', 'watch', '--since', '0', '--output', 'json') for count in (1, 3)]
+    wait_until('the watches begin', lambda: all('host-1' in watch.log() for watch in watches))
+    route = [*sites.failing.inside(), 'ip', 'route']
+    env.run([*route, 'add', 'blackhole', address(254)])
+    check_patience(commands[0], 33)
+    env.run([*route, 'del', 'blackhole', address(254)])
+    for relay in sites.relays.values():
+        relay.released.set()
+    sites.check_success(*commands)
+    check_equal(sites.count_hosts(), 3, 'the number of hosts')
+    add_host(env, 9)
+    wait_until('the watches resume', lambda: all('host-9' in watch.log() for watch in watches), 40)
+
+
+@test()
+def watch_with_one_url_outlasts_a_crash_but_not_a_refusal(env: Environment) -> None:
+    server, client = start_server(env)
+    prepare_plan(env)
+    watch = env.start('watch', ['./ipam', 'watch', '--since', '0', '--output', 'json',
+                                '--server', f'127.0.0.1:{client.port}'])
+    wait_until('the watch begins', lambda: 'host-1' in watch.log())
+    server.kill()
+    wait_until('the watch warns', lambda: 'keeps reconnecting' in watch.log())
+    server = env.start('restarted', server.popen.args)
+    wait_until('the server is back', lambda: client.request('GET', '/health').status == 200)
+    add_host(env, 2)
+    wait_until('the watch resumes', lambda: 'host-2' in watch.log())
+    server.kill()
+    env.start('secured', [*server.popen.args, '--auth', 'required'])
+    check_equal(watch.wait(), 1, 'the exit code')
+    check('resume with' in watch.log(), watch.log())
