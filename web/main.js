@@ -19,6 +19,7 @@ import {followUrl} from './table/table.js';
 
 const holder = /** @type {HTMLElement} */ (document.getElementById('network'));
 const tree = /** @type {HTMLElement} */ (document.getElementById('plan'));
+document.getElementById('not-loaded')?.remove();
 
 /** @type {Place} */
 let shown = {vrf: '', view: '', cidr: '', sel: '', at: '', by: '', draft: '', zoom: '', q: ''};
@@ -157,7 +158,7 @@ window.addEventListener('unhandledrejection', (event) => {
   // Each browser has its own wording for a module that it could not load.
   if (event.reason instanceof TypeError && /\bmodule\b/i.test(event.reason.message)) {
     event.preventDefault();
-    say('This screen could not be loaded. Reload the page.');
+    showRefusal(new Refusal(0, '', 'This screen could not be loaded. Reload the page.'));
   } else if (event.reason instanceof Refusal) {
     event.preventDefault();
     noteMissedRead();

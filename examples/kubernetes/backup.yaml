@@ -11,7 +11,8 @@ spec:
   accessModes: [ReadWriteOnce]
   resources:
     requests:
-      storage: 10Gi
+      # This is 15 times a node's volume, for the 14 backups and the one that is being written.
+      storage: 150Gi
 ---
 apiVersion: batch/v1
 kind: CronJob

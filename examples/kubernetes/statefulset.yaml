@@ -26,6 +26,9 @@ metadata:
   name: ipam
   labels: {app: ipam}
 spec:
+  # During an upgrade, a browser must get all files of the web UI from the same pod. An Ingress
+  # usually bypasses this setting, so enable its own session affinity too.
+  sessionAffinity: ClientIP
   selector: {app: ipam}
   ports:
     - {name: http, port: 8080}

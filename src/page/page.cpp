@@ -49,6 +49,17 @@ http::Response first_file(const http::Request& request) {
   return response;
 }
 
+// The API would return 401 without a token, but a load balancer needs a 404 to try another node. No
+// cache may keep the response, because that node has the file.
+http::Response other_version() {
+  http::Response response;
+  response.status = 404;
+  response.content_type = "text/plain; charset=utf-8";
+  response.headers = {{"Cache-Control", "no-store"}};
+  response.body = "This node runs another version of the web UI. Reload the page.\n";
+  return response;
+}
+
 }  // namespace
 
 std::optional<http::Response> answer(const http::Request& request) {
@@ -59,7 +70,7 @@ std::optional<http::Response> answer(const http::Request& request) {
   std::string_view path = request.path;
   if (!path.starts_with(folder)) return std::nullopt;
   path.remove_prefix(folder.size());
-  if (!path.starts_with(version())) return std::nullopt;
+  if (!path.starts_with(version())) return other_version();
   path.remove_prefix(version().size());
   const File* const file = path.starts_with('/') ? find(path.substr(1)) : nullptr;
   if (file == nullptr) return std::nullopt;

@@ -53,4 +53,18 @@ await flow('the code of a screen that did not come is asked for again', async (p
   await heading(page, '10.12.0.3');
 }, {hash: '#/vrf/default/net/10.12.0.0/24', isAlone: true});
 
+for (const files of ['**/ui/**', '**/place.js'])
+  await flow(`a sentence replaces the page if ${files} is missing`, async (page, noise) => {
+    const sentence = page.getByText('The web UI has not loaded');
+    await heading(page, '10.12.0.0/24');
+    check(await sentence.count() === 0, 'the loaded page has the sentence');
+    await page.route(files, (route) => route.fulfill({status: 404}));
+    await page.reload();
+    await sentence.waitFor();
+    await page.unroute(files);
+    await page.reload();
+    await heading(page, '10.12.0.0/24');
+    noise.length = 0;
+  }, {hash: '#/vrf/default/net/10.12.0.0/24', isAlone: true});
+
 for (const node of restarted) node.kill('SIGKILL');

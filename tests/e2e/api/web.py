@@ -56,7 +56,8 @@ def page_is_served_to_browsers(env):
 
     # A client that requests JSON still gets JSON.
     check_equal(ask(client, '/', {'Accept': 'application/json'})[0], 401, 'the list of routes')
-    check_equal(ask(client, '/ui/0123456789ab/main.js', BROWSER)[0], 401, 'another version')
+    status, headers, _ = ask(client, '/ui/0123456789ab/main.js', BROWSER)
+    check_equal((status, headers['cache-control']), (404, 'no-store'), 'another version')
 
 
 @test()

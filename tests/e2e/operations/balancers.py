@@ -4,10 +4,12 @@ import glob
 import os
 import re
 import shutil
+import signal
 import socket
 import struct
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from cluster.cluster import make_networks
 from harness import (ROOT, Client, Cluster, Load, check, check_equal, free_port, test,
@@ -63,7 +65,8 @@ class Names:
     def know(self, nodes):
         """From now on these alone: each by its own name, and all of them as `nodes`."""
         self.table = {'nodes': [node.host for node in nodes],
-                      **{f'node{node.id}.example.com': [node.host] for node in nodes}}
+                      **{f'node{node.id}{domain}': [node.host] for node in nodes
+                         for domain in ('', '.example.com')}}
 
     def _serve(self):
         while True:
@@ -100,7 +103,7 @@ def start_nginx(env, cluster, names):
         private_nginx_folders(env),
         ('listen 80;', f'listen 127.0.0.1:{port};'),
         ('resolver 127.0.0.11 ', f'resolver {names.address} '),
-        ('nodes:8080;', f'nodes:{cluster.nodes[0].http_port};')])
+        (':8080', f':{cluster.nodes[0].http_port}')])
     command = [program, '-c', path, '-p', env.directory, '-e', 'stderr', '-g',
                f'daemon off; pid {env.path("nginx.pid")};']
     env.run([*command, '-t'])
@@ -231,6 +234,62 @@ def both_apis_and_the_page_are_behind_the_examples(env):
         balancer.stop()
 
 
+def script_of_page(browser):
+    page = browser.request('GET', '', None, {'Accept': 'text/html'})
+    return re.search(r'src="(ui/[^"]+)"', page.body.decode())[1]
+
+
+@test()
+def web_ui_loads_behind_the_examples_while_versions_differ(env):
+    """Node 2 runs a copy of the binary with another version of the web UI. Node 1 then loses its
+    web UI, so that it returns 401 for the files, like releases before 1.7.0."""
+    cluster, names = one_port(env), Names()
+    names.know(cluster.nodes)
+
+    def serve(node, program, *options):
+        node.process = env.start(f'node{node.id}', [
+            program, 'server', '--db', f'data{node.id}', '--host', node.host,
+            '--port', str(node.http_port), '--auth', 'required', *options])
+        node.wait_healthy()
+        return node.client(root='/')
+    first, second, third = cluster.nodes
+    serve(first, './ipam')
+    script = script_of_page(serve(third, './ipam'))
+    version, other = script.split('/')[1].encode(), Path(env.path('other'))
+    other.write_bytes(Path(env.path('ipam')).read_bytes().replace(version, b'0' * len(version)))
+    other.chmod(0o755)
+    other_script = script_of_page(serve(second, './other'))
+    check(script != other_script, 'the versions are the same')
+    for start in (start_haproxy, start_nginx):
+        balancer, port = start(env, cluster, names)
+        wait_until('the balancer is ready',
+                   lambda: Client(port).request('GET', '/health').status == 200)
+        if start is start_haproxy:
+            wait_until('HAProxy knows all nodes', lambda: len(set(
+                re.findall(r'ipam_web/(node.) .*is UP', balancer.log()))) == 3)
+        for _ in range(30):
+            Client(port, root='/').get(script_of_page(Client(port, root='/')))
+    first.process.stop()
+    serve(first, './ipam', '--web', 'off').get(script, expect=401)
+    for path in [script, other_script] * 20:
+        Client(port, root='/').get(path)
+
+
+@test()
+def haproxy_ends_the_streams_of_a_frozen_node(env):
+    cluster, names = Cluster(env, 1).form().start(), Names()
+    names.know(cluster.nodes)
+    balancer, port = start_haproxy(env, cluster, names)
+    wait_for_answer(balancer, port)
+    with socket.create_connection(('127.0.0.1', port), timeout=20) as stream:
+        stream.sendall(b'GET /api/v1/watch HTTP/1.1\r\nHost: localhost\r\n\r\n')
+        check(stream.recv(4096).startswith(b'HTTP/1.1 200'), 'the watch has not begun')
+        cluster.nodes[0].process.popen.send_signal(signal.SIGSTOP)
+        while stream.recv(4096):  # This times out if the stream stays open.
+            pass
+    cluster.nodes[0].kill()
+
+
 @test()
 def nginx_follows_nodes(env):
     follows_nodes(env, start_nginx)
@@ -291,6 +350,15 @@ def kubernetes_pods_have_a_temporary_directory(env):
     for name in ('statefulset.yaml', 'rescue.yaml'):
         with open(os.path.join(ROOT, 'examples/kubernetes', name), encoding='utf-8') as file:
             check('mountPath: /tmp}' in file.read(), f'{name} does not mount /tmp')
+
+
+@test()
+def kubernetes_backup_volume_holds_every_copy(env):
+    node, backup = (Path(ROOT, 'examples/kubernetes', name).read_text()
+                    for name in ('statefulset.yaml', 'backup.yaml'))
+    copy, volume = (int(re.search(r'storage: (\d+)Gi', text)[1]) for text in (node, backup))
+    kept = int(re.search(r'--keep, "(\d+)"', backup)[1])
+    check(volume >= (kept + 1) * copy, f'{volume} GiB for {kept} backups of {copy} GiB')
 
 
 @test()
