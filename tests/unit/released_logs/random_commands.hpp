@@ -429,6 +429,7 @@ class RandomCommands : RandomValues {
       if (terms.netbox_id) terms.highest_netbox_id = 200;
       if (chance(5)) terms.derived.emplace_back(only_prefix_mark);
       if (chance(10)) terms.resets.emplace_back("status");
+      if (chance(10)) terms.resets.push_back("metadata." + field_key());
       terms.is_status_stated = chance(10);
       terms.is_actor_shared = chance(10);
       if (chance(15)) terms.own = {{"description", text()}, {"hostname", hostname()}};
@@ -457,6 +458,8 @@ class RandomCommands : RandomValues {
     if (const Reservation pool = pick(all<Reservation>()); pool.id) {
       it.rows.push_back({range_row(pool), {}});
       it.terms.push_back({.is_generated = chance(50)});
+      it.rows.push_back({host_row(pool.first), {}});
+      it.terms.emplace_back();
     }
   }
   CommandBody range_row(const Reservation& range) {
@@ -491,7 +494,7 @@ class RandomCommands : RandomValues {
         it.rows.push_back({range_row(*range), {}});
       }
       if (!terms.stamp) continue;
-      if (it.on_conflict == OnConflict::update && chance(80)) {
+      if (it.on_conflict != OnConflict::fail && chance(80)) {
         Cells& seen = terms.seen.emplace();
         for (const CellDifference& cell : differing_cells(object, it.rows.back().body, terms))
           seen.emplace(cell.name, cell.held);
@@ -520,6 +523,10 @@ class RandomCommands : RandomValues {
     for (const auto& [id, created] : write.after)
       if (!write.before.contains(id) && !is_implied(created))
         it.reversals.push_back({id, revision_of(created)});
+    if (version_ < 8 || chance(40)) return;
+    for (const Reversal& one : it.reversals)
+      if (!one.earlier && one.id.kind == ObjectKind::allocation)
+        it.imported_hosts.emplace_back(one.id.number);
   }
 
   // ---- tokens, grants and people ----

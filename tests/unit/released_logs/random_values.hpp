@@ -118,6 +118,7 @@ class RandomValues {
       if (chance(20)) metadata[key] = name();
     if (chance(40)) metadata["vlan"] = pick({"1", "2", "02", "3", "none"});
     if (chance(10)) metadata["mac"] = "00:00:00:00:00:01";
+    if (chance(8)) metadata["more_macs"] = "00:00:00:00:00:02";
     if (chance(5)) metadata["dns.sync"] = "off";
     if (chance(5)) metadata["vid_ranges"] = "2-3";
     if (chance(40)) metadata[field_key()] = field_value();
