@@ -310,9 +310,8 @@ http::Response member_change_response(MemberChangeResult result, std::uint64_t n
     case MemberChangeResult::would_lose_quorum:
       return problem(P::would_lose_quorum,
                      fmt::format("without node {}, too few members would be reachable to form a "
-                                 "quorum{}. Start the unreachable nodes first, or remove a "
-                                 "permanently lost node instead. If a majority of the nodes is "
-                                 "permanently lost, run `ipam cluster recover` on a surviving node",
+                                 "quorum{}. Start the unreachable nodes first and check the "
+                                 "network, or remove a permanently lost node instead",
                                  node_id, describe_silent(silent)));
     case MemberChangeResult::change_in_progress:
       return problem(P::change_in_progress,

@@ -47,8 +47,9 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::peer_unreachable, "peer_unreachable", Effect::lasting_warning},
     {Condition::duplicate_node, "duplicate_node", Effect::warning},
     {Condition::dropped_node_running, "dropped_node_running", Effect::warning,
-     "Stop and empty that node, because the old nodes could form a second cluster and allocate the "
-     "same addresses (see docs/run/recovery.md)"},
+     "Stop that node, save its data and empty it, because the old nodes could form a second "
+     "cluster and allocate the same addresses. If the recovery was a mistake or a drill, follow "
+     "'Reverse a mistaken recovery' in docs/run/recovery.md instead"},
     {Condition::setting_ignored, "setting_ignored", Effect::warning},
     {Condition::settings_differ, "settings_differ", Effect::warning,
      "Restart the nodes one at a time with the same values (see docs/reference/configuration.md)"},

@@ -19,8 +19,10 @@ bool is_loopback(const std::string& address) {
 constexpr const char* change_it =
     "give the node an address that other machines can reach (see docs/run/membership.md)";
 
-constexpr const char* recover_advice =
-    "`ipam cluster recover` on a node that has the data (see docs/run/recovery.md)";
+// The missing nodes may be running and have a leader, so this must not advise a recovery.
+constexpr const char* network_advice =
+    "Check the network between the nodes, and start any node that is stopped (see "
+    "docs/run/troubleshooting.md)";
 
 // Returns the voters whose data directory was replaced, as a string such as "node 2 and node 3".
 // Returns an empty string if there are none.
@@ -40,19 +42,13 @@ std::string why_not_founded(const std::string& missing) {
                      missing);
 }
 
-// The missing nodes may be running and have a leader, which a recovery would take out of service.
-std::string advice_on_missing_voters(const Surroundings& now) {
-  std::string advice = "Check the network between the nodes, and start any node that is stopped";
-  int margin = now.is_voter ? 1 : 0;  // This counts the running voters minus the others.
-  for (const PeerView& peer : now.peers) {
-    const bool is_running = (peer.is_reached || peer.reaches_us) &&
-                            std::ranges::count(now.silent_peers, peer.node_id) == 0;
-    if (peer.is_voter) margin += is_running ? 1 : -1;
-  }
-  if (margin > 0) return advice;
-  return fmt::format("{}. The other nodes may still have a leader. Only if half or more of the "
-                     "voters are permanently lost, run {}",
-                     advice, recover_advice);
+// Returns true if so many voters are known to have lost their data that no working link can help.
+bool has_lost_majority(const Surroundings& now) {
+  int margin = 0;  // This counts the voters that may have data minus the others.
+  if (now.is_voter) margin += now.has_new_directory ? -1 : 1;
+  for (const PeerView& peer : now.peers)
+    if (peer.is_voter) margin += peer.is_reached && peer.has_new_directory ? -1 : 1;
+  return margin <= 0;
 }
 
 // Returns the most likely reason why there is no leader. Root causes are checked before their
@@ -64,8 +60,8 @@ std::string cause_of_no_leader(const Surroundings& now) {
           "node {0} reported that `ipam cluster recover` has dropped this node, so it has stopped "
           "serving and kept its data. Save any writes that only it has with "
           "`ipam backup FILE --stale --cluster`, "
-          "and then empty this node and add it again. If the recovery was a mistake, stop node {0} "
-          "and restart this node instead (see docs/run/recovery.md)",
+          "and then empty this node and add it again. If the recovery was a mistake or a drill, "
+          "follow 'Reverse a mistaken recovery' in docs/run/recovery.md instead",
           peer.node_id);
   for (const PeerView& peer : now.peers)
     if (peer.reports_upgrade)
@@ -80,22 +76,26 @@ std::string cause_of_no_leader(const Surroundings& now) {
     return fmt::format(
         "the address of this node changed to {}, but the other nodes still connect to {}. If the "
         "other nodes still have a leader, run `ipam cluster set-address` against one of those "
-        "nodes. If a majority of the nodes have new addresses, stop all nodes and run {}.{}",
-        now.own_address, now.recorded_address, recover_advice, besides);
+        "nodes. If a majority of the nodes have new addresses, see docs/run/troubleshooting.md.{}",
+        now.own_address, now.recorded_address, besides);
   if (const std::string wiped = voters_with_new_directory(now); !wiped.empty())
     return fmt::format(
         "the data directory of {} is new or was emptied. A node that has lost its data cannot vote "
-        "until it has caught up. If the remaining voters are not a majority, stop all nodes and "
-        "run {}.{}",
-        wiped, recover_advice, besides);
+        "until it has caught up. {}.{}",
+        wiped,
+        has_lost_majority(now)
+            ? "The remaining voters are not a majority, so stop all nodes and run `ipam cluster "
+              "recover` on a node that has the data (see docs/run/recovery.md)"
+            : network_advice,
+        besides);
   if (now.lacks_entries)
     return fmt::format(
         "this node lacks log entries that the cluster has committed, so it waits for a leader that "
-        "has those entries. Start the other nodes. If a majority of the nodes lost their data, "
-        "stop all nodes and run {}.{}",
-        recover_advice, besides);
+        "has those entries. Start the other nodes, and run `ipam cluster status` against them to "
+        "see why they have no leader (see docs/run/troubleshooting.md).{}",
+        besides);
   if (now.is_founding) return why_not_founded(missing);
-  if (!missing.empty()) return fmt::format("{}. {}", missing, advice_on_missing_voters(now));
+  if (!missing.empty()) return fmt::format("{}. {}", missing, network_advice);
   if (!now.is_voter)
     return "this node does not vote yet, and the voters have not elected a leader. Run `ipam "
            "cluster status` against a voter to see why";

@@ -31,7 +31,7 @@ def majority_with_emptied_directories_is_explained(env):
     for node in cluster.nodes:
         node.start()
     check_explained(env, third, 'node 1 and node 2 is new or was emptied', 'ipam cluster recover')
-    check_explained(env, first, 'lacks log entries', 'ipam cluster recover')
+    check_explained(env, first, 'lacks log entries', 'ipam cluster status')
 
 
 @test()
@@ -47,7 +47,7 @@ def changed_addresses_of_all_nodes_are_explained(env):
             file.write(re.sub(r'localhost:\d+', lambda old: moved.get(old[0], old[0]), text))
         node.start()
     first = cluster.nodes[0]
-    check_explained(env, first, f'changed to {moved[first.address]}', 'ipam cluster recover')
+    check_explained(env, first, f'changed to {moved[first.address]}', 'troubleshooting.md')
     stop_all(cluster.nodes)
     env.ipam('cluster', 'recover', '--config', first.config, '--yes')
     first.start().wait_healthy()

@@ -48,7 +48,7 @@ TEST_CASE("the reason for a missing leader names the cause and the next step") {
     CHECK(contains(text, step));
   };
   Surroundings now = cluster({missing(2), missing(3)});
-  says(now, "node 2 is unreachable", "`ipam cluster recover`");
+  says(now, "node 2 is unreachable", "Check the network");
   now.recorded_address = "old:5001";
   says(now, "changed to n1:5001, but the other nodes still connect to old:5001", "set-address");
   now = cluster({reached(2), reached(3)});
@@ -61,18 +61,20 @@ TEST_CASE("the reason for a missing leader names the cause and the next step") {
   says(now, "the data directory of node 2 and node 3 is new", "`ipam cluster recover`");
 }
 
-TEST_CASE("the advice begins with the network, and names no recovery while a majority runs") {
-  const auto names_recovery = [](const Surroundings& now) {
-    const std::string text = server::why_no_leader(now);
-    CHECK(contains(text, "connection refused. Check the network"));
-    return contains(text, "recover");
-  };
-  CHECK(names_recovery(cluster({missing(2), missing(3)})));
-  CHECK(names_recovery(cluster({reached(2), missing(3), missing(4)})));
-  Surroundings now = cluster({reached(2), missing(3)});
-  CHECK_FALSE(names_recovery(now));
-  now.silent_peers = {2};
-  CHECK(names_recovery(now));
+TEST_CASE("the advice names no recovery while a broken link can explain the problem") {
+  for (unsigned facts = 0; facts < 128; ++facts) {
+    CAPTURE(facts);
+    const auto has = [facts](unsigned bit) { return (facts >> bit & 1) != 0; };
+    Surroundings now =
+        cluster({has(0) ? reached(2) : missing(2), has(1) ? reached(3) : missing(3)});
+    now.peers[0].has_new_directory = has(2);
+    now.peers[1].has_new_directory = has(3);
+    now.has_new_directory = has(4);
+    now.lacks_entries = has(5);
+    if (has(6)) now.recorded_address = "old:5001";
+    const int known_empty = (has(0) && has(2)) + (has(1) && has(3)) + has(4);
+    if (known_empty < 2) CHECK_FALSE(contains(server::why_no_leader(now), "recover"));
+  }
 }
 
 TEST_CASE("a warning says in which direction nothing gets through, and what to see to") {
