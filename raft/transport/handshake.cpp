@@ -141,6 +141,8 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
                                "node supports {} to {}. Upgrade the older node",
                                other.protocol_min, other.protocol_max, self.protocol_min,
                                self.protocol_max));
+  if (other.node_id == probe_id && other.cluster_id == 0)
+    return refusal(not_a_node, "it only asked whether this node runs, as a recovery does first");
   if (other.cluster_id != self.cluster_id)
     return refusal(other_cluster,
                    fmt::format("the other node belongs to cluster {}, but this node belongs to "

@@ -34,6 +34,9 @@ inline constexpr std::uint16_t protocol_with_claims = 6;
 inline constexpr std::uint16_t protocol_with_recoveries = 7;
 inline constexpr std::uint16_t protocol_latest = 7;
 
+// The node ID of a tool that only asks whether a node is running (probe.hpp).
+inline constexpr NodeId probe_id{~std::uint64_t{0}};
+
 // What a connection says first; the other side checks it and answers with its own.
 struct Handshake {
   std::uint16_t protocol_min = 1;

@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "app/node_directory.hpp"
-#include "app/recovery/start_advice.hpp"
+#include "app/start_advice.hpp"
 #include "app/state_directory.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"

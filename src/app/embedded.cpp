@@ -14,11 +14,14 @@
 #include <variant>
 
 #include "api/core/action.hpp"
+#include "app/recovery/node_copy.hpp"
 #include "app/unmade_database.hpp"
 #include "base/log.hpp"
+#include "base/try.hpp"
 #include "client/http_connection.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/instance.hpp"
+#include "sqlite/posix_file_system.hpp"
 
 namespace server {
 namespace {
@@ -37,13 +40,13 @@ bool saves_or_verifies(const http::Request& request) {
 class EmbeddedConnection : public client::Connection {
  public:
   static base::Result<std::unique_ptr<client::Connection>, std::string> create(
-      const std::string& data_dir, cli::DataUse use, std::unique_ptr<DirectoryLock> lock,
-      const SimulatedClocks& clocks) {
+      const NodeSpec& spec, cli::DataUse use, std::unique_ptr<DirectoryLock> lock,
+      const SimulatedClocks& clocks, std::unique_ptr<cli::ScratchDirectory> scratch = nullptr) {
     auto connection = std::make_unique<EmbeddedConnection>();
+    connection->scratch_ = std::move(scratch);
     InstanceOptions options;
-    options.node.data_dir = data_dir;
-    options.node.initial_members = {{1, ""}};
-    options.node.keeps_stored_version = use == cli::DataUse::read;
+    options.node = spec;
+    options.node.keeps_stored_version = use != cli::DataUse::write;
     options.simulated_clocks = clocks;
     ReplicaEvents events;
     events.on_stop_wanted = [self = connection.get()](const std::string& reason, bool) {
@@ -54,7 +57,7 @@ class EmbeddedConnection : public client::Connection {
     if (!instance.ok()) return base::fail(instance.error());
     connection->instance_ = std::move(*instance);
     connection->use_ = use;
-    connection->server_marker_ = std::filesystem::path(data_dir) / server_marker_name;
+    connection->server_marker_ = spec.data_dir / server_marker_name;
     return std::unique_ptr<client::Connection>(std::move(connection));
   }
 
@@ -126,8 +129,9 @@ class EmbeddedConnection : public client::Connection {
   // Any new command in the log would hide the outage from the server's next start.
   void start_for(const http::Request& request) {
     std::error_code ignored;
-    if (use_ == cli::DataUse::read &&
-        (saves_or_verifies(request) || std::filesystem::exists(server_marker_, ignored))) {
+    if (use_ == cli::DataUse::stale_backup ||
+        (use_ == cli::DataUse::read &&
+         (saves_or_verifies(request) || std::filesystem::exists(server_marker_, ignored)))) {
       mode_ = Mode::read_only;
       instance_->start_read_only();
     } else if (const auto started = instance_->start(); started.ok()) {
@@ -144,6 +148,7 @@ class EmbeddedConnection : public client::Connection {
             .is_final = true};
   }
 
+  std::unique_ptr<cli::ScratchDirectory> scratch_;  // It is set if the database is a copy.
   asio::io_context io_{1};
   // A read-only instance has no timer that would keep run_one() waiting for state.db.
   asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
@@ -173,6 +178,22 @@ std::unique_ptr<client::Connection> connect_to_holder(const cli::RunningServer& 
                                                   cli::tls_option_names);
 }
 
+base::Result<std::unique_ptr<client::Connection>, std::string> open_for_stale_backup(
+    const std::string& data_dir, const std::function<void(const std::string&)>& note) {
+  constexpr cli::DataUse use = cli::DataUse::stale_backup;
+  sqlite::PosixFileSystem files;
+  if (!raft::LogStore::exists(files, data_dir))
+    return base::fail(fmt::format("{} has no raft.db, so nothing was saved. If it has a state.db, "
+                                  "pass that file to `ipam restore`", data_dir));
+  // Databases that a repair has moved aside have no file that marks them as a cluster node's.
+  if (::access(data_dir.c_str(), X_OK) != 0 || !is_cluster_directory(files, data_dir))
+    if (auto standalone = open_directory(data_dir, use)) return standalone;
+  TRY(NodeCopy copy, copy_stopped_node(data_dir));
+  for (const std::string& text : copy.notes) note(text);
+  TRY(auto lock, DirectoryLock::try_acquire(copy.spec.data_dir));
+  return EmbeddedConnection::create(copy.spec, use, std::move(lock), {}, std::move(copy.scratch));
+}
+
 }  // namespace
 
 base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
@@ -184,7 +205,10 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
   };
   auto lock = DirectoryLock::acquire(data_dir, waits);
   if (!lock.ok()) return base::fail(lock.error());
-  if (*lock) return EmbeddedConnection::create(data_dir, use, std::move(*lock), clocks);
+  NodeSpec spec;
+  spec.data_dir = data_dir;
+  spec.initial_members = {{1, ""}};
+  if (*lock) return EmbeddedConnection::create(spec, use, std::move(*lock), clocks);
   if (to_holder) return to_holder;
   return base::fail(fmt::format("another ipam process has kept the data directory {} locked for {} "
                                 "seconds; try again once that process has finished",
@@ -193,7 +217,9 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
 
 base::Result<std::unique_ptr<client::Connection>, std::string> open_embedded(
     const std::string& data_dir, cli::DataUse use, std::function<void(const std::string&)> note) {
-  if (has_database(data_dir)) return open_directory(data_dir, use);
+  if (has_database(data_dir))
+    return use == cli::DataUse::stale_backup ? open_for_stale_backup(data_dir, note)
+                                             : open_directory(data_dir, use);
   const auto make = [](const std::string& made) {
     return open_directory(made, cli::DataUse::write);
   };

@@ -15,7 +15,7 @@
 
 #include "app/node_directory.hpp"
 #include "app/recovery/restore_command.hpp"
-#include "app/recovery/start_advice.hpp"
+#include "app/start_advice.hpp"
 #include "base/try.hpp"
 #include "cli/common/draft_file.hpp"
 #include "cli/common/shell_quoting.hpp"

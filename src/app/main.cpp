@@ -146,7 +146,7 @@ int main(int argc, char** argv) {
     return server::cluster_join(args, io, environment);
   };
   hooks.cluster_recover = [&](const std::vector<std::string>& args) {
-    return server::cluster_recover(args, io);
+    return server::cluster_recover(args, io, environment);
   };
   hooks.restore = [&](const std::vector<std::string>& args) { return server::restore(args, io); };
   hooks.foreign_specs = {server::server_spec(), server::cluster_init_spec(),

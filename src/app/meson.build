@@ -17,10 +17,11 @@ endif
 
 app_sources = files(
   'recovery/backup_facts.cpp', 'cluster_commands.cpp', 'embedded.cpp', 'explain.cpp',
-  'recovery/forced_recovery.cpp', 'check_directory.cpp',
+  'recovery/forced_recovery.cpp', 'check_directory.cpp', 'recovery/member_survey.cpp',
+  'recovery/node_copy.cpp',
   'recovery/recover_command.cpp', 'recovery/restore_command.cpp', 'recovery/restore_source.cpp',
   'unmade_database.cpp', 'invitation_commands.cpp', 'node_directory.cpp',
-  'recovery/restored_access.cpp', 'recovery/start_advice.cpp', 'demo/demo_command.cpp',
+  'recovery/restored_access.cpp', 'start_advice.cpp', 'demo/demo_command.cpp',
   'settings/config_change.cpp', 'settings/config_commands.cpp', 'settings/service_environment.cpp',
   'recovery/restored_settings.cpp', 'state_directory.cpp')
 

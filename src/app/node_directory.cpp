@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "app/cluster_commands.hpp"
-#include "app/recovery/start_advice.hpp"
+#include "app/start_advice.hpp"
 #include "base/file.hpp"
 #include "base/file_descriptor.hpp"
 #include "base/try.hpp"

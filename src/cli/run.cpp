@@ -214,6 +214,11 @@ void aim_hints(Hints& hints, const Target& target, const Arguments& arguments,
                       shell_option("client-key", tls->key_file);
 }
 
+DataUse use_of_data(const CommandSpec& spec, const Arguments& arguments) {
+  if (spec.words == "backup" && arguments.has("stale")) return DataUse::stale_backup;
+  return only_reads(spec, arguments) ? DataUse::read : DataUse::write;
+}
+
 // The note precedes the write, so that the user sees it before any question.
 void print_target_note(Io& io, const Target& target, DataUse use) {
   if (!target.note.empty())
@@ -310,7 +315,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
       return finish_command(command.spec, *arguments, *done, io);
   }
   const bool needs_server = command.needs_server != nullptr && command.needs_server(*arguments);
-  const DataUse use = only_reads(command.spec, *arguments) ? DataUse::read : DataUse::write;
+  const DataUse use = use_of_data(command.spec, *arguments);
   const auto saved = command.ignores_login ? std::nullopt : read_login(environment);
   const SavedLogin* const login = saved ? &*saved : nullptr;
   const auto target = choose_target(*arguments, environment, hooks, login, command.cluster_command,

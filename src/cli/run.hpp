@@ -71,7 +71,8 @@ struct BackupCluster {
 struct Command;
 
 // What a command does with a database that it opens itself. Only a write upgrades the database.
-enum class DataUse : unsigned char { read, write };
+// A stale backup is a read that also accepts the directory of a stopped cluster node.
+enum class DataUse : unsigned char { read, stale_backup, write };
 
 // All must be set.
 struct Hooks {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 #include <vector>
 
@@ -202,10 +203,13 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   const std::string mode = cluster ? " --cluster" : "";
   const std::string_view by_default = "the default directory";
   const auto directory = [&](std::string_view reason, const std::string& data_dir) {
+    std::error_code unreadable;
+    const bool may_open = !cluster || (use == DataUse::stale_backup &&
+                                       std::filesystem::exists(data_dir + "/raft.db", unreadable));
     return selected_with(
         reason == by_default ? mode : mode + shell_option("db", data_dir),
-        chosen_by(reason, cluster ? cluster_node_of_directory(hooks, tls, data_dir)
-                                  : standalone(hooks, tls, data_dir, needs_server, use)));
+        chosen_by(reason, may_open ? standalone(hooks, tls, data_dir, needs_server, use)
+                                   : cluster_node_of_directory(hooks, tls, data_dir)));
   };
   if (const auto url = arguments.get("server"))
     return connect_with_login(hooks, tls, login, "--server", *url);

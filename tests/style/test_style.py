@@ -60,7 +60,7 @@ SUBFOLDERS = {
             'watch', 'export', 'import', 'services', 'demo', 'openapi', 'routes', 'router'),
     'netbox': ('core', 'addresses', 'catalog'),
     'cli': ('common', 'client', 'lists', 'support', 'commands'),
-    'app': ('demo', 'recovery', 'settings'),
+    'app': ('demo', 'settings', 'recovery'),
     'syncer': ('follow', 'dns', 'dhcp', 'notify'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }

@@ -2,19 +2,27 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json.hpp>
+#include <sstream>
 #include <utility>
 
 #include "api/core/render.hpp"
 #include "app/node_directory.hpp"
 #include "app/recovery/forced_recovery.hpp"
 #include "app/recovery/gap_option.hpp"
-#include "app/recovery/start_advice.hpp"
+#include "app/recovery/member_survey.hpp"
+#include "app/recovery/node_copy.hpp"
+#include "app/settings/service_environment.hpp"
+#include "app/start_advice.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
 #include "raft/core/epoch.hpp"
+#include "raft/core/time_text.hpp"
+#include "raft/node/envelope.hpp"
 #include "raft/node/recovery.hpp"
 #include "server/config/cluster_config.hpp"
+#include "server/config/peer_tls.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/node_files.hpp"
@@ -36,7 +44,29 @@ struct Opened {
   raft::Index applied;  // before the recovery
   std::string digest;   // as of `applied`
   bool is_secured = false;
+  std::optional<ipam::TimeMs> last_write;
+  MemberSurvey survey = {};
 };
+
+// If the log has been compacted since a client last wrote, the audit log has the nearest time.
+std::optional<ipam::TimeMs> time_of_last_write(const NodeFiles& files) {
+  const std::vector<raft::Entry>& log = files.durable.entries;
+  const auto last = std::find_if(log.rbegin(), log.rend(), holds_client_write);
+  if (last != log.rend())
+    return raft::open_envelope(*last->data)->timestamp_ms - files.state_machine.counters().set_back;
+  if (files.last_audit_entry) return files.last_audit_entry->timestamp;
+  return std::nullopt;
+}
+
+// Returns null if the node uses no TLS, or if its keys cannot be found without its command line.
+net::TlsContext::Pointer dialing_context(const std::string& file, const cli::Environment& own) {
+  const std::vector<std::string> args{"--cluster", "--config", file, "--explain-config"};
+  std::ostringstream notes;
+  const auto options = parse_server_options(args, server_environment(args, own, notes));
+  if (!options || !options->has_peer_tls()) return nullptr;
+  const auto loaded = load_peer_tls(*options);
+  return loaded ? loaded->tls.dialling : nullptr;
+}
 
 base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSystem& files) {
   auto config = read_cluster_config(file);
@@ -48,6 +78,14 @@ base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSys
   spec.cluster_id = config->cluster_id;
   spec.raft_addr = config->raft_addr;
   spec.initial_members = config->initial_members;
+  const std::filesystem::path beside = std::filesystem::absolute(file).parent_path();
+  std::error_code ec;
+  if (raft::LogStore::exists(files, beside) &&
+      !std::filesystem::equivalent(beside, spec.data_dir, ec))
+    return base::fail(failed(fmt::format(
+        "{0} lies beside a raft.db, but its data_dir names another directory, {1}. Nothing was "
+        "changed. To recover the data beside the file, set data_dir to {2}",
+        file, spec.data_dir.string(), beside.string())));
   if (!raft::LogStore::exists(files, spec.data_dir))
     return base::fail(failed(fmt::format("{} holds no data to recover; run this command on another "
                                          "surviving node",
@@ -64,8 +102,37 @@ base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSys
   const raft::Index applied = opened->durable.applied.last.index;
   std::string digest = api::digest_text(opened->state_machine.counters().digest);
   const bool is_secured = stores_auth_requirement(*opened) || was_secured(opened->state_machine);
+  const auto last_write = time_of_last_write(*opened);
   return Opened{std::move(*config), spec, std::move(*lock), std::move(*opened), applied,
-                std::move(digest), is_secured};
+                std::move(digest), is_secured, last_write};
+}
+
+std::string describe_members(const Opened& node, const raft::Recovery& plan) {
+  std::string text;
+  for (const raft::NodeId id : plan.dropped)
+    text += fmt::format("\n  {}  {}  {}", id.value(), plan.before.members.at(id).address,
+                        describe(node.survey.responses.at(id)));
+  return text.empty() ? "\n  none" : text;
+}
+
+std::string describe_effect(const Opened& node, const raft::Recovery& plan) {
+  if (plan.dropped.empty()) return {};
+  return fmt::format(
+      "{}The old nodes will stop serving when they reach the recovered node at {}.\n",
+      node.survey.is_copy ? "This node is a copy or has moved, so the others do not dial it now.\n"
+                          : "",
+      plan.before.members.at(raft::NodeId(node.config.node_id)).address);
+}
+
+std::string_view next_step(const MemberSurvey& survey) {
+  if (survey.forbids_recovery())
+    return "A majority of the voters is running, so start this node instead.\n"
+           "A recovery would stop them and could allocate their addresses again. To discard their\n"
+           "data anyway, stop them first, or pass both --yes and --force.";
+  if (survey.has_majority_with_self && !survey.is_copy)
+    return "With this node, the running voters are a majority, so try starting it\n"
+           "first. To perform the recovery, run the command again with --yes.";
+  return "To perform the recovery, run the command again with --yes.";
 }
 
 void print_table(const Opened& node, const raft::Recovery& plan, const std::string& file,
@@ -74,33 +141,36 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
   io.out << fmt::format(
       "Node {} of cluster {} {} its only member, in epoch {} (previous epoch: {}).\n"
       "Kept:  this node's complete log, up to entry {} of term {}. The entries up to {} were\n"
-      "       known to be committed.\n"
+      "       known to be committed. The time of its last write is {}.\n"
       "       state.db holds the data as of entry {}, with the digest (checksum) {}.\n"
       "Lost:  writes that the other nodes acknowledged and this node never received. If another\n"
       "       surviving node has a longer log (a higher term, or the same term and a higher\n"
-      "       entry), recover that node instead.\n",
+      "       entry), recover that node instead. If a backup's revision is higher than this\n"
+      "       node's last entry, restore that backup instead.\n",
       node.config.node_id, node.config.cluster_id, done ? "is now" : "would become",
       plan.after.epoch, plan.before.epoch, plan.log_end.index.value(), plan.log_end.term.value(),
-      plan.known_committed.value(), node.applied.value(), node.digest);
+      plan.known_committed.value(), node.last_write ? raft::time_text(*node.last_write) : "unknown",
+      node.applied.value(), node.digest);
   io.out << describe_gap(gap.size) << describe_grace(gap, done);
   io.out << "The cluster refuses connections from removed members. Save any data that only those\n"
             "nodes have, and then add them again with empty data directories.\n"
-            "Removed members:\n";
-  for (const raft::NodeId id : plan.dropped)
-    io.out << fmt::format("  {}  {}\n", id.value(), plan.before.members.at(id).address);
-  if (plan.dropped.empty()) io.out << "  none\n";
+            "Removed members:"
+         << describe_members(node, plan) << '\n'
+         << describe_effect(node, plan);
   if (done)
     io.out << start_advice(node.config, file, node.is_secured);
   else
-    io.out << "\nNothing was changed. To perform the recovery, run the command again with --yes.\n";
+    io.out << "\nNothing was changed. " << next_step(node.survey) << '\n';
 }
 
 void print_json(const Opened& node, const raft::Recovery& plan, const state::GapOptions& gap,
                 const std::optional<state::WrittenGap>& done, cli::Io& io) {
   boost::json::array dropped;
   for (const raft::NodeId id : plan.dropped)
-    dropped.push_back(boost::json::object{{"node_id", id.value()},
-                                          {"addr", plan.before.members.at(id).address}});
+    dropped.push_back(
+        boost::json::object{{"node_id", id.value()},
+                            {"addr", plan.before.members.at(id).address},
+                            {"responded", node.survey.responses.at(id) != MemberResponse::none}});
   boost::json::object text{{"node_id", node.config.node_id},
                            {"cluster_id", node.config.cluster_id},
                            {"epoch", plan.after.epoch},
@@ -111,12 +181,15 @@ void print_json(const Opened& node, const raft::Recovery& plan, const state::Gap
                            {"digest", node.digest},
                            {"gap", gap.size},
                            {"dropped", std::move(dropped)},
+                           {"needs_force", node.survey.forbids_recovery()},
                            {"done", done.has_value()}};
+  if (node.last_write) text["last_write_at"] = ipam::to_rfc3339(*node.last_write);
   add_grace(text, gap, done);
   io.out << boost::json::serialize(text) << '\n';
 }
 
-base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cli::Io& io) {
+base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cli::Io& io,
+                                             const cli::Environment& environment) {
   const auto file = arguments.get("config");
   if (!file) return base::fail(usage("'ipam cluster recover' needs --config"));
   const auto gap = read_gap(arguments);
@@ -133,8 +206,10 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
     return base::fail(failed(fmt::format("node {} is not a member of the cluster according to its "
                                          "own log; run this command on a node that is a "
                                          "member", node->config.node_id)));
+  node->survey = survey_members(node->spec, node->files, dialing_context(*file, environment));
+  const bool is_allowed = arguments.has("force") || !node->survey.forbids_recovery();
   std::optional<state::WrittenGap> done;
-  if (arguments.has("yes")) {
+  if (arguments.has("yes") && is_allowed) {
     const auto forced = force_recovery(files, node->spec, std::move(node->files), *plan, *gap);
     if (!forced)
       return base::fail(failed(fmt::format(
@@ -143,6 +218,9 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
     done = *forced;
   }
   if (auto given = give_files_to_owner(node->spec.data_dir); !given) return given;
+  if (arguments.has("yes") && !done)
+    return base::fail(failed(fmt::format("nothing was changed. {}{}", next_step(node->survey),
+                                         describe_members(*node, *plan))));
   if (arguments.get("output") == "json")
     print_json(*node, *plan, *gap, done, io);
   else
@@ -161,15 +239,17 @@ cli::CommandSpec recover_spec() {
             "configuration file (cluster.json) of the surviving node, which must be stopped "
             "(required)"},
            {"yes", 0, "", "perform the recovery; without this option, only show what would happen"},
+           {"force", 0, "", "recover although a majority of the voters is running, and stop them"},
            gap_option(),
            grace_option()},
           {"ipam cluster recover --config node2-data/cluster.json",
            "ipam cluster recover --config node2-data/cluster.json --yes"}};
 }
 
-int cluster_recover(const std::vector<std::string>& args, cli::Io& io) {
-  return cli::run_foreign(recover_spec(), args, io, [&io](const cli::Arguments& arguments) {
-    return recover(arguments, io);
+int cluster_recover(const std::vector<std::string>& args, cli::Io& io,
+                    const cli::Environment& environment) {
+  return cli::run_foreign(recover_spec(), args, io, [&](const cli::Arguments& arguments) {
+    return recover(arguments, io, environment);
   });
 }
 

@@ -10,7 +10,8 @@
 namespace server {
 
 // `args` is what follows the words of the command. The result is the exit code.
-int cluster_recover(const std::vector<std::string>& args, cli::Io& io);
+int cluster_recover(const std::vector<std::string>& args, cli::Io& io,
+                    const cli::Environment& environment);
 
 cli::CommandSpec recover_spec();
 

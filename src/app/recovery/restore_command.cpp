@@ -14,7 +14,7 @@
 #include "app/recovery/restore_source.hpp"
 #include "app/recovery/restored_access.hpp"
 #include "app/recovery/restored_settings.hpp"
-#include "app/recovery/start_advice.hpp"
+#include "app/start_advice.hpp"
 #include "base/entropy.hpp"
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
@@ -156,7 +156,7 @@ base::Result<base::Ok, CommandError> undo_cut_off(sqlite::FileSystem& files,
 struct FilledDirectory {
   Restoration restoration;
   std::optional<state::Provenance> provenance;
-  std::string retention_note;
+  std::string notes;
 };
 
 // The copy in the new directory is checked, not the source, which may be readable only once.
@@ -180,6 +180,7 @@ base::Result<FilledDirectory, std::string> fill_directory(
   TRY(auto provenance, take_provenance(files, source, draft));
   // This comes first, so that an interruption leaves no data without its retention.
   TRY(auto note, inherit_retention(provenance, cluster, spec.data_dir));
+  note += describe_missing_writes(source, checked->loaded.position.index);
   const std::uint64_t incarnation = base::fresh_id();
   TRY(auto restoration, restore_directory(files, std::move(*checked), spec, incarnation,
                                           random_epochs(), gap, personal));
@@ -245,16 +246,12 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
     discard_attempt(directory, is_new);
     return base::fail(failed(cli::about_source(done.error(), restoration_draft(directory), file)));
   }
-  if (is_node_database(file))
-    io.err << fmt::format("Note: {} is the database of a node, not a backup. If that node did not "
-                          "stop cleanly, its last writes may be missing.\n",
-                          file);
   TRY_VOID(node ? write_node_files(*node, directory) : give_files_to_owner(directory));
   if (arguments.get("output") == "json")
     print_json(done->restoration, cluster, directory, *gap, io);
   else
     print_table(done->restoration, cluster, directory, *gap, io);
-  io.err << done->retention_note;
+  io.err << done->notes;
   if (const auto& source = done->provenance; source && node && is_invited)
     io.err << compare_authorities(*source, node->config, directory);
   return base::Ok();

@@ -4,6 +4,8 @@
 
 #include <fstream>
 
+#include "app/recovery/node_copy.hpp"
+#include "cli/common/hints.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "sqlite/files.hpp"
@@ -41,6 +43,10 @@ base::Result<base::Ok, std::string> copy_bytes(sqlite::FileSystem& files, const 
                                 to.parent_path().string()));
 }
 
+std::string stale_backup_command(const std::string& directory) {
+  return fmt::format("`ipam backup FILE{} --stale`", cli::shell_option("db", directory));
+}
+
 }  // namespace
 
 bool is_node_database(const std::string& source) {
@@ -62,9 +68,11 @@ base::Result<base::Ok, std::string> check_restore_source(const std::string& sour
   if (type == std::filesystem::file_type::not_found)
     return base::fail(fmt::format("{}: there is no such file", source));
   if (type == std::filesystem::file_type::directory)
-    return base::fail(fmt::format("{} is a directory. Give the path of a backup file. To restore "
-                                  "the data of a stopped node, give the path {}",
-                                  source, (std::filesystem::path(source) / "state.db").string()));
+    return base::fail(fmt::format("{} is a directory. Give the path of a backup file. To make one "
+                                  "from a stopped node, run {}. If its raft.db is lost, give the "
+                                  "path {}",
+                                  source, stale_backup_command(source),
+                                  (std::filesystem::path(source) / "state.db").string()));
   if (lies_within(source, directory))
     return base::fail(fmt::format("{} is inside the data directory that the restore would create. "
                                   "Choose another --data-dir, or move the file elsewhere",
@@ -90,6 +98,19 @@ base::Result<base::Ok, std::string> copy_restore_source(sqlite::FileSystem& file
     if (!copied) return copied;
   }
   return state::fold_write_ahead_log(files, draft);
+}
+
+std::string describe_missing_writes(const std::string& source, std::uint64_t revision) {
+  if (!is_node_database(source)) return {};
+  const std::filesystem::path directory = resolved(source).parent_path();
+  if (const std::size_t count = count_logged_writes(directory, raft::Index(revision)); count > 0)
+    return fmt::format("Warning: {} is behind the raft.db beside it, so the restored data lacks {} "
+                       "of the node's writes. To keep them, run {}, and restore that file into an "
+                       "empty directory instead.\n",
+                       source, count, stale_backup_command(directory));
+  return fmt::format("Note: {} is the database of a node, not a backup. If that node did not stop "
+                     "cleanly, its last writes may be missing.\n",
+                     source);
 }
 
 base::Result<std::optional<state::Provenance>, std::string> take_provenance(

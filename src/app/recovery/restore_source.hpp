@@ -2,6 +2,7 @@
 // with its write-ahead log. The source is never changed. Errors are messages for the user.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 
@@ -24,6 +25,9 @@ base::Result<base::Ok, std::string> copy_restore_source(sqlite::FileSystem& file
                                                         const std::string& source,
                                                         const std::filesystem::path& draft,
                                                         cli::Io& io);
+
+// Returns a line about what a node's state.db at `revision` lacks. It is empty for a backup.
+std::string describe_missing_writes(const std::string& source, std::uint64_t revision);
 
 // Returns what is known about the origin of `source`, and leaves only the database in `draft`, its
 // checked copy.

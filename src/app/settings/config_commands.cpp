@@ -13,9 +13,9 @@
 #include <tuple>
 
 #include "app/node_directory.hpp"
-#include "app/recovery/start_advice.hpp"
 #include "app/settings/config_change.hpp"
 #include "app/settings/service_environment.hpp"
+#include "app/start_advice.hpp"
 #include "base/file_descriptor.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"

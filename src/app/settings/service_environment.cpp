@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "app/node_directory.hpp"
-#include "app/recovery/start_advice.hpp"
+#include "app/start_advice.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "server/config/invitation.hpp"

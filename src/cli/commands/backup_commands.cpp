@@ -283,7 +283,10 @@ std::vector<Command> backup_commands() {
         {{"force", 0, "", "overwrite the file if it exists"},
          {"keep", 0, "N",
           "keep only the newest N backups. FILE must then be a directory, in which ipam writes "
-          "each backup with the time in its name"}},
+          "each backup with the time in its name"},
+         {"stale", 0, "",
+          "save the data of a cluster node that has no leader, or of a stopped one that --db "
+          "names. The backup may lack recent changes"}},
         {"ipam backup ipam.db --server http://localhost:8081", "ipam backup ipam.db --force",
          "ipam backup - | gzip > ipam.db.gz", "ipam backup . --keep 14"}},
        check_backup,

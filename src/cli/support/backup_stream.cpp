@@ -70,8 +70,10 @@ base::Result<base::Ok, std::string> read_pieces(
 }
 
 std::string about_source(std::string message, const std::string& copy, const std::string& source) {
-  if (message.starts_with(copy))
-    message.replace(0, copy.size(), source == "-" ? "standard input" : source);
+  const std::string name = source == "-" ? "standard input" : source;
+  for (auto at = message.find(copy); at != std::string::npos;
+       at = message.find(copy, at + name.size()))
+    message.replace(at, copy.size(), name);
   return message;
 }
 

@@ -35,6 +35,7 @@ class ScratchDirectory {
   ScratchDirectory(const ScratchDirectory&) = delete;
   ScratchDirectory& operator=(const ScratchDirectory&) = delete;
 
+  const std::string& path() const { return path_; }
   std::string file() const { return path_ + "/backup"; }
 
  private:

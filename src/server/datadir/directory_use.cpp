@@ -37,9 +37,10 @@ bool note_first_incarnation(sqlite::FileSystem& files, const std::filesystem::pa
 std::string refuse_standalone(sqlite::FileSystem& files, const std::filesystem::path& directory) {
   const std::filesystem::path config = directory / cluster_config_name;
   return fmt::format(
-      "{} is the data directory of a cluster node and cannot be used as a standalone database. "
-      "Start the node with `ipam server --cluster --config {}` and its usual authentication and "
-      "TLS options, or send commands to a running node with --server URL",
+      "{0} is the data directory of a cluster node and cannot be used as a standalone database. "
+      "Start the node with `ipam server --cluster --config {1}` and its usual authentication and "
+      "TLS options, or send commands to a running node with --server URL. To save the data of a "
+      "stopped node, run `ipam backup FILE --db {0} --stale`",
       directory.string(), files.exists(config) ? config.string() : "FILE");
 }
 

@@ -37,6 +37,13 @@ def without_last_node(cluster: Cluster) -> tuple[list[Node], Node]:
     return others, last
 
 
+def copy_of(node: Node) -> Node:
+    copy = Node(node.env, node.id, node.cluster)
+    copy.directory, copy.config = node.env.path('copy'), node.env.path('copy', 'cluster.json')
+    shutil.copytree(node.directory, copy.directory)
+    return copy
+
+
 def expect_serving(nodes: list[Node], prefix: str) -> None:
     for node in nodes:
         node.wait_healthy()
@@ -55,7 +62,7 @@ def expect_suspended(nodes: list[Node], words: str, names: Any) -> None:
 def left_behind_by_a_recovery_although_there_is_a_leader(env: Environment) -> None:
     cluster, names = production(env)
     old, recovered = without_last_node(cluster)
-    env.ipam('cluster', 'recover', '--config', recovered.config, '--yes')
+    env.ipam('cluster', 'recover', '--config', recovered.config, '--yes', '--force')
     names |= allocate(old[0], 1, 'old-site')
     check_equal(hostnames(old[1]), names, 'the hosts before the sites meet')
     recovered.start()
@@ -77,9 +84,7 @@ def left_behind_by_a_recovery_although_there_is_a_leader(env: Environment) -> No
 def left_behind_neither_by_a_recovered_copy_nor_by_a_restore(env: Environment) -> None:
     cluster, _ = production(env)
     others, last = without_last_node(cluster)
-    copy = Node(env, last.id, cluster)
-    copy.directory, copy.config = env.path('copy'), env.path('copy', 'cluster.json')
-    shutil.copytree(last.directory, copy.directory)
+    copy = copy_of(last)
     config = pathlib.Path(copy.config)
     settings = config.read_text('utf-8').replace(last.directory, copy.directory)
     config.write_text(settings.replace(last.address, copy.address), 'utf-8')
@@ -101,6 +106,31 @@ def left_behind_neither_by_a_recovered_copy_nor_by_a_restore(env: Environment) -
     wait_until('production has dialed the restored node repeatedly',
                lambda: refusals(last, 'other_cluster') >= 4)
     expect_serving(others, 'beside-restore')
+
+
+@test()
+def left_behind_not_by_a_recovered_node_that_never_joined(env: Environment) -> None:
+    cluster, names = production(env)
+    restored, _, recovered = cluster.nodes
+    env.ipam('backup', 'ipam.db', '--server', f'http://{restored.host}:{restored.http_port}')
+    stop_all(cluster.nodes)
+    shutil.rmtree(restored.directory)
+    env.ipam('restore', 'ipam.db', '--data-dir', restored.directory, '--node-id', str(restored.id),
+             '--cluster-id', str(cluster.id), '--raft-addr', restored.address)
+    shutil.copy(secret_file(recovered), secret_file(restored))
+    env.ipam('cluster', 'recover', '--config', recovered.config, '--yes')
+    for node in restored, recovered:
+        node.start().wait_healthy()
+    restored.post('/cluster/nodes', {'node_id': recovered.id, 'addr': recovered.address},
+                  expect=204)
+    wait_until('the recovered node was dialed repeatedly',
+               lambda: refusals(recovered, 'other_cluster') >= 4)
+    names |= allocate(restored, 1, 'restored')
+
+    stop_all([recovered])
+    remove_databases(recovered)
+    recovered.start().wait_healthy()
+    check_equal(hostnames(recovered), names, 'the hosts on the emptied node')
 
 
 def send_frame(connection: socket.socket, payload: bytes) -> None:

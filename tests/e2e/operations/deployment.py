@@ -125,8 +125,8 @@ def deployed_cluster_recovers_from_a_lost_quorum(env):
     inspect, recover = blocks('recovery', 'Lost quorum')
     check('Nothing was changed' in cluster.on(1, inspect), 'the first block is no dry run')
     cluster.at_client('ipam allocate 10.0.0.0/16 --hostname missed-by-node-1')
-    save, compare = blocks('recovery', 'Choose a history')
-    cluster.on(2, save)
+    compare, = blocks('recovery', 'Compare the histories')
+    cluster.follow('recovery', 'Choose a history', 2)
     cluster.crash(2, 3)
 
     advice = cluster.on(1, recover)

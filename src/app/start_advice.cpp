@@ -1,4 +1,4 @@
-#include "app/recovery/start_advice.hpp"
+#include "app/start_advice.hpp"
 
 #include <fmt/format.h>
 

@@ -1,0 +1,33 @@
+// Asks the members of a cluster whether they are running, before a recovery drops them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "net/tls_context.hpp"
+#include "server/replica/node_files.hpp"
+
+namespace server {
+
+enum class MemberResponse : std::uint8_t { none, without_data, running };
+
+std::string_view describe(MemberResponse response);
+
+struct MemberSurvey {
+  std::map<raft::NodeId, MemberResponse> responses;
+  bool has_majority = false;  // The running voters need no help from this node.
+  bool has_majority_with_self = false;
+  // The others dial another address or another process, so they never learn of this recovery.
+  bool is_copy = false;
+
+  bool forbids_recovery() const { return has_majority && !is_copy; }
+};
+
+// Blocks for up to a few seconds. `tls` is the node's context for dialing its peers, or null.
+// REQUIRES: the node is a member of its latest configuration.
+MemberSurvey survey_members(const NodeSpec& spec, const NodeFiles& files,
+                            const net::TlsContext::Pointer& tls);
+
+}  // namespace server

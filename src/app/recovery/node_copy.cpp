@@ -1,0 +1,117 @@
+#include "app/recovery/node_copy.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <initializer_list>
+#include <system_error>
+#include <utility>
+
+#include "base/try.hpp"
+#include "raft/node/envelope.hpp"
+#include "server/config/cluster_config.hpp"
+#include "server/datadir/directory_lock.hpp"
+#include "sqlite/posix_file_system.hpp"
+#include "state/copies/provenance.hpp"
+
+namespace server {
+namespace {
+
+base::Result<base::Ok, std::string> copy_existing(const std::filesystem::path& from,
+                                                  const std::filesystem::path& to,
+                                                  std::initializer_list<const char*> names) {
+  using std::filesystem::perms;
+  for (const char* name : names) {
+    std::error_code ec;
+    if (std::filesystem::copy_file(from / name, to / name, ec))
+      std::filesystem::permissions(to / name, perms::owner_read | perms::owner_write, ec);
+    if (ec && ec != std::errc::no_such_file_or_directory)
+      return base::fail(fmt::format(
+          "cannot copy {} to {}: {}. Run the command as a user who may read it, and set TMPDIR to "
+          "a directory with room for two copies of the node's data",
+          (from / name).string(), to.parent_path().string(), ec.message()));
+  }
+  return base::Ok();
+}
+
+base::Result<raft::LoadedLog, std::string> copy_log(const std::filesystem::path& from,
+                                                    const std::filesystem::path& to) {
+  TRY_VOID(copy_existing(from, to, {"raft.db", "raft.db-wal", "raft.last"}));
+  sqlite::PosixFileSystem files;
+  const auto store = raft::LogStore::open(files, to);
+  auto log = store ? (*store)->load() : base::fail(store.error());
+  if (log) return log;
+  return base::fail(fmt::format(
+      "{} is damaged, so nothing was saved. To rescue the remaining data, run `ipam restore {} "
+      "--data-dir NEW_DIRECTORY`",
+      (from / "raft.db").string(), (from / "state.db").string()));
+}
+
+std::size_t writes_after(const std::vector<raft::Entry>& entries, raft::Index index) {
+  return std::ranges::count_if(entries, [index](const raft::Entry& entry) {
+    return entry.index > index && holds_client_write(entry);
+  });
+}
+
+}  // namespace
+
+bool holds_client_write(const raft::Entry& entry) {
+  if (entry.kind != raft::EntryKind::command) return false;
+  const auto envelope = raft::open_envelope(*entry.data);
+  if (!envelope) return false;
+  const auto logged = ipam::decode_command(envelope->command);
+  return logged && ipam::traits_of(logged->command.body).permission != ipam::Permission::server;
+}
+
+std::size_t count_logged_writes(const std::filesystem::path& directory, raft::Index index) {
+  const auto scratch = cli::ScratchDirectory::make();
+  if (!scratch) return 0;
+  const auto log = copy_log(directory, (*scratch)->path());
+  return log ? writes_after(log->entries, index) : 0;
+}
+
+base::Result<NodeCopy, std::string> copy_stopped_node(const std::filesystem::path& directory) {
+  // A directory on a read-only disk cannot be locked, but no node can start in it either.
+  const auto lock = DirectoryLock::acquire(directory, [] { return true; });
+  if (lock && !*lock)
+    return base::fail(fmt::format("another ipam process is using {}; try again when it has "
+                                  "finished",
+                                  directory.string()));
+  NodeCopy copy;
+  TRY(copy.scratch, cli::ScratchDirectory::make());
+  NodeSpec& spec = copy.spec;
+  spec.data_dir = copy.scratch->path();
+  TRY(const raft::LoadedLog log, copy_log(directory, spec.data_dir));
+  TRY_VOID(copy_existing(directory, spec.data_dir,
+                         {"state.db", "state.db-wal", state::provenance_name}));
+  spec.cluster_mode = true;
+  spec.node_id = log.identity.node_id.value();
+  spec.cluster_id = log.identity.cluster_id;
+  if (const auto config = read_cluster_config(directory / cluster_config_name))
+    spec.initial_members = config->initial_members;
+
+  sqlite::PosixFileSystem files;
+  const auto node = open_node_files(
+      files, spec, 0, [](const std::function<void()>& work) { work(); }, [](const std::string&) {},
+      state::Execution::caller);
+  if (!node) return base::fail(cli::about_source(node.error(), spec.data_dir, directory));
+  if (!node->may_start)
+    return base::fail(cli::about_source(node->missing_log, spec.data_dir, directory));
+  const raft::DurableState& durable = node->durable;
+  if (durable.entries.empty() && durable.applied.last.index == raft::Index())
+    return base::fail(fmt::format("the node in {} has never received any data, so nothing was "
+                                  "saved. Back up another node",
+                                  directory.string()));
+  copy.notes.push_back(fmt::format(
+      "node {} is stopped, so the backup lacks the writes that it never received", spec.node_id));
+  if (!node->missing_log.empty())
+    copy.notes.emplace_back("its raft.db is incomplete, so its own last writes are missing too");
+  const raft::Index committed = std::max(durable.hard_state.commit, durable.applied.last.index);
+  if (const std::size_t count = writes_after(durable.entries, committed); count > 0)
+    copy.notes.push_back(fmt::format(
+        "the backup includes {} {} after revision {} that may never have been acknowledged", count,
+        count == 1 ? "write" : "writes", committed.value()));
+  return copy;
+}
+
+}  // namespace server
