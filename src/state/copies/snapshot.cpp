@@ -2,12 +2,14 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
+
 #include "sqlite/files.hpp"
 
 namespace state {
 
 SnapshotCopy::SnapshotCopy(sqlite::FileSystem& files, Database& source, std::filesystem::path path)
-    : files_(files), path_(std::move(path)) {
+    : files_(files), source_(source), path_(std::move(path)) {
   sqlite::remove_database(files_, path_);
   target_.emplace(path_, sqlite::OpenMode::create, files_.vfs());
   // A crash leaves a file that is deleted at the next start: it needs no journal. The cache is
@@ -17,6 +19,7 @@ SnapshotCopy::SnapshotCopy(sqlite::FileSystem& files, Database& source, std::fil
   backup_ = sqlite3_backup_init(target_->handle(), "main", source.connection().handle(), "main");
   if (backup_ == nullptr)
     sqlite::throw_error(target_->handle(), sqlite3_errcode(target_->handle()));
+  take_written_page_count();
 }
 
 SnapshotCopy::~SnapshotCopy() {
@@ -31,11 +34,22 @@ SnapshotCopy::~SnapshotCopy() {
 }
 
 bool SnapshotCopy::step() {
-  const int code = sqlite3_backup_step(backup_, files_.tuning().backup_pages_per_step);
-  if (code == SQLITE_DONE) return true;
-  if (code != SQLITE_OK) throw sqlite::Error(code, sqlite3_errstr(code));
-  target_->sync();  // why: src/sqlite/README.md
+  const int piece = files_.tuning().backup_pages_per_step;
+  for (int left = piece + take_written_page_count(); left > 0; left -= piece) {
+    const int code = sqlite3_backup_step(backup_, std::min(left, piece));
+    if (code == SQLITE_DONE) return true;
+    if (code != SQLITE_OK) throw sqlite::Error(code, sqlite3_errstr(code));
+    target_->sync();  // why: src/sqlite/README.md
+  }
   return false;
+}
+
+int SnapshotCopy::take_written_page_count() {
+  int count = 0;
+  int unused = 0;
+  sqlite3_db_status(source_.connection().handle(), SQLITE_DBSTATUS_CACHE_WRITE, &count, &unused,
+                    /*resetFlg=*/1);
+  return count;
 }
 
 std::uint64_t SnapshotCopy::finish() {

@@ -22,15 +22,19 @@ class SnapshotCopy {
   SnapshotCopy(sqlite::FileSystem& files, Database& source, std::filesystem::path path);
   ~SnapshotCopy();  // removes what is not finished
 
-  // Copies some pages; true when all are copied. REQUIRES: no open transaction.
+  // Copies a fixed number of pages, plus as many as the source has written since the last step, so
+  // that writes cannot outrun the copy. Returns true when all pages are copied.
+  // REQUIRES: no open transaction.
   bool step();
   // Makes the copy durable and standalone; gives its size.
   std::uint64_t finish();
 
  private:
   void close_backup();
+  int take_written_page_count();
 
   sqlite::FileSystem& files_;
+  Database& source_;
   std::filesystem::path path_;
   std::optional<sqlite::Connection> target_;
   sqlite3_backup* backup_ = nullptr;

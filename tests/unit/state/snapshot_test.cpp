@@ -1,3 +1,5 @@
+#include "state/copies/snapshot.hpp"
+
 #include "helpers.hpp"
 
 using namespace state_test;
@@ -229,4 +231,30 @@ TEST_CASE("what a crash left of a snapshot is deleted at the next start") {
   auto store = open(directory.path(), loop);
   for (const char* name : {"incoming.db", "incoming.db-wal", "snapshot.db", "snapshot.db-journal"})
     CHECK_FALSE(fs::exists(directory.path() / name));
+}
+
+TEST_CASE("a copy finishes although the database grows by more than a step between its steps") {
+  TemporaryDirectory directory;
+  sqlite::PosixFileSystem files;
+  const auto database = state::Database::open(files, directory.path() / "state.db").value();
+  std::uint64_t index = 0;
+  const auto write_two_megabytes = [&] {
+    for (int i = 0; i < 20; ++i) {
+      ipam::Vrf vrf;
+      vrf.id = ipam::VrfId(1 + ++index);
+      vrf.name = std::to_string(index);
+      vrf.description.assign(100'000, 'd');
+      database->append(database->counters(), {index, 1, {}}, {ipam::VrfPut{vrf}});
+    }
+    database->commit();
+  };
+  write_two_megabytes();
+  state::SnapshotCopy copy(files, *database, directory.path() / "snapshot.db");
+  int steps = 1;
+  for (; !copy.step(); ++steps) {
+    REQUIRE(steps < 5);
+    write_two_megabytes();
+  }
+  CHECK(steps > 1);
+  CHECK(copy.finish() > index * 100'000);
 }
