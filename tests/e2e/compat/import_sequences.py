@@ -40,17 +40,7 @@ class Result(NamedTuple):
 
 # The intended differences from the previous release: the side that has the extra message, its
 # reason, and a part of its text. Empty this table when you record a release.
-INTENDED = {
-    'own losses are printed with a token': [('new', '', 'an earlier import may have written')],
-    'a skipped row names a holder that one has imported':
-        [('new', 'VALUE_DIFFERS', 'may have another holder')],
-    'a quarantine period of 0 is printed': [('new', '', 'removes the quarantine_seconds')],
-    'a lost revert fails without a token': [('old', '', 'was imported after the export'),
-                                            ('new', 'VALUE_DIFFERS', 'imported after the export')],
-    'a skipped revert fails': [('new', 'VALUE_DIFFERS', 'changed after the export, so the row')],
-    'a field with a default may be omitted': [('old', 'VALUE_INVALID', '"stage" is required'),
-                                              ('new', '', '"stage" is required')],
-}
+INTENDED: dict[str, list[tuple[str, str, str]]] = {}
 
 
 class Installation:

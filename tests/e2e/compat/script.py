@@ -417,6 +417,25 @@ REQUESTS: List[Request] = [
     ask('GET /networks/10.70.0.0/27/stats'), ask('GET /networks/10.70.0.0/27/usage'),
     ask('GET /networks?filter=capacity%3Dlow'), ask('GET /stats/fullest?order=capacity&limit=3'),
 
+    # Assigned subnets and their history were added in d62fba5.
+    ask('POST /networks', {'cidr': '10.80.0.0/16', 'tags': ['customers']}),
+    ask('POST /networks/10.80.0.0/16/subnets',
+        {'prefix_length': 24, 'metadata': {'tenant': 'Acme'}}),
+    ask('POST /networks', {'cidr': '10.80.0.128/25', 'metadata': {'tenant': 'Globex'}}),
+    ask('DELETE /networks/10.80.0.128/25'), ask('GET /history?ip=10.80.0.130&enclosing=true'),
+
+    # Gateways in lists of hosts, tables of ranges, several MAC addresses, and damaged sources
+    ask('POST /import?format=csv&create_subnets=24',
+        'IP Address,Hostname,Gateway\n10.81.0.5,till-5,10.81.0.1\n', Content_Type=CSV),
+    ask('POST /import?format=csv', 'Start IP,End IP\n10.81.0.20,10.81.0.29\n', Content_Type=CSV),
+    ask('POST /allocations', {'cidr': '10.81.0.0/24', 'hostname': 'bonded', 'metadata': {
+        'mac': '02:00:00:00:81:01', 'more_macs': '02:00:00:00:81:02'}}),
+    ask('POST /observations', {'damaged': True, 'hosts': [
+        {'ip': '10.81.0.2', 'mac': '02:00:00:00:81:02', 'evidence': 'reply'},
+        {'ip': '10.81.0.9', 'mac': '02:00:00:00:81:09', 'hostname': 'kiosk'}]}),
+    ask('GET /networks/10.81.0.0/24/observations'), ask('GET /search?q=kiosk'),
+    ask('GET /export?format=json&within=10.81.0.0/24'),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -533,3 +552,12 @@ COMMANDS += [f'./ipam {words} --db sixth' for words in (
     'vlan edit --where vid=30 -d Doors --dry-run', 'vlan edit --where vid=30 -d Doors --yes')]
 COMMANDS += [f'./ipam config {words} --config created/cluster.json > /dev/null' for words in (
     'set audit_retention=400', 'set audit_retention=never', 'unset audit_retention')]
+
+# These commands were added in d62fba5.
+COMMANDS += [f'./ipam {words} --db seventh' for words in (
+    'network add 10.12.0.0/23 --site London',
+    *(f'network carve --where site=London -p 24 --tenant {name}' for name in ('Acme', 'Globex')),
+    'network carve --where site=London -p 26 --tenant Initech',
+    'network add 10.12.0.128/25 --tenant Globex', 'network list -o json', 'vrf list -o wide',
+    'import <(printf "IP,Hostname,Gateway\\n10.13.0.5,till,10.13.0.1\\n") --create-subnets 24',
+    'network show 10.13.0.0/24 -o json', 'search London -o csv')]
