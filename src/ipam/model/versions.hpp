@@ -170,6 +170,7 @@ struct Rules {
 
   // Version 9.
   bool imports_name_both_holders = version >= 9;  // See rules/imports/rival_holders.hpp.
+  bool allocators_leave_dhcp_settings = version >= 9;  // This adds the metadata key dnsmasq.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

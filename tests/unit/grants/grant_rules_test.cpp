@@ -78,7 +78,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "rule 1: naming an owner does not end a quaranti
 }
 
 TEST_CASE_FIXTURE(TwoSiteWorld, "rule 1: an allocator leaves DNS and DHCP metadata unchanged") {
-  for (const char* entry : {R"("dns.sync":"off")", R"("dhcp.sync":"off")"}) {
+  for (const char* entry : {R"("dns.sync":"off")", R"("dhcp.sync":"off")",
+                            R"("dnsmasq":"ignore")"}) {
     const std::string metadata = fmt::format(R"("metadata":{{{}}})", entry);
     check_forbidden(servers, allocation_in("net-2", metadata), "role editor");
     const std::string path =
@@ -90,6 +91,11 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "rule 1: an allocator leaves DNS and DHCP metada
     check_allowed(servers, patch(path, R"({"metadata":{"dnsserver":"yes"}})"));
     check_allowed(servers, patch(path, "{" + metadata + "}"));
   }
+}
+
+TEST_CASE_FIXTURE(TwoSiteWorld, "rule 1: command version 8 lets an allocator set dnsmasq") {
+  version = rules = 8;
+  check_allowed(servers, allocation_in("net-2", R"("metadata":{"dnsmasq":"ignore"})"));
 }
 
 TEST_CASE_FIXTURE(TwoSiteWorld, "rule 2: an editor manages the subnets of its scope") {

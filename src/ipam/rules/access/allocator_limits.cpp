@@ -10,13 +10,14 @@
 namespace ipam {
 namespace {
 
-bool is_service_key(std::string_view key) {
-  return key.starts_with("dns.") || key.starts_with("dhcp.");
+bool is_service_key(const Rules& rules, std::string_view key) {
+  return key.starts_with("dns.") || key.starts_with("dhcp.") ||
+         (rules.allocators_leave_dhcp_settings && key == "dnsmasq");
 }
 
-bool has_service_keys_of(const Metadata& metadata, const Metadata& other) {
+bool has_service_keys_of(const Rules& rules, const Metadata& metadata, const Metadata& other) {
   return std::ranges::all_of(other, [&](const auto& entry) {
-    if (!is_service_key(entry.first)) return true;
+    if (!is_service_key(rules, entry.first)) return true;
     const std::string* const value = find_value(metadata, entry.first);
     return value != nullptr && *value == entry.second;
   });
@@ -40,8 +41,11 @@ std::string withheld_part_of(const NetworkState& state, const Address& first, co
 
 std::string editor_purpose_of_metadata(const Decision& decision, const Metadata& before,
                                        const Metadata& after) {
-  if (!has_service_keys_of(before, after) || !has_service_keys_of(after, before))
-    return "to change metadata keys such as dns.aliases and dhcp.sync";
+  if (!has_service_keys_of(decision.rules, before, after) ||
+      !has_service_keys_of(decision.rules, after, before))
+    return decision.rules.allocators_leave_dhcp_settings
+               ? "to change metadata keys such as dns.aliases, dhcp.sync and dnsmasq"
+               : "to change metadata keys such as dns.aliases and dhcp.sync";
   for (const LabelKind kind : {LabelKind::site, LabelKind::tenant, LabelKind::vlan_group}) {
     const std::string* const name = find_value(after, to_string(kind));
     if (name == nullptr || name->empty() || decision.plan.catalog().labels().find_name(kind, *name))
