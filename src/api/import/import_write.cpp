@@ -125,6 +125,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
     co_await recognize_own_rows(steps, rows);
     emptied = co_await count_emptied_cells(steps, rows);
     co_await follow_own_imports(steps, rows, write.command.actor);
+    co_await mark_imported_holders(steps, rows);
     co_await recognize_returning_hosts(steps, rows);
   }
   const Decided* const decided = co_await propose(steps, write);

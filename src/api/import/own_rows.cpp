@@ -8,6 +8,7 @@
 
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/cells.hpp"
+#include "ipam/rules/imports/rival_holders.hpp"
 
 namespace api {
 namespace {
@@ -118,6 +119,9 @@ void note_seen_version(const View& view, ipam::Import& command, std::size_t row,
           : command.on_conflict == ipam::OnConflict::skip && rules.imports_have_one_rule;
   if (!is_needed || !version || !terms.stamp || !ipam::is_stamped_version(*version, *terms.stamp))
     return;
+  if (rules.imports_name_both_holders && stamp_of_version(*version) != *terms.stamp &&
+      terms.derived.size() < ipam::resets_max)
+    terms.derived.emplace_back(ipam::reused_revision_mark);
   const ipam::ObjectKind kind = terms.stamp->id.kind;
   ipam::Cells& seen = terms.seen.emplace();
   for (ipam::CellDifference& cell : ipam::differing_cells(*version, command.rows[row].body, terms))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/released_text.hpp"
 #include "ipam/model/versions.hpp"
+#include "ipam/rules/imports/rival_holders.hpp"
 #include "ipam/rules/imports/row_review.hpp"
 #include "transfer/rows/blank_cells.hpp"
 
@@ -236,6 +238,29 @@ Task<std::uint64_t> count_emptied_cells(Steps& steps, ipam::Import& command) {
     count += names.size();
   }
   co_return count;
+}
+
+Task<> mark_imported_holders(Steps& steps, ipam::Import& command) {
+  if (!ipam::rules_of(steps.view().version).imports_name_both_holders ||
+      command.on_conflict == ipam::OnConflict::fail)
+    co_return;
+  std::set<ipam::Revision> imports;
+  for (std::size_t row = 0; row < command.terms.size(); ++row) {
+    ipam::RowTerms& terms = command.terms[row];
+    if (!terms.stamp || terms.seen || terms.derived.size() >= ipam::resets_max) continue;
+    const auto held = holder_at_row(steps.state(), command.rows[row].body);
+    if (!held || !ipam::container_of(*held)) continue;
+    const ipam::Revision revision = ipam::revision_of(*held);
+    if (!imports.contains(revision)) {
+      ipam::AuditQuery query;
+      query.resource = ipam::to_string(ipam::object_id_of(*held));
+      query.revision = revision;
+      const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+      if (std::ranges::none_of(entries, ipam::is_marked_as_imported)) continue;
+      imports.insert(revision);
+    }
+    terms.derived.emplace_back(ipam::imported_holder_mark);
+  }
 }
 
 Task<> recognize_returning_hosts(Steps& steps, ipam::Import& command) {

@@ -17,6 +17,10 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
 // those that had a value in the export, if their object still has one.
 Task<std::uint64_t> count_emptied_cells(Steps& steps, ipam::Import& command);
 
+// Gives imported_holder_mark to each exported row whose addresses belong to an imported object, so
+// that a repeated import does not take its own copies for other holders.
+Task<> mark_imported_holders(Steps& steps, ipam::Import& command);
+
 // Sets RowTerms::former_holder for each host whose address is in its own quarantine.
 Task<> recognize_returning_hosts(Steps& steps, ipam::Import& command);
 

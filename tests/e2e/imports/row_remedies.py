@@ -41,7 +41,7 @@ def row_remedies_restore_a_released_host(env: Environment) -> None:
     plan.run('release', '10.0.0.1')
     check_equal(re.findall(r'(\S+) already exists', plan.load(exported, code=1)),
                 ['10.0.0.0/24', '10.0.0.2'], 'the existing objects')
-    check_has(plan.load(exported, *UPDATE), "export again, or clear the row's revision")
+    check_has(plan.load(exported, *UPDATE), "skipped: clear the row's revision")
     check_silent(plan.load(plan.export('csv'), *STRICT))
     check_silent(plan.load(with_cells(exported, {'revision': ''}), *STRICT))
     check_has(plan.export(), '"db"')

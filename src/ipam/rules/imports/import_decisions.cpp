@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
@@ -16,6 +17,7 @@
 #include "ipam/rules/imports/marked_gateways.hpp"
 #include "ipam/rules/imports/netbox_numbering.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
+#include "ipam/rules/imports/rival_holders.hpp"
 #include "ipam/rules/imports/row_review.hpp"
 #include "ipam/rules/imports/shared_pools.hpp"
 #include "ipam/rules/limits.hpp"
@@ -488,6 +490,7 @@ struct RowImport {
   std::size_t row;
   const RowTerms& terms;
   RowAge age;
+  const std::vector<std::string>& comparison;  // the row's result of compare_holders()
   const CommandBody& body = command.rows[row].body;
   RowGuard guard{decision, report, row, age};
   std::size_t first_warning = report.warnings.size();
@@ -513,6 +516,12 @@ struct RowImport {
             is_identified, static_cast<std::uint32_t>(row), report.warnings, first_warning};
   }
 
+  // The comparison says more than a general warning, which still decides about a strict import.
+  void reword_warning(std::size_t index) {
+    if (index < report.warnings.size() && !comparison.empty())
+      report.warnings[index].detail = comparison.front();
+  }
+
   std::optional<Error> run() {
     const bool merges = command.on_conflict == OnConflict::update && terms.seen &&
                         (age == RowAge::changed || age == RowAge::renewed);
@@ -536,6 +545,7 @@ struct RowImport {
                              command.on_conflict == OnConflict::skip;
     if (!is_same && !is_expected)
       guard.warn_outdated(body, true, !is_untouched() || age != RowAge::gone);
+    reword_warning(first_warning);
     ++(is_same && command.on_conflict == OnConflict::update ? report.unchanged : report.skipped);
     return std::nullopt;
   }
@@ -596,10 +606,12 @@ struct RowImport {
       if (decision.rules.imports_report_concerns && !is_untouched())
         if (const auto held = object_at(decision.plan, body)) {
           guard.review_skipped(*held, body, terms, command.is_strict);
+          const std::size_t next_warning = report.warnings.size();
           // The reader has already warned of a row that contradicts an earlier row.
           if (decision.rules.imports_have_one_rule && !command.is_strict &&
               revision_of(*held) != decision.revision)
             review_of(*held).skipped();
+          reword_warning(next_warning);
         }
       ++report.skipped;
       return std::nullopt;
@@ -618,7 +630,7 @@ struct RowImport {
 // Decides a row together with the rules of custom fields, which never refuse it.
 std::optional<Error> import_row(Decision& decision, const Import& command, ImportReport& report,
                                 SharedPools& pools, std::size_t row, const RowTerms& terms,
-                                RowAge age) {
+                                RowAge age, const std::vector<std::string>& comparison) {
   const CommandBody& body = command.rows[row].body;
   const Catalog& catalog = decision.plan.catalog();
   if (std::holds_alternative<CreateCustomField>(body)) {
@@ -627,7 +639,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   }
   if ((catalog.custom_fields().empty() && terms.rivals.empty()) ||
       !decision.rules.has_custom_fields || check_limits(body, decision.version))
-    return RowImport{decision, command, report, pools, row, terms, age}.run();
+    return RowImport{decision, command, report, pools, row, terms, age, comparison}.run();
   std::optional<PlanObject> held = object_of_row(decision, body, terms);
   std::optional<CommandBody> normal = normalized_row(catalog, body, held);
   std::vector<RowWarning> kept;
@@ -636,7 +648,8 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
     if (auto settled = settled_row(decision, normal ? *normal : body, terms, held, row, kept))
       normal = std::move(settled);
   const std::uint64_t created = report.created;
-  RowImport one{decision, command, report, pools, row, terms, age, normal ? *normal : body};
+  RowImport one{decision, command, report, pools, row, terms, age, comparison,
+                normal ? *normal : body};
   if (auto error = one.run()) return error;
   if (age != RowAge::gone) report.warnings.insert(report.warnings.end(), kept.begin(), kept.end());
   if (report.created > created) held.reset();
@@ -654,6 +667,16 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   return std::nullopt;
 }
 
+// Adds the texts that are not yet among the row's warnings, which begin at `first`.
+void add_missing_warnings(ImportReport& report, std::size_t first, std::size_t row,
+                          const std::vector<std::string>& texts) {
+  const std::size_t count = report.warnings.size() - first;
+  for (const std::string& text : texts)
+    if (std::ranges::count(std::span(report.warnings).subspan(first, count), text,
+                           &RowWarning::detail) == 0)
+      report.warnings.push_back({static_cast<std::uint32_t>(row), text});
+}
+
 }  // namespace
 
 Error named_network_not_found(const Prefix& network, const Address& address) {
@@ -669,6 +692,7 @@ Outcome Decision::decide(const Import& command) {
   is_importing = true;
   matches_rows = command.on_conflict != OnConflict::fail;
   const std::vector<RowAge> ages = ages_of_rows(*this, command);
+  const auto comparisons = compare_holders(*this, command, ages, object_at);
   Attempt attempt(*this);
   NetboxNumbering numbering(*this, command);
   SharedPools pools(*this);
@@ -688,7 +712,10 @@ Outcome Decision::decide(const Import& command) {
     if (rules.imports_have_one_rule && given.seen && ages[row] == RowAge::unknown)
       of_copy.emplace(given).seen.reset();
     const RowTerms& terms = of_copy ? *of_copy : given;
-    std::optional<Error> error = import_row(*this, command, report, pools, row, terms, ages[row]);
+    const std::size_t first_warning = report.warnings.size();
+    std::optional<Error> error =
+        import_row(*this, command, report, pools, row, terms, ages[row], comparisons[row]);
+    add_missing_warnings(report, first_warning, row, comparisons[row]);
     if (!error) continue;
     error->operation = static_cast<std::uint32_t>(row);
     if (command.on_conflict == OnConflict::fail) {

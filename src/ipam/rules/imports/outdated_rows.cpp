@@ -48,11 +48,15 @@ RowAge age_of_row(const AddressPlan& plan, const RowTerms& terms,
 }
 
 void RowGuard::warn_outdated(const CommandBody& row, bool is_skipped, bool is_edited) {
+  // A new export helps only somebody who has an edit to repeat.
+  const char* const skipped =
+      is_edited || !decision_.rules.imports_name_both_holders
+          ? "so the row is skipped: export again, or clear the row's revision to apply it"
+          : "so the row is skipped: clear the row's revision to apply it";
   std::string detail = fmt::format(
       "{} was {} after the export, {}", subject_of_row(row),
       age_ == RowAge::changed ? "changed" : "removed, moved or replaced",
-      is_skipped ? "so the row is skipped: export again, or clear the row's revision to apply it"
-                 : "and the row creates it again");
+      is_skipped ? skipped : "and the row creates it again");
   warn(is_skipped && is_edited ? RowConcern::differs : RowConcern::none, std::move(detail));
   report_.warnings.back().is_skipped = is_skipped;
 }
