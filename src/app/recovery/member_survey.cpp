@@ -42,14 +42,21 @@ MemberSurvey survey_members(const NodeSpec& spec, const NodeFiles& files,
   for (const auto& [id, member] : cluster.members) addresses.push_back(member.address);
   const auto results = raft::probe_nodes(addresses, tls, survey_timeout);
   auto result = results.begin();
-  for (const auto& [id, member] : cluster.members) survey.responses[id] = judge(*result++, spec);
+  for (const auto& [id, member] : cluster.members) {
+    survey.responses[id] = judge(*result, spec);
+    if (survey.responses[id] == MemberResponse::running && result->handshake &&
+        result->handshake->cluster_epoch > cluster.epoch)
+      survey.successor = id;
+    ++result;
+  }
   const auto runs = [&survey](raft::NodeId id) {
     return survey.responses.at(id) == MemberResponse::running;
   };
   survey.has_majority = raft::has_quorum(cluster, runs);
   survey.has_majority_with_self =
       raft::has_quorum(cluster, [&](raft::NodeId id) { return id == self || runs(id); });
-  survey.is_copy = runs(self) || !raft::leads_to(cluster.members.at(self).address, spec.raft_addr);
+  survey.is_original_running = runs(self);
+  survey.has_other_address = !raft::leads_to(cluster.members.at(self).address, spec.raft_addr);
   return survey;
 }
 

@@ -19,10 +19,13 @@ struct MemberSurvey {
   std::map<raft::NodeId, MemberResponse> responses;
   bool has_majority = false;  // The running voters need no help from this node.
   bool has_majority_with_self = false;
-  // The others dial another address or another process, so they never learn of this recovery.
-  bool is_copy = false;
+  bool is_original_running = false;
+  bool has_other_address = false;
+  raft::NodeId successor = {};  // This member has a later epoch, from a recovery or a restore.
 
-  bool forbids_recovery() const { return has_majority && !is_copy; }
+  // The others dial another address or another process, so they do not learn of this recovery.
+  bool is_copy() const { return is_original_running || has_other_address; }
+  bool forbids_recovery() const { return has_majority && !is_copy(); }
 };
 
 // Blocks for up to a few seconds. `tls` is the node's context for dialing its peers, or null.

@@ -117,11 +117,21 @@ std::string describe_members(const Opened& node, const raft::Recovery& plan) {
 
 std::string describe_effect(const Opened& node, const raft::Recovery& plan) {
   if (plan.dropped.empty()) return {};
-  return fmt::format(
-      "{}The old nodes will stop serving when they reach the recovered node at {}.\n",
-      node.survey.is_copy ? "This node is a copy or has moved, so the others do not dial it now.\n"
-                          : "",
-      plan.before.members.at(raft::NodeId(node.config.node_id)).address);
+  const MemberSurvey& survey = node.survey;
+  std::string text =
+      fmt::format("The old nodes will stop serving when they reach the recovered node at {}.\n",
+                  plan.before.members.at(raft::NodeId(node.config.node_id)).address);
+  if (survey.has_other_address)
+    text += "This node has another address, so they do not reach it.\n";
+  else if (survey.is_original_running)
+    text += "Warning: this is a copy of the node that runs there. Never start it at that address.\n"
+            "Change raft_addr in its cluster.json first.\n";
+  if (survey.successor)
+    text += fmt::format(
+        "Warning: node {} has already been recovered or restored. Two clusters would allocate the\n"
+        "same addresses, so empty this node and add it to that cluster instead.\n",
+        survey.successor.value());
+  return text;
 }
 
 std::string_view next_step(const MemberSurvey& survey) {
@@ -129,7 +139,7 @@ std::string_view next_step(const MemberSurvey& survey) {
     return "A majority of the voters is running, so start this node instead.\n"
            "A recovery would stop them and could allocate their addresses again. To discard their\n"
            "data anyway, stop them first, or pass both --yes and --force.";
-  if (survey.has_majority_with_self && !survey.is_copy)
+  if (survey.has_majority_with_self && !survey.is_copy() && !survey.successor)
     return "With this node, the running voters are a majority, so try starting it\n"
            "first. To perform the recovery, run the command again with --yes.";
   return "To perform the recovery, run the command again with --yes.";

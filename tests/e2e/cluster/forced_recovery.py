@@ -54,6 +54,9 @@ def recovery_is_refused_beside_a_running_majority(env):
     shown = recover(last, '--yes').stdout
     check(f'{others[0].address}  did not respond' in shown, shown)
     others[0].kill()
+    stop_all(others[1:])
+    last.start().wait_healthy()
+    check('node 3 has already been recovered' in recover(others[1]).stdout, 'a second recovery')
 
 
 @test()
@@ -66,7 +69,7 @@ def recovery_of_a_copy_needs_no_force_and_spares_the_original(env):
     edit_config(copy, last.directory, copy.directory)
     recover(copy, '--yes', expect=1)
     last.start().wait_healthy()
-    check('is a copy' in recover(copy, '--yes').stdout, 'the copy was not recognized')
+    check('Never start' in recover(copy, '--yes').stdout, 'the copy was not recognized')
     expect_serving(cluster.nodes, 'later')
     check(not any('running twice' in node.process.log() for node in cluster.nodes),
           'the command has claimed the ID of a node')

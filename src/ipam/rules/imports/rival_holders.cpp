@@ -182,7 +182,9 @@ class HolderComparison {
       });
     if (!is_gone || !held || have_one_holder(*held, cells_of_row(body), true)) return;
     if (const auto* const network = std::get_if<Network>(&*held)) contested_[network->id] = true;
-    warn_of_removal(claim, "its successor is " + holder_text(*held));
+    const bool updates = command_.on_conflict == OnConflict::update;
+    warn_of_removal(claim, "its successor is " + holder_text(*held) +
+                               (updates ? "; to edit that, export again" : ""));
   }
 
   void warn_of_removal(const RowClaim& claim, const std::string& ending) {
