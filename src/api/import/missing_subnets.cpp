@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "api/import/import_rows.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
 #include "transfer/rows/host_gateways.hpp"
@@ -227,6 +228,19 @@ std::vector<transfer::Row> apply_host_gateways(ImportPlan& plan, const KnownSubn
   return reservations;
 }
 
+// Tags each created IPv4 subnet that contains a DHCP pool, so that the DHCP export includes it.
+void tag_subnets_with_pools(const std::vector<transfer::Row>& rows, const KnownSubnets& known) {
+  const std::string tag(ipam::dhcp_pool_tag);
+  for (const transfer::Row& row : rows) {
+    const auto* const pool = std::get_if<transfer::ReservationRow>(&row.object);
+    if (pool == nullptr || pool->first.family != ipam::Family::ipv4 ||
+        std::ranges::count(pool->tags, tag) == 0)
+      continue;
+    const auto subnet = known.around(pool->vrf, pool->first);
+    if (subnet && subnet->is_made_for_hosts) subnet->row->tags = {tag};
+  }
+}
+
 }  // namespace
 
 void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
@@ -285,6 +299,7 @@ void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
     propose_length_for(*needed, proposed);
     ++lacking_count;
   }
+  if (!added.empty()) tag_subnets_with_pools(plan.rows, known);
   std::vector<transfer::Row> routers = apply_host_gateways(plan, known, listed);
   plan.rows.insert(first_host, std::make_move_iterator(added.begin()),
                    std::make_move_iterator(added.end()));

@@ -2,6 +2,7 @@
 // maintains. This code does no I/O.
 #pragma once
 
+#include <boost/json/value.hpp>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,19 @@ namespace syncer::dhcp {
 // Returns the text of a file, or the reason why it cannot be read.
 using ReadFile = std::function<base::Result<std::string, std::string>(std::string_view path)>;
 
+// Returns the active allocations, oldest first and as the API lists them, whose metadata has one
+// of the values under the key.
+using FindAllocations = std::function<base::Result<boost::json::array, std::string>(
+    const std::string& key, const std::vector<std::string>& values)>;
+
+struct BaseContext {
+  boost::json::value configured = nullptr;  // See KeaSettings::configured.
+  std::string file = {};  // The generated file, which has the IDs of entries that have none.
+  FindAllocations find_allocations = {};
+  // Gives the result of ipam 1.6.0, so that the settings which it dropped can be held back.
+  bool uses_rules_of_1_6 = false;
+};
+
 struct MergedSubnets {
   std::string text;
   // Warnings about differences between the base file and the address plan, about subnets that exist
@@ -25,6 +39,7 @@ struct MergedSubnets {
 // Kea's comments and includes.
 base::Result<MergedSubnets, std::string> merge_with_base(std::string_view exported,
                                                          const std::string& base_file,
-                                                         const ReadFile& read_file);
+                                                         const ReadFile& read_file,
+                                                         const BaseContext& context = {});
 
 }  // namespace syncer::dhcp

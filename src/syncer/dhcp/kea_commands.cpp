@@ -30,13 +30,15 @@ bool index_subnets(const boost::json::array& subnets, SubnetsById& index) {
   return is_complete;
 }
 
-// Adds the subnet's hosts to `index` by MAC address. Returns false if a MAC address is missing or
+// Adds the subnet's hosts to `index` by MAC address. Returns those whose MAC address is missing or
 // duplicated. Such hosts can come from the administrator's base file (--base).
-bool index_hosts(const value& subnet, HostsByMac& index) {
-  return std::ranges::all_of(list_at(subnet, "reservations"), [&index](const value& host) {
+boost::json::array index_hosts(const value& subnet, HostsByMac& index) {
+  boost::json::array others;
+  for (const value& host : list_at(subnet, "reservations")) {
     const std::string_view mac = string_at(host, "hw-address");
-    return !mac.empty() && index.emplace(mac, &host).second;
-  });
+    if (mac.empty() || !index.emplace(mac, &host).second) others.push_back(host);
+  }
+  return others;
 }
 
 boost::json::object without_member(boost::json::object object, std::string_view key) {
@@ -50,7 +52,7 @@ class CommandList {
   void delete_subnet(std::uint64_t id) { add(Step::subnet_del, "subnet4-del", {{"id", id}}); }
 
   // Adds the commands that turn the subnet `present` into `wanted`. `present` is null for a new
-  // subnet. Returns false if a host cannot be identified.
+  // subnet. Returns false if a changed host cannot be identified.
   bool change_subnet(std::uint64_t id, const value* present, const value& wanted) {
     const boost::json::object settings = without_member(wanted.get_object(), "reservations");
     const boost::json::object before = present != nullptr
@@ -85,7 +87,7 @@ class CommandList {
     if (list_at(present, "reservations") == list_at(wanted, "reservations")) return true;
     HostsByMac before;
     HostsByMac after;
-    if (!index_hosts(present, before) || !index_hosts(wanted, after)) return false;
+    if (index_hosts(present, before) != index_hosts(wanted, after)) return false;
     std::map<std::string_view, std::string_view> holders;
     for (const auto& [mac, host] : after) holders.emplace(string_at(*host, "ip-address"), mac);
     HostsByMac kept;

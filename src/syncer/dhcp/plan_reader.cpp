@@ -18,6 +18,7 @@ namespace {
 // One request filters by at most this many MAC addresses, which keeps the request line short enough
 // for any proxy.
 constexpr std::size_t macs_per_request = 50;
+constexpr std::size_t identifiers_per_request = 20;  // They are longer than MAC addresses.
 constexpr int history_gone_status = 410;
 
 }  // namespace
@@ -31,6 +32,22 @@ PlanQuestions PlanReader::questions() {
           [this](const PlannedPool& pool) {
             return ranges_in(pool.range, "/allocations", {{"network_id", pool.network_id}});
           }};
+}
+
+FindAllocations PlanReader::allocation_finder() {
+  using Found = base::Result<boost::json::array, std::string>;
+  return [this](const std::string& key, const std::vector<std::string>& values) -> Found {
+    boost::json::array found;
+    for (std::size_t first = 0; first < values.size(); first += identifiers_per_request) {
+      cli::Query query{{"sort", "id"}};
+      for (std::size_t i = first; i < std::min(values.size(), first + identifiers_per_request); ++i)
+        query.emplace_back("metadata." + key, values[i]);
+      const auto allocations = list("/allocations", std::move(query));
+      if (!allocations) return base::fail(allocations.error().message);
+      found.insert(found.end(), allocations->begin(), allocations->end());
+    }
+    return found;
+  };
 }
 
 base::Result<std::vector<PlannedPool>, std::string> PlanReader::pools_with(
@@ -112,8 +129,8 @@ std::optional<std::string> PlanReader::check_history(const PlanBookmark& bookmar
   return with_force_advice(fmt::format(
       "the file comes from revision {}, which is not in the history of this address plan. This "
       "happens after a restore, with another --server or --vrf, and after a pause that is longer "
-      "than the history. The file may be the last record of some hosts, so compare it with `ipam "
-      "export` and allocate them again",
+      "than the history. The file may be the last record of some hosts, so list them with "
+      "--dry-run, and import the DHCP server's main configuration to get them back",
       bookmark.revision));
 }
 

@@ -11,6 +11,7 @@
 
 #include "cli/client/client.hpp"
 #include "syncer/dhcp/guard.hpp"
+#include "syncer/dhcp/kea_base.hpp"
 #include "syncer/dhcp/sync_state.hpp"
 
 namespace syncer::dhcp {
@@ -22,6 +23,8 @@ class PlanReader {
 
   // Returns the queries for the checks of guard.hpp. The result must not outlive the reader.
   PlanQuestions questions();
+  // Returns the query for merge_with_base(). It must not outlive the reader either.
+  FindAllocations allocation_finder();
 
   base::Result<PlanBookmark, cli::CommandError> bookmark_at(std::uint64_t revision);
 

@@ -12,6 +12,7 @@
 #include "ipam/model/addresses/mac.hpp"
 #include "syncer/dhcp/kea_config.hpp"
 #include "transfer/dhcp/kea_settings.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace syncer::dhcp {
@@ -22,16 +23,6 @@ using transfer::dhcp::is_kea_option;
 using transfer::dhcp::kea_option_values;
 using transfer::dhcp::kea_settings_of;
 using transfer::dhcp::KeaSetting;
-using transfer::dhcp::restricts_clients;
-
-// Returns the elements of the list that `owner` has under this key.
-KeaNodes kea_elements(const KeaNode& owner, std::string_view key) {
-  KeaNodes elements;
-  for (const KeaNode* const member : owner.children)
-    if (member->key == key)
-      elements.insert(elements.end(), member->children.begin(), member->children.end());
-  return elements;
-}
 
 // Adds a member to the map `owner`. If a member with the same key exists, it is replaced in place.
 void put_kea_member(KeaNode& owner, const KeaNode* member) {
@@ -43,6 +34,21 @@ void put_kea_member(KeaNode& owner, const KeaNode* member) {
 }
 
 bool is_filled(const KeaNode* member) { return !member->text.empty() || !member->children.empty(); }
+
+// The recursion is bounded because the parser limits the nesting.
+bool are_equal_kea_nodes(const KeaNode* one, const KeaNode* other) {
+  return one->key == other->key && one->text == other->text &&
+         std::ranges::equal(one->children, other->children, are_equal_kea_nodes);
+}
+
+bool is_note_member(const KeaNode* member) {
+  return is_one_of(member->key, {"comment", "user-context"});
+}
+
+// Returns whether a member with this key admits only some clients to a subnet or a pool.
+bool restricts_clients(std::string_view key) {
+  return is_one_of(key, {"client-class", "client-classes"});
+}
 
 bool is_class_member(const KeaNode* member) {
   return is_filled(member) &&
@@ -81,6 +87,33 @@ bool admit_same_clients(const KeaNodes& pools) {
 
 bool is_router_option(const KeaNode* option) { return is_kea_option(*option, "routers", "3"); }
 
+bool lists_gateway(const KeaNode* option, const std::string& gateway) {
+  const std::vector<std::string> routers = kea_option_values(*option, true);
+  return std::ranges::count(routers, gateway) > 0;
+}
+
+// These two return whether the nearest level that has the setting gives it the planned value. A
+// copy in the subnet would then only override the values of client classes.
+bool inherits_gateway(const KeaNodes& levels, const std::string& gateway) {
+  for (const KeaNode* const level : levels) {
+    KeaNodes options = kea_elements(*level, "option-data");
+    std::erase_if(options, [](const KeaNode* one) { return !is_router_option(one); });
+    if (options.empty()) continue;
+    return std::ranges::any_of(options,
+                               [&](const KeaNode* one) { return lists_gateway(one, gateway); });
+  }
+  return false;
+}
+
+bool inherits_setting(const KeaNodes& levels, const KeaSetting& planned) {
+  for (const KeaNode* const level : levels) {
+    std::vector<KeaSetting> found = kea_settings_of(*level);
+    std::erase_if(found, [&](const KeaSetting& one) { return one.kind != planned.kind; });
+    if (!found.empty()) return std::ranges::count(found, planned.value, &KeaSetting::value) > 0;
+  }
+  return false;
+}
+
 bool is_host_identifier(std::string_view key) {
   return is_one_of(key, {"hw-address", "duid", "client-id", "circuit-id", "flex-id"});
 }
@@ -92,7 +125,7 @@ bool is_boot_member(const KeaNode* member) {
 
 bool is_host_setting(const KeaNode* member) {
   return is_filled(member) && member->text != "0.0.0.0" && !is_host_identifier(member->key) &&
-         !is_one_of(member->key, {"ip-address", "hostname", "comment", "user-context"});
+         !is_note_member(member) && !is_one_of(member->key, {"ip-address", "hostname"});
 }
 
 std::string identifier_of_host(const KeaNode& host) {
@@ -133,6 +166,23 @@ void assign_entries(EntryByPrefix& planned, const KeaNodes& entries) {
 
 }  // namespace
 
+KeaNodes kea_elements(const KeaNode& owner, std::string_view key) {
+  KeaNodes elements;
+  for (const KeaNode* const member : owner.children)
+    if (member->key == key)
+      elements.insert(elements.end(), member->children.begin(), member->children.end());
+  return elements;
+}
+
+std::optional<HostIdentifier> unexported_identifier_of(const KeaNode& host) {
+  const auto found = std::ranges::find_if(host.children, is_host_identifier, &KeaNode::key);
+  if (found == host.children.end() || (*found)->text.empty()) return std::nullopt;
+  if ((*found)->key != "hw-address") return HostIdentifier((*found)->key, (*found)->text);
+  const auto mac = ipam::parse_mac((*found)->text);
+  if (!mac || ipam::is_interface_mac(*mac)) return std::nullopt;
+  return HostIdentifier("mac", *mac);
+}
+
 base::Result<KeaNodes, std::string> SubnetMerger::merge(const KeaNodes& planned,
                                                         const KeaNodes& entries) {
   EntryByPrefix owners;
@@ -149,7 +199,9 @@ base::Result<KeaNodes, std::string> SubnetMerger::merge(const KeaNodes& planned,
   for (const KeaNode* const entry : entries) {
     std::vector<ipam::Prefix> others = planned_overlaps(owners, *entry);
     if (others.empty()) {
-      subnets.push_back(entry);
+      KeaNode unplanned = *entry;
+      keep_id(unplanned, parse_kea_prefix(entry->text_of("subnet")));
+      subnets.push_back(make(std::move(unplanned)));
       warn(*entry,
            "is not in the address plan, so Kea serves it unchanged, with its own pools and "
            "hosts. Remove the entry if its network was deleted");
@@ -180,22 +232,42 @@ SubnetMerger::Merged SubnetMerger::merge_subnet(const KeaNode& entry, const KeaN
                             ipam::to_string(prefix)));
     drop_outdated_options(entry, subnet, prefix);
   }
-  if (entry.text_of("id").empty())
+  keep_id(subnet, prefix);
+  if (subnet.text_of("id").empty())
     for (const KeaNode* const member : planned.children)
       if (member->key == "id") put_kea_member(subnet, member);
   add_planned_settings(subnet, planned);
-  TRY(const auto pools, merge_pools(entry, planned));
-  put_kea_member(subnet, pools);
-  put_kea_member(subnet, merge_hosts(entry, planned, prefix));
+  TRY(auto pools, merge_pools(entry, planned, prefix));
+  KeaNodes hosts = merge_hosts(entry, planned, prefix);
+  if (!facts_.uses_rules_of_1_6) add_pools_of_hosts(pools, entry, hosts, prefix);
+  put_kea_member(subnet, make_list("pools", std::move(pools)));
+  put_kea_member(subnet, make_list("reservations", std::move(hosts)));
   for (const KeaNode* const member : planned.children)
     if (is_resized && member->key == "subnet") put_kea_member(subnet, member);
   return make(std::move(subnet));
+}
+
+// Gives a subnet without an ID the one under which Kea stores the leases of its addresses.
+void SubnetMerger::keep_id(KeaNode& subnet, const std::optional<ipam::Prefix>& prefix) {
+  if (!prefix || !is_one_of(subnet.text_of("id"), {"", "0"})) return;
+  auto found = facts_.ids.find(*prefix);
+  if (found == facts_.ids.end())
+    found = std::ranges::find_if(facts_.ids, [&prefix](const auto& one) {
+      return one.first.contains(*prefix) || prefix->contains(one.first);
+    });
+  if (found == facts_.ids.end()) return;
+  const std::string id = std::to_string(found->second);
+  facts_.ids.erase(found);
+  put_kea_member(subnet, make({.kind = KeaNode::Kind::literal, .key = "id", .text = id}));
+  warn(subnet, fmt::format("has no ID, and keeps its present one only while the generated file "
+                           "exists. Add \"id\": {} to the entry", id));
 }
 
 // Removes the options that are wrong after the subnet's prefix has changed: the old subnet mask,
 // and a router outside the new prefix.
 void SubnetMerger::drop_outdated_options(const KeaNode& entry, KeaNode& owner,
                                          const ipam::Prefix& prefix) {
+  if (parse_kea_prefix(entry.text_of("subnet")) == prefix) return;
   const auto has_foreign_router = [&prefix](const KeaNode* option) {
     return std::ranges::any_of(kea_option_values(*option, true), [&prefix](const auto& text) {
       const auto address = ipam::parse_address(text);
@@ -226,13 +298,12 @@ void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned)
   for (const KeaNode* const option : kea_elements(planned, "option-data")) {
     if (!is_router_option(option)) continue;
     const auto own = std::ranges::find_if(options, is_router_option);
-    if (own == options.end()) {
+    const std::string gateway = option->text_of("data");
+    if (own != options.end()) {
+      if (!lists_gateway(*own, gateway)) warn_of_difference("router", "the gateway");
+    } else if (!inherits_gateway(facts_.outer_levels, gateway)) {
       options.push_back(option);
-      continue;
     }
-    const std::vector<std::string> routers = kea_option_values(**own, true);
-    if (std::ranges::count(routers, option->text_of("data")) == 0)
-      warn_of_difference("router", "the gateway");
   }
   const std::vector<KeaSetting> own_settings = kea_settings_of(subnet);
   for (const KeaSetting& setting : kea_settings_of(planned)) {
@@ -240,33 +311,22 @@ void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned)
     if (own != own_settings.end()) {
       if (own->value != setting.value)
         warn_of_difference(setting.kind->kea_name, setting.kind->key);
-    } else if (setting.kind->option_code.empty()) {
-      subnet.children.push_back(setting.node);
-    } else {
-      options.push_back(setting.node);
+    } else if (!inherits_setting(facts_.outer_levels, setting)) {
+      (setting.kind->option_code.empty() ? subnet.children : options).push_back(setting.node);
     }
   }
   if (options.size() > own_count)
     put_kea_member(subnet, make_list("option-data", std::move(options)));
 }
 
-// Copies client classes from the pools of the base file's `entry` to the pools of the `planned`
-// subnet. A planned pool gets the classes of the base pools that it overlaps. If it overlaps none,
-// it gets the classes of all the entry's pools. Moving or splitting a restricted pool therefore
-// never opens it to all clients.
-SubnetMerger::Merged SubnetMerger::merge_pools(const KeaNode& entry, const KeaNode& planned) {
+// Copies the settings of the pools of the base file's `entry` to the pools of the `planned`
+// subnet. A planned pool gets the settings of the base pools that it overlaps. If it overlaps none,
+// all the entry's pools count. Moving or splitting a restricted pool therefore never opens it to
+// all clients.
+base::Result<KeaNodes, std::string> SubnetMerger::merge_pools(const KeaNode& entry,
+                                                              const KeaNode& planned,
+                                                              const ipam::Prefix& prefix) {
   const KeaNodes own_pools = kea_elements(entry, "pools");
-  std::set<std::string> lost;
-  for (const KeaNode* const pool : own_pools)
-    for (const KeaNode* const member : pool->children)
-      if (is_filled(member) && !is_class_member(member) &&
-          !is_one_of(member->key, {"pool", "comment", "user-context"}))
-        lost.insert(member->key);
-  if (!lost.empty())
-    warn(entry, fmt::format("has pools with settings that are left out ({}). Move them to the "
-                            "subnet or to a client class",
-                            fmt::join(lost, ", ")));
-
   KeaNodes pools = kea_elements(planned, "pools");
   for (const KeaNode*& pool : pools) {
     const auto range = parse_kea_pool(pool->text_of("pool"));
@@ -283,23 +343,127 @@ SubnetMerger::Merged SubnetMerger::merge_pools(const KeaNode& entry, const KeaNo
                                                  "Change the entry's pools to match the plan",
                                                  pool->text_of("pool"))));
     KeaNode merged = *pool;
-    for (const KeaNode* const source : sources)
-      for (const KeaNode* const member : source->children)
-        if (is_class_member(member)) put_kea_member(merged, member);
+    for (const KeaNode* const source : sources) {
+      for (const KeaNode* const member : source->children) {
+        if (member->key == "pool" || !is_filled(member)) continue;
+        if (facts_.uses_rules_of_1_6 && !is_class_member(member)) continue;
+        const auto has_it = [member](const KeaNode* other) {
+          return std::ranges::any_of(other->children, [member](const KeaNode* one) {
+            return are_equal_kea_nodes(one, member);
+          });
+        };
+        if (is_class_member(member) || std::ranges::all_of(sources, has_it))
+          put_kea_member(merged, member);
+        else if (!is_note_member(member))
+          warn(entry, fmt::format("has pools with different settings, of which the planned pool {} "
+                                  "gets only the common ones. Change the entry's pools to match "
+                                  "the plan", pool->text_of("pool")));
+      }
+    }
+    drop_outdated_options(entry, merged, prefix);
     pool = make(std::move(merged));
   }
-  return make_list("pools", std::move(pools));
+  return pools;
+}
+
+// Kea also sends a pool's options to the hosts inside it, but the export splits pools around hosts.
+// Each such host of the base file therefore gets a pool of its one address, which Kea leases to
+// nobody else.
+void SubnetMerger::add_pools_of_hosts(KeaNodes& pools, const KeaNode& entry, const KeaNodes& hosts,
+                                      const ipam::Prefix& prefix) {
+  const auto ignores_hosts_in_pools = [](const KeaNode* level) {
+    return level->text_of("reservations-out-of-pool") == "true" ||
+           level->text_of("reservation-mode") == "out-of-pool";
+  };
+  const auto affects_hosts = [](const KeaNode* member) {
+    return is_filled(member) && !is_note_member(member) && !restricts_clients(member->key) &&
+           !is_one_of(member->key, {"pool", "pool-id"});
+  };
+  const auto addresses_of = [](const KeaNodes& list) {
+    std::set<ipam::Address> addresses;
+    for (const KeaNode* const host : list)
+      if (const auto ip = ipam::parse_address(host->text_of("ip-address"))) addresses.insert(*ip);
+    return addresses;
+  };
+  if (ignores_hosts_in_pools(&entry) ||
+      std::ranges::any_of(facts_.outer_levels, ignores_hosts_in_pools))
+    return;
+  const std::set<ipam::Address> served = addresses_of(hosts);
+  const std::set<ipam::Address> own = addresses_of(kea_elements(entry, "reservations"));
+  for (const KeaNode* const source : kea_elements(entry, "pools")) {
+    const auto range = parse_kea_pool(source->text_of("pool"));
+    if (!range || std::ranges::none_of(source->children, affects_hosts)) continue;
+    for (auto ip = own.lower_bound(range->first); ip != own.end() && *ip <= range->last; ++ip) {
+      if (!served.contains(*ip)) continue;
+      KeaNode pool = *source;
+      put_kea_member(pool, make_string("pool", fmt::format("{0} - {0}", ipam::to_string(*ip))));
+      drop_outdated_options(entry, pool, prefix);
+      pools.push_back(make(std::move(pool)));
+    }
+  }
+}
+
+// Returns the host for the allocation that has the unexported identifier of `own`, if its address
+// is not yet `taken` by another host.
+std::optional<KeaNode> SubnetMerger::identified_host(const KeaNode& own, const ipam::Prefix& prefix,
+                                                     std::set<std::string>& taken) {
+  const auto identifier = unexported_identifier_of(own);
+  if (!identifier) return std::nullopt;
+  for (auto [one, end] = facts_.allocations.equal_range(*identifier); one != end; ++one) {
+    const MergeFacts::Allocation& allocation = one->second;
+    const std::string address = ipam::to_string(allocation.address);
+    if (!prefix.contains(allocation.address) || !taken.insert(address).second) continue;
+    KeaNode host{.kind = KeaNode::Kind::map};
+    for (const KeaNode* const member : own.children)
+      if (is_host_identifier(member->key) || (is_boot_member(member) && is_host_setting(member)))
+        put_kea_member(host, member);
+    put_kea_member(host, make_string("ip-address", address));
+    if (transfer::dhcp::is_safe_hostname(allocation.hostname))
+      put_kea_member(host, make_string("hostname", allocation.hostname));
+    return host;
+  }
+  return std::nullopt;
+}
+
+// Copies the settings of the base file's host `own` to a `host` of the `planned` subnet. A name or
+// a boot setting is copied only if the address plan agrees with it or cannot express it.
+void SubnetMerger::copy_host_settings(KeaNode& host, const KeaNode& own,
+                                      const KeaNode& planned) const {
+  for (const KeaNode* const member : own.children)
+    if (is_host_setting(member) && !is_boot_member(member)) put_kea_member(host, member);
+  if (facts_.uses_rules_of_1_6) return;
+  // A host's value overrides that of a client class, whereas the same value in the subnet does not.
+  for (const KeaSetting& setting : kea_settings_of(own)) {
+    const KeaNode* const member = setting.node;
+    if (is_boot_member(member) && is_host_setting(member) && host.text_of(member->key).empty() &&
+        (!setting.value || member->text == planned.text_of(member->key)))
+      put_kea_member(host, member);
+  }
+  const std::string name = host.text_of("hostname");
+  for (const KeaNode* const member : own.children) {
+    // A final dot keeps Kea from appending its qualifying suffix.
+    const bool is_kept_name = member->key == "hostname" &&
+                              (name.empty() ? !transfer::dhcp::is_safe_hostname(member->text)
+                                            : member->text == name + '.');
+    if (is_filled(member) && (is_kept_name || is_note_member(member))) put_kea_member(host, member);
+  }
+  // The import also takes a name from the option host-name, which "hostname" would override.
+  for (const KeaNode* const option : kea_elements(own, "option-data"))
+    if (is_kea_option(*option, "host-name", "12") && option->text_of("data") == name &&
+        own.text_of("hostname").empty())
+      std::erase_if(host.children, [](const KeaNode* member) { return member->key == "hostname"; });
 }
 
 // Merges the hosts of a base file entry into the planned hosts, which keep the settings that ipam
 // does not manage. An address from the base file is never kept, because the address plan may have
 // given it to another host.
-const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned,
-                                         const ipam::Prefix& prefix) {
+KeaNodes SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned,
+                                   const ipam::Prefix& prefix) {
   KeaNodes hosts = kea_elements(planned, "reservations");
   std::map<std::string, std::size_t> index_by_mac;
   for (std::size_t i = 0; i < hosts.size(); ++i) index_by_mac[hosts[i]->text_of("hw-address")] = i;
-  std::set<std::string> lost;
+  std::set<std::string> taken;
+  for (const KeaNode* const host : hosts) taken.insert(host->text_of("ip-address"));
   std::vector<std::string> unserved;
   for (const KeaNode* const own : kea_elements(entry, "reservations")) {
     const auto mac = ipam::parse_mac(own->text_of("hw-address"));
@@ -307,7 +471,12 @@ const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& pl
     const bool has_address = !is_one_of(own->text_of("ip-address"), {"", "0.0.0.0"});
     const bool is_planned = match != index_by_mac.end();
     const std::string identifier = identifier_of_host(*own);
-    if (!is_planned && !is_blocked_host(own) && (has_address || identifier.empty())) {
+    std::optional<KeaNode> host;
+    if (is_planned)
+      host = *hosts[match->second];
+    else if (has_address)
+      host = identified_host(*own, prefix, taken);
+    if (!host && !is_blocked_host(own) && (has_address || identifier.empty())) {
       // A host with a MAC address was released, moved or replaced on purpose, so it is reported
       // only if it leaves settings behind.
       std::vector<std::string> keys;
@@ -319,34 +488,29 @@ const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& pl
         unserved.push_back(identifier);
       continue;
     }
-    KeaNode host = is_planned ? *hosts[match->second] : KeaNode{.kind = KeaNode::Kind::map};
-    for (const KeaNode* const member : own->children) {
-      const std::string& key = member->key;
-      if (is_planned ? !is_host_setting(member) : !is_filled(member) || key == "ip-address")
-        continue;
-      if (!is_planned || !is_boot_member(member))
-        put_kea_member(host, member);
-      else if (member->text != (host.text_of(key).empty() ? planned : host).text_of(key))
-        lost.insert(key);
+    if (host) {
+      copy_host_settings(*host, *own, planned);
+    } else {
+      host = KeaNode{.kind = KeaNode::Kind::map};
+      for (const KeaNode* const member : own->children)
+        if (is_filled(member) && member->key != "ip-address") put_kea_member(*host, member);
     }
-    if (parse_kea_prefix(entry.text_of("subnet")) != prefix)
-      drop_outdated_options(entry, host, prefix);
-    (is_planned ? hosts[match->second] : hosts.emplace_back()) = make(std::move(host));
+    drop_outdated_options(entry, *host, prefix);
+    (is_planned ? hosts[match->second] : hosts.emplace_back()) = make(*std::move(host));
   }
-  if (!lost.empty())
-    warn(entry, fmt::format("has hosts with settings that are left out ({}). Move them to the "
-                            "address plan or to a client class",
-                            fmt::join(lost, ", ")));
   if (const std::size_t count = unserved.size(); count > 0) {
     constexpr std::size_t named_hosts_max = 5;
     unserved.resize(std::min(count, named_hosts_max));
     warn(entry, fmt::format("has hosts that are left out, because the subnet has no allocation "
-                            "with their MAC address: {} ({} in all). Give each an allocation with "
-                            "a MAC address, and make that its hw-address in the base file, or "
-                            "remove it there",
+                            "with their identifier: {} ({} in all). Make each host's hw-address in "
+                            "the base file the MAC address of its allocation, or remove the host",
                             fmt::join(unserved, ", "), count));
   }
-  return make_list("reservations", std::move(hosts));
+  return hosts;
+}
+
+const KeaNode* SubnetMerger::make_string(std::string_view key, std::string text) {
+  return make({.kind = KeaNode::Kind::string, .key = std::string(key), .text = std::move(text)});
 }
 
 const KeaNode* SubnetMerger::make_list(std::string_view key, KeaNodes elements) {

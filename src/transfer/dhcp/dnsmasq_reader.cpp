@@ -165,28 +165,12 @@ class DnsmasqParser {
     if (std::ranges::count(line.values, "ignore") > 0)
       findings_.warn(number, "dnsmasq ignores this host, but its address was imported: release "
                              "the address if it is not in use");
-    for (const std::string& address : addresses)
-      if (address.find(':') == std::string::npos) warn_of_losses(address, macs, settings, number);
     const Host host{.name = hostname,
                     .identifiers = macs,
                     .description = line.comment,
                     .kind = Host::Kind::declaration,
                     .metadata = {{"dnsmasq", settings}}};
     for (const std::string& text : addresses) add_host(host, text, number);
-  }
-
-  void warn_of_losses(const std::string& address, const std::string& macs,
-                      const std::string& settings, std::uint64_t number) {
-    const DnsmasqSettings split = split_dnsmasq_settings(settings);
-    const char* const remedy = split.loses_tags
-                                   ? "set each tag with a line dhcp-mac=set:TAG,MAC instead"
-                                   : "check that its MAC address identifies the host";
-    if (macs.empty())
-      findings_.warn(number, fmt::format("{} has no MAC address, so `ipam dhcp sync` would leave "
-                                         "the host out: add one to its allocation", address));
-    else if (!split.lost.empty())
-      findings_.warn(number, fmt::format("`ipam dhcp sync` would leave out {} of {}: {}",
-                                         split.lost, address, remedy));
   }
 
   void add_host(Host host, const std::string& text, std::uint64_t number) {

@@ -151,7 +151,13 @@ class KeaConfiguration {
   void take_settings(const KeaNode& node, Level& level) {
     if (!level.is_ipv4) return;
     const std::set<Setting> of_classes = options_of_kea_classes(node);
-    for (const KeaSetting& found : kea_settings_of(node)) {
+    const std::vector<KeaSetting> own = kea_settings_of(node);
+    // Kea 3 allows an option once for each class. A copy of one value would override the others.
+    std::set<Setting> unrepresentable;
+    for (const KeaSetting& found : own)
+      if (!found.value) unrepresentable.insert(found.kind->setting);
+    for (KeaSetting found : own) {
+      if (unrepresentable.contains(found.kind->setting)) found.value.reset();
       if (level.rank == RouterRank::of_client && !found.kind->applies_to_hosts) continue;
       if (of_classes.contains(found.kind->setting)) continue;
       level.settings[found.kind->setting] = found.value.value_or("");
@@ -165,23 +171,6 @@ class KeaConfiguration {
   void read_group(const KeaNode& node, Level level, std::initializer_list<std::string_view> known) {
     if (has_kea_subnets(node)) take_settings(node, level);
     read_level(node, level, known);
-  }
-
-  void warn_if_restriction(const KeaNode& member, std::string_view owner) {
-    if (!restricts_clients(member.key) || (member.text.empty() && member.children.empty())) return;
-    findings_.warn(at(member),
-                   fmt::format("the {} of a {} was not imported, so an export would serve every "
-                               "client: keep the setting in the --base file of `ipam dhcp sync`",
-                               member.key, owner));
-  }
-
-  // Each kind of setting is reported once, because thousands of hosts may have it.
-  void warn_of_host_setting(const KeaNode& member, const Level& level) {
-    if (!level.is_ipv4 || !level.subnet || (member.text.empty() && member.children.empty())) return;
-    if (!is_one_of(member.key, {"option-data", "client-classes", "server-hostname"})) return;
-    if (!host_settings_.insert(member.key).second) return;
-    findings_.warn(at(member), fmt::format("hosts keep their own {} only if they are in the --base "
-                                           "file of `ipam dhcp sync`", member.key));
   }
 
   // Reads the members of a server, a shared network or a subnet. The members named in `known` are
@@ -218,8 +207,6 @@ class KeaConfiguration {
   void read_other(const KeaNode& member, const Level& level) {
     const std::string& key = member.key;
     if (!stored_.contains(&member)) findings_.ignore(setting_name(key));
-    if (level.is_ipv4 && level.rank != RouterRank::of_server)
-      warn_if_restriction(member, level.subnet ? "subnet" : "shared network");
     if (is_one_of(key, {"hosts-database", "hosts-databases", "config-control"}) &&
         !member.children.empty())
       findings_.warn(at(member), fmt::format("the subnets or reservations in the database of {} "
@@ -277,7 +264,6 @@ class KeaConfiguration {
     for (const KeaNode* member : node.children) {
       if (is_one_of(member->key, {"pool", "option-data"})) continue;
       findings_.ignore(setting_name(member->key) + " of a pool");
-      if (level.is_ipv4) warn_if_restriction(*member, "pool");
     }
   }
 
@@ -311,14 +297,12 @@ class KeaConfiguration {
           add_delegation(*prefix, prefix->text, "prefixes of a host");
       } else if (key == "option-data") {
         read_options(*member, level, "option-data of a host");
-        warn_of_host_setting(*member, level);
         for (const KeaNode* option : member->children)
           if (hostname.empty() && is_option(*option, level, "host-name", "12"))
             hostname = option->text_of("data");
       } else if (!is_one_of(key, {"hostname", "comment", "user-context"}) &&
                  !stored_.contains(member)) {
         findings_.ignore(setting_name(key) + " of a host");
-        warn_of_host_setting(*member, level);
         note_skipped(*member, setting_name(key) + " of a host");
       }
     }
@@ -392,7 +376,6 @@ class KeaConfiguration {
   Inventory inventory_;
   Includes includes_;
   std::string text_;
-  std::set<std::string> host_settings_;  // The keys that have caused a warning.
   std::set<const KeaNode*> stored_;  // The members and options that became DHCP settings.
 };
 

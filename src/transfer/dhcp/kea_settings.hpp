@@ -1,6 +1,5 @@
-// Finds two kinds of settings in a Kea configuration: DHCP settings that ipam can store as
-// metadata, and settings that restrict a subnet or pool to certain clients. Both the import and
-// `ipam dhcp sync --base` use these functions. This code does no I/O.
+// Finds the DHCP settings of a Kea configuration that ipam can store as metadata. Both the import
+// and `ipam dhcp sync --base` use these functions. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -31,10 +30,5 @@ struct KeaSetting {
 // Returns the settings that a server, shared network, subnet, class or host defines directly,
 // without inherited settings.
 std::vector<KeaSetting> kea_settings_of(const KeaNode& owner);
-
-// Returns whether a member with this key admits only some clients to a subnet or a pool.
-inline bool restricts_clients(std::string_view key) {
-  return key == "client-class" || key == "client-classes";
-}
 
 }  // namespace transfer::dhcp

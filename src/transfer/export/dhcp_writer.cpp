@@ -31,15 +31,6 @@ std::string dotted_quad(std::uint64_t number) {
   return ipam::to_string(ipam::Address{ipam::Family::ipv4, number});
 }
 
-// Returns whether the hostname can be written to the file. dnsmasq would misread "ignore" as an
-// instruction, "12h" and "infinite" as lease times, and "10.0.0.9" as an address. The same rule
-// applies to Kea and dhcpd, so that a host has the same name in every format.
-bool is_safe_hostname(std::string_view name) {
-  const std::string label = base::lower_case(name.substr(0, name.find('.')));
-  return !label.empty() && label.front() >= 'a' && label.front() <= 'z' && label != "ignore" &&
-         label != "infinite" && is_domain_name(name);
-}
-
 void write_setting_problems(std::string& out, const std::vector<OwnSettings::Problem>& problems,
                             std::string_view owner) {
   for (const auto& [key, reason] : problems)
@@ -87,6 +78,14 @@ void write_subnet_settings(std::string& out, const Settings& settings,
 }
 
 }  // namespace
+
+bool is_safe_hostname(std::string_view name) {
+  if (!is_domain_name(name)) return false;
+  const std::string label = base::lower_case(name.substr(0, name.find('.')));
+  if (label.empty()) return false;
+  if (base::is_digit(label.front())) return !is_lease_time(label);
+  return label.front() >= 'a' && label.front() <= 'z' && label != "ignore" && label != "infinite";
+}
 
 void ExportWriter::end_rehearsal() {
   ASSERT(is_rehearsal_ && used_.empty());
@@ -221,13 +220,6 @@ std::optional<ipam::Address> ExportWriter::next_in_pool(ipam::U128 from) const {
 
 void ExportWriter::add_used(Number first, std::uint64_t id, Used used) {
   const bool is_in_pool = pool_address_from(first) <= used.last;
-  if (is_in_pool && format_ == ExportFormat::dhcpd) {
-    used.mac.clear();
-    used.problem = fmt::format(
-        "it is in {} inside a pool, so dhcpd could lease it to another client. Change the range in "
-        "dhcpd's configuration and the pool in ipam to exclude it",
-        id == quarantine_id ? "quarantine" : "use");
-  }
   if (!is_in_pool && used.mac.empty() && used.problem.empty()) return;
   if (!used.mac.empty()) {
     const Holder holder{ipam::AllocationId(id), first};
@@ -281,10 +273,21 @@ void ExportWriter::check_next(std::string& out) {
                                  "them or change its MAC address", dotted_quad(oldest.address));
   }
   cursor_ = std::max(cursor_, used.last + 1);
-  if (used.problem.empty()) return;
-  used.mac.clear();
-  out += fmt::format("{}{}{}: {}.\n", left_out_comment, dotted_quad(first),
-                     used.last == first ? "" : "-" + dotted_quad(used.last), used.problem);
+  const bool is_exposed = format_ == ExportFormat::dhcpd && pool_address_from(first) <= used.last;
+  if (used.problem.empty() && !is_exposed) return;
+  const std::string addresses =
+      dotted_quad(first) + (used.last == first ? "" : "-" + dotted_quad(used.last));
+  if (!used.problem.empty()) {
+    used.mac.clear();
+    out += fmt::format("{}{}: {}.\n", left_out_comment, addresses, used.problem);
+  }
+  // A host inside a pool is still written, because omitting it would not protect its address.
+  if (is_exposed)
+    out += fmt::format("{}{}{}: it is in {} inside a pool, so dhcpd could lease it to another "
+                       "client. Change the range in dhcpd's configuration and the pool in ipam to "
+                       "exclude it.\n",
+                       left_out_comment, used.mac.empty() ? "" : "the protection of ", addresses,
+                       id == quarantine_id ? "quarantine" : "use");
 }
 
 // Writes the next part of a pool. Pools are split so that they exclude all addresses in use.

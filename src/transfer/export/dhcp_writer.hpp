@@ -25,6 +25,11 @@ inline constexpr std::string_view dhcp_tag = ipam::dhcp_pool_tag;
 // The prefix of the comment lines that report an address or a setting which could not be exported.
 inline constexpr std::string_view left_out_comment = "# left out: ";
 
+// Returns whether the hostname can be written to the file. dnsmasq would misread "ignore" as an
+// instruction, "12h" and "infinite" as lease times, and "10.0.0.9" as an address. The same rule
+// applies to Kea and dhcpd, so that a host has the same name in every format.
+bool is_safe_hostname(std::string_view name);
+
 class ExportWriter {
  public:
   // REQUIRES: is_dhcp_format(format).

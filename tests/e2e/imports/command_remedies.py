@@ -45,8 +45,6 @@ COMMANDS = [
             SET_GATEWAY, *NEXT, network='10.1.0.0/24'),
     Command('release the address', DNSMASQ + f'dhcp-host={MAC},10.1.0.1,ignore\n',
             'release 10.1.0.1', SERVED, MAC),
-    Command('add one to its allocation', DNSMASQ + 'dhcp-host=a,10.1.0.9\n',
-            f'allocation edit 10.1.0.9 --mac {MAC}', SERVED, result='10.1.0.9'),
     Command('Add the tag', DNSMASQ + f'dhcp-host={MAC},10.1.0.9\n',
             'network edit 10.1.0.0/24 --add-tag dhcp', SERVED, result=MAC, network='10.1.0.0/24'),
     Command('allocate or reserve the full', SUFFIX, 'allocate fd00::1', *NEXT_IPV6),

@@ -15,29 +15,9 @@ from imports.moved_ranges import import_cloud, next_subnet
 from imports.reader_remedies import DNSMASQ
 from imports.repeating import UPDATE, Plan, check_has
 from netbox import netbox
-from network_services.dhcp import kea_subnets, mac
-from network_services.dhcp_settings import start_migration
+from network_services.dhcp import mac
 
 PEERS = Path(ROOT, 'tests/data/peers')
-
-
-@test()
-def remedies_by_base_file_keep_the_settings_of_kea(env: Environment) -> None:
-    lab, sync = start_migration(env, {
-        'pools': [{'pool': '10.77.0.100 - 10.77.0.199', 'client-class': 'KNOWN'}],
-        'reservations': [{'hw-address': mac(1), 'ip-address': '10.77.0.11',
-                          'client-classes': ['printers'], 'server-hostname': 'boot.test',
-                          'option-data': [{'name': 'root-path', 'data': '/diskless'}]}]})
-    check_has(env.ipam('import', 'former.conf', *UPDATE).stdout,
-              'keep the setting in the --base file', 'only if they are in the --base file')
-    settings = 'KNOWN', 'printers', 'boot.test', '/diskless'
-    env.ipam(*(word for word in sync if word not in ('--base', 'base.json')))
-    check_equal([one for one in settings if one in lab.read(lab.file)], [], 'without --base')
-    lab.write(lab.file, lab.read('base.json'))  # This restores the former subnet ID.
-    env.ipam(*sync)
-    check(lab.read(lab.file) != lab.read('base.json'), 'no file was generated')
-    lab.start_kea()
-    check_has(json.dumps(kea_subnets()), *settings)
 
 
 @test()

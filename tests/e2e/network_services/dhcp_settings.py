@@ -181,8 +181,6 @@ def dhcp_hosts_keep_their_own_options_in_kea(env: Environment) -> None:
         'pools': [{'pool': '10.77.0.100/32'}],
         'reservations': [{'hw-address': mac(11), 'ip-address': '10.77.0.11', **own},
                          {'hw-address': mac(12), **own}]})
-    preview = env.ipam('import', 'former.conf', '--dry-run', '--on-conflict', 'skip')
-    check('own option-data' in preview.stdout + preview.stderr, 'the preview omits the options')
     check('left out' not in env.ipam(*sync).stderr, 'a setting was left out')
     lab.start_kea()
     says(env.ipam(*sync), 'up to date')
@@ -203,10 +201,7 @@ def dhcp_hosts_keep_their_own_options_in_dnsmasq(env: Environment) -> None:
                              f'dhcp-host={mac(12)},id:till,10.77.0.12\n'
                              f'dhcp-host={mac(13)},10.77.0.13,ignore\n'
                              'dhcp-host=laptop,10.77.0.14\n')
-    imported = env.ipam('import', 'former.conf', '--strict')
-    for loss in ('id:till of 10.77.0.12', '10.77.0.14 has no MAC address',
-                 'set:camera of 10.77.0.11: set each tag with a line dhcp-mac='):
-        check(loss in imported.stdout + imported.stderr, f'the import omits "{loss}"')
+    env.ipam('import', 'former.conf', '--strict')
     add_host(client, 15, metadata={'dnsmasq': f'10.77.0.11,{mac(16)},set:a #b,name'})
     lab.write(lab.file, env.ipam('export', '--format', 'dnsmasq').stdout)
     check(f'\n{mac(15)},10.77.0.15\n' in lab.read(lab.file), 'unknown values were exported')

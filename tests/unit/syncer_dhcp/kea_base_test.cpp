@@ -15,13 +15,14 @@ constexpr std::string_view one_planned_subnet = R"([{"id": 1, "subnet": "10.0.0.
     "pools": [{"pool": "10.0.0.8 - 10.0.0.9"}], "reservations": []}])";
 
 base::Result<MergedSubnets, std::string> merged_with(
-    const std::string& base_text, std::string_view exported = one_planned_subnet) {
-  return merge_with_base(exported, "base",
-                         [&](std::string_view path) -> base::Result<std::string, std::string> {
-                           if (path == "base") return base_text;
-                           if (path == "more") return std::string(R"({"subnet": "10.9.0.0/24"})");
-                           return base::fail(std::string("missing"));
-                         });
+    const std::string& base_text, std::string_view exported = one_planned_subnet,
+    const BaseContext& context = {}) {
+  const auto read = [&](std::string_view path) -> base::Result<std::string, std::string> {
+    if (path == "base") return base_text;
+    if (path == "more") return std::string(R"({"subnet": "10.9.0.0/24"})");
+    return base::fail(std::string("missing"));
+  };
+  return merge_with_base(exported, "base", read, context);
 }
 
 boost::json::value merged_part(const base::Result<MergedSubnets, std::string>& merged,
@@ -124,7 +125,10 @@ TEST_CASE("a planned pool keeps the client class of the base file, or the merge 
   const std::string far =
       R"({"pool": "10.0.0.64/26", "client-class": "KNOWN", "option-data": [1]})";
   CHECK(merged_part(with_pools(far), "/0/pools/0/client-class") == "KNOWN");
-  CHECK(merge_warns(with_pools(far), "left out (option-data)"));
+  CHECK(merged_part(with_pools(far), "/0/pools/0/option-data/0") == 1);
+  const auto mixed = with_pools(R"({"pool": "10.0.0.8/32", "option-data": [1]},)" + open);
+  CHECK(merged_part(mixed, "/0/pools/0").as_object().size() == 1);
+  CHECK(merge_warns(mixed, "gets only the common ones"));
   CHECK(merged_part(with_pools(far + "," + open), "/0/pools/0").as_object().size() == 1);
   CHECK_FALSE(with_pools(R"({"pool": "10.0.0.1-10.0.0.8", "client-class": "a"},)" + open).ok());
   CHECK_FALSE(with_pools(far + R"(, {"pool": "10.0.0.128/26"})").ok());
@@ -145,6 +149,28 @@ TEST_CASE("a host of the base file keeps its settings, but never its address") {
      "server-hostname": "boot"},
     {"hw-address": "02:00:00:00:00:02", "client-classes": ["DROP"]},
     {"client-id": "01:04", "client-classes": ["guest"]}])"));
-  CHECK(merge_warns(merged, "left out (boot-file-name)"));
   CHECK(merge_warns(merged, "02:00:00:00:00:03 with client-classes (1 in all)"));
+}
+
+TEST_CASE("a planned value is omitted only if the nearest outer level has it") {
+  const BaseContext context{boost::json::parse(R"({"valid-lifetime": 600, "next-server": "10.0.0.9",
+      "shared-networks": [{"subnet4": [], "next-server": "10.0.0.8"},
+                          {"subnet4": "ipam", "valid-lifetime": 900}]})")};
+  const auto merged = merged_with(
+      R"([{"subnet": "10.0.0.0/24"}])",
+      R"([{"subnet": "10.0.0.0/24", "valid-lifetime": 600, "next-server": "10.0.0.9"}])", context);
+  CHECK(merged_part(merged, "/0/valid-lifetime") == 600);
+  CHECK_FALSE(merged_part(merged, "/0").as_object().contains("next-server"));
+}
+
+TEST_CASE("the IDs that Kea counted are kept, unless other subnets would be renumbered") {
+  const std::string entries = R"([{"subnet": "10.9.0.0/24"}, {"subnet": "10.0.0.0/24"}])";
+  BaseContext context{boost::json::parse(R"({"subnet4": "ipam"})"), "base"};
+  CHECK(merged_part(merged_with(entries, one_planned_subnet, context), "/0/id") == 2);
+  CHECK(merged_part(merged_with(entries, one_planned_subnet, context), "/1/id") == 1);
+  context.configured.as_object()["shared-networks"] =
+      boost::json::parse(R"([{"subnet4": [{"subnet": "10.5.0.0/24"}]}])");
+  const auto refused = merged_with(entries, one_planned_subnet, context);
+  CHECK(refused.error().ends_with("1 for 10.9.0.0/24, 2 for 10.0.0.0/24, 3 for 10.5.0.0/24"));
+  CHECK(merged_with(R"([{"id": 2, "subnet": "10.0.0.0/24"}])", one_planned_subnet, context).ok());
 }

@@ -60,16 +60,9 @@ TEST_CASE("Kea: an IPv6 subnet gets no DHCP settings") {
   CHECK(all.ignored == std::vector<Ignored>{{"valid-lifetime", 1}});
 }
 
-TEST_CASE("Kea: a client class that restricts a subnet or a pool gets a warning") {
-  Reader reader(Format::kea);
-  reader.feed(R"({"Dhcp4": {"client-classes": [{"name": "staff"}],
-    "subnet4": [{"subnet": "10.0.0.0/24", "client-classes": ["staff"],
-      "pools": [{"pool": "10.0.0.128/26", "client-class": "KNOWN"}]}]}})");
-  reader.finish();
-  const auto& warnings = reader.findings().warnings();
-  REQUIRE(warnings.size() == 2);
-  CHECK(warnings[0].text.starts_with("the client-classes of a subnet was not imported"));
-  CHECK(warnings[1].text.starts_with("the client-class of a pool was not imported"));
-  CHECK(std::ranges::count(reader.findings().ignored(), "client-class of a pool", &Ignored::kind) ==
-        1);
+TEST_CASE("Kea: an option that also has a value for a class is not copied to subnets") {
+  const Read all = read(Format::kea, R"({"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}],
+    "option-data": [{"code": 6, "data": "10.9.0.2", "client-classes": ["phones"]},
+                    {"code": 6, "data": "10.9.0.1"}]}})");
+  CHECK(imported_kea_metadata<NetworkRow>(all, 0).empty());
 }
