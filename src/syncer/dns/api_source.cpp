@@ -7,6 +7,7 @@
 #include "base/try.hpp"
 #include "cli/common/arguments.hpp"
 #include "client/json.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "syncer/dns/plan_json.hpp"
 #include "syncer/follow/refusal.hpp"
 #include "syncer/follow/required_fields.hpp"
@@ -174,6 +175,14 @@ base::Result<std::optional<Allocation>, SourceError> ApiSource::latest(std::uint
   auto allocation = read_allocation(client::parse_or_null(response->body));
   if (!allocation) return base::fail(malformed_response());
   return allocation;
+}
+
+base::Result<bool, SourceError> ApiSource::is_in_pool(std::uint64_t vrf, std::string_view ip) {
+  const cli::Query query = {{"vrf", fmt::format("vrf-{}", vrf)}, {"limit", "1"}};
+  TRY(const auto page, get(fmt::format("/addresses/{}", ip), query));
+  return std::ranges::any_of(
+      client::elements_of(client::member(client::member(page.body, "reservation"), "tags")),
+      [](const boost::json::value& tag) { return client::view_of(tag) == ipam::dhcp_pool_tag; });
 }
 
 base::Result<std::uint64_t, SourceError> ApiSource::probe(std::optional<std::uint64_t> revision) {

@@ -24,6 +24,7 @@ class ApiSource : public PlanSource {
   base::Result<Plan, SourceError> current() override;
   base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override;
   base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) override;
+  base::Result<bool, SourceError> is_in_pool(std::uint64_t vrf, std::string_view ip) override;
   base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) override;
 
  private:

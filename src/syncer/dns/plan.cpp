@@ -59,6 +59,7 @@ std::optional<std::vector<HostChange>> Plan::apply(const Event& event) {
 }
 
 void Plan::put(const Allocation& allocation, std::vector<HostChange>* changes) {
+  track_unnamed(allocation);
   const auto network = networks_.find(allocation.network);
   std::optional<Host> host;
   if (network != networks_.end() && !allocation.hostname.empty())
@@ -76,6 +77,23 @@ void Plan::put(const Allocation& allocation, std::vector<HostChange>* changes) {
   by_address_.emplace(allocation.address, allocation.id);
   index(*host, true);
   allocations_.emplace(allocation.id, Entry{allocation, *std::move(host)});
+}
+
+void Plan::track_unnamed(const Allocation& allocation) {
+  if (const auto known = unnamed_.find(allocation.id); known != unnamed_.end()) {
+    unnamed_addresses_.erase(unnamed_addresses_.find(known->second));
+    unnamed_.erase(known);
+  }
+  if (!allocation.is_unnamed || allocation.is_lease || !networks_.contains(allocation.network) ||
+      transfer::dns::publication_of(allocation.settings.sync) != Publication::on)
+    return;
+  unnamed_.emplace(allocation.id, allocation.address);
+  unnamed_addresses_.insert(allocation.address);
+}
+
+bool Plan::has_unnamed_host_at(const ipam::Address& address) const {
+  return unnamed_addresses_.contains(address) && contains(address) &&
+         transfer::dns::publication_of(settings_of({.address = address}).sync) == Publication::on;
 }
 
 void Plan::index(const Host& host, bool is_added) {

@@ -102,6 +102,9 @@ class Plan {
   // Returns the allocation with this ID if it is active and has a hostname, and otherwise nullptr.
   const Allocation* find(std::uint64_t id) const;
   Ending ending_of(const Allocation& latest) const;
+  // Returns whether the address has a permanent allocation that would be published if it had a
+  // hostname.
+  bool has_unnamed_host_at(const ipam::Address& address) const;
 
  private:
   struct Entry {
@@ -111,6 +114,7 @@ class Plan {
 
   void erase_network(std::uint64_t id);
   void put(const Allocation& allocation, std::vector<HostChange>* changes);
+  void track_unnamed(const Allocation& allocation);
   void index(const Host& host, bool is_added);
   void refresh(const ipam::Prefix& prefix, std::vector<HostChange>& changes);
   Settings settings_of(const Allocation& allocation) const;
@@ -125,6 +129,9 @@ class Plan {
   std::map<ipam::Prefix, std::uint64_t> configured_;
   std::map<std::uint64_t, Entry> allocations_;  // The allocations that have a hostname, by ID.
   std::set<std::pair<ipam::Address, std::uint64_t>> by_address_;
+  // The permanent allocations without a hostname, except those that their own dns.sync excludes.
+  std::map<std::uint64_t, ipam::Address> unnamed_;
+  std::multiset<ipam::Address> unnamed_addresses_;
   // An index of hostnames and aliases with their allocation IDs. The names are reversed, so that
   // the names of one zone are adjacent.
   std::set<std::pair<std::string, std::uint64_t>> by_name_;
@@ -146,6 +153,8 @@ class PlanSource {
   // Returns the latest state of an allocation, even if it was released or has expired. Returns
   // nullopt if the server does not know the allocation.
   virtual base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) = 0;
+  // Returns whether the address is in a DHCP pool now.
+  virtual base::Result<bool, SourceError> is_in_pool(std::uint64_t vrf, std::string_view ip) = 0;
   // Returns the current revision if `revision` is nullopt. Otherwise checks that at() can read
   // `revision`, and returns that revision.
   virtual base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) = 0;

@@ -63,6 +63,7 @@ std::optional<Allocation> read_allocation(const boost::json::value& object) {
   if (!id || !network || !address || status.empty() || fields.error()) return std::nullopt;
   Allocation allocation{*id, *network, *address,
                         std::string(status == "allocated" ? hostname : ""), is_lease};
+  allocation.is_unnamed = status == "allocated" && hostname.empty();
   const boost::json::value& metadata = member(object, "metadata");
   if (metadata.is_null()) return allocation;
   allocation.read_metadata(json_string(object, "owner"), json_metadata(metadata));

@@ -62,7 +62,7 @@ class Synchronizer {
   PlanSource& source_;
   const Observer observer_;
   Backoff backoff_;
-  DeletedTargets deleted_;
+  DeletedTargets deleted_{source_};
   std::deque<ZoneSync> zones_;
   std::size_t turn_ = 0;
   std::optional<Plan> plan_;

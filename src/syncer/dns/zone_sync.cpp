@@ -294,17 +294,18 @@ void ZoneSync::preview(const Plan& plan, Now now) {
     scope_.find_rows(host, rows);
     for (const Row& row : rows) kept.emplace(row.record.name, row.record.value);
   });
+  report_dependents(plan);
   zone_->preview([&](const Row& row) {
     const Record& record = row.record;
     if (row.action == "unknown") {
       if (record.type == Type::cname || kept.contains({record.name, record.value})) return;
+      if (dependents_.is_unmanaged_name(record)) return;
       const auto address = record.type == Type::ptr ? transfer::pointer_address(record.name)
                                                     : ipam::parse_address(record.value);
       if (!address || !plan.contains(*address)) return;
     }
     report(row);
   });
-  report_dependents(plan);
   if (check_guard(now)) succeed(plan, now);
 }
 

@@ -41,6 +41,7 @@ struct Allocation {
   // The Kubernetes namespace if the allocation belongs to a pod, and otherwise nullopt. The string
   // can be empty.
   std::optional<std::string> pod_namespace = {};
+  bool is_unnamed = false;  // True if the allocation is active and has no hostname.
 
   // REQUIRES: `hostname` is set. `metadata` is as for Settings::read().
   void read_metadata(std::string_view owner, const auto& metadata) {

@@ -1,4 +1,6 @@
 """Tests what `ipam dns sync` reports about an existing zone and its hand-made records."""
+import re
+
 from harness import Environment, check, check_equal, test, wait_until
 from network_services.dns_servers import FORWARD, Bind, Sync, check_records
 from network_services.dns_sync import Plan
@@ -35,7 +37,9 @@ def dns_reports_records_that_lose_their_target(env: Environment) -> None:
     dns, plan, sync = start_site(env)
     first = sync.once()
     check_records(first['conflict'], set(), 'conflicts of the adoption')
-    check_records(first['unknown'], {(f'old.{FORWARD}', 'CNAME', f'gone.{FORWARD}')}, 'old faults')
+    check_records(first['unknown'], {(f'old.{FORWARD}', 'CNAME', f'gone.{FORWARD}'),
+                                     (f'smtp.{FORWARD}', 'A', '10.8.0.1'),
+                                     (f'intranet.{FORWARD}', 'A', '10.8.0.3')}, 'old faults')
 
     def check_broken(*records: tuple[str, str, str]) -> None:
         for mode in ('--dry-run', '--once'):
@@ -73,6 +77,52 @@ def dns_is_pending_until_dependent_records_are_corrected(env: Environment) -> No
     dns.update(f'delete wiki.{FORWARD} CNAME', f'add wiki.{FORWARD} 60 CNAME files.{FORWARD}.')
     reported('ok', 0)
     check_equal(process.log().count(f'wiki.{FORWARD}'), 1, 'reports of one record')
+
+
+@test()
+def dns_lists_names_that_will_not_follow_their_host(env: Environment) -> None:
+    dns = Bind(env, {FORWARD: 'printer A 10.8.0.1\nprinter AAAA fd00::1\nintranet A 10.8.0.2\n'
+                              'kept A 10.8.0.3\nleased A 10.8.0.4\nfree A 10.8.0.5\n'}).start()
+    plan = Plan(env, '10.8.0.0/24', 'fd00::/64')
+    for options in ((), ('-H', 'web'), ('--metadata', 'dns.sync=keep'), ('--ttl', '3600'), ()):
+        plan.run('allocate', '10.8.0.0/24', *options)
+    plan.run('release', '10.8.0.5')
+    plan.run('allocate', 'fd00::/64', '--ip', 'fd00::1')
+    sync = Sync(dns, plan.port)
+
+    def listed(output: str) -> list[str]:
+        return sorted(re.findall(r'unknown +(\w+).* will not follow', output))
+    preview = env.ipam(*sync.arguments('--dry-run')).stdout
+    check_equal(listed(preview), ['intranet', 'printer', 'printer'], 'names in the dry run')
+    check_equal(preview.count('intranet'), 1, 'rows of one record')
+    process = sync.start('--expect-every', '1', '--interval', '1')
+    wait_until('the service lists the names', lambda: listed(process.log()))
+    dns.update(f'add late.{FORWARD} 60 A 10.8.0.2')
+    wait_until('the zone is compared again', lambda: 'late' in listed(process.log()))
+    check_equal(listed(process.log()), ['intranet', 'late', 'printer', 'printer'], 'logged names')
+    wait_until('the service is ok', lambda: [('ok', [])] == [
+        (one['state'], one['messages']) for one in plan.client.get('/services').json()])
+
+    plan.run('allocation', 'edit', '10.8.0.1', '-H', 'printer')
+    wait_until('the record is adopted', lambda: re.search('adopt +printer', process.log()))
+    plan.run('move', '10.8.0.1', '--to', '10.8.0.60')
+    wait_until('the name follows',
+               lambda: (f'printer.{FORWARD}', 'A', '10.8.0.60') in dns.records())
+
+
+@test()
+def dns_accepts_generic_names_of_released_pool_addresses(env: Environment) -> None:
+    dns = Bind(env, {FORWARD: '$GENERATE 1-2 dhcp-$ A 10.8.0.$\n'}).start()
+    plan = Plan(env, '10.8.0.0/24')
+    plan.run('network', 'edit', '10.8.0.0/24', '--quarantine', '1d')
+    plan.run('reservation', 'add', '10.8.0.0/24', '10.8.0.1', '10.8.0.1', '-t', 'dhcp')
+    plan.run('reservation', 'add', '10.8.0.0/24', '10.8.0.2', '10.8.0.2')
+    plan.name({'10.8.0.1': 'kiosk', '10.8.0.2': 'switch'})
+    sync = Sync(dns, plan.port)
+    sync.once()
+    plan.release('10.8.0.1')
+    plan.release('10.8.0.2')
+    check_records(sync.once()['conflict'], {(f'dhcp-2.{FORWARD}', 'A', '10.8.0.2')}, 'conflicts')
 
 
 @test()

@@ -82,6 +82,11 @@ struct Ipam : PlanSource {
             machine.alias};
   }
 
+  base::Result<bool, SourceError> is_in_pool(std::uint64_t /*vrf*/,
+                                             std::string_view /*ip*/) override {
+    return false;  // The model's networks have no pools.
+  }
+
   void write(const Hosts& changes) {
     Hosts hosts = history.back();
     Event event{history.size()};
