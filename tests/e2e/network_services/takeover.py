@@ -1,11 +1,14 @@
 """Follows docs/connect/takeover.md in a running network, and checks its clients after each step."""
 import re
+import shlex
 import shutil
 from pathlib import Path
 from typing import Any
 
 from cli.standalone import complains
 from harness import Client, Environment, check, check_equal, test, wait_until
+from network_services.dns_servers import FORWARD, REVERSE, Bind, Sync
+from network_services.dns_sync import Plan
 from network_services.takeover_site import DHCP_CLIENT, DHCP_SERVERS, Record, Site, mac, on
 from operations.documents import read_document
 
@@ -13,7 +16,8 @@ COMMAND = re.compile(r".*<<'END'\n(?s:.*?)^END\n|.+\n", re.M)
 COMMANDS_MAX = 20
 ZONE_FILE = '/etc/bind/db.example.com'
 # The company has forgotten the PTR records of these hosts. The takeover adds nothing else.
-WITHOUT_PTR = {'gateway': '10.77.0.1', 'laptop': '10.77.0.21', 'camera': '10.77.0.22'}
+WITHOUT_PTR = {'gateway': '10.77.0.1', 'laptop': '10.77.0.21', 'camera': '10.77.0.22',
+               'phone': '10.78.0.20'}
 
 
 def get(path: str) -> Any:
@@ -37,7 +41,7 @@ def wait_for_service(kind: str, state: str, *words: str) -> None:
 def steps_in(site: Site, heading: str) -> list[tuple[str, str]]:
     """Returns each command ('sh') and edit ('diff') of a section, for the site's DHCP server."""
     text = read_document('docs/connect/takeover.md').split(f'\n## {heading}')[1].split('\n## ')[0]
-    text = re.sub(rf'^### (?!{site.server}).*?(?=^### |\Z)', '', text, flags=re.M | re.S)
+    text = re.sub(rf'^### (?!{site.server}|Resolve).*?(?=^### |\Z)', '', text, flags=re.M | re.S)
     text = text.replace(f'import {DHCP_SERVERS["Kea"][1]}', f'import {site.configuration}')
     return [(kind, step) for kind, block in re.findall(r'^```(\w+)\n(.*?)^```', text, re.M | re.S)
             for step in (COMMAND.findall(block) if kind == 'sh' else [block])]
@@ -45,7 +49,8 @@ def steps_in(site: Site, heading: str) -> list[tuple[str, str]]:
 
 def edit(site: Site, diff: str) -> None:
     """Applies each paragraph to the one file that it fits. `...` matches as much as possible."""
-    files = [Path(site.configuration), *Path('/etc/bind').glob('named.conf.*')]
+    files = [Path(site.configuration),
+             *(Path(f'/etc/bind/named.conf.{part}') for part in ('local', 'options'))]
     for hunk in diff.split('\n\n'):
         old, new = ('\n'.join(line[1:] for line in hunk.splitlines() if line[0] != other)
                     for other in '+-')
@@ -54,7 +59,30 @@ def edit(site: Site, diff: str) -> None:
                           if (found := pattern.search(file.read_text())))
         file.write_text(found.string.replace(found[0], new))
         if old.startswith('"subnet4"'):
-            Path('/etc/kea/base.json').write_text(found[0].partition(':')[2])
+            Path('/etc/kea/ipam.json').write_text(found[0].partition(':')[2])
+        elif old.startswith('host '):
+            Path('/etc/dhcp/ipam.conf').write_text(found[0])
+
+
+def resolve_differences(site: Site, dry_run: str) -> None:
+    """Follows the guide's table for the hosts whose settings ipam cannot express."""
+    command = shlex.split(dry_run)
+    file = Path(command[command.index('--file') + 1])
+    text = file.read_text()
+    done = site.env.run([*command[:-1], '--once'], expect=1)
+    check('10.77.0.22' in done.stdout + done.stderr, f'the camera is not named: {done}')
+    check_equal(file.read_text(), text, 'the file after the refusal')
+    if site.server == 'dhcpd':
+        own = camera = re.findall(r'^group .*?^}\n', text, re.M | re.S)[0]
+    else:
+        camera = re.findall(r'.*camera.*\n', text)[0]
+        own = f'dhcp-host={camera}dhcp-mac=set:phone,{mac(24)}\n'
+    file.write_text(text.replace(camera, '').replace('set:phone,', ''))
+    configuration = Path(site.configuration)
+    configuration.write_text(f'{configuration.read_text()}\n{own}')
+    site.env.ipam('allocation', 'edit', '10.77.0.22', '--metadata', 'dhcp.sync=off')
+    if site.server == 'dnsmasq':
+        site.machine.run_block('systemctl restart dnsmasq\n')
 
 
 def follow(site: Site, *headings: str) -> None:
@@ -65,6 +93,11 @@ def follow(site: Site, *headings: str) -> None:
             done = site.env.run(step.split(), expect=1)
             check(' 1 refused' in done.stdout and '192.0.2.80' in done.stdout + done.stderr,
                   f'only the external address may be refused: {done}')
+        elif step.startswith('ipam dhcp sync '):
+            if site.server != 'Kea':
+                resolve_differences(site, step)
+            shown = site.machine.run_block(step)
+            check('phone' in shown, f'the dry run omits the new hostname: {shown}')
         elif step.startswith('dig '):
             wait_until(step, lambda: 'revision=' in site.machine.run_block(step))
         else:
@@ -73,6 +106,8 @@ def follow(site: Site, *headings: str) -> None:
             wait_for_service(started[1], 'ok')
             if started[1] == 'dns':
                 site.records.update(*(records_of(*host) for host in WITHOUT_PTR.items()))
+            else:
+                site.leases['phone']['hostname'] = 'phone'
         site.check_service(step)
 
 
@@ -194,6 +229,14 @@ def move_server(site: Site) -> None:
     end_day(site, 'a moved server')
 
 
+def move_phone(site: Site) -> None:
+    """Only the zone had the phone's name."""
+    site.env.ipam('move', '10.78.0.20', '--to', '10.78.0.60')
+    site.records ^= records_of('phone', '10.78.0.20') | records_of('phone', '10.78.0.60')
+    del site.leases['phone']
+    site.check_service('a moved phone')
+
+
 def go_back(site: Site) -> None:
     follow(site, 'Go back')
     site.machine.run_block(f'systemctl disable --now ipam\nsystemctl restart {site.unit}\n')
@@ -222,7 +265,7 @@ def take_over(env: Environment, server: str) -> None:
     site.register('till')
     end_day(site, 'the takeover')
     check_equal(len(get('/observations?status=ok')), 11, 'recorded hosts that were seen')
-    for event in (add_printer, replace_laptop, rename_server, move_server, go_back):
+    for event in (add_printer, replace_laptop, rename_server, move_server, move_phone, go_back):
         event(site)
 
 
@@ -234,6 +277,35 @@ def takeover_of_kea_and_bind_disturbs_no_client(env: Environment) -> None:
 @test(400)
 def takeover_of_dnsmasq_and_bind_disturbs_no_client(env: Environment) -> None:
     take_over(env, 'dnsmasq')
+
+
+@test(400)
+def takeover_of_dhcpd_and_bind_disturbs_no_client(env: Environment) -> None:
+    site = Site(env, 'dhcpd')
+    follow(site, *'1234')
+    check('10.77.0.2' in (one['ip'] for one in get('/observations?status=ok')),
+          "the scan has missed the server's own address")
+    add_printer(site)
+
+
+@test()
+def takeover_of_a_second_domain_adopts_all_names(env: Environment) -> None:
+    lab = f'lab.{FORWARD}'
+    hosts = 'node A 10.8.0.1\nprinter A 10.8.0.2\n'
+    dns = Bind(env, {FORWARD: '', lab: hosts,
+                     REVERSE: f'1.0.8 PTR node.{lab}.\n2.0.8 PTR printer.{lab}.\n'}).start()
+    plan = Plan(env, '10.8.0.0/24')
+    Path(env.path('lab.zone')).write_text(f'$ORIGIN {lab}.\n{hosts}')
+    Path(env.path('dnsmasq.conf')).write_text(
+        f'dhcp-host={mac(1)},10.8.0.1,node\ndhcp-host={mac(2)},10.8.0.2\n')
+    for file in ('dnsmasq.conf', 'lab.zone', 'dnsmasq.conf'):
+        plan.run('import', file, '--on-conflict', 'update')
+    check_equal({host['hostname'] for host in plan.client.get('/allocations').json()},
+                {'node', f'printer.{lab}'}, 'hostnames')
+    plan.run('network', 'edit', '10.8.0.0/24', '--metadata', f'dns.domain={lab}')
+    report = Sync(dns, plan.port).once()
+    check_equal({action: len(rows) for action, rows in report.items() if rows}, {'adopt': 4},
+                'actions')
 
 
 @test()

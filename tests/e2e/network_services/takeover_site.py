@@ -18,7 +18,8 @@ SUBNETS = {'lan': '10.77.0', 'branch': '10.78.0'}
 # The unit, the configuration and the lease file of each DHCP server.
 DHCP_SERVERS = {
     'Kea': ('kea-dhcp4-server', '/etc/kea/kea-dhcp4.conf', '/var/lib/kea/kea-leases4.csv'),
-    'dnsmasq': ('dnsmasq', '/etc/dnsmasq.conf', '/var/lib/misc/dnsmasq.leases')}
+    'dnsmasq': ('dnsmasq', '/etc/dnsmasq.conf', '/var/lib/misc/dnsmasq.leases'),
+    'dhcpd': ('isc-dhcp-server', '/etc/dhcp/dhcpd.conf', '/var/lib/dhcp/dhcpd.leases')}
 # The bridge of each DHCP client, and the number in its MAC address.
 CLIENTS = {'printer': ('lan', 20), 'laptop': ('lan', 21), 'camera': ('lan', 22),
            'kiosk': ('lan', 23), 'phone': ('branch', 24), 'desk': ('lan', 30),
@@ -27,10 +28,17 @@ SCRIPTS = {
     # udhcpc passes the address and all options of a lease in the environment.
     '/usr/bin/on-lease': '[ "$1" = bound ] || exit 0\nenv\n'
                          'printf "address flush eth0\\naddress add $ip/24 dev eth0\\n" | ip -b -',
-    '/usr/bin/systemctl': '[ "$*" = "reload dnsmasq" ] && kill -HUP "$(cat /run/dnsmasq.pid)"'}
+    # This starts dhcpd again whenever it is killed, but not after an error.
+    '/usr/bin/run-dhcpd': "trap 'kill $!; wait; exit' TERM\ntouch /var/lib/dhcp/dhcpd.leases\n"
+                          'while :; do dhcpd -4 -d --no-pid lan & echo $! > /run/dhcpd.pid\n'
+                          'wait $!; [ $? != 1 ] || exit 1; done',
+    '/usr/bin/systemctl': 'case "$*" in "reload dnsmasq") kill -HUP "$(cat /run/dnsmasq.pid)";;\n'
+                          '"restart isc-dhcp-server") kill "$(cat /run/dhcpd.pid)";;\n'
+                          '*) exit 1;; esac'}
 DHCP_CLIENT = ('env -i PATH=/usr/sbin:/usr/bin busybox udhcpc -f -n -t 20 -T 1 -O mtu -O tftp '
                '-s /usr/bin/on-lease')
-DNSMASQ_UNIT = '[Service]\nExecStart=/usr/sbin/dnsmasq -k --log-facility=- -x /run/dnsmasq.pid\n'
+UNIT_COMMANDS = {'dnsmasq': '/usr/sbin/dnsmasq -k --log-facility=- -x /run/dnsmasq.pid',
+                 'isc-dhcp-server': '/usr/bin/run-dhcpd'}
 
 Lease = dict[str, str]
 Record = tuple[str, str, str]  # The name, the type and the value.
@@ -50,7 +58,7 @@ class Site:
     def __init__(self, env: Environment, server: str) -> None:
         self.env, self.server = env, server
         self.unit, self.configuration, self.lease_file = DHCP_SERVERS[server]
-        self.machine = Machine(env, 'kea-dhcp4', 'dnsmasq', 'busybox', 'nsupdate',
+        self.machine = Machine(env, 'kea-dhcp4', 'dnsmasq', 'dhcpd', 'busybox', 'nsupdate',
                                starts_bind=False)
         self.visitors = itertools.count(100)
         self._install_files()
@@ -77,7 +85,9 @@ class Site:
         for path, script in SCRIPTS.items():
             Path(path).write_text(f'#!/bin/sh\n{script}\n')
             os.chmod(path, 0o755)
-        Path('/usr/lib/systemd/system/dnsmasq.service').write_text(DNSMASQ_UNIT)
+        for unit, command in UNIT_COMMANDS.items():
+            Path(f'/usr/lib/systemd/system/{unit}.service').write_text(
+                f'[Service]\nExecStart={command}\n')
         Path('/etc/bind/dhcp.key').write_text(self.env.run(['tsig-keygen', 'dhcp']).stdout)
         self.env.run(['rndc-confgen', '-a', '-u', 'bind'])
 
