@@ -1,10 +1,13 @@
 // Imported files in every format. A first line "#format NAME" selects the format, which is
 // otherwise detected. The rows must not depend on the size of the pieces, and must be valid.
+// The comparison of DHCP files gets the same input, because it shares the syntax readers.
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
 
 #include "base/assert.hpp"
+#include "syncer/dhcp/comparison/differences.hpp"
+#include "syncer/dhcp/comparison/own_file.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/plan.hpp"
 
@@ -50,6 +53,24 @@ struct Check {
   }
 };
 
+// A form feed separates the present file from the new one. A file never differs from itself, and
+// nothing is lost if it replaces an empty file.
+void compare_as_dhcp_files(std::string_view text) {
+  using enum transfer::ExportFormat;
+  using syncer::dhcp::compare_files;
+  const std::string_view present = text.substr(0, text.find('\f'));
+  const std::string_view wanted = text.substr(std::min(present.size() + 1, text.size()));
+  syncer::dhcp::is_exported_file(present);
+  for (const transfer::ExportFormat format : {kea, dhcpd, dnsmasq}) {
+    if (const auto own = compare_files(format, present, present, {}); !own.empty()) {
+      ASSERT(own.size() == 1 && own.front().change.starts_with("cannot be parsed"));
+      continue;
+    }
+    for (const auto& one : compare_files(format, "", present, {})) ASSERT(!one.is_loss);
+    compare_files(format, present, wanted, {});
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -60,6 +81,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     format = transfer::parse_format(text.substr(mark.size(), end - mark.size())).value_or(format);
     text.remove_prefix(end + 1);
   }
+  compare_as_dhcp_files(text);
   const std::size_t piece = 1 + size % 256;
   auto rows = read(format, text, text.size() + 1);
   for (const transfer::Row& row : rows) std::visit(Check(), row.object);

@@ -7,7 +7,7 @@ fuzzers = [
   ['api_request', [api, netbox]],
   ['filter', [api]],
   ['cidr', [ipam]],
-  ['transfer', [transfer]],
+  ['transfer', [transfer, syncer_dhcp]],
   ['workbook', [transfer]],
   ['source_fields', [transfer]],
   ['sightings', [transfer]],

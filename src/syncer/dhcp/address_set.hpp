@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "transfer/rows/values.hpp"
 
@@ -28,12 +29,23 @@ class AddressSet {
   }
 
   void remove(const AddressSet& other) {
-    for (const auto& [last, first] : other.firsts_) remove(range_of(first, last));
+    if (empty()) return;
+    const std::uint32_t highest = firsts_.rbegin()->first;
+    for (auto next = other.firsts_.lower_bound(firsts_.begin()->second);
+         next != other.firsts_.end() && next->second <= highest; ++next)
+      remove(range_of(next->second, next->first));
   }
 
   bool overlaps(const transfer::Range& range) const {
     const auto next = firsts_.lower_bound(number_of(range.first));
     return is_valid(range) && next != firsts_.end() && next->second <= number_of(range.last);
+  }
+
+  std::vector<transfer::Range> ranges() const {
+    std::vector<transfer::Range> all;
+    all.reserve(firsts_.size());
+    for (const auto& [last, first] : firsts_) all.push_back(range_of(first, last));
+    return all;
   }
 
   bool empty() const { return firsts_.empty(); }

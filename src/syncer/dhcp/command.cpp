@@ -8,13 +8,14 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "cli/support/service_options.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/decisions.hpp"
 #include "syncer/dhcp/guard.hpp"
 #include "syncer/dhcp/installer.hpp"
-#include "syncer/dhcp/kea_base.hpp"
 #include "syncer/dhcp/plan_reader.hpp"
+#include "syncer/dhcp/proposal.hpp"
 #include "syncer/dhcp/served_networks.hpp"
 #include "syncer/dhcp/sync_state.hpp"
 #include "syncer/follow/follower.hpp"
@@ -51,7 +52,7 @@ cli::CommandResult check_sync(const cli::Arguments& arguments) {
     return refuse("--dhcp-config cannot be used with dnsmasq, which cannot check a hosts file");
   if (name != "dnsmasq" && !arguments.has("dhcp-config"))
     return refuse("--dhcp-config is required: name the DHCP server's main configuration file");
-  if (name != "kea" && !arguments.has("reload"))
+  if (name != "kea" && !arguments.has("reload") && !arguments.has("dry-run"))
     return refuse(fmt::format("--reload is required for {}, as in --reload 'systemctl {}'", name,
                               name == "dhcpd" ? "restart isc-dhcp-server" : "reload dnsmasq"));
   for (const char* const option : {"socket", "base", "reload-interval"})
@@ -105,6 +106,11 @@ std::string pending_message(const Installed& installed) {
                          : "");
 }
 
+void print_differences(std::ostream& out, const std::vector<Difference>& differences) {
+  for (const Difference& one : differences)
+    out << (one.is_loss ? "! " : "+ ") << cli::printable(one.object + ' ' + one.change) << '\n';
+}
+
 Schedule::Time steady_time() {
   return std::chrono::duration_cast<Schedule::Time>(Clock::now().time_since_epoch());
 }
@@ -138,6 +144,37 @@ class Synchronizer {
     if (!result) return base::fail(result.error());
     report(*result);
     return measured;
+  }
+
+  // Shows what a round would change, and whether a guard would stop it.
+  cli::CommandResult run_dry() {
+    TRY(auto proposal, propose());
+    auto refusal = installer_.rehearse(proposal.text, guard_for(proposal.text),
+                                       pool_guard_for(proposal.text));
+    if (objection_to(proposal))
+      refusal = fmt::format("{}ipam did not write the file, and would change what clients get. {}",
+                            refusal ? *refusal + ". In addition, " : "",
+                            takeover_advice(server_.format));
+    if (!proposal.unserved.empty()) warn(proposal.unserved);
+    warn_of_new_omissions(std::move(proposal.warnings));
+    if (context_.format == cli::OutputFormat::json) {
+      boost::json::array list;
+      for (const Difference& one : proposal.differences)
+        list.push_back(boost::json::object{
+            {"object", one.object}, {"change", one.change}, {"loss", one.is_loss}});
+      boost::json::object line{{"file", server_.file},
+                               {"revision", revision_.value_or(0)},
+                               {"would_stop", refusal.has_value()}};
+      if (refusal) line["reason"] = *refusal;
+      line["differences"] = std::move(list);
+      cli::print_json(context_.io, boost::json::serialize(line));
+      return base::Ok{};
+    }
+    print_differences(context_.io.out, proposal.differences);
+    if (proposal.differences.empty()) context_.io.out << "No host, pool or subnet would change.\n";
+    context_.io.out << "The synchronization would "
+                    << (refusal ? "stop: " + cli::printable(*refusal) : "proceed") << ".\n";
+    return base::Ok{};
   }
 
   cli::CommandResult run_until_stopped() {
@@ -205,7 +242,7 @@ class Synchronizer {
     return !waiting || waiting->reason != postponement_;
   }
 
-  Outcome round() {
+  base::Result<Proposal, cli::CommandError> propose() {
     const auto unchanged = [this](cli::CommandError error) {
       error.message = fmt::format("{} was not changed: {}", server_.file, error.message);
       return base::fail(std::move(error));
@@ -220,26 +257,48 @@ class Synchronizer {
     for (const ipam::Prefix& prefix : ignored ? *ignored : std::set<ipam::Prefix>())
       omissions.push_back(fmt::format("left out {}: DHCPv6 is not supported. Remove the tag from "
                                       "this network.", ipam::to_string(prefix)));
-    if (const auto base_file = arguments_.get("base")) {
-      auto merged = merge_with_base(*text, *base_file, read_file);
-      if (!merged) return unchanged(cli::failed(merged.error()));
-      *text = std::move(merged->text);
-      omissions.insert(omissions.end(), merged->warnings.begin(), merged->warnings.end());
-    }
-    const std::uint64_t revision = revision_.value_or(0);
-    const Installer::Guard guard = [&](const std::string& present) {
-      return refusal_of(present, *text, revision);
-    };
-    const Installer::Guard pool_guard = [&](const std::string& present) {
-      return check_emptied_pools(server_.format, present, *text, plan_.questions());
-    };
-    const auto installed =
-        installer_.install(*text, arguments_.has("force") ? nullptr : guard, pool_guard);
-    for (const std::string& warning : installer_.setting_warnings()) omissions.push_back(warning);
-    warn_of_new_omissions(std::move(omissions));
+    auto proposal = propose_file(server_, *std::move(text),
+                                 {.base_file = arguments_.get("base"),
+                                  .find_allocations = plan_.allocation_finder(),
+                                  .is_forced = arguments_.has("force"),
+                                  .is_dry_run = arguments_.has("dry-run")});
+    if (!proposal) return unchanged(cli::failed(proposal.error()));
+    proposal->warnings.insert(proposal->warnings.end(), omissions.begin(), omissions.end());
+    return *std::move(proposal);
+  }
+
+  Outcome round() {
+    TRY(auto proposal, propose());
+    auto installed = installer_.install(proposal.text, guard_for(proposal.text),
+                                        pool_guard_for(proposal.text), objection_to(proposal));
+    warn_of_new_omissions(std::move(proposal.warnings));
     if (!installed) return base::fail(cli::failed(installed.error()));
-    record_bookmark(revision);
+    print_differences(context_.io.err, proposal.differences);
+    record_state(proposal);
+    if (!proposal.unserved.empty() && installed->is_in_sync())
+      installed->outage = Outage{proposal.unserved};
+    else if (!proposal.unserved.empty())
+      warn(proposal.unserved);
     return *installed;
+  }
+
+  std::optional<std::string> objection_to(const Proposal& proposal) const {
+    if (!proposal.is_takeover || arguments_.has("force")) return std::nullopt;
+    const auto refusal = check_takeover(server_.format, proposal.differences);
+    return refusal ? std::optional(cli::printable_lines(*refusal, 2)) : std::nullopt;
+  }
+
+  // These two guards must not outlive `wanted`.
+  Installer::Guard guard_for(const std::string& wanted) {
+    if (arguments_.has("force")) return nullptr;
+    return [this, &wanted](const std::string& present) {
+      return refusal_of(present, wanted, revision_.value_or(0));
+    };
+  }
+  Installer::Guard pool_guard_for(const std::string& wanted) {
+    return [this, &wanted](const std::string& present) {
+      return check_emptied_pools(server_.format, present, wanted, plan_.questions());
+    };
   }
 
   std::optional<std::string> refusal_of(const std::string& present, const std::string& wanted,
@@ -254,11 +313,14 @@ class Synchronizer {
   // Saves the bookmark, which records the revision of the last export. The bookmark is updated even
   // if the DHCP file did not change, so that its revision stays within the ipam server's retained
   // history. If saving fails, the previous bookmark remains until the next round.
-  void record_bookmark(std::uint64_t revision) {
-    const auto bookmark = plan_.bookmark_at(revision);
+  void record_state(const Proposal& proposal) {
+    const auto bookmark = plan_.bookmark_at(revision_.value_or(0));
     std::string problem = bookmark ? "" : bookmark.error().message;
-    if (SyncState state = read_sync_state(server_.file); bookmark && state.bookmark != *bookmark) {
-      state.bookmark = *bookmark;
+    const SyncState before = read_sync_state(server_.file);
+    SyncState state = before;
+    if (bookmark) state.bookmark = *bookmark;
+    state.has_all_base_settings = !proposal.withholds_base_settings;
+    if (state != before) {
       if (const auto written = write_sync_state(server_.file, state); !written)
         problem = written.error();
     }
@@ -336,9 +398,11 @@ class Synchronizer {
   }
 
   void warn_of_new_omissions(std::vector<std::string> omissions) {
+    const std::vector<std::string> settings = installer_.setting_warnings();
+    omissions.insert(omissions.begin(), settings.begin(), settings.end());
+    std::ranges::sort(omissions_);
     for (const std::string& omission : omissions)
       if (!std::ranges::binary_search(omissions_, omission)) warn(omission);
-    std::ranges::sort(omissions);
     omissions_ = std::move(omissions);
   }
 
@@ -366,7 +430,8 @@ class Synchronizer {
   ServiceReporter reporter_;
   // The revision of the export in the last round, or nullopt if that round received no export.
   std::optional<std::uint64_t> revision_;
-  // The sorted warnings about addresses that the last export left out, and about Kea's settings.
+  // The warnings of the last round. Those about Kea's configuration come first, because a report
+  // has room for only a few.
   std::vector<std::string> omissions_;
   // The error or the reason for a pending reload in the last round. This is an empty string after a
   // success, and nullopt before the first round.
@@ -381,6 +446,7 @@ class Synchronizer {
 
 cli::CommandResult perform_sync(cli::Context& context) {
   Synchronizer synchronizer(context);
+  if (context.arguments.has("dry-run")) return synchronizer.run_dry();
   return context.arguments.has("once") ? synchronizer.run_once() : synchronizer.run_until_stopped();
 }
 
@@ -418,9 +484,12 @@ cli::CommandSpec sync_spec() {
         .help = "configure DHCP for the IPv4 networks that have this tag",
         .fallback = std::string(transfer::dhcp::dhcp_tag)},
        {"once", 0, "", "synchronize once and exit, instead of running continuously"},
+       {"dry-run", 0, "",
+        "show which hosts, pools and subnets would change, without changing anything"},
        {"force", 0, "",
-        "apply a change even if it looks like a mistake, such as removing most hosts. Together "
-        "with --once, also reload a Kea high-availability pair immediately"},
+        "apply a change even if it looks like a mistake, such as removing most hosts, or losing "
+        "settings of a file that ipam did not write. Together with --once, also reload a Kea "
+        "high-availability pair immediately"},
        {"metrics-file", 0, "FILE",
         "write Prometheus metrics to this file after every synchronization attempt"}},
       {"ipam dhcp sync kea --file /etc/kea/ipam.json --dhcp-config /etc/kea/kea-dhcp4.conf",
@@ -436,7 +505,9 @@ std::vector<cli::Command> commands() {
   return {{.spec = cli::with_service_options(sync_spec()),
            .check = check_sync,
            .perform = perform_sync,
-           .needs_server = [](const cli::Arguments& arguments) { return !arguments.has("once"); }}};
+           .needs_server = [](const cli::Arguments& arguments) {
+             return !arguments.has("once") && !arguments.has("dry-run");
+           }}};
 }
 
 }  // namespace syncer::dhcp

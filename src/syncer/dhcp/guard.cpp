@@ -194,6 +194,24 @@ std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
   return std::nullopt;
 }
 
+std::optional<std::string> check_takeover(transfer::ExportFormat format,
+                                          const std::vector<Difference>& differences) {
+  std::string list;
+  for (const Difference& one : differences)
+    if (one.is_loss) list += fmt::format("\n{} {}", one.object, one.change);
+  if (list.empty()) return std::nullopt;
+  return fmt::format("the first synchronization would change what clients get, as --dry-run "
+                     "shows:{}\n{}", list, takeover_advice(format));
+}
+
+std::string takeover_advice(transfer::ExportFormat format) {
+  return with_force_advice(
+      format == transfer::ExportFormat::kea
+          ? "Correct the address plan, or keep the settings in a --base file"
+          : "Correct the address plan, or move these declarations to the server's own "
+            "configuration and set dhcp.sync=off on their allocations");
+}
+
 std::string with_force_advice(std::string_view reason) {
   return fmt::format("{}. If the change is intended, run the command with --once --force", reason);
 }

@@ -13,6 +13,7 @@
 #include "base/result.hpp"
 #include "ipam/model/address.hpp"
 #include "syncer/dhcp/address_set.hpp"
+#include "syncer/dhcp/comparison/differences.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "transfer/export/writer.hpp"
 
@@ -70,6 +71,13 @@ std::optional<std::string> check_subnets(std::string_view present, std::string_v
 std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
                                                std::string_view present, std::string_view wanted,
                                                const PlanQuestions& plan);
+
+// Refuses to replace a file that ipam did not write if any difference is a loss. The reason lists
+// each loss on a line of its own.
+std::optional<std::string> check_takeover(transfer::ExportFormat format,
+                                          const std::vector<Difference>& differences);
+// Says how to avoid such losses.
+std::string takeover_advice(transfer::ExportFormat format);
 
 // Appends advice on using --force to the reason for a refusal.
 std::string with_force_advice(std::string_view reason);

@@ -32,11 +32,6 @@ using Done = base::Result<base::Ok, std::string>;
 // (kea_comparison.hpp). An empty marker means that only a reload can bring the server up to date.
 std::string marker_of(const Server& server) { return server.file + ".reload"; }
 
-bool is_missing(const std::string& path) {
-  std::error_code ec;
-  return std::filesystem::status(path, ec).type() == std::filesystem::file_type::not_found;
-}
-
 Done remove_file(const std::string& path) {
   std::error_code ec;
   std::filesystem::remove(path, ec);
@@ -149,6 +144,10 @@ std::string not_changed(const Server& server, std::string_view reason) {
   return fmt::format("{} was not changed: {}", server.file, reason);
 }
 
+void add_refusal(std::optional<std::string>& refusal, const std::optional<std::string>& more) {
+  if (more) refusal = refusal ? fmt::format("{}. In addition, {}", *refusal, *more) : *more;
+}
+
 constexpr std::string_view still_pending = "The reload is still pending";
 
 }  // namespace
@@ -171,16 +170,16 @@ struct Installer::Work {
   bool has_hooks = false;              // True if Kea can take changes as commands.
 };
 
-base::Result<Installed, std::string> Installer::install(const std::string& text, const Guard& guard,
-                                                        const Guard& pool_guard) {
+Installer::Outcome Installer::install(const std::string& text, const Guard& guard,
+                                      const Guard& pool_guard,
+                                      const std::optional<std::string>& objection) {
   const auto refuse = [this](std::string_view reason) {
     return base::fail(not_changed(server_, reason));
   };
   Work work{text};
-  if (const auto problem = prepare(work)) return refuse(*problem);
-  ask_kea(work);
-  settings_.needs_unlimited_rejections = needs_unlimited_rejections(work);
-  if (const auto refusal = refusal_of(work, guard, pool_guard)) return refuse(*refusal);
+  std::optional<std::string> refusal = examine(work, guard, pool_guard);
+  add_refusal(refusal, objection);
+  if (refusal) return refuse(*refusal);
   if (!work.is_new) return apply(work);
 
   cli::DraftFile draft(server_.file);
@@ -194,6 +193,20 @@ base::Result<Installed, std::string> Installer::install(const std::string& text,
   if (!draft.finish(true)) return base::fail(draft.error());
   lasting_fault_.clear();
   return apply(work);
+}
+
+std::optional<std::string> Installer::rehearse(const std::string& text, const Guard& guard,
+                                               const Guard& pool_guard) {
+  Work work{text};
+  return examine(work, guard, pool_guard);
+}
+
+std::optional<std::string> Installer::examine(Work& work, const Guard& guard,
+                                              const Guard& pool_guard) {
+  if (auto problem = prepare(work)) return problem;
+  ask_kea(work);
+  settings_.needs_unlimited_rejections = needs_unlimited_rejections(work);
+  return refusal_of(work, guard, pool_guard);
 }
 
 // Reads the file, the marker and Kea's settings. Returns the problem if that fails.
@@ -271,6 +284,9 @@ bool Installer::needs_unlimited_rejections(const Work& work) const {
 
 std::vector<std::string> Installer::setting_warnings() const {
   std::vector<std::string> warnings;
+  if (uses_socket() && !status_)
+    if (auto bad = bad_settings(Purpose::controlling, settings_.configured, settings_))
+      warnings.push_back(*std::move(bad));
   for (const Purpose purpose : {Purpose::reloading, Purpose::changing_subnets})
     if (auto bad = bad_settings(purpose, settings_.configured, settings_))
       warnings.push_back(*std::move(bad));
@@ -283,9 +299,7 @@ std::optional<std::string> Installer::refusal_of(const Work& work, const Guard& 
   if (auto refusal = check_pools(work.wanted, settings_)) return refusal;
   if (!guard) return std::nullopt;
   std::optional<std::string> refusal;
-  const auto add = [&refusal](const std::optional<std::string>& more) {
-    if (more) refusal = refusal ? fmt::format("{}. In addition, {}", *refusal, *more) : *more;
-  };
+  const auto add = [&refusal](const auto& more) { add_refusal(refusal, more); };
   if (work.is_new && work.previous) add(guard(*work.previous));
   if (pool_guard && work.served && !work.fault.empty())
     add(pool_guard(boost::json::serialize(*work.served)));
@@ -486,6 +500,11 @@ std::string Installer::roll_back(const std::optional<std::string>& previous) {
   if (reloaded && !reloaded->is_pending()) return "The previous file was restored and reloaded";
   return "The previous file was restored but could not be reloaded either, so check that the DHCP "
          "server is running";
+}
+
+bool is_missing(const std::string& path) {
+  std::error_code ec;
+  return std::filesystem::status(path, ec).type() == std::filesystem::file_type::not_found;
 }
 
 base::Result<std::string, std::string> read_file(std::string_view path) {

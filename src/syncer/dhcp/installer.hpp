@@ -69,9 +69,15 @@ class Installer {
   // Installs `text` as the new file and makes the DHCP server use it. A null `guard` also
   // confirms dangerous changes of subnets. The error says what failed and in which state the file
   // and the server are. `pool_guard` receives what Kea serves instead of the file, if that is
-  // known, because Kea may still run with its former configuration.
+  // known, because Kea may still run with its former configuration. `objection` is a
+  // refusal that the caller has already found, and is reported together with those of the guards.
   base::Result<Installed, std::string> install(const std::string& text, const Guard& guard,
-                                               const Guard& pool_guard = nullptr);
+                                               const Guard& pool_guard = nullptr,
+                                               const std::optional<std::string>& objection = {});
+
+  // Returns the reason why a guard would stop install(). This changes nothing.
+  std::optional<std::string> rehearse(const std::string& text, const Guard& guard,
+                                      const Guard& pool_guard);
 
   // Checks whether the reload that install() postponed must still wait. Returns the reason as an
   // Installed value if so, and otherwise nullopt. This is much cheaper than install(). Call it
@@ -82,7 +88,7 @@ class Installer {
   // ended. This is also cheap.
   bool has_status_changed();
 
-  // Describes the settings that the last install() found to endanger later changes.
+  // Describes the settings that the last round found to endanger later changes.
   std::vector<std::string> setting_warnings() const;
 
  private:
@@ -90,10 +96,14 @@ class Installer {
   struct Work;
 
   bool uses_socket() const { return server_.reload_command.empty(); }
-  bool can_ask() const { return uses_socket() || !settings_.socket.empty(); }
+  bool can_ask() const {
+    return server_.format == transfer::ExportFormat::kea &&
+           (uses_socket() || !settings_.socket.empty());
+  }
   std::string socket() const;
   std::optional<std::string> check_socket() const;
   std::optional<std::string> prepare(Work& work);
+  std::optional<std::string> examine(Work& work, const Guard& guard, const Guard& pool_guard);
   void ask_kea(Work& work);
   bool needs_unlimited_rejections(const Work& work) const;
   std::optional<std::string> refusal_of(const Work& work, const Guard& guard,
@@ -118,6 +128,7 @@ class Installer {
   std::string reload_warning_;
 };
 
+bool is_missing(const std::string& path);
 base::Result<std::string, std::string> read_file(std::string_view path);
 // Replaces a file atomically. An existing file keeps its owner and mode, and a new file is readable
 // by everyone.

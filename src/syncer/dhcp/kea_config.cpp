@@ -1,5 +1,7 @@
 #include "syncer/dhcp/kea_config.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
 
@@ -36,14 +38,8 @@ boost::json::value json_of_node(const transfer::dhcp::KeaNode& node) {
 // Parses Kea's JSON dialect. Returns null unless the text, with all its includes, is one valid
 // value.
 boost::json::value parse_kea_value(std::string_view text, const ReadFile& read_include) {
-  transfer::Findings findings(0);
-  findings.options().read_include = read_include;
-  transfer::dhcp::Includes includes(findings);
-  transfer::dhcp::KeaParser parser(findings, includes);
-  const auto& values = parser.parse(text).children;
-  if (values.size() != 1 || !findings.errors().empty() || !findings.warnings().empty())
-    return nullptr;
-  return json_of_node(*values.front());
+  auto parsed = parse_kea_text(text, read_include);
+  return parsed ? *std::move(parsed) : boost::json::value();
 }
 
 // Returns the name of the Unix control socket. Kea 3 has the list "control-sockets", and earlier
@@ -73,6 +69,32 @@ void add_dependent_classes(const boost::json::value& server, std::set<std::strin
 }
 
 }  // namespace
+
+base::Result<boost::json::value, std::string> parse_kea_text(std::string_view text,
+                                                             const ReadFile& read_include) {
+  transfer::Findings findings(0);
+  findings.options().read_include = read_include;
+  transfer::dhcp::Includes includes(findings);
+  transfer::dhcp::KeaParser parser(findings, includes);
+  const auto& values = parser.parse(text).children;
+  const auto fail = [](const transfer::ReadError& at, std::string_view problem) {
+    return base::fail(fmt::format("{}{}line {}: {}", at.source, at.source.empty() ? "" : ", ",
+                                  at.position, problem));
+  };
+  if (!findings.warnings().empty())
+    return fail(findings.warnings().front(), "the included file cannot be read");
+  if (!findings.errors().empty())
+    return fail(findings.errors().front(), findings.errors().front().text);
+  if (values.size() > 1) return base::fail("it has more than one value");
+  return values.empty() ? boost::json::value() : json_of_node(*values.front());
+}
+
+const boost::json::value& enclosing_shared_network(const boost::json::value& configured) {
+  static const boost::json::value none;
+  for (const auto& shared : list_at(configured, "shared-networks"))
+    if (client::member(shared, "subnet4").is_string()) return shared;
+  return none;
+}
 
 std::string_view string_at(const boost::json::value& object, std::string_view key) {
   return client::view_of(client::member(object, key));

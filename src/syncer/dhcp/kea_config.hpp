@@ -19,6 +19,10 @@
 
 namespace syncer::dhcp {
 
+// Parses Kea's dialect of JSON, with its includes. A text without a value gives null.
+base::Result<boost::json::value, std::string> parse_kea_text(std::string_view text,
+                                                             const ReadFile& read_include);
+
 // Parses a Kea file that consists of one list of subnets. The file may have comments. Returns
 // nullopt if the text is not such a list, or if it includes another file.
 std::optional<boost::json::array> parse_kea_subnets(std::string_view text);
@@ -64,6 +68,9 @@ struct KeaSettings {
   // rejected leases. The installer sets this, because the configuration does not show it.
   bool needs_unlimited_rejections = false;
 };
+
+// Returns the shared network in KeaSettings::configured that includes the generated file, or null.
+const boost::json::value& enclosing_shared_network(const boost::json::value& configured);
 
 // Reads the settings from Kea's main configuration. Returns the defaults if the configuration is
 // unreadable, because Kea's checker reports that error. `is_file` must return true for the path of

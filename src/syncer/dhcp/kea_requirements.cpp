@@ -1,11 +1,14 @@
 #include "syncer/dhcp/kea_requirements.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cstddef>
 
 #include "base/text.hpp"
 #include "client/json.hpp"
+#include "ipam/model/addresses/mac.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -59,13 +62,31 @@ bool fixes_leases(const boost::json::value& server, const KeaSettings& /*setting
   return string_at(client::member(server, "sanity-checks"), "lease-checks").starts_with("fix");
 }
 
+// An unreadable configuration is left for Kea's checker to report.
+bool has_control_socket(const boost::json::value& server, const KeaSettings& settings) {
+  return !server.is_object() || !settings.socket.empty();
+}
+
+// "reservation-mode" is the notation of Kea before 1.9.1, which Kea 2 still accepts.
+bool uses_global_reservations(const boost::json::value& owner, bool inherited) {
+  const std::string_view mode = string_at(owner, "reservation-mode");
+  return flag_at(owner, "reservations-global", mode.empty() ? inherited : mode == "global");
+}
+
+std::string reservation_name(const boost::json::value& host) {
+  if (auto mac = ipam::parse_mac(string_at(host, "hw-address"))) return *std::move(mac);
+  for (const char* const key : {"hw-address", "client-id", "duid", "circuit-id", "flex-id"})
+    if (!string_at(host, key).empty()) return fmt::format("{} {}", key, string_at(host, key));
+  return {};
+}
+
 struct Requirement {
   Purpose purpose;
   bool (*is_met)(const boost::json::value& server, const KeaSettings& settings);
   std::string_view message;
 };
 
-constexpr std::array<Requirement, 6> kea_requirements{{
+constexpr std::array<Requirement, 7> kea_requirements{{
     {Purpose::serving, has_interfaces,
      R"(Kea listens on no interface. List one in "interfaces-config", and restart Kea)"},
     {Purpose::serving, identifies_by_mac,
@@ -73,6 +94,10 @@ constexpr std::array<Requirement, 6> kea_requirements{{
      R"("host-reservation-identifiers", and restart Kea)"},
     {Purpose::serving, uses_reservations,
      R"(Kea ignores the reservations of a subnet. Set "reservations-in-subnet": true, and )"
+     "restart Kea"},
+    {Purpose::controlling, has_control_socket,
+     R"(Kea has no control socket, so it cannot be reloaded. Add "control-socket": )"
+     R"({"socket-type": "unix", "socket-name": "/run/kea/kea4-ctrl-socket"} to "Dhcp4", and )"
      "restart Kea"},
     {Purpose::reloading, stores_leases,
      "Kea forgets its leases at every reload and can lease one address to two clients. Remove "
@@ -94,6 +119,35 @@ std::optional<std::string> bad_settings(Purpose purpose, const boost::json::valu
       text.append(text.empty() ? "" : ". ").append(requirement.message);
   if (text.empty()) return std::nullopt;
   return text;
+}
+
+std::vector<RivalReservation> rival_reservations(std::string_view file,
+                                                 const boost::json::value& configured) {
+  if (list_at(configured, "reservations").empty()) return {};
+  const bool inherited = uses_global_reservations(enclosing_shared_network(configured),
+                                                  uses_global_reservations(configured, false));
+  const boost::json::array list = parse_kea_subnets(file).value_or(boost::json::array());
+  SubnetsByPrefix subnets = subnets_by_prefix(list);
+  std::erase_if(subnets, [inherited](const auto& entry) {
+    return !uses_global_reservations(*entry.second, inherited);
+  });
+  std::set<std::string> planned;
+  for (const auto& entry : subnets)
+    for (const auto& host : list_at(*entry.second, "reservations"))
+      planned.insert(reservation_name(host));
+  std::vector<RivalReservation> rivals;
+  for (const auto& host : list_at(configured, "reservations")) {
+    std::string name = reservation_name(host);
+    const bool is_planned = planned.contains(name);
+    const auto address = parse_kea_prefix(fmt::format("{}/32", string_at(host, "ip-address")));
+    if (!is_planned && (!address || subnets_overlapping(subnets, *address).empty())) continue;
+    if (address) name += fmt::format(" ({})", string_at(host, "ip-address"));
+    rivals.push_back(
+        {name, fmt::format("{}. Move it into its subnet in the --base file, or delete it",
+                           is_planned ? "is overridden by ipam's host, and outlasts its release"
+                                      : "keeps an address that ipam can give to another host")});
+  }
+  return rivals;
 }
 
 bool has_command_hooks(const boost::json::value& server) {

@@ -54,6 +54,14 @@ std::optional<std::string> changed_subnet_id(const boost::json::array& present,
     const auto has_same_id = [old = before](const boost::json::value* subnet) {
       return client::member(*old, "id") == client::member(*subnet, "id");
     };
+    // If the file left the ID to Kea, the merge with a base file writes Kea's choice. Only the ID
+    // that ipam derives from the address is then a change.
+    const auto id_of = [](const boost::json::value* subnet) {
+      return client::whole_number_of(client::member(*subnet, "id")).value_or(0);
+    };
+    if (id_of(before) == 0 && after.contains(prefix) &&
+        id_of(after.at(prefix)) != prefix.base.value)
+      continue;
     // The entries of a base file may overlap each other, which is no change.
     if (after.contains(prefix) && has_same_id(after.at(prefix))) continue;
     for (const auto* const subnet : subnets_overlapping(after, prefix))

@@ -19,6 +19,8 @@ SyncState read_sync_state(const std::string& file) {
   if (const auto revision = client::whole_number_of(client::member(json, "revision")))
     state.bookmark = {*revision, std::string(base::trim(newest, " ")),
                       client::string_of(client::member(json, "cursor"))};
+  state.has_all_base_settings =
+      client::member(json, "all_base_settings") == boost::json::value(true);
   return state;
 }
 
@@ -35,6 +37,7 @@ base::Result<base::Ok, std::string> write_sync_state(const std::string& file,
     json["cursor"] = state.bookmark->cursor;
   }
   if (state.reloaded_ms) json["reloaded_ms"] = *state.reloaded_ms;
+  if (state.has_all_base_settings) json["all_base_settings"] = true;
   return replace_file(file + ".state", fmt::format("# {}\n", boost::json::serialize(json)));
 }
 

@@ -23,6 +23,10 @@ struct PlanBookmark {
 struct SyncState {
   std::optional<PlanBookmark> bookmark = {};
   std::optional<std::uint64_t> reloaded_ms = {};  // Milliseconds since 1970.
+  // False while the base file is merged as in 1.6.0, which dropped some of its settings.
+  bool has_all_base_settings = false;
+
+  friend bool operator==(const SyncState&, const SyncState&) = default;
 };
 
 // These two functions take the name of the generated DHCP file. Reading a missing or damaged state

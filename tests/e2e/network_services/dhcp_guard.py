@@ -129,9 +129,12 @@ def check_stop_after_restore(env, *options):
     complains(env.ipam(*HOSTS_SYNC, expect=None), 1, 'after a restore')
     with open(env.path('hosts'), encoding='ascii') as file:
         check(mac(12) in file.read(), 'the file has lost a host')
-    says(env.ipam(*HOSTS_SYNC, '--force'), '(6 hosts)')
-    add_host(client, 12)
-    says(env.ipam(*HOSTS_SYNC), '(7 hosts)')
+    says(env.ipam(*HOSTS_SYNC, '--dry-run'), f'! host {mac(12)} (10.77.0.12) is removed')
+    pathlib.Path(env.path('dnsmasq.conf')).write_text(f'dhcp-hostsfile={env.path("hosts")}\n')
+    env.ipam('import', 'dnsmasq.conf', '--on-conflict', 'skip')
+    says(env.ipam(*HOSTS_SYNC, '--force'), '(9 hosts)')
+    add_host(client, 15)
+    says(env.ipam(*HOSTS_SYNC), '(10 hosts)')
 
 
 @test()

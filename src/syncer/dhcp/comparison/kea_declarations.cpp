@@ -1,0 +1,192 @@
+// Reads a list of Kea's subnets as declarations. Kea takes an option from the first of the host,
+// pool, subnet, shared network, client class and server that has it. For a lease time or a boot
+// setting, the class comes directly after the host.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/try.hpp"
+#include "client/json.hpp"
+#include "ipam/model/addresses/mac.hpp"
+#include "syncer/dhcp/comparison/declarations.hpp"
+#include "syncer/dhcp/kea_config.hpp"
+#include "transfer/dhcp/kea_settings.hpp"
+#include "transfer/rows/skipped_addresses.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+// Returns a value without comments and with sorted keys. The parser bounds the recursion.
+std::string opaque_text(const boost::json::value& json) {
+  if (json.is_string()) return client::string_of(json);
+  if (json.is_primitive()) return boost::json::serialize(json);
+  std::vector<std::string> parts;
+  for (const auto& element : client::elements_of(json)) parts.push_back(opaque_text(element));
+  if (json.is_array()) return fmt::format("[{}]", fmt::join(parts, ", "));
+  for (const auto& one : json.get_object())
+    if (one.key() != "comment")
+      parts.push_back(std::string(one.key()) + ": " + opaque_text(one.value()));
+  std::ranges::sort(parts);
+  return fmt::format("{{{}}}", fmt::join(parts, ", "));
+}
+
+// Returns the name of a standard option that ipam writes, or an empty string. Other options need no
+// common spelling, because they reach the new file only as copies.
+std::string_view written_option_name(const boost::json::value& option) {
+  if (names_routers(option)) return "routers";
+  if (!transfer::is_one_of(string_at(option, "space"), {"", "dhcp4"})) return {};
+  for (const transfer::dhcp::SettingKind& kind : transfer::dhcp::setting_kinds)
+    if (!kind.option_code.empty() &&
+        (string_at(option, "name") == kind.kea_name ||
+         opaque_text(client::member(option, "code")) == kind.option_code))
+      return kind.kea_name;
+  return {};
+}
+
+void add_kea_option(OpaqueSettings& settings, const boost::json::value& option) {
+  if (!option.is_object()) return add_setting(settings, "option-data", opaque_text(option));
+  boost::json::object rest = option.get_object();
+  std::string name(written_option_name(option));
+  std::string data = client::text_of(rest, "data");
+  if (!name.empty() && name != "domain-name") {
+    using Node = transfer::dhcp::KeaNode;
+    const Node content{.key = "data", .text = data};
+    const Node notation{.key = "csv-format", .text = opaque_text(rest["csv-format"])};
+    const auto addresses =
+        transfer::dhcp::kea_option_values(Node{.children = {&content, &notation}}, true);
+    data = fmt::format("{}", fmt::join(addresses, ", "));
+    rest.erase("csv-format");
+  }
+  if (name.empty()) name = client::text_of(rest, rest.contains("name") ? "name" : "code");
+  if (const auto space = string_at(option, "space"); !transfer::is_one_of(space, {"", "dhcp4"}))
+    name = fmt::format("{}.{}", space, name);
+  for (const char* const key : {"name", "code", "space", "data", "comment"}) rest.erase(key);
+  for (const auto& [key, usual] :
+       {std::pair("csv-format", "true"), std::pair("always-send", "false"),
+        std::pair("never-send", "false"), std::pair("client-classes", "[]")})
+    if (opaque_text(client::member(rest, key)) == usual) rest.erase(key);
+  add_setting(settings, "option " + name, rest.empty() ? data : data + ' ' + opaque_text(rest));
+}
+
+// Returns the members of an object, apart from the `handled` ones.
+OpaqueSettings kea_members(const boost::json::value& owner,
+                           std::initializer_list<std::string_view> handled) {
+  OpaqueSettings settings;
+  if (!owner.is_object()) return settings;
+  for (const auto& one : owner.get_object()) {
+    const std::string key(one.key());
+    if (key == "comment" || transfer::is_one_of(key, handled)) continue;
+    if (key == "option-data" && one.value().is_array()) {
+      for (const auto& option : one.value().get_array()) add_kea_option(settings, option);
+    } else if (const auto text = opaque_text(one.value()); text != "[]" && text != "{}") {
+      add_setting(settings, key, text);
+    }
+  }
+  return settings;
+}
+
+// Kea's config-write spells out the absent settings of hosts, pools and classes like this.
+OpaqueSettings without_unset(OpaqueSettings settings) {
+  std::erase_if(settings, [](const auto& one) {
+    return !one.first.starts_with("option ") && transfer::is_one_of(one.second, {"", "0.0.0.0"});
+  });
+  return settings;
+}
+
+bool is_option_setting(const std::string& name) { return name.starts_with("option "); }
+
+bool is_field_setting(const std::string& name) {
+  return transfer::is_one_of(name, {"valid-lifetime", "next-server", "boot-file-name"});
+}
+
+// Only settings that are known to be inherited are passed on, so the loss of any other is reported.
+OpaqueSettings passed_on(OpaqueSettings outer, const OpaqueSettings& own) {
+  for (const auto& [name, text] : own)
+    if (is_option_setting(name) || is_field_setting(name)) outer[name] = text;
+  return outer;
+}
+
+OpaqueSettings with_classes(OpaqueSettings settings, const boost::json::value& server,
+                            bool (*is_wanted)(const std::string&)) {
+  for (const auto& definition : list_at(server, "client-classes"))
+    for (const auto& [name, text] : without_unset(kea_members(definition, {})))
+      if (is_wanted(name))
+        add_setting(settings, name,
+                    fmt::format("{} for the class {}", text, string_at(definition, "name")));
+  return settings;
+}
+
+Declaration kea_host(const boost::json::value& json, const std::string& subnet) {
+  Declaration host{.kind = Declaration::Kind::host, .own = without_unset(kea_members(json, {}))};
+  for (const std::string key : {"hw-address", "client-id", "duid", "circuit-id", "flex-id"}) {
+    const auto identifier = host.own.extract(key);
+    if (identifier.empty()) continue;
+    const std::string& text = identifier.mapped();
+    const auto mac = ipam::parse_mac(text.starts_with("0x") ? text.substr(2) : text);
+    host.name = key == "hw-address" && mac ? *mac : fmt::format("{} {}", key, text);
+    break;
+  }
+  const auto address = host.own.extract("ip-address");
+  host.place = address.empty() ? subnet : address.mapped();
+  add_setting(host.own, address.empty() ? "subnet" : address_setting, host.place);
+  return host;
+}
+
+base::Result<base::Ok, std::string> add_kea_subnet(
+    Declarations& all, const boost::json::value& subnet, const boost::json::value& server,
+    const std::shared_ptr<const OpaqueSettings>& outer) {
+  const auto prefix = parse_kea_prefix(string_at(subnet, "subnet"));
+  if (!prefix) return base::fail("an entry has no valid \"subnet\"");
+  const std::string name = ipam::to_string(*prefix);
+  for (const char* const key : {"pools", "reservations"})
+    if (const auto& list = client::member(subnet, key); !list.is_null() && !list.is_array())
+      return base::fail(fmt::format("\"{}\" of {} is not a list", key, name));
+  OpaqueSettings own = kea_members(subnet, {"subnet", "pools", "reservations"});
+  if (own.contains(id_setting) && own.at(id_setting) == "0") own.erase(id_setting);
+  const auto inner = std::make_shared<const OpaqueSettings>(
+      with_classes(passed_on(*outer, own), server, is_field_setting));
+  all.push_back({Declaration::Kind::subnet, name, "", own, outer, {prefix->base, prefix->last()}});
+
+  std::map<ipam::Address, std::size_t> pool_by_end;
+  for (const auto& pool : list_at(subnet, "pools")) {
+    const auto range = parse_kea_pool(string_at(pool, "pool"));
+    if (!range) return base::fail(fmt::format("a pool of {} has no valid range", name));
+    pool_by_end[range->last] = all.size();
+    all.push_back({Declaration::Kind::pool, transfer::range_text(*range), name,
+                   without_unset(kea_members(pool, {"pool"})), inner, *range});
+  }
+  for (const auto& reservation : list_at(subnet, "reservations")) {
+    Declaration host = kea_host(reservation, name);
+    host.inherited = inner;
+    // The options of a pool count as the host's own, because the host can leave the pool.
+    if (const auto address = ipam::parse_address(host.place)) {
+      const auto pool = pool_by_end.lower_bound(*address);
+      if (pool != pool_by_end.end() && all[pool->second].range.first <= *address)
+        host.own.merge(passed_on({}, all[pool->second].own));
+    }
+    all.push_back(std::move(host));
+  }
+  return base::Ok{};
+}
+
+}  // namespace
+
+ParsedDeclarations kea_declarations(std::string_view text, const Surroundings& around) {
+  TRY(const auto subnets, parse_kea_text(text, around.read_file));
+  if (!subnets.is_null() && !subnets.is_array()) return base::fail("it is not a list of subnets");
+  const auto members_of = [](const boost::json::value& owner) {
+    return kea_members(owner, {"subnet4", "shared-networks", "reservations"});
+  };
+  const auto outer = std::make_shared<const OpaqueSettings>(
+      passed_on(with_classes(passed_on({}, members_of(around.kea)), around.kea, is_option_setting),
+                members_of(enclosing_shared_network(around.kea))));
+  Declarations all;
+  for (const auto& subnet : client::elements_of(subnets))
+    TRY_VOID(add_kea_subnet(all, subnet, around.kea, outer));
+  return all;
+}
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,148 @@
+#include "syncer/dhcp/proposal.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/try.hpp"
+#include "client/json.hpp"
+#include "syncer/dhcp/comparison/own_file.hpp"
+#include "syncer/dhcp/kea_placement.hpp"
+#include "syncer/dhcp/kea_requirements.hpp"
+#include "syncer/dhcp/sync_state.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+boost::json::array subnets_with_includes(std::string_view text) {
+  const auto list = parse_kea_text(text, read_file);
+  return list ? client::elements_of(*list) : boost::json::array();
+}
+
+class Proposer {
+ public:
+  Proposer(const Server& server, const ProposalOptions& options)
+      : server_(server), options_(options) {
+    around_.is_file = [&server](auto path) { return resolved_path(path) == server.file; };
+    around_.read_file = read_file;
+  }
+
+  base::Result<Proposal, std::string> run(std::string exported) {
+    TRY_VOID(read_files());
+    const SyncState state = read_sync_state(server_.file);
+    // A first reload that failed leaves its time in the state, and restores the former file.
+    const bool has_state = !is_missing(server_.file + ".state") &&
+                           (state.bookmark || state.has_all_base_settings || !state.reloaded_ms);
+    const bool is_current = has_state ? state.has_all_base_settings : is_merged_file(false);
+    const bool is_earlier = !is_current && (has_state || is_merged_file(true));
+    Proposal proposal{.text = std::move(exported),
+                      .is_takeover = !is_current && !is_earlier && !is_exported_file(present_)};
+    if (options_.base_file) TRY_VOID(add_base(proposal, is_earlier && !options_.is_forced));
+    place(proposal);
+    if (options_.is_dry_run || (proposal.is_takeover && !present_.empty()))
+      proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
+    if (server_.format == transfer::ExportFormat::kea) check_main_configuration(proposal);
+    return proposal;
+  }
+
+ private:
+  using Step = base::Result<base::Ok, std::string>;
+
+  Step read_files() {
+    if (!is_missing(server_.file)) {
+      TRY(present_, read_file(server_.file));
+    }
+    if (base::trim(present_, "[] \t\r\n").empty()) present_.clear();
+    if (options_.base_file) {
+      TRY(base_text_, read_file(*options_.base_file));
+    }
+    if (server_.format == transfer::ExportFormat::kea) {
+      settings_ = read_kea_settings(server_.configuration, around_.is_file, read_file);
+      around_.kea = settings_.configured;
+    }
+    if (server_.configuration.empty()) return base::Ok{};
+    // Outside a dry run, the installer reports this error if the file has to change.
+    const auto text = read_file(server_.configuration);
+    if (!text && options_.is_dry_run) return base::fail(text.error());
+    if (text && server_.format == transfer::ExportFormat::dhcpd) around_.dhcpd = *text;
+    return base::Ok{};
+  }
+
+  base::Result<MergedSubnets, std::string> merge(std::string_view subnets,
+                                                 bool uses_rules_of_1_6) const {
+    return merge_with_base(subnets, *options_.base_file, read_file,
+                           {.configured = settings_.configured,
+                            .file = server_.file,
+                            .find_allocations = options_.find_allocations,
+                            .uses_rules_of_1_6 = uses_rules_of_1_6});
+  }
+
+  // A merged file can contain any setting, and a person could choose its layout. It is therefore
+  // recognized by being no copy of the base file, and by not changing in another merge.
+  bool is_merged_file(bool uses_rules_of_1_6) const {
+    if (!options_.base_file || present_.empty() || present_ == base_text_) return false;
+    const auto again = merge(present_, uses_rules_of_1_6);
+    return again && again->text == present_;
+  }
+
+  Step add_base(Proposal& proposal, bool keeps_earlier_rules) const {
+    auto merged = merge(proposal.text, false);
+    if (keeps_earlier_rules && !(merged && merged->text == present_)) {
+      TRY(auto earlier, merge(proposal.text, true));
+      proposal.withholds_base_settings = !merged || merged->text != earlier.text;
+      if (!merged || !compare_files(server_.format, earlier.text, merged->text, around_).empty())
+        earlier.warnings.insert(earlier.warnings.begin(), fmt::format(
+            "an earlier release dropped or overrode settings of {} or Kea's configuration, and "
+            "they are still not served. Review them with --dry-run --force, and apply them with "
+            "--once --force",
+            *options_.base_file));
+      merged = std::move(earlier);
+    }
+    if (!merged) return base::fail(merged.error());
+    proposal.text = std::move(merged->text);
+    proposal.warnings = std::move(merged->warnings);
+    return base::Ok{};
+  }
+
+  void place(Proposal& proposal) const {
+    if (settings_.other_subnets.empty() && enclosing_shared_network(around_.kea).is_null()) return;
+    PlacedSubnets placed = place_subnets(proposal.text, subnets_with_includes(present_),
+                                         subnets_with_includes(base_text_), settings_);
+    proposal.text = std::move(placed.text);
+    proposal.unserved = std::move(placed.unserved);
+    proposal.warnings.insert(proposal.warnings.begin(), placed.warnings.begin(),
+                             placed.warnings.end());
+  }
+
+  // Global reservations stop only a takeover, so that a running process keeps applying changes.
+  void check_main_configuration(Proposal& proposal) const {
+    std::vector<Difference> found;
+    for (const RivalReservation& rival : rival_reservations(proposal.text, around_.kea))
+      found.push_back({"global reservation " + rival.name, rival.problem});
+    if (!around_.kea.is_object() && proposal.is_takeover && !present_.empty())
+      found.push_back({server_.configuration, "cannot be parsed. Check it with `kea-dhcp4 -t`"});
+    if (proposal.is_takeover)
+      proposal.differences.insert(proposal.differences.begin(), found.begin(), found.end());
+    else
+      for (const Difference& one : found)
+        proposal.warnings.insert(proposal.warnings.begin(),
+                                 fmt::format("Kea's {} {}", one.object, one.change));
+  }
+
+  const Server& server_;
+  const ProposalOptions& options_;
+  std::string present_;  // This is empty if the file is missing or has only an empty list.
+  std::string base_text_;
+  KeaSettings settings_;
+  Surroundings around_;
+};
+
+}  // namespace
+
+base::Result<Proposal, std::string> propose_file(const Server& server, std::string exported,
+                                                 const ProposalOptions& options) {
+  return Proposer(server, options).run(std::move(exported));
+}
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,36 @@
+// Turns an export into the file that a round proposes, and compares it with the present file. This
+// code reads the DHCP server's files and changes none, so a dry run uses it too.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "syncer/dhcp/comparison/differences.hpp"
+#include "syncer/dhcp/installer.hpp"
+#include "syncer/dhcp/kea_base.hpp"
+
+namespace syncer::dhcp {
+
+struct ProposalOptions {
+  std::optional<std::string> base_file;
+  FindAllocations find_allocations;
+  bool is_forced = false;
+  bool is_dry_run = false;
+};
+
+struct Proposal {
+  std::string text;
+  std::vector<std::string> warnings = {};
+  std::string unserved = {};  // Why the server does not get a planned subnet, or an empty string.
+  // The files are compared only in a dry run, and before ipam replaces one that it did not write.
+  std::vector<Difference> differences = {};
+  bool is_takeover = false;  // True if ipam did not write the present file.
+  // True if the text lacks settings of the base file because an earlier release dropped them.
+  bool withholds_base_settings = false;
+};
+
+base::Result<Proposal, std::string> propose_file(const Server& server, std::string exported,
+                                                 const ProposalOptions& options);
+
+}  // namespace syncer::dhcp

@@ -1,0 +1,204 @@
+"""Tests the dry run of `ipam dhcp sync`, and what its first run refuses, keeps and reports."""
+import json
+import os
+import pathlib
+import random
+
+from cli.standalone import complains, says
+from compat.rolling_update import released_program
+from harness import check, check_equal, test
+from network_services.dhcp import NETWORK, add_host, kea_subnets, mac, start_plan
+from network_services.dhcp_lab import Lab, need_programs
+
+OPTION = {'option-data': [{'name': 'interface-mtu', 'data': '1400'}]}
+HOST = {'hw-address': mac(11), 'ip-address': '10.77.0.11'}
+REPORT = ('--once', '--expect-every', '1h')
+
+
+def subnet(**members):
+    """Returns the subnet of start_plan() with one host, as an administrator would write it."""
+    return {'id': 1, 'subnet': NETWORK, 'option-data': [{'name': 'routers', 'data': '10.77.0.1'}],
+            'pools': [{'pool': '10.77.0.101/32'}], 'reservations': [dict(HOST)], **members}
+
+
+class Site:
+    """A Kea whose subnets were moved into the generated file and the base file."""
+
+    def __init__(self, env, *subnets):
+        self.env, self.lab = env, Lab(env, 'kea-dhcp4')
+        _, self.client = start_plan(env)
+        add_host(self.client, 11)
+        self.command = [*self.lab.configure_kea(), '--reload-interval', '0', '--base', 'base.json']
+        self.declare(*subnets)
+
+    def declare(self, *subnets):
+        for name in ('base.json', self.lab.file):
+            self.lab.write(name, json.dumps(subnets))
+
+    def configure(self, old, new):
+        check(old in self.lab.read('kea.conf'), f'the configuration lacks {old}')
+        self.lab.write('kea.conf', self.lab.read('kea.conf').replace(old, new))
+
+    def share(self, others=''):
+        self.configure('"subnet4"', others + '"shared-networks": [{"name": "office", "subnet4"')
+        self.configure('?>', '?>}]')
+
+    def sync(self, *options, expect=0):
+        return self.env.ipam(*self.command, *options, expect=expect)
+
+    def file(self):
+        return self.lab.read(self.lab.file)
+
+    def check_report(self, state, *texts):
+        self.sync(*REPORT)
+        service, = self.client.get('/services').json()
+        check_equal(service['state'], state, f'the state of {service}')
+        for text in texts:
+            check(text in ' '.join(service['messages']), f'{text} is not in {service}')
+
+
+@test()
+def dhcp_first_sync_and_dry_run_leave_no_trace_until_the_loss_is_resolved(env):
+    _, client = start_plan(env)
+    for number in (11, 12, 13):
+        add_host(client, number)
+    folder = pathlib.Path(env.path('dhcp'))
+    folder.mkdir()
+    file, plain = folder / 'hosts', f'10.77.0.11,{mac(11)}\n'
+    original = f'{mac(12)},set:red,10.77.0.12\n{plain}'
+    file.write_text(original)
+    sync = ['dhcp', 'sync', 'dnsmasq', '--file', str(file), '--reload', 'touch dhcp/reloaded']
+    loss = f'host {mac(12)} (10.77.0.12) loses set:red'
+    shown = env.ipam(*sync, '--dry-run', *REPORT, '--metrics-file', 'dhcp/metrics')
+    for text in (f'! {loss}', f'+ host {mac(13)} (10.77.0.13) is new', 'would stop'):
+        says(shown, text)
+    result = json.loads(env.ipam(*sync[:5], '--dry-run', '--force', '--output', 'json').stdout)
+    check_equal((result['would_stop'], result['differences'][0]['loss']), (False, True), 'JSON')
+    complains(env.ipam(*sync, '--once', expect=1), 1, loss)
+    check_equal((os.listdir(folder), file.read_text()), (['hosts'], original), 'the files')
+    check_equal(client.get('/services').json(), [], 'the reports')
+
+    complains(env.ipam(*sync, '--once', '--force'), 0, loss)
+    (folder / 'hosts.state').unlink()
+    file.write_text(plain)
+    env.ipam('allocation', 'edit', '10.77.0.12', '--metadata', 'dhcp.sync=off')
+    says(env.ipam(*sync, '--once'), '(2 hosts)')
+    says(env.ipam(*sync, '--dry-run'), 'No host, pool or subnet would change')
+
+
+@test()
+def dhcp_first_sync_keeps_an_unknown_setting_or_stops(env):
+    site, chance = Site(env), random.Random(env.seed)
+    need_programs(env, 'dhcpd')
+    lab = site.lab
+    lab.write('dhcpd.conf', f'include "{lab.file}";')
+    word = 'x' + ''.join(chance.choices('ghijklmn', k=8))
+
+    def attempt(text, *command):
+        for name in ('base.json', lab.file):
+            lab.write(name, text)
+        state = pathlib.Path(lab.file + '.state')
+        state.unlink(missing_ok=True)
+        done = env.ipam('dhcp', 'sync', *command, '--file', lab.file, '--reload', 'true', '--once',
+                        expect=None if word in text else 0)
+        if done.returncode != 0:
+            complains(done, 1, word)
+            check_equal((site.file(), state.exists()), (text, False), 'the file and its state')
+        check_equal(word in site.file(), word in text, f'whether {site.file()} keeps {text}')
+
+    for level in (None, 'subnet', 'pools', 'reservations', 'option-data'):
+        value = chance.choice([chance.randrange(100), False, 'text', [1], {'inner': 2}])
+        # Kea's own checker accepts only the second form.
+        for setting in ({word: value}, {'user-context': {word: value}}):
+            entry = subnet(id=0x0a4d0000)  # This is the ID that ipam derives.
+            if level:
+                (entry if level == 'subnet' else entry[level][0]).update(setting)
+            for base in ((), ('--base', 'base.json')):
+                attempt(json.dumps([entry]), 'kea', '--dhcp-config', 'kea.conf', *base)
+
+    def insertions(parts, settings):
+        yield ''.join(parts)
+        for at in range(len(parts) + 1):
+            yield ''.join([*parts[:at], chance.choice(settings), *parts[at:]])
+
+    for text in insertions(['group {', 'group {', 'host a {', f'hardware ethernet {mac(11)};',
+                            'fixed-address 10.77.0.11;', '}', '}', 'group {', '}', '}'],
+                           [f'{word};', f'option {word} "a";', f'on {word} {{ log(1); }}']):
+        attempt(text, 'dhcpd', '--dhcp-config', 'dhcpd.conf')
+    for text in insertions([f'{mac(11)},', '10.77.0.11,', '\n'], [f'{word}:1,', f'set:{word},']):
+        attempt(text, 'dnsmasq')
+
+
+@test()
+def dhcp_first_sync_recognizes_its_own_files_without_their_state(env):
+    site = Site(env, subnet())
+    env.ipam('network', 'edit', NETWORK, '--metadata', 'dhcp.dns=10.0.0.53,dhcp.lease=600')
+    add_host(site.client, 12, hostname='web', metadata={'dhcp.boot-file': 'a\\b', 'dhcp.x': '1'})
+    site.sync('--once', '--force')
+    merged, exported = site.file(), env.ipam('export', '--format', 'kea').stdout
+    hosts = env.ipam('export', '--format', 'dnsmasq').stdout
+    env.ipam('release', '10.77.0.12')
+    plain = site.command[:-2]
+    for text, command, code in (
+            (merged, site.command, 0), (exported, plain, 0), ('', plain, 0), ('[ ]', plain, 0),
+            (hosts, ['dhcp', 'sync', 'dnsmasq', '--file', site.lab.file, '--reload', 'true'], 0),
+            (exported.replace('"web"', '"web", "server-hostname": "a"'), plain, 1)):
+        os.unlink(site.lab.file + '.state')
+        site.lab.write(site.lab.file, text)
+        env.ipam(*command, '--once', expect=code)
+
+
+@test()
+def dhcp_first_sync_names_a_missing_socket_and_stops_at_global_reservations(env):
+    site = Site(env, subnet(reservations=[]))
+    rivals = json.dumps([{**HOST, **OPTION}, {'duid': '01:02', 'ip-address': '10.77.0.12'}])
+    site.configure('"subnet4"', f'"reservations-global": true, "reservations": {rivals}, "subnet4"')
+    site.configure('"control-socket"', '"user-context"')
+    refused = site.sync('--once', expect=1)
+    for text in ('Add "control-socket"', '(10.77.0.11) is overridden', '(10.77.0.12) keeps an'):
+        complains(refused, 1, text)
+    site.configure('"user-context"', '"control-socket"')
+    site.configure(rivals, json.dumps([{'duid': '01:02', 'hostname': 'guest'}]))
+    site.lab.write('base.json', json.dumps([subnet(reservations=[{**HOST, **OPTION}])]))
+    site.lab.start_kea()
+    site.check_report('ok')
+    check_equal(kea_subnets()[0]['reservations'][0]['option-data'][0]['data'], '1400', 'the MTU')
+
+
+@test()
+def dhcp_first_sync_adds_only_listed_subnets_to_a_shared_network(env):
+    site = Site(env, subnet())
+    site.share('"subnet4": [{"id": 2, "subnet": "10.76.0.0/24"}], ')
+    site.lab.start_kea()
+    env.ipam('network', 'add', '10.76.0.0/24', '-t', 'dhcp')
+    site.check_report('ok', 'left out 10.76.0.0/24')
+    env.ipam('network', 'add', '10.78.0.0/24', '-t', 'dhcp')
+    add_host(site.client, 12)
+    site.check_report('failing', '10.78.0.0/24 is left out')
+    check_equal([one['subnet'] for one in json.loads(site.file())], [NETWORK], 'the subnets')
+    check_equal(site.lab.address(mac(12)), '10.77.0.12', 'the address of the new host')
+    site.lab.write('base.json', json.dumps([subnet(), {'subnet': '10.78.0.0/24'}]))
+    site.check_report('ok')
+    check('10.78.0.0/24' in site.file(), 'the listed subnet is missing')
+
+
+@test()
+def dhcp_first_sync_after_an_upgrade_serves_the_same_and_reports(env):
+    released = released_program(env, 'd62fba5')
+    site = Site(env, subnet(pools=[{'pool': '10.77.0.101/32', **OPTION}]))
+    site.share(f'"reservations-global": true, "reservations": [{json.dumps(HOST)}], ')
+    site.lab.start_kea()
+    env.ipam('network', 'add', '10.78.0.0/24', '-t', 'dhcp')
+    env.run([released, *site.command, '--once'])
+    before = site.file()
+    site.check_report('ok', 'global reservation', '10.78.0.0/24 is in the shared', '--once --force')
+    check_equal(site.file(), before, 'the file after the upgrade')
+    os.unlink(site.lab.file + '.state')
+    add_host(site.client, 12)
+    says(site.sync('--once'), '(2 hosts)')
+    check('1400' not in site.file(), 'the dropped option has returned')
+    says(site.sync('--dry-run', '--force'), 'gains option interface-mtu 1400')
+    site.sync('--once', '--force')
+    add_host(site.client, 13)
+    check('--force' not in site.sync('--once').stderr, 'the warning remains')
+    check('1400' in site.file(), 'the confirmed option is missing')
