@@ -13,6 +13,7 @@
 #include "syncer/dhcp/kea_config.hpp"
 #include "transfer/dhcp/kea_settings.hpp"
 #include "transfer/export/dhcp_writer.hpp"
+#include "transfer/rows/range_set.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace syncer::dhcp {
@@ -92,19 +93,41 @@ bool lists_gateway(const KeaNode* option, const std::string& gateway) {
   return std::ranges::count(routers, gateway) > 0;
 }
 
-// These two return whether the nearest level that has the setting gives it the planned value. A
-// copy in the subnet would then only override the values of client classes.
-bool inherits_gateway(const KeaNodes& levels, const std::string& gateway) {
-  for (const KeaNode* const level : levels) {
-    KeaNodes options = kea_elements(*level, "option-data");
-    std::erase_if(options, [](const KeaNode* one) { return !is_router_option(one); });
-    if (options.empty()) continue;
-    return std::ranges::any_of(options,
+KeaNodes router_options_of(const KeaNode& owner) {
+  KeaNodes options = kea_elements(owner, "option-data");
+  std::erase_if(options, [](const KeaNode* one) { return !is_router_option(one); });
+  return options;
+}
+
+bool has_foreign_router(const KeaNode* option, const ipam::Prefix& prefix) {
+  return std::ranges::any_of(kea_option_values(*option, true), [&prefix](const auto& text) {
+    const auto address = ipam::parse_address(text);
+    return address && !prefix.contains(*address);
+  });
+}
+
+// Returns whether the entry needs no copy of the gateway. The import prefers a pool's router as the
+// gateway, which must not replace a usable inherited router for the hosts outside that pool.
+bool inherits_router(const KeaNodes& levels, const KeaNode& entry, const ipam::Prefix& prefix,
+                     const std::string& gateway) {
+  const auto has_gateway = [&gateway](const KeaNode* owner) {
+    return std::ranges::any_of(router_options_of(*owner),
                                [&](const KeaNode* one) { return lists_gateway(one, gateway); });
+  };
+  for (const KeaNode* const level : levels) {
+    const KeaNodes options = router_options_of(*level);
+    if (options.empty()) continue;
+    const auto is_usable = [&prefix](const KeaNode* one) {
+      return !is_restricted(one) && !has_foreign_router(one, prefix);
+    };
+    return has_gateway(level) || (std::ranges::any_of(options, is_usable) &&
+                                  std::ranges::any_of(kea_elements(entry, "pools"), has_gateway));
   }
   return false;
 }
 
+// Returns whether the nearest level that has the setting gives it the planned value. A copy in the
+// subnet would then only override the values of client classes.
 bool inherits_setting(const KeaNodes& levels, const KeaSetting& planned) {
   for (const KeaNode* const level : levels) {
     std::vector<KeaSetting> found = kea_settings_of(*level);
@@ -236,7 +259,7 @@ SubnetMerger::Merged SubnetMerger::merge_subnet(const KeaNode& entry, const KeaN
   if (subnet.text_of("id").empty())
     for (const KeaNode* const member : planned.children)
       if (member->key == "id") put_kea_member(subnet, member);
-  add_planned_settings(subnet, planned);
+  add_planned_settings(subnet, planned, prefix);
   TRY(auto pools, merge_pools(entry, planned, prefix));
   KeaNodes hosts = merge_hosts(entry, planned, prefix);
   if (!facts_.uses_rules_of_1_6) add_pools_of_hosts(pools, entry, hosts, prefix);
@@ -268,17 +291,11 @@ void SubnetMerger::keep_id(KeaNode& subnet, const std::optional<ipam::Prefix>& p
 void SubnetMerger::drop_outdated_options(const KeaNode& entry, KeaNode& owner,
                                          const ipam::Prefix& prefix) {
   if (parse_kea_prefix(entry.text_of("subnet")) == prefix) return;
-  const auto has_foreign_router = [&prefix](const KeaNode* option) {
-    return std::ranges::any_of(kea_option_values(*option, true), [&prefix](const auto& text) {
-      const auto address = ipam::parse_address(text);
-      return address && !prefix.contains(*address);
-    });
-  };
   KeaNodes options = kea_elements(owner, "option-data");
   const auto is_outdated = [&](const KeaNode* option) {
     return is_kea_option(*option, "subnet-mask", "1") ||
            is_kea_option(*option, "broadcast-address", "28") ||
-           (is_router_option(option) && has_foreign_router(option));
+           (is_router_option(option) && has_foreign_router(option, prefix));
   };
   if (std::erase_if(options, is_outdated) == 0) return;
   warn(entry,
@@ -287,7 +304,8 @@ void SubnetMerger::drop_outdated_options(const KeaNode& entry, KeaNode& owner,
   put_kea_member(owner, make_list("option-data", std::move(options)));
 }
 
-void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned) {
+void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned,
+                                        const ipam::Prefix& prefix) {
   const auto warn_of_difference = [&](std::string_view name, std::string_view in_plan) {
     warn(subnet, fmt::format("has its own {}, which is used instead of {} in the address plan. "
                              "Remove it from the entry to use the plan's value",
@@ -295,13 +313,12 @@ void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned)
   };
   KeaNodes options = kea_elements(subnet, "option-data");
   const std::size_t own_count = options.size();
-  for (const KeaNode* const option : kea_elements(planned, "option-data")) {
-    if (!is_router_option(option)) continue;
+  for (const KeaNode* const option : router_options_of(planned)) {
     const auto own = std::ranges::find_if(options, is_router_option);
     const std::string gateway = option->text_of("data");
     if (own != options.end()) {
       if (!lists_gateway(*own, gateway)) warn_of_difference("router", "the gateway");
-    } else if (!inherits_gateway(facts_.outer_levels, gateway)) {
+    } else if (!inherits_router(facts_.outer_levels, subnet, prefix, gateway)) {
       options.push_back(option);
     }
   }
@@ -388,13 +405,16 @@ void SubnetMerger::add_pools_of_hosts(KeaNodes& pools, const KeaNode& entry, con
   if (ignores_hosts_in_pools(&entry) ||
       std::ranges::any_of(facts_.outer_levels, ignores_hosts_in_pools))
     return;
+  transfer::RangeSet pooled;
+  for (const KeaNode* const pool : pools)
+    if (const auto range = parse_kea_pool(pool->text_of("pool"))) (void)pooled.add(*range);
   const std::set<ipam::Address> served = addresses_of(hosts);
   const std::set<ipam::Address> own = addresses_of(kea_elements(entry, "reservations"));
   for (const KeaNode* const source : kea_elements(entry, "pools")) {
     const auto range = parse_kea_pool(source->text_of("pool"));
     if (!range || std::ranges::none_of(source->children, affects_hosts)) continue;
     for (auto ip = own.lower_bound(range->first); ip != own.end() && *ip <= range->last; ++ip) {
-      if (!served.contains(*ip)) continue;
+      if (!served.contains(*ip) || pooled.contains(*ip)) continue;
       KeaNode pool = *source;
       put_kea_member(pool, make_string("pool", fmt::format("{0} - {0}", ipam::to_string(*ip))));
       drop_outdated_options(entry, pool, prefix);

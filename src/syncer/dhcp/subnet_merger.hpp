@@ -74,7 +74,7 @@ class SubnetMerger {
 
   Merged merge_subnet(const KeaNode& entry, const KeaNode& planned, const ipam::Prefix& prefix);
   void drop_outdated_options(const KeaNode& entry, KeaNode& owner, const ipam::Prefix& prefix);
-  void add_planned_settings(KeaNode& subnet, const KeaNode& planned);
+  void add_planned_settings(KeaNode& subnet, const KeaNode& planned, const ipam::Prefix& prefix);
   void keep_id(KeaNode& subnet, const std::optional<ipam::Prefix>& prefix);
   base::Result<KeaNodes, std::string> merge_pools(const KeaNode& entry, const KeaNode& planned,
                                                   const ipam::Prefix& prefix);

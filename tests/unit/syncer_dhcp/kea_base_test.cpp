@@ -174,3 +174,23 @@ TEST_CASE("the IDs that Kea counted are kept, unless other subnets would be renu
   CHECK(refused.error().ends_with("1 for 10.9.0.0/24, 2 for 10.0.0.0/24, 3 for 10.5.0.0/24"));
   CHECK(merged_with(R"([{"id": 2, "subnet": "10.0.0.0/24"}])", one_planned_subnet, context).ok());
 }
+
+TEST_CASE("the router of a pool replaces an inherited router only if that is in another subnet") {
+  for (const std::string router : {"10.0.0.2", "10.5.0.2"}) {
+    const auto merged = merged_with(
+        R"([{"subnet": "10.0.0.0/24", "pools": [
+          {"pool": "10.0.0.8/31", "option-data": [{"code": 3, "data": "10.0.0.1"}]}]}])",
+        one_planned_subnet,
+        {boost::json::parse(R"({"option-data": [{"code": 3, "data": ")" + router + "\"}]}")});
+    CHECK(merged_part(merged, "/0").as_object().contains("option-data") == (router == "10.5.0.2"));
+  }
+}
+
+TEST_CASE("a host inside a pool with options gets a pool of its own, but only once") {
+  const std::string start = R"([{"subnet": "10.0.0.0/24",
+      "reservations": [{"hw-address": "02:00:00:00:00:01", "ip-address": "10.0.0.8"}], "pools": )";
+  const std::string entries = start + R"([{"pool": "10.0.0.8/31", "option-data": [1]}]}])";
+  const auto merged = merged_with(entries, start + R"([{"pool": "10.0.0.9/32"}]}])");
+  CHECK(merged_part(merged, "/0/pools/1/pool") == "10.0.0.8 - 10.0.0.8");
+  CHECK(merged_part(merged_with(entries, merged->text)) == merged_part(merged));
+}
