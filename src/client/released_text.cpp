@@ -71,4 +71,11 @@ void add_members_from_text(Problem& problem) {
   problem.summary = summary_in_text(problem);
 }
 
+ipam::WarningKind warning_kind_in_text(std::string_view detail) {
+  if (detail.starts_with("the row replaces ") || detail.starts_with("the row removes "))
+    return ipam::WarningKind::lost_value;
+  const bool is_outdated = detail.find("after the export, so the row") != std::string_view::npos;
+  return is_outdated ? ipam::WarningKind::outdated_row : ipam::WarningKind::other;
+}
+
 }  // namespace client

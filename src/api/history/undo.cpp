@@ -51,18 +51,6 @@ ipam::ObjectId successor_of(const ipam::StateMachine& state, const ipam::ObjectI
   return next && next->is_implicit ? ipam::object_id_of(next->id) : id;
 }
 
-// Returns whether the entry says that an import created the host without ending a quarantine.
-bool is_newly_imported(const ipam::AuditEntry& entry, const ipam::Allocation& host) {
-  if (entry.action != "ip_allocated" || !ipam::is_marked_as_imported(entry)) return false;
-  std::string_view details = entry.details;
-  details.remove_suffix(ipam::imported_mark.size());
-  // The mark must follow the name, which could otherwise imitate it.
-  const std::string& name =
-      host.hostname.empty() && host.extras ? host.extras->name : host.hostname;
-  return !details.ends_with(ipam::returned_mark) &&
-         (name.empty() || details.ends_with(" for " + name));
-}
-
 std::string_view why_not_undoable(std::string_view action) {
   if (action == "ip_expired") return "it is the expiry of a lease. Allocate the address again";
   if (action.starts_with("token_")) return "it changed a token. Create or revoke the token instead";
@@ -246,6 +234,7 @@ class UndoBuilder {
       is_undo_ = is_undo_ || entry.action == ipam::undone_action;
       if (is_threshold_action(entry.action) || entry.action == ipam::restored_action) continue;
       const auto id = ipam::parse_object_id(entry.resource);
+      if (id && entry.action == "allocation_updated") edited_hosts_.insert(*id);
       if (id)
         objects_[*id] = entry;
       else if (!is_undoable_action(entry.action))
@@ -265,7 +254,8 @@ class UndoBuilder {
       if (const auto& entry = object.mapped()) {
         const auto* const host =
             change.after ? std::get_if<ipam::Allocation>(&*change.after) : nullptr;
-        if (host != nullptr && is_newly_imported(*entry, *host))
+        if (host != nullptr &&
+            ipam::is_newly_imported(*entry, *host, edited_hosts_.contains(object.key())))
           undo_.imported_hosts.push_back(host->id);
         const bool is_own = may_see_change(caller_, change);
         if (!is_undoable_action(entry->action))
@@ -356,6 +346,7 @@ class UndoBuilder {
   UndoSurroundings surroundings_;
   ipam::AuditId last_entry_;  // The write's audit entries end with this one.
   std::set<ipam::ObjectId> changed_labels_;
+  std::set<ipam::ObjectId> edited_hosts_;
   std::vector<MovedLease> moved_leases_;
   // The objects whose versions are still to be read, each with its first audit entry.
   std::map<ipam::ObjectId, std::optional<ipam::AuditEntry>> objects_;

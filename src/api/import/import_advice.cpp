@@ -7,10 +7,10 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "transfer/rows/blank_cells.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_words.hpp"
 
 namespace api {
 namespace {
@@ -55,7 +55,7 @@ bool has_own_purpose(const std::string& key, const transfer::ReadOptions& option
 bool was_mapped_by_user(const transfer::ColumnUse& column, const transfer::ReadOptions& options) {
   return column.header == column.field ||
          std::ranges::any_of(options.columns, [&column](const transfer::ColumnUse& use) {
-           return base::fold_case(use.header) == base::fold_case(column.header);
+           return transfer::is_same_heading(use.header, column.header);
          });
 }
 
@@ -82,7 +82,7 @@ std::vector<transfer::ColumnUse> name_candidates(const transfer::Findings& findi
 }  // namespace
 
 std::string ImportAdvice::detail() const {
-  if (parameter == transfer::clearing_parameter)
+  if (parameter == for_emptied_cells)
     return fmt::format("{} emptied cell{} ignored", count, count == 1 ? " is" : "s are");
   if (parameter == for_new_column)
     return fmt::format("the file gives no name to {} {}{}: enter the names in a new column {:?}",
@@ -104,7 +104,7 @@ std::string ImportAdvice::detail() const {
 std::vector<transfer::ReadError> settle_advice(std::vector<ImportAdvice>& advice, bool all_exist) {
   std::vector<transfer::ReadError> warnings;
   std::erase_if(advice, [&](const ImportAdvice& one) {
-    if (all_exist) return one.parameter != transfer::clearing_parameter;
+    if (all_exist) return one.parameter != ImportAdvice::for_emptied_cells;
     if (one.parameter != ImportAdvice::for_new_column) return false;
     warnings.push_back({0, one.detail()});
     return true;

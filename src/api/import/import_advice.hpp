@@ -17,6 +17,7 @@ namespace api {
 struct ImportAdvice {
   static constexpr std::string_view for_names = "column";
   static constexpr std::string_view for_subnets = "create_subnets";
+  static constexpr std::string_view for_emptied_cells = "clear_empty";
   // No parameter helps, and `value` is the heading of a column that the file needs.
   static constexpr std::string_view for_new_column = {};
 

@@ -16,7 +16,6 @@
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
-#include "ipam/rules/imports/marked_gateways.hpp"
 #include "transfer/rows/plan.hpp"
 #include "transfer/rows/tag_lists.hpp"
 
@@ -193,7 +192,7 @@ struct Describe {
     const auto text_of = [](const auto& at) { return at ? ipam::to_rfc3339(*at) : std::string(); };
     compare.text("expires_at", text_of(held->expires_at), text_of(row.expires_at));
     compare.metadata(extras.metadata, row.metadata);
-    if (ipam::marks_gateway(terms.derived)) {
+    if (ipam::hints_of(terms).marks_gateway()) {
       const ipam::Network* const network = vrf ? state.network_of(row.first, vrf->id) : nullptr;
       if (network == nullptr || !network->gateway())
         compare.text("network.gateway", "", ipam::to_string(row.first));
@@ -394,7 +393,7 @@ void reserve_routers(ImportPlan& plan, Routers routers) {
     plan.rows.push_back({.position = row.position,
                          .object = ReservationRow{vrf, ip, ip, ipam::gateway_reason(network)},
                          .source = row.source,
-                         .derived = {"reason"}});
+                         .hints = {.derived = {"reason"}}});
     plan.warnings.push_back({row.position,
                              fmt::format("{} already exists, so its gateway {} is only reserved",
                                          ipam::to_string(network), ipam::to_string(ip)),
@@ -532,7 +531,7 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
     const ipam::Vrf* const vrf = visible_vrf(state, caller, network->vrf);
     if (vrf == nullptr) return false;
     // The reader made up this network only to hold its first address.
-    if (ipam::has_field(row.derived, "cidr"))
+    if (row.hints.derives("cidr"))
       return state.network_of(network->prefix.base, vrf->id) != nullptr;
     if (state.network(network->prefix, vrf->id) == nullptr) return false;
     plan.implied.emplace(network->vrf, network->prefix);
@@ -550,7 +549,7 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
 void drop_dynamic_names(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
   const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
     const auto* const host = std::get_if<AllocationRow>(&row.object);
-    if (host == nullptr || !ipam::has_field(row.derived, "dynamic")) return false;
+    if (host == nullptr || !row.hints.is_dynamic) return false;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, host->vrf);
     const auto* const range = vrf ? state.reservation_of(host->first, vrf->id) : nullptr;
     return range != nullptr && ipam::is_dhcp_pool(*range) && host->last <= range->last;
@@ -607,13 +606,8 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
 void apply_stated_statuses(ImportPlan& plan, const ipam::StateMachine& state,
                            const Caller& caller) {
   for (transfer::Row& row : plan.rows) {
-    const auto mark = std::ranges::find_if(row.derived, [](const std::string& name) {
-      return name.starts_with(transfer::stated_status_mark);
-    });
-    if (mark == row.derived.end()) continue;
-    const std::string word = mark->substr(transfer::stated_status_mark.size());
-    row.derived.erase(mark);
-    if (check_text("status", word, ipam::metadata_value_bytes_max)) continue;
+    const std::string& word = row.hints.stated_status;
+    if (word.empty() || check_text("status", word, ipam::metadata_value_bytes_max)) continue;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, vrf_named_by(row.object));
     const auto apply = [&](ipam::ObjectKind kind, bool has_status, ipam::Metadata& metadata) {
       const ipam::CustomField* const field = state.catalog().custom_field(kind, "status");
@@ -634,8 +628,9 @@ void apply_stated_statuses(ImportPlan& plan, const ipam::StateMachine& state,
 
 void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
   for (transfer::Row& row : plan.rows) {
-    if (row.derived.empty()) continue;
-    for (const std::string& name : std::visit(KeepValues{state, caller, row.derived}, row.object))
+    const ipam::FieldNames& derived = row.hints.derived;
+    if (derived.empty()) continue;
+    for (const std::string& name : std::visit(KeepValues{state, caller, derived}, row.object))
       std::erase(row.resets, name);
   }
 }
@@ -645,7 +640,7 @@ void keep_existing_tags(ImportPlan& plan, const ipam::StateMachine& state, const
     if (held != nullptr) tags = ipam::with_added_tags(held->tags, tags);
   };
   for (transfer::Row& row : plan.rows) {
-    if (!ipam::has_field(row.derived, "tags")) continue;
+    if (!row.hints.adds_tags()) continue;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, vrf_named_by(row.object));
     if (vrf == nullptr) continue;
     if (auto* const network = std::get_if<NetworkRow>(&row.object))
@@ -659,11 +654,9 @@ std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersio
   std::vector<ipam::RowTerms> terms;
   terms.reserve(plan.rows.size());
   for (const transfer::Row& row : plan.rows) {
-    terms.push_back(import_terms_of(row));
-    if (!ipam::rules_of(version).has_derived_fields) terms.back().derived.clear();
-    if (!ipam::rules_of(version).imports_keep_protections) {
-      std::erase(terms.back().derived, "tags");
-    } else if (const auto revision = transfer::revision_in(row.object); !revision.empty()) {
+    terms.push_back(import_terms_of(row, version));
+    if (const auto revision = transfer::revision_in(row.object);
+        !revision.empty() && ipam::rules_of(version).imports_keep_protections) {
       terms.back().is_generated = true;
       terms.back().stamp = ipam::parse_export_stamp(revision);
     }
@@ -686,7 +679,7 @@ ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
   for (const transfer::Row& row : plan.rows) {
     import.rows.push_back({import_command_of(row.object), {}});
     auto* const network = std::get_if<ipam::CreateNetwork>(&import.rows.back().body);
-    if (network == nullptr || !ipam::has_field(row.derived, ipam::only_prefix_mark)) continue;
+    if (network == nullptr || !row.hints.is_only_prefix) continue;
     ipam::NetworkExtras extras = network->extras.value_or_default();
     extras.is_only_prefix = true;
     network->extras.set(std::move(extras));

@@ -26,6 +26,8 @@ void write_file_messages(JsonWriter& json, std::string_view key,
     json.begin_object();
     write_file_position(json, message);
     if (!message.reason.empty()) json.text("reason", message.reason);
+    if (message.kind != ipam::WarningKind::other)
+      json.text("kind", ipam::warning_kind_name(message.kind));
     json.text("detail", message.text);
     json.end_object();
   }
@@ -267,7 +269,7 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
   warnings.insert(warnings.end(), file.plan.warnings.begin(), file.plan.warnings.end());
   for (const ipam::RowWarning& warning : report.warnings) {
     if (warning.detail.empty()) continue;
-    warnings.push_back({0, warning.detail, {}, reason_of_concern(warning.concern)});
+    warnings.push_back({0, warning.detail, {}, reason_of_concern(warning.concern), warning.kind});
     if (decided_rows(report) != rows.size() || warning.row >= rows.size()) continue;
     warnings.back().position = rows[warning.row].position;
     warnings.back().source = rows[warning.row].source;

@@ -5,6 +5,7 @@
 #include "api/core/text.hpp"
 #include "base/assert.hpp"
 #include "ipam/model/catalog/field_values.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace api {
 
@@ -177,8 +178,8 @@ ipam::CommandBody import_command_of(const transfer::Object& object) {
   return std::visit(CommandOf(), object);
 }
 
-ipam::RowTerms import_terms_of(const transfer::Row& row) {
-  ipam::RowTerms terms{.network = {}, .resets = row.resets, .derived = row.derived};
+ipam::RowTerms import_terms_of(const transfer::Row& row, ipam::CommandVersion version) {
+  ipam::RowTerms terms{.network = {}, .resets = row.resets};
   if (const auto* network = std::get_if<transfer::NetworkRow>(&row.object)) {
     if (network->status == ipam::to_string(ipam::NetworkStatus::active))
       terms.resets.emplace_back("status");
@@ -188,11 +189,14 @@ ipam::RowTerms import_terms_of(const transfer::Row& row) {
   const auto* const vlan = std::get_if<transfer::VlanRow>(&row.object);
   if (vlan != nullptr && vlan->status == ipam::VlanStatus::active)
     terms.resets.emplace_back("status");
-  if (vlan != nullptr && vlan->is_name_inherited) terms.derived.emplace_back("name");
+  ipam::RowHints hints{.derived = row.hints.derived};  // The API applies the reader's other hints.
+  if (vlan != nullptr && vlan->is_name_inherited) hints.derived.emplace_back("name");
+  if (!ipam::rules_of(version).imports_keep_protections) std::erase(hints.derived, "tags");
+  if (ipam::rules_of(version).has_derived_fields) ipam::add_hints(terms, hints);
   const auto* const allocation = std::get_if<transfer::AllocationRow>(&row.object);
   if (allocation != nullptr && allocation->has_network) terms.network = allocation->network;
   // A reader marks a fixed DHCP host in this way, because `resets` needs clear_empty in JSON.
-  if (std::erase(terms.derived, "permanent") > 0) terms.resets.emplace_back("expires_at");
+  if (row.hints.is_permanent) terms.resets.emplace_back("expires_at");
   return terms;
 }
 

@@ -15,8 +15,6 @@
 #include "api/query/first_outcome.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
-#include "ipam/rules/imports/row_review.hpp"
-#include "transfer/rows/blank_cells.hpp"
 
 namespace api {
 namespace {
@@ -26,7 +24,7 @@ constexpr std::size_t large_import_rows_min = 2000;
 
 void ignore_gateway_marks(ImportPlan& plan) {
   std::uint64_t count = 0;
-  for (transfer::Row& row : plan.rows) count += std::erase(row.derived, "gateway");
+  for (transfer::Row& row : plan.rows) count += std::erase(row.hints.derived, "gateway");
   if (count > 0) plan.ignored.push_back({"gateway mark, until all nodes are upgraded", count});
 }
 
@@ -94,7 +92,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   if (!file.clears_empty && ipam::rules_of(version).imports_have_one_rule)
     for (ipam::RowTerms& row : terms)
       if (ipam::has_field(row.resets, "quarantine_seconds"))
-        row.derived.emplace_back(ipam::no_quarantine_mark);
+        ipam::add_hints(row, {.states_no_quarantine = true});
   pass_on_rival_values(file.plan, terms, version);
   if (auto refusal = check_strictly({}, file)) return refusal;
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);
@@ -123,7 +121,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
     auto& rows = std::get<ipam::Import>(write.command.body);
     if (is_large) co_await steps.yield();
     co_await recognize_own_rows(steps, rows);
-    emptied = co_await count_emptied_cells(steps, rows);
+    emptied = co_await count_emptied_cells(steps, rows, file.plan.rows);
     co_await follow_own_imports(steps, rows, write.command.actor);
     co_await mark_imported_holders(steps, rows);
     co_await recognize_returning_hosts(steps, rows);
@@ -141,7 +139,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
     }
   }
   if (emptied > 0)
-    file.plan.advice.push_back({std::string(transfer::clearing_parameter), "true", emptied});
+    file.plan.advice.push_back({std::string(ImportAdvice::for_emptied_cells), "true", emptied});
   co_return render_import(decided->outcome, file);
 }
 

@@ -10,7 +10,6 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
-#include "transfer/rows/host_gateways.hpp"
 #include "transfer/rows/plan.hpp"
 #include "transfer/rows/range_set.hpp"
 
@@ -170,17 +169,12 @@ struct HostGateway {
   bool is_mapped;
 };
 
-std::vector<HostGateway> take_host_gateways(std::vector<transfer::Row>& rows) {
+std::vector<HostGateway> host_gateways_of(const std::vector<transfer::Row>& rows) {
   std::vector<HostGateway> gateways;
-  for (transfer::Row& row : rows)
-    std::erase_if(row.derived, [&](std::string_view mark) {
-      const bool is_mapped = mark.starts_with(transfer::mapped_gateway_mark);
-      if (!is_mapped && !mark.starts_with(transfer::host_gateway_mark)) return false;
-      const auto address = ipam::parse_address(mark.substr(mark.find('=') + 1));
-      if (address && std::holds_alternative<transfer::AllocationRow>(row.object))
-        gateways.push_back({&row, *address, is_mapped});
-      return true;
-    });
+  for (const transfer::Row& row : rows)
+    if (std::holds_alternative<transfer::AllocationRow>(row.object))
+      for (const ipam::RowRouter& router : row.hints.routers)
+        gateways.push_back({&row, router.address, router.is_mapped});
   return gateways;
 }
 
@@ -190,7 +184,7 @@ std::vector<transfer::Row> apply_host_gateways(ImportPlan& plan, const KnownSubn
                                                ListedAddresses& listed) {
   std::vector<transfer::Row> reservations;
   std::set<std::pair<std::string, ipam::Address>> seen;
-  for (const HostGateway& gateway : take_host_gateways(plan.rows)) {
+  for (const HostGateway& gateway : host_gateways_of(plan.rows)) {
     const transfer::Row& row = *gateway.row;
     const auto& host = std::get<transfer::AllocationRow>(row.object);
     const ipam::Address& ip = gateway.address;
@@ -221,7 +215,7 @@ std::vector<transfer::Row> apply_host_gateways(ImportPlan& plan, const KnownSubn
                               .object = transfer::ReservationRow{
                                   host.vrf, ip, ip, ipam::gateway_reason(subnet.prefix)},
                               .source = row.source,
-                              .derived = {"reason"}});
+                              .hints = {.derived = {"reason"}}});
     }
     plan.warnings.push_back({row.position, std::move(text), row.source});
   }

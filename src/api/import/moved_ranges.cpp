@@ -4,7 +4,6 @@
 
 #include "api/core/field_parsers.hpp"
 #include "ipam/index/access/permissions.hpp"
-#include "transfer/rows/moved_networks.hpp"
 #include "transfer/rows/range_set.hpp"
 
 namespace api {
@@ -56,9 +55,9 @@ std::vector<transfer::Range> unreserved_parts(const ipam::Prefix& block,
 void reserve_moved_ranges(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
                           const Caller& caller) {
   std::map<ipam::Prefix, MovedRange> moved;  // A range comes before those inside it.
-  for (transfer::Row& row : plan.rows)
+  for (const transfer::Row& row : plan.rows)
     if (const auto* const network = std::get_if<transfer::NetworkRow>(&row.object))
-      if (std::erase(row.derived, transfer::moved_network_mark) > 0)
+      if (row.hints.is_moved)
         moved.try_emplace(network->prefix, MovedRange{row.position, network->vrf});
   if (moved.empty()) return;
   const ipam::Vrf* const intended =
@@ -84,7 +83,7 @@ void reserve_moved_ranges(ImportPlan& plan, const std::string& vrf, const ipam::
           plan.rows.push_back({.position = origin.position,
                                .object = transfer::ReservationRow{vrf_in_rows, part.first,
                                                                   part.last, "Used by " + subject},
-                               .derived = {"reason", "metadata"}});
+                               .hints = {.derived = {"reason", "metadata"}}});
     if (reported.add({block.base, block.last()}).empty()) continue;
     std::string text;
     if (state.network_count_within(intended->id, block) > 0)

@@ -7,7 +7,6 @@
 #include <map>
 
 #include "ipam/model/versions.hpp"
-#include "transfer/rows/used_blocks.hpp"
 
 namespace api {
 namespace {
@@ -16,7 +15,7 @@ namespace {
 bool withhold_label_ids(ImportPlan& plan) {
   bool had_ids = false;
   for (transfer::Row& row : plan.rows) {
-    std::erase(row.derived, ipam::only_prefix_mark);
+    row.hints.is_only_prefix = false;
     if (!row.netbox_id || !std::holds_alternative<transfer::LabelRow>(row.object)) continue;
     if (std::exchange(row.netbox_id->number, 0) != 0) had_ids = true;
     plan.highest_netbox_ids[row.object.index()] = 0;
@@ -57,7 +56,7 @@ void warn_of_shared_aggregates(ImportPlan& plan, const ipam::StateMachine& state
                                                ? state.reservation_of(used.base)
                                                : nullptr;
     const bool is_protected = (range != nullptr && used.last() <= range->last) ||
-                              std::ranges::count(row.derived, transfer::compared_vrfs_mark) > 0;
+                              row.hints.has_compared_vrfs;
     if (is_protected || !reported.insert(aggregate).second) return;
     plan.warnings.push_back(
         {row.position,

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "ipam/model/imports/row_hints.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/cells.hpp"
-#include "ipam/rules/imports/rival_holders.hpp"
 
 namespace api {
 namespace {
@@ -120,8 +120,8 @@ void note_seen_version(const View& view, ipam::Import& command, std::size_t row,
   if (!is_needed || !version || !terms.stamp || !ipam::is_stamped_version(*version, *terms.stamp))
     return;
   if (rules.imports_name_both_holders && stamp_of_version(*version) != *terms.stamp &&
-      terms.derived.size() < ipam::resets_max)
-    terms.derived.emplace_back(ipam::reused_revision_mark);
+      terms.encoded_hints.size() < ipam::resets_max)
+    ipam::add_hints(terms, {.is_revision_reused = true});
   const ipam::ObjectKind kind = terms.stamp->id.kind;
   ipam::Cells& seen = terms.seen.emplace();
   for (ipam::CellDifference& cell : ipam::differing_cells(*version, command.rows[row].body, terms))

@@ -8,14 +8,12 @@
 #include <vector>
 
 #include "base/ascii.hpp"
-#include "base/text.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/imports/row_hints.hpp"
 #include "ipam/model/released_text.hpp"
 #include "ipam/model/versions.hpp"
-#include "ipam/rules/imports/rival_holders.hpp"
 #include "ipam/rules/imports/row_review.hpp"
-#include "transfer/rows/blank_cells.hpp"
 
 namespace api {
 namespace {
@@ -111,29 +109,6 @@ std::optional<ipam::PlanObject> holder_at_row(const ipam::StateMachine& state,
   return std::nullopt;
 }
 
-std::vector<std::string> take_blank_cells(ipam::RowTerms& terms) {
-  std::vector<std::string> names;
-  std::erase_if(terms.derived, [&names](std::string_view mark) {
-    if (!mark.starts_with(transfer::blank_mark)) return false;
-    mark.remove_prefix(transfer::blank_mark.size());
-    const auto bits = base::parse_integer<std::uint32_t>(mark);
-    if (!bits) names.emplace_back(mark);
-    for (std::size_t i = 0; bits && i < transfer::clearable_columns.size(); ++i)
-      if ((*bits >> i & 1u) != 0) names.emplace_back(transfer::clearable_columns[i]);
-    return true;
-  });
-  return names;
-}
-
-// Returns whether a new host takes a MAC address from its JSON although its column is blank.
-bool copies_emptied_mac(const ipam::StateMachine& state, const ipam::CommandBody& row,
-                        const std::vector<std::string>& blanks) {
-  const auto* const host = std::get_if<ipam::Allocate>(&row);
-  return host != nullptr && std::ranges::count(blanks, "metadata.mac") > 0 &&
-         ipam::find_value(host->options->metadata, ipam::mac_key) != nullptr &&
-         !holder_at_row(state, row);
-}
-
 // Returns the columns for which the object has a value.
 std::vector<std::string> filled_among(std::vector<std::string> columns,
                                       const ipam::PlanObject& object) {
@@ -209,24 +184,23 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
     }
     if (!has_one_rule) continue;
     terms.own = found;
-    // Only command version 7 reads this flag, which prints former values but excuses a revert.
-    terms.is_actor_shared = !has_revert;
+    terms.excuses_own_cells = !has_revert;
   }
 }
 
-Task<std::uint64_t> count_emptied_cells(Steps& steps, ipam::Import& command) {
+Task<std::uint64_t> count_emptied_cells(Steps& steps, const ipam::Import& command,
+                                        const std::vector<transfer::Row>& rows) {
   std::uint64_t count = 0;
-  for (std::size_t row = 0; row < command.terms.size(); ++row) {
-    const std::vector<std::string> blanks = take_blank_cells(command.terms[row]);
-    const ipam::CommandBody& body = command.rows[row].body;
-    if (copies_emptied_mac(steps.state(), body, blanks)) ++count;
+  for (std::size_t row = 0; row < rows.size(); ++row) {
+    const ipam::BlankCells& blanks = rows[row].hints.blanks;
+    if (blanks.columns == 0 && blanks.entries.empty()) continue;
+    const std::optional<ipam::PlanObject> now =
+        holder_at_row(steps.state(), command.rows.at(row).body);
+    if (!now) count += transfer::overruled_blanks(rows[row]).size();
+    if (!now || command.terms.empty() || command.on_conflict != ipam::OnConflict::update) continue;
     const std::optional<ipam::ExportStamp>& stamp = command.terms[row].stamp;
-    if (blanks.empty() || !stamp || !command.terms[row].seen ||
-        command.on_conflict != ipam::OnConflict::update)
-      continue;
-    const std::optional<ipam::PlanObject> now = holder_at_row(steps.state(), body);
-    if (!now || ipam::object_id_of(*now) != stamp->id) continue;
-    std::vector<std::string> names = filled_among(blanks, *now);
+    if (!stamp || !command.terms[row].seen || ipam::object_id_of(*now) != stamp->id) continue;
+    std::vector<std::string> names = filled_among(blanks.names(), *now);
     if (!names.empty() && ipam::revision_of(*now) != stamp->revision) {
       ipam::ChangesQuery query;
       query.objects.emplace_back(stamp->id, stamp->revision);
@@ -247,7 +221,7 @@ Task<> mark_imported_holders(Steps& steps, ipam::Import& command) {
   std::set<ipam::Revision> imports;
   for (std::size_t row = 0; row < command.terms.size(); ++row) {
     ipam::RowTerms& terms = command.terms[row];
-    if (!terms.stamp || terms.seen || terms.derived.size() >= ipam::resets_max) continue;
+    if (!terms.stamp || terms.seen || terms.encoded_hints.size() >= ipam::resets_max) continue;
     const auto held = holder_at_row(steps.state(), command.rows[row].body);
     if (!held || !ipam::container_of(*held)) continue;
     const ipam::Revision revision = ipam::revision_of(*held);
@@ -259,7 +233,7 @@ Task<> mark_imported_holders(Steps& steps, ipam::Import& command) {
       if (std::ranges::none_of(entries, ipam::is_marked_as_imported)) continue;
       imports.insert(revision);
     }
-    terms.derived.emplace_back(ipam::imported_holder_mark);
+    ipam::add_hints(terms, {.is_holder_imported = true});
   }
 }
 

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "api/core/steps/steps.hpp"
 #include "ipam/model/command.hpp"
+#include "transfer/rows/row.hpp"
 
 namespace api {
 
@@ -13,11 +15,12 @@ namespace api {
 // import by `actor` was its last change.
 Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor);
 
-// Removes the marks of blank cells (transfer/rows/blank_cells.hpp). In the mode `update`, it counts
-// those that had a value in the export, if their object still has one.
-Task<std::uint64_t> count_emptied_cells(Steps& steps, ipam::Import& command);
+// Counts the blank cells whose object keeps or gets a value. For an existing object, these had a
+// value in the export. `rows` are those from which the command was made.
+Task<std::uint64_t> count_emptied_cells(Steps& steps, const ipam::Import& command,
+                                        const std::vector<transfer::Row>& rows);
 
-// Gives imported_holder_mark to each exported row whose addresses belong to an imported object, so
+// Sets is_holder_imported for each exported row whose addresses belong to an imported object, so
 // that a repeated import does not take its own copies for other holders.
 Task<> mark_imported_holders(Steps& steps, ipam::Import& command);
 

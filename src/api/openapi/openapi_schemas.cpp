@@ -193,7 +193,8 @@ const SchemaText schemas[] = {
 "columns":{"description":"The field that each column of a table was read as","type":"array",
 "items":{"type":"object","properties":{"header":{"type":"string"},"field":{"type":"string"}}}},
 "warnings":{"type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
-"source":{"type":"string"},"reason":{"type":"string"},"detail":{"type":"string"}}}},
+"source":{"type":"string"},"reason":{"type":"string"},"kind":{"type":"string"},
+"detail":{"type":"string"}}}},
 "advice":{"description":"What the result lacks, and the query parameter that would supply it",
 "type":"array","items":{"type":"object","required":["detail","count","parameter","value"],
 "properties":{"detail":{"type":"string"},"count":{"type":"integer"},
@@ -464,7 +465,7 @@ const SchemaText schemas[] = {
 "warnings":{"type":"array","items":{"type":"object"}},
 "advice":{"type":"array","items":{"type":"object"}},
 "errors":{"type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
-"source":{"type":"string"},"reason":{"type":"string"},
+"source":{"type":"string"},"reason":{"type":"string"},"kind":{"type":"string"},
 "detail":{"type":"string"}}}}}})"},
 };
 

@@ -29,7 +29,6 @@
 #include "cli/support/imports/xls_cells.hpp"
 #include "client/problem.hpp"
 #include "transfer/reader.hpp"
-#include "transfer/rows/blank_cells.hpp"
 #include "transfer/rows/repeated_rows.hpp"
 
 namespace cli {
@@ -236,9 +235,7 @@ class Importer {
     progress_.show_read(reader_.findings().row_count());
     for (transfer::Row& row : reader_.take_rows()) {
       if (has_too_many_errors()) break;
-      if (on_conflict_ != "update")
-        std::erase_if(row.derived,
-                      [](std::string_view one) { return one.starts_with(transfer::blank_mark); });
+      if (on_conflict_ != "update") row.hints.blanks = {.entries = transfer::overruled_blanks(row)};
       check_limits(row);
       auto conflict = repeated_.add(std::move(row), reader_.has_read_table(), reader_.findings());
       if (conflict)
@@ -428,7 +425,8 @@ class Importer {
       if (text.find(transfer::earlier_row_mark) != std::string::npos) continue;
       const Place place = place_of(value.get_object());
       reader_.findings().add_warning(
-          {place.position, std::move(text), place.source, text_of(value.get_object(), "reason")});
+          {place.position, std::move(text), place.source, text_of(value.get_object(), "reason"),
+           kind_of_import_warning(value)});
     }
   }
 
@@ -521,6 +519,7 @@ class Importer {
         if (!one.is_object()) continue;
         add(place_of(one.get_object()), text_of(one.get_object(), "detail"));
         rows.back().reason = text_of(one.get_object(), "reason");
+        rows.back().kind = kind_of_import_warning(one);
       }
     } else if (!find_all_refused(body, add)) {
       add(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
@@ -550,8 +549,7 @@ class Importer {
     std::set<std::uint64_t> outdated;
     if (const boost::json::array* const warnings = client::member(*report, "warnings").if_array())
       for (const boost::json::value& one : *warnings)
-        if (client::view_of(client::member(one, "detail")).find("after the export, so the row") !=
-            std::string_view::npos)
+        if (kind_of_import_warning(one) == ipam::WarningKind::outdated_row)
           outdated.insert(number_of(one.get_object(), "position"));
     // Such a row has fields only if it differs from an object that exists.
     for (const boost::json::value& row : client::elements_of(client::member(*report, "rows")))

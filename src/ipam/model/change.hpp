@@ -16,6 +16,7 @@
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/errors.hpp"
+#include "ipam/model/imports/warning_kind.hpp"
 #include "ipam/model/model.hpp"
 #include "ipam/model/plan_object.hpp"
 
@@ -300,10 +301,11 @@ struct RowWarning {
   std::string kept_field = {};  // This field of the row was not applied.
   RowConcern concern = RowConcern::none;
   std::string invalid_field = {};  // The row's object does not fit the custom field with this key.
+  WarningKind kind = WarningKind::other;
 
   static void fields(auto& it, auto visit) {
     visit(it.row, it.detail, it.is_skipped, it.kept_field, base::since(6, it.concern),
-          base::since(6, it.invalid_field));
+          base::since(6, it.invalid_field), base::since(9, it.kind));
   }
   friend bool operator==(const RowWarning&, const RowWarning&) = default;
 };

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "ipam/model/commands/undo.hpp"
 #include "ipam/model/timestamp.hpp"
 
 namespace ipam {
@@ -217,6 +218,20 @@ std::optional<ObjectId> restored_id(const AuditEntry& entry) {
 
 bool is_marked_as_imported(const AuditEntry& entry) {
   return entry.details.ends_with(imported_mark);
+}
+
+// The details are "Allocated ADDRESSES in CIDR[ for NAME][returned_mark]imported_mark".
+bool is_newly_imported(const AuditEntry& entry, const Allocation& host, bool is_edited) {
+  if (entry.action != "ip_allocated" || !is_marked_as_imported(entry)) return false;
+  std::string_view details = entry.details;
+  details.remove_suffix(imported_mark.size());
+  const std::string& name =
+      host.hostname.empty() && host.extras ? host.extras->name : host.hostname;
+  // Only a name that the host has had from the start can explain an ending like the mark.
+  if (details.ends_with(returned_mark) && (name.empty() || is_edited)) return false;
+  constexpr std::string_view before_name = " for ";
+  const std::size_t at = details.find(before_name);
+  return name.empty() || (at != details.npos && details.substr(at + before_name.size()) == name);
 }
 
 // Both texts give the size as "by SECONDS.MILLISECONDS s".

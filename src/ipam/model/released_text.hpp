@@ -56,6 +56,10 @@ std::optional<ObjectId> restored_id(const AuditEntry& entry);
 // An import marks its updates from command version 6 on, and its creations from version 7 on.
 bool is_marked_as_imported(const AuditEntry& entry);
 
+// Returns whether the entry says that an import created the host without ending a quarantine.
+// `host` is the result of that import, and `is_edited` says that a later row changed the host.
+bool is_newly_imported(const AuditEntry& entry, const Allocation& host, bool is_edited);
+
 // Reads the details of a clock_advanced or clock_set_back entry.
 std::optional<TimeMs> size_of_clock_change(std::string_view details);
 

@@ -164,12 +164,15 @@ struct Rules {
   bool imports_name_every_loss = version >= 8;
   // A filter chooses no assigned subnet as a parent, and overlapping tenants cause a warning.
   bool subnets_have_holders = version >= 8;
+  // A reservation that an import adds on its own may lack required custom fields.
+  bool added_reservations_need_no_fields = version >= 8;
   bool audit_names_changed_groups = version >= 8;
   // A pool keeps the peak of a week instead of two days, and the audit log reports its shortage.
   bool pools_keep_weekly_peaks = version >= 8;
 
   // Version 9.
   bool imports_name_both_holders = version >= 9;  // See rules/imports/rival_holders.hpp.
+  bool import_warnings_have_kinds = version >= 9;
   bool allocators_leave_dhcp_settings = version >= 9;  // This adds the metadata key dnsmasq.
 };
 

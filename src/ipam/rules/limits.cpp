@@ -578,7 +578,7 @@ struct BodyCheck {
     if (!command.terms.empty() && command.terms.size() != command.rows.size())
       return invalid("an import has terms for each row, or for none");
     for (const RowTerms& terms : command.terms)
-      if (terms.resets.size() > resets_max || terms.derived.size() > resets_max)
+      if (terms.resets.size() > resets_max || terms.encoded_hints.size() > resets_max)
         return invalid(fmt::format("a row empties at most {} fields", resets_max));
     for (const Operation& row : command.rows) {
       const auto* allocate = std::get_if<Allocate>(&row.body);

@@ -13,7 +13,6 @@
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/documents/document_reader.hpp"
-#include "transfer/rows/moved_networks.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
@@ -207,16 +206,15 @@ class CloudReader : public DocumentReader {
                               ipam::bits_of(prefix.base.family) - prefix.length >= host_bits_min;
     if (has_reserved && prefix.base.family == ipam::Family::ipv4)
       entry.row.gateway = ipam::usable_range(prefix).first;
-    std::vector<std::string> derived;
-    if (!entry.is_described) derived = {"description"};
-    if (!vrf.empty()) derived.emplace_back(moved_network_mark);
-    findings.add(entry.position, std::move(entry.row), {}, std::move(derived));
+    ipam::RowHints hints{.is_moved = !vrf.empty()};
+    if (!entry.is_described) hints.derived = {"description"};
+    findings.add(entry.position, std::move(entry.row), {}, std::move(hints));
     if (!has_reserved) return;
     for (const Range& range : reserved_in(prefix))
       findings.add(entry.position,
                    ReservationRow{vrf, range.first, range.last,
                                   fmt::format("Reserved by {}", provider_)},
-                   {}, {"reason"});
+                   {}, {.derived = {"reason"}});
   }
 
   std::string provider_;

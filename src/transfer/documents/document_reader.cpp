@@ -219,7 +219,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
       fields.push_back(unknown_revision_field());
   }
   clear_empty(fields, findings);
-  if (derived != nullptr) add_field(fields, derived_field({}).name, *derived);
+  if (derived != nullptr) add_field(fields, hints_field({}).name, *derived);
   fields.insert(fields.end(), column_values.begin(), column_values.end());
   add_object(std::move(fields), position, findings);
 }

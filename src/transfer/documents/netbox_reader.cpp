@@ -652,7 +652,8 @@ void add_host_networks(const NetboxRecords& records, const std::vector<Row>& row
     if (around.length >= 0) continue;
     networks.emplace(vrf_of(host), single);
     findings.add(row.position, NetworkRow{.vrf = host->vrf, .prefix = single, .is_implied = true},
-                 {}, {"cidr"}, row.netbox_id ? std::optional(ipam::NetboxId()) : std::nullopt);
+                 {}, {.derived = {"cidr"}},
+                 row.netbox_id ? std::optional(ipam::NetboxId()) : std::nullopt);
     if (++count <= named_max) named.push_back(ipam::to_string(host->first));
   }
   if (count == 0) return;
@@ -680,7 +681,7 @@ void avoid_aggregate_ids(const NetboxRecords& records, std::vector<Row>& rows) {
     if (network == nullptr || !row.netbox_id || network->status != "container") continue;
     const auto other = aggregates.find(row.netbox_id->wanted());
     if (other != aggregates.end() && other->second != network->prefix)
-      row.derived.emplace_back(ipam::only_prefix_mark);
+      row.hints.is_only_prefix = true;
   }
 }
 
@@ -707,9 +708,9 @@ std::vector<UsedBlock> compare_vrfs(const NetboxRecords& records, std::vector<Ro
                                 std::get<NetworkRow>(parent.object).metadata.contains("rir");
       if (around == used->prefix && !is_aggregate) continue;
       // Only the innermost container needs a reservation.
-      if (row.derived.empty())
+      if (!row.hints.has_compared_vrfs)
         blocks.push_back({parent.position, "", around, used->prefix, used->vrf});
-      row.derived = parent.derived = {std::string(compared_vrfs_mark)};
+      row.hints.has_compared_vrfs = parent.hints.has_compared_vrfs = true;
     }
   }
   return blocks;
@@ -773,7 +774,7 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
   std::optional<ipam::NetboxId> spare_id;
   for (Row& row : rows) {
     if (row.netbox_id) spare_id.emplace();
-    findings.add(row.position, std::move(row.object), {}, std::move(row.derived), row.netbox_id);
+    findings.add(row.position, std::move(row.object), {}, std::move(row.hints), row.netbox_id);
   }
   reserve_used_blocks(std::move(blocks), findings, spare_id);
   for (const NetboxRecord& record : records.all())

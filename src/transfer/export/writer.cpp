@@ -217,7 +217,7 @@ void write_json_list(std::string& out, std::string_view name,
 }
 
 void write_json(std::string& out, Texts texts, const std::vector<std::string>& resets,
-                const std::vector<std::string>& derived, const ipam::Metadata& column_values) {
+                const ipam::RowHints& hints, const ipam::Metadata& column_values) {
   out += '{';
   const auto write_texts = [&](const auto& names) {
     for (const auto& [name, text] : names)
@@ -239,7 +239,7 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
   write_column_values(out, texts.metadata, column_values);
   if (has_metadata) out += ",\"metadata\":" + metadata_json(texts.metadata);
   if (texts.is_implied) out += ",\"implied\":true";
-  write_json_list(out, "derived", derived);
+  write_json_list(out, "derived", ipam::encode_hints(hints));
   // Without a revision, such a lease would look like an export of an earlier release.
   if (texts.revision.empty() && !texts.cidr.empty() && !texts.expires_at.empty())
     texts.revision = "none";
@@ -347,7 +347,7 @@ void Writer::begin(std::string& out) const {
 }
 
 void Writer::write(std::string& out, const Object& object, const std::vector<std::string>& resets,
-                   const std::vector<std::string>& derived,
+                   const ipam::RowHints& hints,
                    const ipam::Metadata& column_values) const {
   if (const auto* const definition = std::get_if<FieldRow>(&object)) {
     if (format_ == ExportFormat::json) out += field_row_text(definition->field) + "\n";
@@ -359,7 +359,7 @@ void Writer::write(std::string& out, const Object& object, const std::vector<std
     return write_csv(out, cells, readers_);
   }
   if (format_ == ExportFormat::json) {
-    write_json(out, std::visit(ToTexts(), object), resets, derived, column_values);
+    write_json(out, std::visit(ToTexts(), object), resets, hints, column_values);
     return;
   }
   const AllocationRow* row = std::get_if<AllocationRow>(&object);

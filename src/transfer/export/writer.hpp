@@ -74,7 +74,7 @@ class Writer {
   // Nothing where the format has no place for it. Only json has the other members of Row.
   void write(std::string& out, const Object& object,
              const std::vector<std::string>& resets = {},
-             const std::vector<std::string>& derived = {},
+             const ipam::RowHints& hints = {},
              const ipam::Metadata& column_values = {}) const;
 
  private:

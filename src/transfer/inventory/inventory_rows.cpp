@@ -207,10 +207,10 @@ void Inventory::write_network(std::uint64_t line, const NetworkEntry& network) {
   const std::string* const device = ipam::find_value(row.metadata, "interface");
   const bool has_only_device = network.is_attached && row.description.empty() && device != nullptr;
   row.description = text_from(has_only_device ? *device : row.description);
-  std::vector<std::string> derived;
-  if (!network.is_described && !row.description.empty()) derived = {"description"};
-  if (!row.tags.empty()) derived.emplace_back("tags");
-  findings_.add(line, std::move(row), {}, std::move(derived));
+  ipam::RowHints hints;
+  if (!network.is_described && !row.description.empty()) hints.derived = {"description"};
+  if (!row.tags.empty()) hints.derived.emplace_back("tags");
+  findings_.add(line, std::move(row), {}, std::move(hints));
 }
 
 // Writes the parts of a pool that are not reserved yet. DHCP pools may overlap, for example if they
@@ -238,7 +238,7 @@ void Inventory::write_pool(std::uint64_t line, const Pool& pool) {
     for (const Range& piece : pieces) {
       row.first = piece.first;
       row.last = piece.last;
-      findings_.add(line, row, {}, {"reason", "tags"});
+      findings_.add(line, row, {}, {.derived = {"reason", "tags"}});
     }
   }
 }
@@ -276,17 +276,17 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
   keep_all({{identifier_key, host.other_identifiers}, {"aliases", host.aliases}}, row.metadata);
   keep_all(host.metadata, row.metadata);
 
-  std::vector<std::string> derived;
+  ipam::RowHints hints;
   if (host.is_only_leased)
-    derived = lease_fields();
+    hints = ipam::lease_hints();
   else if (!host.is_named && !host.name.empty())
-    derived = {"hostname", "name"};
+    hints.derived = {"hostname", "name"};
   const bool is_fixed = host.kind == Host::Kind::declaration ||
                         (host.is_named && !(host.macs.empty() && host.other_identifiers.empty()));
-  if (is_fixed && !row.expires_at) derived.emplace_back("permanent");
-  if (host.has_only_dynamic_names) derived.emplace_back("dynamic");
-  if (!host.is_described && !row.description.empty()) derived.emplace_back("description");
-  findings_.add(line, std::move(row), {}, std::move(derived));
+  hints.is_permanent = is_fixed && !row.expires_at;
+  hints.is_dynamic = host.has_only_dynamic_names;
+  if (!host.is_described && !row.description.empty()) hints.derived.emplace_back("description");
+  findings_.add(line, std::move(row), {}, std::move(hints));
 }
 
 void Inventory::write_delegation(std::uint64_t line, const Delegation& delegation) {

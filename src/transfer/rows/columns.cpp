@@ -128,10 +128,22 @@ bool is_export_header(const std::vector<std::string>& header) {
   return std::ranges::find(header, web_type_column) != header.end();
 }
 
+std::string on_one_line(std::string_view column) {
+  std::string line;
+  while (!column.empty()) {
+    const std::size_t end = std::min(column.find_first_of("\t\n\v\f\r"), column.size());
+    const std::string_view part = base::trim(column.substr(0, end));
+    if (!line.empty() && !part.empty()) line += ' ';
+    line += part;
+    column.remove_prefix(std::min(end + 1, column.size()));
+  }
+  return line;
+}
+
 std::string metadata_key(std::string_view column) {
   constexpr std::string_view prefix = "metadata.";
   if (column.starts_with(prefix)) return std::string(column.substr(prefix.size()));
-  return base::lower_case(base::trim(cleaned(column)));
+  return base::lower_case(on_one_line(cleaned(column)));
 }
 
 }  // namespace transfer

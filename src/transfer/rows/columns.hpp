@@ -32,6 +32,9 @@ inline constexpr std::string_view web_type_column = "ipam_type";
 // including their spaces.
 bool is_export_header(const std::vector<std::string>& header);
 
+// Replaces each line break or tab in a heading, together with the spaces around it, by one space.
+std::string on_one_line(std::string_view column);
+
 // Returns the metadata key for a column that is not a known field.
 std::string metadata_key(std::string_view column);
 

@@ -133,6 +133,7 @@ class Record {
     std::string_view label = name;
     for (const Field& field : fields_)
       if (!name.empty() && field.name == name) label = field.label;
+    reading_.error_of_field[std::string(name)] = reading_.errors.size();
     reading_.errors.push_back(label.empty() ? std::string(text)
                                             : fmt::format("{}: {}", label, text));
   }
@@ -568,8 +569,8 @@ void add_routers(std::string_view routers, std::vector<Field>& fields) {
     fields.push_back({"", std::string(base::trim(routers.substr(end + 1))), "more routers"});
 }
 
-Field derived_field(const std::vector<std::string>& names) {
-  return {std::string(derived_field_name), join_tags(names), {}};
+Field hints_field(const ipam::RowHints& hints) {
+  return {std::string(derived_field_name), join_tags(ipam::encode_hints(hints)), {}};
 }
 
 Field unknown_revision_field() { return {"revision", std::string(unknown_revision), {}}; }
@@ -586,13 +587,13 @@ Reading object_of(std::vector<Field> fields) {
     const std::string_view name = field.name;
     if (name == "revision" && !says_nothing(field.value))
       revision = ipam::parse_export_stamp(field.value) ? field.value : unknown_revision;
-    if (name == derived_field_name) reading.derived = split_tags(field.value);
+    if (name == derived_field_name) reading.hints = ipam::decode_hints(split_tags(field.value));
     if (const auto id = field.label == "id" ? parse_netbox_id(field.value) : std::nullopt)
       reading.netbox_id = id;
     if (name == column_value_name) add_column_value(field, reading);
     return name == derived_field_name || name == "revision" || name == column_value_name;
   });
-  if (std::ranges::any_of(fields, is_end_of_lease)) reading.derived = lease_fields();
+  if (std::ranges::any_of(fields, is_end_of_lease)) reading.hints = ipam::lease_hints();
   Record record(std::move(fields), reading);
   const Type named = named_type(record);
   if (named != Type::unknown) (void)record.take("type");
@@ -616,7 +617,7 @@ Reading object_of(std::vector<Field> fields) {
       !status.empty() && revision.empty() && use_of(status) == Use::held && reading.object &&
       (std::holds_alternative<AllocationRow>(*reading.object) ||
        std::holds_alternative<ReservationRow>(*reading.object)))
-    reading.derived.push_back(std::string(stated_status_mark) + cleaned(base::trim(status)));
+    reading.hints.merge({.stated_status = cleaned(base::trim(status))});
   if (reading.object) set_revision(*reading.object, revision);
   return reading;
 }
@@ -655,7 +656,7 @@ void add_reading(Reading reading, std::uint64_t position, Findings& findings) {
   for (std::string& kind : reading.ignored) findings.ignore(std::move(kind));
   if (reading.object)
     findings.add(position, *std::move(reading.object), std::move(reading.resets),
-                 std::move(reading.derived), reading.netbox_id, std::move(reading.column_values));
+                 std::move(reading.hints), reading.netbox_id, std::move(reading.column_values));
 }
 
 }  // namespace transfer

@@ -1,6 +1,7 @@
 // The fields of one record as texts by name, whatever the format, into a row. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,8 +19,8 @@ struct Field {
   bool is_verbatim = false;  // The value is exact, even if it looks like a placeholder.
 };
 
-// Returns the field that marks these fields of its record as made up or taken from a lease.
-Field derived_field(const std::vector<std::string>& names);
+// Returns the field that gives these hints to the row of its record.
+Field hints_field(const ipam::RowHints& hints);
 
 // Returns the field that marks a record as written by a program at an unknown time.
 Field unknown_revision_field();
@@ -31,11 +32,12 @@ Field column_value_field(std::string_view key, std::string value);
 struct Reading {
   std::optional<Object> object;      // none: see errors, or it is all ignored
   std::vector<std::string> resets;   // of Row
-  std::vector<std::string> derived;  // of Row
+  ipam::RowHints hints;              // of Row
   std::vector<std::string> errors;   // all that is wrong with it, each with the name of its column
   std::vector<std::string> ignored;  // kinds of Ignored, one for each value
   std::optional<ipam::NetboxId> netbox_id = {};
   ipam::Metadata column_values = {};  // of Row
+  std::map<std::string, std::size_t> error_of_field = {};  // the index of its last error
 };
 
 // `type` is vrf, network, allocation, reservation, vlan or label, and it is inferred if it is

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -54,12 +55,13 @@ base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
 }
 
 void Findings::add(std::uint64_t position, Object&& object, std::vector<std::string> resets,
-                   std::vector<std::string> derived, std::optional<ipam::NetboxId> netbox_id,
+                   ipam::RowHints hints, std::optional<ipam::NetboxId> netbox_id,
                    ipam::Metadata column_values) {
   if (is_over_) return;
   if (rows_.size() >= rows_max_)
     return stop(position, fmt::format("the file has more than {} rows: split the file", rows_max_));
-  bytes_ += string_bytes(resets) + string_bytes(derived);
+  bytes_ += string_bytes(resets) + string_bytes(hints.derived) +
+            string_bytes(hints.blanks.entries) + hints.stated_status.size();
   for (const auto& [key, value] : column_values) bytes_ += key.size() + value.size();
   bytes_ += std::visit([](const auto& row) { return string_bytes(row); }, object);
   if (has_too_many_bytes())
@@ -67,7 +69,7 @@ void Findings::add(std::uint64_t position, Object&& object, std::vector<std::str
                                       "the file", bytes_max_));
   skipped_.add_row(object);
   rows_.push_back(
-      {position, std::move(object), std::move(resets), source_, std::move(derived), netbox_id});
+      {position, std::move(object), std::move(resets), source_, std::move(hints), netbox_id});
   rows_.back().column_values = std::move(column_values);
   ++row_count_;
 }
@@ -123,9 +125,7 @@ void Findings::note_mention(std::uint64_t position, SkippedAddresses::Kind kind,
       "\"Reason\"";
   const std::string in_vrf =
       vrf.empty() ? "" : fmt::format("{}, and with {:?} in a column \"VRF\"", remedy, vrf);
-  const std::string_view subject = kind == SkippedAddresses::Kind::last_octets
-                                       ? "abbreviated addresses may mean"
-                                       : "the file mentions";
+  constexpr std::string_view subject = "the file mentions";
   skipped_.add_note({position, source_, subject, vrf, vrf.empty() ? remedy : in_vrf}, kind, range);
 }
 
@@ -170,7 +170,8 @@ std::vector<ColumnUse> Findings::unused_corrections() const {
 
 void Findings::note_column(ColumnUse use) {
   for (std::size_t i = 0; i < options_.columns.size(); ++i)
-    if (word_of(options_.columns[i].header) == word_of(use.header)) used_corrections_.insert(i);
+    if (word_of(on_one_line(options_.columns[i].header)) == word_of(on_one_line(use.header)))
+      used_corrections_.insert(i);
   if (columns_.size() < columns_max && std::ranges::count(columns_, use) == 0)
     columns_.push_back(std::move(use));
 }

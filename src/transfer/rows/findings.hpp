@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "ipam/model/imports/warning_kind.hpp"
 #include "transfer/rows/row.hpp"
 #include "transfer/rows/skipped_addresses.hpp"
 #include "transfer/rows/workbook_options.hpp"
@@ -28,6 +29,7 @@ struct ReadError {
   std::string source = {};  // The sheet or included file, like Row::source.
   // A warning that stops a strict import has a reason, such as "ADDRESS_UNPROTECTED".
   std::string reason = {};
+  ipam::WarningKind kind = ipam::WarningKind::other;
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
@@ -105,7 +107,7 @@ class Findings {
 
   void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
   void add(std::uint64_t position, Object&& object, std::vector<std::string> resets = {},
-           std::vector<std::string> derived = {}, std::optional<ipam::NetboxId> netbox_id = {},
+           ipam::RowHints hints = {}, std::optional<ipam::NetboxId> netbox_id = {},
            ipam::Metadata column_values = {});
   // Adds `bytes` to the total size of the column names that were copied into fields, and stops the
   // import if the total is too large. The limit exists because copying takes time even if no row

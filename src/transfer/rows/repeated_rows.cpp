@@ -331,8 +331,7 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
   std::erase_if(first.resets, [&row](const std::string& name) {
     return std::ranges::count(row.resets, name) == 0;
   });
-  for (const std::string& name : row.derived)
-    if (std::ranges::count(first.derived, name) == 0) first.derived.push_back(name);
+  first.hints.merge(row.hints);
   if (!is_implied) findings.ignore("repeated row");
   return std::nullopt;
 }

@@ -4,6 +4,7 @@
 #include "base/large_variant_members.hpp"
 #include "base/text.hpp"
 #include "ipam/model/catalog/field_values.hpp"
+#include "transfer/rows/columns.hpp"
 
 namespace base {
 
@@ -49,6 +50,20 @@ std::optional<ipam::NetboxId> parse_netbox_id(std::string_view text) {
   const auto number = base::parse_integer<std::uint64_t>(text.substr(text.rfind('-') + 1));
   const ipam::NetboxId id{number.value_or(0), text.starts_with("netbox-aggregate-")};
   return text == netbox_id_text(id) ? std::optional(id) : std::nullopt;
+}
+
+std::vector<std::string> overruled_blanks(const Row& row) {
+  std::vector<std::string> names;
+  const auto collect = [&]([[maybe_unused]] const auto& object) {
+    if constexpr (requires { object.metadata; }) {
+      for (const std::string& name : row.hints.blanks.entries) {
+        const auto entry = object.metadata.find(metadata_key(name));
+        if (entry != object.metadata.end() && !entry->second.empty()) names.push_back(name);
+      }
+    }
+  };
+  std::visit(collect, row.object);
+  return names;
 }
 
 }  // namespace transfer

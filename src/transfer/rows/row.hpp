@@ -15,6 +15,7 @@
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/imports/netbox_id.hpp"
+#include "ipam/model/imports/row_hints.hpp"
 #include "ipam/model/model.hpp"
 
 namespace transfer {
@@ -134,15 +135,6 @@ bool applies_to_row(const ipam::CustomField& field, const Object& object);
 std::string_view revision_in(const Object& object);
 void set_revision(Object& object, std::string_view revision);
 
-// The derived fields of a DHCP lease. ipam::kept_fields() decides what they may replace.
-inline std::vector<std::string> lease_fields() {
-  return {"hostname", "name", "metadata.mac", "expires_at"};
-}
-
-// An entry of Row::derived such as "status=active" has a status that means "in use". Only the
-// server knows whether the object has a status to replace.
-inline constexpr std::string_view stated_status_mark = "status=";
-
 // A JSON row has its NetBox ID in `id`, as "netbox-12" or "netbox-aggregate-3". All released
 // versions ignore that field.
 std::string netbox_id_text(const ipam::NetboxId& id);
@@ -157,8 +149,7 @@ struct Row {
   // Fields that the file gives although the object has nothing of them here: ipam::RowTerms.
   std::vector<std::string> resets = {};
   std::string source = {};  // the sheet or included file of the position; empty for the file itself
-  // Fields that the reader made up or took from a lease: ipam::RowTerms.
-  std::vector<std::string> derived = {};
+  ipam::RowHints hints = {};
   std::optional<ipam::NetboxId> netbox_id = {};
   // The columns of fields that disagree with the cell `metadata`, whose entries are in `object`. An
   // empty value clears its field. The row's revision shows which of the two was edited.
@@ -166,5 +157,8 @@ struct Row {
 
   friend bool operator==(const Row&, const Row&) = default;
 };
+
+// Returns the row's blank columns for which its cell `metadata` has a value.
+std::vector<std::string> overruled_blanks(const Row& row);
 
 }  // namespace transfer

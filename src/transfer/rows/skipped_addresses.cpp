@@ -18,8 +18,6 @@ namespace {
 // addresses than this, each warning lists several of them.
 constexpr std::size_t warnings_per_place = 20;
 constexpr std::size_t addresses_per_warning_max = 100;
-// Last octets are tried in at most this many subnets, which bounds the work.
-constexpr std::size_t abbreviated_subnets_max = 100;
 
 bool is_address_word_byte(char c) {
   const char lower = base::lower_case(c);
@@ -145,22 +143,6 @@ class SkippedAddresses::Plan {
     if (!rows.last_taken) return;
     add_around(rows.last_taken->first);
     add_around(rows.last_taken->last);
-  }
-
-  // Returns the range with these last octets in each subnet that has exactly one such range.
-  std::vector<Range> ranges_ending_in(const Range& octets) const {
-    constexpr int length_min = 24;
-    std::vector<Range> ranges;
-    std::size_t count = 0;
-    for (const auto& [prefix, is_pool] : networks_) {
-      if (++count > abbreviated_subnets_max) break;
-      if (prefix.base.family != ipam::Family::ipv4 || prefix.length < length_min) continue;
-      Range range = octets;
-      range.first.value |= prefix_around(prefix.base, length_min).base.value;
-      range.last.value |= prefix_around(prefix.base, length_min).base.value;
-      if (prefix.contains(range.first) && prefix.contains(range.last)) ranges.push_back(range);
-    }
-    return ranges;
   }
 
   // Returns the addresses in `range` that need a warning, and marks them as taken. Each address is
@@ -336,14 +318,11 @@ SkippedAddresses::FindingsByPlace SkippedAddresses::free_mentions(const Lengths&
     for (const Rows* rows : rows_in(vrf)) plan.add_host_subnets(*rows, lengths);
     for (const auto& [key, note] : notes) {
       const auto& [kind, first, last] = key;
-      std::vector<Range> ranges = {Range{first, last}};
-      if (kind == Kind::last_octets) ranges = plan.ranges_ending_in({first, last});
-      for (const Range& range : ranges)
-        for (const Range& unused : plan.report(kind, range)) {
-          if (kind == Kind::host_gateway) continue;
-          for (const Range& part : reported.parts_outside(unused))
-            found[{note.location, false}].push_back({note.position, range_text(part)});
-        }
+      for (const Range& unused : plan.report(kind, {first, last})) {
+        if (kind == Kind::host_gateway) continue;
+        for (const Range& part : reported.parts_outside(unused))
+          found[{note.location, false}].push_back({note.position, range_text(part)});
+      }
     }
   }
   return found;

@@ -44,7 +44,6 @@ class SkippedAddresses {
     // file's hosts.
     host_gateway,  // The server protects or reports it, so a mention of it is not reported.
     mention,       // An address or a range anywhere in a table or a document.
-    last_octets,   // A mention such as ".1-.9" without a network, stored as 0.0.0.1-0.0.0.9.
   };
   using Lengths = std::map<ipam::Family, int>;
   struct SourceLocation {

@@ -56,7 +56,7 @@ void reserve_used_blocks(std::vector<UsedBlock> blocks, Findings& findings,
       for (const Range& part : reserved[used.vrf].add(own)) {
         findings.add(used.position,
                      ReservationRow{used.vrf, part.first, part.last, reason_of_block(used)}, {},
-                     {"reason"}, netbox_id);
+                     {.derived = {"reason"}}, netbox_id);
         if (used.other_vrf && count++ == 0) example = &used;
       }
   }

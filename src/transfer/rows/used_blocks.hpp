@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "transfer/rows/findings.hpp"
@@ -20,10 +19,6 @@ struct UsedBlock {
   // The VRF in which the block is a subnet. Without one, the source has marked the network as full.
   std::optional<std::string> other_vrf = {};
 };
-
-// A network's row has this in Row::derived if its reader has compared it with the other VRFs. The
-// server cannot tell otherwise, because the reservations may be in a later batch.
-inline constexpr std::string_view compared_vrfs_mark = "other_vrfs";
 
 // Adds a reservation with `netbox_id` for each part of a block that is in none of the network's
 // subnets and ranges. Adjacent blocks stay apart, so that a later import only adds reservations.

@@ -7,7 +7,6 @@
 
 #include "ipam/model/imports/export_stamp.hpp"
 #include "ipam/model/plan_limits.hpp"
-#include "transfer/rows/blank_cells.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -60,26 +59,24 @@ bool begins_masked_network(const CsvRecord& row, const TableColumns& columns) {
          !cell_of("mask").empty() && cell_of("cidr").empty();
 }
 
-// Returns the marks of the row's blank cells. `fields` has the entries of its cell `metadata`.
-std::vector<std::string> blank_marks(const CsvRecord& row, const TableColumns& columns,
-                                     const std::vector<Field>& fields) {
+// `fields` has the entries of the row's cell `metadata`.
+ipam::BlankCells blank_cells_of(const CsvRecord& row, const TableColumns& columns,
+                                const std::vector<Field>& fields) {
   const bool has_json = has_column_for(columns, {"metadata"});
-  std::vector<std::string> marks;
-  std::uint32_t bits = 0;
+  ipam::BlankCells blanks;
   for (std::size_t i = 0; i < std::min(row.cells.size(), columns.size()); ++i) {
     if (!row.cells[i].empty()) continue;
     std::string name = columns[i].field;
-    const auto known = std::ranges::find(clearable_columns, std::string_view(name));
-    if (known != clearable_columns.end()) bits |= 1u << (known - clearable_columns.begin());
+    blanks.add_column(name);
     if (is_one_of(name, {"mac", "vlan"})) name = "metadata." + columns[i].field;
     if (name.empty()) name = "metadata." + metadata_key(columns[i].label);
-    if (!name.starts_with("metadata.") || marks.size() >= ipam::metadata_entries_max) continue;
+    if (!name.starts_with("metadata.") || blanks.entries.size() >= ipam::metadata_entries_max)
+      continue;
     if (!has_json ||
         (columns[i].header == name && std::ranges::count(fields, name, &Field::name) > 0))
-      marks.push_back(std::string(blank_mark) + name);
+      blanks.entries.push_back(name);
   }
-  marks.push_back(fmt::format("{}{}", blank_mark, bits));
-  return marks;
+  return blanks;
 }
 
 }  // namespace
@@ -140,7 +137,7 @@ void AddressTable::start(Findings& findings) {
     // The user's mapping may be the reason for skipping the table, and it did find its column.
     for (const ColumnUse& use : findings.options().columns)
       for (const TableColumn& column : columns_)
-        if (folded_word(use.header) == folded_word(column.header))
+        if (is_same_heading(use.header, column.header))
           findings.note_column({column.header, use.field});
   }
   read_title(findings);
@@ -151,7 +148,7 @@ void AddressTable::start(Findings& findings) {
       for (TableColumn& column : columns) column.field.clear();
     mentions_ = RowMentions(columns);
     for (const std::string& cell : header_.cells)
-      note_mentions(header_.line, cell, interpreter_.networks(), findings);
+      note_mentions(header_.line, cell, findings);
   }
   free_rows_ = FreeRows(columns_, sample_);
   FieldCells& cells = interpreter_.field_cells();
@@ -221,7 +218,7 @@ void AddressTable::read_title(Findings& findings) {
 void AddressTable::read(const CsvRecord& row, Findings& findings) {
   if (!row.error.empty()) return findings.refuse(row.line, row.error);
   if (is_skipped_) {
-    mentions_.note(row, interpreter_.networks(), findings);
+    mentions_.note(row, findings);
     if (std::ranges::any_of(row.cells, mentions_address))
       findings.warn(row.line, fmt::format("the table that begins at line {} was not imported, "
                                           "because no column was recognized as complete addresses: "
@@ -231,7 +228,7 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
   }
   if (setting_.dialect == TableDialect::kea) return hold_lease(row, findings);
   if (skips_heading(row, findings) || skips_unused(row, findings)) return;
-  mentions_.note(row, interpreter_.networks(), findings);
+  mentions_.note(row, findings);
   read_fields(row, findings);
 }
 
@@ -342,9 +339,14 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   }
   clear_empty(fields, findings);
   if (!dialect_rows_.translate(fields, row.line, findings)) return;
-  if (const Field* const revision = filled_field(fields, "revision");
-      revision != nullptr && !findings.clears_empty() && ipam::parse_export_stamp(revision->value))
-    fields.push_back(derived_field(blank_marks(row, columns_, fields)));
+  const Field* const revision = filled_field(fields, "revision");
+  const bool is_stamped = revision != nullptr && ipam::parse_export_stamp(revision->value);
+  if (!findings.clears_empty() && (is_stamped || setting_.dialect == TableDialect::ipam_export)) {
+    ipam::RowHints hints{.blanks = blank_cells_of(row, columns_, fields)};
+    // Without a revision, only the cell `metadata` can show that a column had a value.
+    if (!is_stamped) hints.blanks.columns = 0;
+    fields.push_back(hints_field(hints));
+  }
   add_netbox_id(header_.cells, fields);
   if (has_unknown_revisions(setting_.dialect, header_.cells))
     fields.push_back(unknown_revision_field());
@@ -358,7 +360,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
       cidr != nullptr && (cidr->value.ends_with("/32") || cidr->value.ends_with("/128")) &&
       setting_.dialect == TableDialect::general && cidr->label != "cidr") {
     const Field* const vrf = filled_field(fields, "vrf");
-    note_mentions(row.line, cidr->value, {}, findings, vrf != nullptr ? vrf->value : "");
+    note_mentions(row.line, cidr->value, findings, vrf != nullptr ? vrf->value : "");
   }
   interpreter_.add(std::move(fields), row.line, findings);
 }

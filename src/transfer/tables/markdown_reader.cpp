@@ -76,25 +76,12 @@ bool is_labelled_line(std::string_view text) {
 
 void MarkdownReader::read_running_text(std::uint64_t line, std::string_view text,
                                        Findings& findings) const {
-  note_mentions(line, text, open_networks(), findings);
+  note_mentions(line, text, findings);
   findings.note_skipped(line, "the text outside the tables", text);
   if (mentions_address(text))
     findings.warn(line, "the document has addresses outside its tables, which were not imported: "
                         "if they are in use, add them to a table with the columns Name and IP, or "
                         "Name and Subnet");
-}
-
-// Returns the networks of the current section, even if its title has not been imported yet.
-std::vector<ipam::Prefix> MarkdownReader::open_networks() const {
-  return titled_network_ ? std::vector{*titled_network_} : sections_.back().networks;
-}
-
-void MarkdownReader::add_to_title(TitleLine line) {
-  for (const Mention& mention : mentions_in(line.text))
-    if (const auto network = read_network(mention.first, mention.mask);
-        network && mention.family() == ipam::Family::ipv4)
-      titled_network_ = *network;
-  title_.push_back(std::move(line));
 }
 
 Match MarkdownReader::match(std::string_view head) {
@@ -167,7 +154,7 @@ void MarkdownReader::read_line(std::string_view line, Findings& findings) {
     TableColumns columns;
     for (const std::string& cell : header_->cells) {
       columns.push_back({cell, cell, {}});
-      note_mentions(header_->line, cell, open_networks(), findings);
+      note_mentions(header_->line, cell, findings);
     }
     mentions_ = RowMentions(columns);
     return previous_.reset();
@@ -191,7 +178,7 @@ void MarkdownReader::read_previous(Findings& findings) {
   previous_.reset();
   if (is_labelled_line(line.text) || (is_bold && names_network(line.text))) {
     if (title_.size() >= title_rows_max) end_title(findings);
-    add_to_title(line);
+    title_.push_back(line);
   } else {
     read_running_text(line.line, line.text, findings);
   }
@@ -210,14 +197,14 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
     const bool is_property = has_labelled_values(row) || (row.cells.size() == 2 && has_properties_);
     if (is_property && title_.size() < title_rows_max) {
       has_properties_ = true;
-      return add_to_title(title_line_of(row));
+      return title_.push_back(title_line_of(row));
     }
     if (std::ranges::count_if(row.cells, mentions_address) != 1) {
       if (std::ranges::any_of(row.cells, mentions_address))
         findings.warn(row.line, "a table with addresses was not imported, because its column names "
                                 "are unknown: " + mapping_remedy(*header_, row));
       note_skipped_row(row, findings);
-      mentions_.note(row, open_networks(), findings);
+      mentions_.note(row, findings);
       return findings.ignore("row of a table without addresses");
     }
   }
@@ -235,12 +222,11 @@ void MarkdownReader::begin_section(std::size_t level, TitleLine heading, Finding
   while (sections_.back().level >= level) sections_.pop_back();
   sections_.push_back({level, sections_.back().networks});
   heading.text = without_markup(heading.text);
-  add_to_title(std::move(heading));
+  title_.push_back(std::move(heading));
 }
 
 void MarkdownReader::end_title(Findings& findings) {
   const std::vector<TitleLine> title = std::exchange(title_, {});
-  titled_network_.reset();
   const auto has_address = [](const TitleLine& line) { return mentions_address(line.text); };
   if (std::ranges::none_of(title, has_address)) return;
   std::vector<ipam::Prefix> networks = add_title(title, {.ranges = &ranges_}, findings);

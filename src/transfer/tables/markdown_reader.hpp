@@ -32,8 +32,6 @@ class MarkdownReader final : public FormatReader {
   void read_running_text(std::uint64_t line, std::string_view text, Findings& findings) const;
   void read_previous(Findings& findings);
   void begin_section(std::size_t level, TitleLine heading, Findings& findings);
-  std::vector<ipam::Prefix> open_networks() const;
-  void add_to_title(TitleLine line);
   void end_title(Findings& findings);
   void end_table(Findings& findings);
 
@@ -46,7 +44,6 @@ class MarkdownReader final : public FormatReader {
   // The open sections, from the document itself to the innermost section.
   std::vector<Section> sections_ = {Section()};
   std::vector<TitleLine> title_;
-  std::optional<ipam::Prefix> titled_network_;  // the last IPv4 network in title_
   std::optional<CsvRecord> header_;  // the header of the open table
   std::optional<AddressTable> table_;
   RowMentions mentions_;  // for the rows of the open table that are skipped

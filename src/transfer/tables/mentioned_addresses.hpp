@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <string_view>
 #include <vector>
 
@@ -11,30 +10,26 @@
 
 namespace transfer {
 
-// An abbreviation such as ".5" continues the previous address in the text. Without one, it belongs
-// to `networks`, or else to any subnet of the file.
-void note_mentions(std::uint64_t line, std::string_view text,
-                   std::span<const ipam::Prefix> networks, Findings& findings,
+// Only complete addresses count, because ".5" in a sentence can mean anything.
+void note_mentions(std::uint64_t line, std::string_view text, Findings& findings,
                    std::string_view vrf = {});
 
-// Does the same for the rows of one table. The row's own address takes precedence over `networks`.
+// Does the same for the rows of one table.
 class RowMentions {
  public:
   RowMentions() = default;  // It notes nothing.
   explicit RowMentions(const TableColumns& columns);
 
-  void note(const CsvRecord& row, std::span<const ipam::Prefix> networks, Findings& findings) const;
+  void note(const CsvRecord& row, Findings& findings) const;
 
  private:
   enum class Role : std::uint8_t {
     text,
-    place,      // The import reads the row's address here, but a remark may follow it.
-    value,      // The same applies to a gateway or a mask.
+    value,      // The import reads an address or a mask here, but a remark may follow it.
     unchecked,  // The column has secrets, or addresses that are not in use.
   };
 
   static Role role_of(const TableColumn& column);
-  std::vector<ipam::Prefix> own_network(const CsvRecord& row) const;
 
   std::vector<Role> roles_;
   std::size_t vrf_column_ = SIZE_MAX;

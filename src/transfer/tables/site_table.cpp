@@ -19,7 +19,7 @@ namespace {
 std::optional<std::string> site_field_of(const std::string& header, const ReadOptions& options) {
   const std::string as_metadata = "metadata." + metadata_key(header);
   for (const ColumnUse& use : options.columns) {
-    if (folded_word(use.header) != folded_word(header)) continue;
+    if (!is_same_heading(use.header, header)) continue;
     if (use.field == "metadata") return as_metadata;
     if (use.field.starts_with("metadata.") || is_one_of(use.field, {"description", "ignore"}))
       return use.field;

@@ -119,12 +119,14 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
     if (host != nullptr && address == host->first && mention.last.empty()) continue;
     if ((address && is_imported(*address)) || !warned_.insert(cell.label).second) continue;
     const bool can_be_mapped = address && mention.last.empty() && host != nullptr;
+    constexpr std::string_view mappings =
+        ", or map the column to ip (for a host's own addresses, where the first column gets the "
+        "DNS name) or gateway. If each row is a range, map its two columns to start and end";
     findings.warn(line, fmt::format("the {} in {}, such as {}, are stored only as text, so they "
                                     "can still be allocated: if they are in use, give each one a "
                                     "row of its own{}",
                                     is_subnet ? "subnets" : "addresses", place, text,
-                                    can_be_mapped ? ", or map the column to ip (for a host's own "
-                                                    "addresses) or gateway" : ""));
+                                    can_be_mapped ? mappings : ""));
   }
 }
 

@@ -30,7 +30,7 @@ constexpr auto correctable_fields = std::to_array<std::string_view>(
 
 const ColumnUse* correction_for(std::string_view header, const ReadOptions& options) {
   for (const ColumnUse& use : options.columns)
-    if (folded_word(use.header) == folded_word(header)) return &use;
+    if (is_same_heading(use.header, header)) return &use;
   return nullptr;
 }
 
@@ -46,7 +46,7 @@ TitleMatch match_title(std::string_view header, const ipam::CustomField& field) 
   constexpr std::size_t title_bytes_max = 2 * ipam::field_label_bytes_max;
   if (header == field.key) return TitleMatch::exact_key;
   if (header.size() > title_bytes_max) return TitleMatch::none;
-  std::string title = base::fold_case(base::trim(cleaned(header)));
+  std::string title = base::fold_case(on_one_line(cleaned(header)));
   std::string key = base::fold_case(field.key);
   std::string label = base::fold_case(field.label);
   if (title == key) return TitleMatch::key;

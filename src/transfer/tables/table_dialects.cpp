@@ -166,8 +166,8 @@ void translate_windows(std::vector<Field>& fields) {
     if (field.name == "status" && is_scope && word_of(field.value) != "active") field.name.clear();
   }
   const bool has_end = filled_field(fields, "expires_at") != nullptr;
-  if (!is_scope && has_end) fields.push_back(derived_field(lease_fields()));
-  if (is_reservation) fields.push_back(derived_field({"permanent"}));
+  if (!is_scope && has_end) fields.push_back(hints_field(ipam::lease_hints()));
+  if (is_reservation) fields.push_back(hints_field({.is_permanent = true}));
 }
 
 void name_kea_column(TableColumn& column) {
@@ -187,7 +187,7 @@ bool translate_kea(std::vector<Field>& fields, Findings& findings) {
     return false;
   }
   if (dhcp::is_declined_kea_lease(state)) fields.push_back({"", "declined", "state"});
-  fields.push_back(derived_field(lease_fields()));
+  fields.push_back(hints_field(ipam::lease_hints()));
   if (lifetime == dhcp::kea_infinite_lifetime)
     std::erase_if(fields, [](const Field& field) { return field.name == "expires_at"; });
   if (Field* const end = filled_field(fields, "expires_at")) {
@@ -401,7 +401,7 @@ bool DialectRows::translate_phpipam(std::vector<Field>& fields, std::uint64_t li
   for (Field& field : fields) restore_phpipam_text(field, line, findings);
   if (const Field* const mark = filled_field(fields, "gateway");
       mark != nullptr && word_of(mark->value) == "yes" && filled_field(fields, "ip") != nullptr)
-    fields.push_back(derived_field({"gateway"}));
+    fields.push_back(hints_field({.derived = {"gateway"}}));
   add_l2_domain(fields);
   for (Field& field : fields) {
     if (field.name == "cidr" && field.value.ends_with("(folder)")) {

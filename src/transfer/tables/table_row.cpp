@@ -8,7 +8,6 @@
 #include "base/text.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "transfer/rows/columns.hpp"
-#include "transfer/rows/host_gateways.hpp"
 #include "transfer/rows/range_set.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/rows/source_texts.hpp"
@@ -400,7 +399,7 @@ bool has_metadata_key(const Object& object, const std::string& key) {
 
 bool is_mapped_to(std::string_view name, const Field& cell, const Findings& findings) {
   return std::ranges::any_of(findings.options().columns, [&](const ColumnUse& use) {
-    return use.field == name && folded_word(use.header) == folded_word(cell.label);
+    return use.field == name && is_same_heading(use.header, cell.label);
   });
 }
 
@@ -431,10 +430,14 @@ void add_chosen_network_names(std::vector<Field>& fields, Findings& findings) {
 std::string host_bits_remedy(std::vector<Field>& fields) {
   const Field* const cidr = filled_field(fields, "cidr");
   if (cidr == nullptr || network_of_row(fields)) return {};
-  const std::vector<Mention> mentions = mentions_in(cidr->value);
-  if (mentions.empty()) return {};
+  const Field* const mask_cell = filled_field(fields, "mask");
+  const std::string mask = mask_cell != nullptr ? mask_cell->value : "";
+  const auto host = read_interface(cidr->value, mask);
+  if (!host || !host->has_network || host->address == host->network.base ||
+      !read_network(ipam::to_string(host->network), mask))
+    return {};
   return fmt::format(" If {} is in use, also enter it in a new column \"Reserved range\"",
-                     mentions[0].first);
+                     ipam::to_string(host->address));
 }
 
 // Returns whether the row's address is unreadable because of other text, as in "10.0.0.50+".
@@ -475,8 +478,7 @@ bool mark_host_gateway(const Field& cell, Reading& reading, std::uint64_t line,
   const std::string text = ipam::to_string(*gateway);
   if (gateway->value == 0 || text.starts_with("fe80:")) return true;  // It is in no subnet.
   const bool is_mapped = is_mapped_to("gateway", cell, findings);
-  reading.derived.push_back(std::string(is_mapped ? mapped_gateway_mark : host_gateway_mark) +
-                            text);
+  reading.hints.routers.push_back({*gateway, is_mapped});
   findings.note_mention(line, SkippedAddresses::Kind::host_gateway, {*gateway, *gateway},
                         host->vrf);
   if (!is_mapped)
@@ -550,7 +552,8 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
     add_plain(std::move(copy), line, findings);
   }
   for (const ReservationRow& pool : pools)
-    if (ranges_ == nullptr || ranges_->add(pool)) findings.add(line, pool, {}, {"reason", "tags"});
+    if (ranges_ == nullptr || ranges_->add(pool))
+      findings.add(line, pool, {}, {.derived = {"reason", "tags"}});
 }
 
 bool RowInterpreter::complete_addresses(std::vector<Field>& fields, std::uint64_t line,
@@ -652,10 +655,10 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
     reading.errors.front() += ". Write one address or one range (FIRST-LAST) in each row, and "
                               "move other text to another column";
   const Field* const gateway = filled_field(suspects, "gateway");
-  for (std::string& error : reading.errors) {
-    if (error.find("host bits are set") != std::string::npos) error += remedy;
-    if (gateway != nullptr && error.starts_with(gateway->label + ": ") &&
-        kind_of_cell(gateway->value) == CellKind::text)
+  for (const auto& [field, index] : reading.error_of_field) {
+    std::string& error = reading.errors[index];
+    if (field == "cidr") error += remedy;
+    if (field == "gateway" && gateway != nullptr && kind_of_cell(gateway->value) == CellKind::text)
       error += ". Keep only one address in this cell, and move the rest to a column \"Details\"";
   }
   field_cells_.normalize(reading, line, findings);
@@ -664,12 +667,12 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   if (range != nullptr && range->reason.empty() && !chosen_name.empty() &&
       std::ranges::count(reading.resets, "reason") == 0) {
     range->reason = description_from(chosen_name);
-    reading.derived.emplace_back("reason");
+    reading.hints.derived.emplace_back("reason");
   }
   if (range != nullptr && may_be_pool) recognize_dhcp_tag(*range);
   if (range != nullptr && is_pool) {
     if (range->tags.empty() && std::erase(reading.resets, "tags") == 0)
-      reading.derived.emplace_back("tags");
+      reading.hints.derived.emplace_back("tags");
     add_tag(range->tags, std::string(ipam::dhcp_pool_tag));
   }
   if (range != nullptr && ranges_ != nullptr && !is_stated && !ranges_->add(*range))

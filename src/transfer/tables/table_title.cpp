@@ -145,7 +145,7 @@ class TitleParser {
       findings_.add(networks_[i].line, std::move(row));
     }
     for (Row& pool : pools)
-      findings_.add(pool.position, std::move(pool.object), {}, {"reason", "tags"});
+      findings_.add(pool.position, std::move(pool.object), {}, {.derived = {"reason", "tags"}});
     return prefixes;
   }
 
@@ -280,7 +280,7 @@ std::vector<ipam::Prefix> add_title(const std::vector<TitleLine>& lines,
       findings.ignore("line above the header");
   }
   std::vector<ipam::Prefix> networks = parser.finish();
-  for (const TitleLine& line : lines) note_mentions(line.line, line.text, networks, findings);
+  for (const TitleLine& line : lines) note_mentions(line.line, line.text, findings);
   return networks;
 }
 

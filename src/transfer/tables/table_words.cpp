@@ -103,6 +103,10 @@ std::string folded_word(std::string_view text) {
   return word;
 }
 
+bool is_same_heading(std::string_view a, std::string_view b) {
+  return folded_word(on_one_line(a)) == folded_word(on_one_line(b));
+}
+
 bool is_placeholder(std::string_view text) {
   if (text.size() > fixed_word_bytes_max) return false;
   return says_nothing(text) ||

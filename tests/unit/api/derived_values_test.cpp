@@ -23,7 +23,7 @@ std::string as_client_sends(const std::string& file) {
   std::string rows;
   const transfer::Writer writer(transfer::ExportFormat::json);
   for (const transfer::Row& row : reader.take_rows())
-    writer.write(rows, row.object, row.resets, row.derived);
+    writer.write(rows, row.object, row.resets, row.hints);
   return rows;
 }
 

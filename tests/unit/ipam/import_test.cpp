@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "base/random.hpp"
+#include "ipam/model/imports/row_hints.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace {
@@ -274,7 +275,7 @@ TEST_CASE("a row that names its network lands in no wider one") {
 }
 
 TEST_CASE("the first address that is marked as a gateway fills it, from command version 5 on") {
-  const RowTerms marked{.derived = {"gateway"}};
+  const RowTerms marked{.encoded_hints = {"gateway"}};
   const Import import{
       {network_row("10.0.0.0/24"), address_row("10.0.0.9"), address_row("10.0.0.1")},
       OnConflict::fail,
@@ -286,4 +287,38 @@ TEST_CASE("the first address that is marked as a gateway fills it, from command 
     CHECK((gateway ? to_string(*gateway) : "") == std::string(version == 5 ? "10.0.0.9" : ""));
     CHECK(std::get<ImportReport>(applied.outcome).warnings.size() == (version == 5 ? 1u : 0u));
   }
+}
+
+TEST_CASE("the hints of a row keep the strings that other versions read") {
+  const Address router = *parse_address("10.0.0.1");
+  BlankCells blanks;
+  for (const char* column : {"name", "comments", "unknown"}) blanks.add_column(column);
+  CHECK(blanks.names() == std::vector<std::string>{"name", "comments"});
+  const std::vector<std::pair<std::string, RowHints>> examples = {
+      {"reason", {.derived = {"reason"}}},
+      {"later=hint", {.derived = {"later=hint"}}},
+      {"permanent", {.is_permanent = true}},
+      {"dynamic", {.is_dynamic = true}},
+      {"vrf", {.is_moved = true}},
+      {"only_prefix", {.is_only_prefix = true}},
+      {"other_vrfs", {.has_compared_vrfs = true}},
+      {"quarantine_seconds=0", {.states_no_quarantine = true}},
+      {"revision=reused", {.is_revision_reused = true}},
+      {"holder=imported", {.is_holder_imported = true}},
+      {"blank=metadata.a=b", {.blanks = {.entries = {"metadata.a=b"}}}},
+      {"blank=16385", {.blanks = blanks}},
+      {"status=In use", {.stated_status = "In use"}},
+      {"router=10.0.0.1", {.routers = {RowRouter{router, false}}}},
+      {"mapped_router=10.0.0.1", {.routers = {RowRouter{router, true}}}},
+  };
+  std::vector<std::string> strings;
+  RowHints all;
+  for (const auto& example : examples) {
+    CHECK(decode_hints({example.first}) == example.second);
+    strings.push_back(example.first);
+    all.merge(example.second);
+    all.merge(example.second);
+    CHECK(encode_hints(all) == strings);
+  }
+  CHECK(decode_hints({"router=none", "blank=0", "status="}) == RowHints());
 }

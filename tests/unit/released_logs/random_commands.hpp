@@ -421,17 +421,17 @@ class RandomCommands : RandomValues {
     for (RowTerms& terms : it.terms) {
       if (chance(15)) terms.network = prefix();
       if (chance(40)) terms.resets = {pick({"description", "tags", "metadata", "metadata.site"})};
-      if (chance(30)) terms.derived = {pick({"description", "hostname", "metadata.mac"})};
-      if (chance(15)) terms.derived.push_back(pick({"gateway", "tags", "expires_at"}));
+      if (chance(30)) terms.encoded_hints = {pick({"description", "hostname", "metadata.mac"})};
+      if (chance(15)) terms.encoded_hints.push_back(pick({"gateway", "tags", "expires_at"}));
       if (chance(10)) terms.resets.emplace_back("expires_at");
       terms.is_generated = chance(30);
       if (chance(1)) terms.netbox_id = NetboxId{number(1, 200), chance(10)};
       if (terms.netbox_id) terms.highest_netbox_id = 200;
-      if (chance(5)) terms.derived.emplace_back(only_prefix_mark);
+      if (chance(5)) terms.encoded_hints.emplace_back("only_prefix");
       if (chance(10)) terms.resets.emplace_back("status");
       if (chance(10)) terms.resets.push_back("metadata." + field_key());
       terms.is_status_stated = chance(10);
-      terms.is_actor_shared = chance(10);
+      terms.excuses_own_cells = chance(10);
       if (chance(15)) terms.own = {{"description", text()}, {"hostname", hostname()}};
       if (chance(5)) terms.rivals = {{field_key(), field_value()}};
     }
@@ -454,7 +454,7 @@ class RandomCommands : RandomValues {
     row.extras = extras;
     it.rows.push_back({row, {}});
     it.terms.push_back({.is_generated = chance(70)});
-    if (chance(30)) it.terms.back().derived = {"gateway"};
+    if (chance(30)) it.terms.back().encoded_hints = {"gateway"};
     if (const Reservation pool = pick(all<Reservation>()); pool.id) {
       it.rows.push_back({range_row(pool), {}});
       it.terms.push_back({.is_generated = chance(50)});

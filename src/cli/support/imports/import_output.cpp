@@ -9,7 +9,7 @@
 
 #include "api/core/warnings.hpp"
 #include "cli/common/shell_quoting.hpp"
-#include "transfer/rows/blank_cells.hpp"
+#include "client/released_text.hpp"
 
 namespace cli {
 namespace {
@@ -64,8 +64,7 @@ boost::json::array described_changes(const ImportTotals& totals) {
 
 bool needs_own_line(const transfer::ReadError& message) {
   return message.reason == "ADDRESS_UNPROTECTED" || message.reason == "HOLDER_REPLACED" ||
-         message.text.starts_with("the row replaces ") ||
-         message.text.starts_with("the row removes ");
+         message.kind == ipam::WarningKind::lost_value;
 }
 
 // Returns a text such as "3-7, 9".
@@ -152,6 +151,8 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
     boost::json::object entry = {{"position", warning.position}, {"detail", warning.text}};
     if (!warning.source.empty()) entry["source"] = warning.source;
     if (!warning.reason.empty()) entry["reason"] = warning.reason;
+    if (warning.kind != ipam::WarningKind::other)
+      entry["kind"] = std::string(ipam::warning_kind_name(warning.kind));
     warnings.push_back(std::move(entry));
   }
   boost::json::object report = {{"created", totals.created},
@@ -194,10 +195,17 @@ void print_refused_as_csv(Context& context, const boost::json::array& refused) {
 
 }  // namespace
 
+ipam::WarningKind kind_of_import_warning(const boost::json::value& warning) {
+  const std::string_view name = client::view_of(client::member(warning, "kind"));
+  if (!name.empty()) return ipam::warning_kind_named(name);
+  return client::warning_kind_in_text(client::view_of(client::member(warning, "detail")));
+}
+
 void ImportTotals::add_advice(const boost::json::object& response) {
   for (const boost::json::value& one : client::elements_of(client::member(response, "advice"))) {
     const std::string parameter(client::view_of(client::member(one, "parameter")));
-    if (parameter != api::ImportAdvice::for_subnets && parameter != transfer::clearing_parameter)
+    if (parameter != api::ImportAdvice::for_subnets &&
+        parameter != api::ImportAdvice::for_emptied_cells)
       continue;
     const std::string value(client::view_of(client::member(one, "value")));
     auto total = std::ranges::find(advice, parameter, &api::ImportAdvice::parameter);
@@ -248,10 +256,13 @@ void print_import_errors(std::ostream& out, const Hints& hints,
 }
 
 void print_import_advice(Context& context, const ImportTotals& totals) {
+  const bool updates = context.arguments.get("on-conflict") == "update";
   const bool is_stored = totals.created > 0 && !context.arguments.has("dry-run");
   for (const api::ImportAdvice& one : totals.advice) {
     const std::string remedy =
-        one.parameter == transfer::clearing_parameter ? "To erase such values, add --clear-empty"
+        one.parameter == api::ImportAdvice::for_emptied_cells
+            ? fmt::format("To erase such values, add --clear-empty{}",
+                          updates ? "" : " --on-conflict update")
         : one.parameter == api::ImportAdvice::for_names
             ? fmt::format("To set the names, {} --column {}",
                           is_stored ? "repeat the import with --on-conflict update" : "add",

@@ -51,4 +51,7 @@ void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reade
 void print_import_report(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader);
 
+// Returns the kind of a warning in a server's report.
+ipam::WarningKind kind_of_import_warning(const boost::json::value& warning);
+
 }  // namespace cli

@@ -9,7 +9,7 @@ namespace cli {
 
 bool ImportSpool::add(const transfer::Row& row) {
   Line line{row.position, {}, row.source};
-  writer_.write(line.json, row.object, row.resets, row.derived, row.column_values);
+  writer_.write(line.json, row.object, row.resets, row.hints, row.column_values);
   Order order{transfer::rank_of(row.object)};
   if (const auto& id = row.netbox_id) {
     line.json.insert(line.json.rfind('}'), R"(,"id":")" + transfer::netbox_id_text(*id) + '"');

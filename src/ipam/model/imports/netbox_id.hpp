@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string_view>
 
 #include "ipam/model/model.hpp"
 
@@ -20,9 +19,6 @@ inline constexpr std::uint64_t spare_ids_step = 1'000'000;
 bool is_netbox_vrf_1_retired(const auto& plan) {
   return plan.vrf(VrfId(spare_ids_step)) != nullptr;
 }
-
-// This entry among the derived fields of a row sets NetworkExtras::is_only_prefix in a new network.
-inline constexpr std::string_view only_prefix_mark = "only_prefix";
 
 // Returns whether the NetBox API also shows the network as an aggregate.
 inline bool is_netbox_aggregate(const Network& network, const NetworkContext& context) {

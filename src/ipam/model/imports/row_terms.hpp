@@ -33,9 +33,8 @@ struct RowTerms {
   // The fields that `update` sets to their defaults, by their names in the API. "metadata" means
   // all entries, and "metadata.KEY" means one.
   std::vector<std::string> resets = {};  // at most resets_max
-  // The fields, named as in `resets`, that the reader made up or took from a lease.
-  // With `update`, they never replace what a person has entered.
-  std::vector<std::string> derived = {};  // at most resets_max
+  // The log stores RowHints in this form. Use it through row_hints.hpp.
+  std::vector<std::string> encoded_hints = {};  // at most resets_max
   // A program wrote the row, so nobody has asked for a protection that it would shorten.
   bool is_generated = false;
   std::optional<ExportStamp> stamp = {};
@@ -51,19 +50,21 @@ struct RowTerms {
   AllocationId former_holder = {};
   // The current cells that the actor's own imports wrote, as far as that matters for this row.
   Cells own = {};
-  bool is_actor_shared = false;   // Without tokens, several people can have the actor's name.
+  // Only command version 7 reads this. It names the former values of the cells in `own`, but
+  // keeping one of them does not stop a strict import.
+  bool excuses_own_cells = false;
   bool is_status_stated = false;  // The row resets the status by naming it, not by an empty cell.
   // For these custom fields, the row has the value of their column, but its cell `metadata` had
   // this one. The revision cannot tell which was edited.
   Metadata rivals = {};
 
   static void fields(auto& it, auto visit) {
-    visit(it.network, it.resets, base::since(4, it.derived));
+    visit(it.network, it.resets, base::since(4, it.encoded_hints));
     visit(base::since(5, it.is_generated), base::since(5, it.stamp),
           base::since(5, it.is_from_here));
     visit(base::since(5, it.netbox_id), base::since(5, it.highest_netbox_id));
     visit(base::since(6, it.seen), base::since(6, it.former_holder));
-    visit(base::since(7, it.own), base::since(7, it.is_actor_shared),
+    visit(base::since(7, it.own), base::since(7, it.excuses_own_cells),
           base::since(7, it.is_status_stated), base::since(7, it.rivals));
   }
   friend bool operator==(const RowTerms&, const RowTerms&) = default;

@@ -90,8 +90,8 @@ struct CellReader {
 FieldNames cells_kept_by(const PlanObject& held, const CommandBody& row, const RowTerms& terms) {
   const auto* const host = std::get_if<Allocation>(&held);
   const auto* const wanted = std::get_if<Allocate>(&row);
-  if (host == nullptr || wanted == nullptr) return terms.derived;
-  return kept_fields(*host, wanted->options->metadata, terms.derived);
+  if (host == nullptr || wanted == nullptr) return hints_of(terms).derived;
+  return kept_fields(*host, wanted->options->metadata, hints_of(terms).derived);
 }
 
 }  // namespace

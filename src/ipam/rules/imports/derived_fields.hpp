@@ -1,5 +1,5 @@
 // Decides which fields of an existing object an import must keep. The rule concerns values that the
-// importer derived, and that the row did not state directly (RowTerms::derived). The state machine
+// importer derived, and that the row did not state directly (RowHints::derived). The state machine
 // applies this rule. The API also applies it, for dry runs and for imports in command version 3.
 // This code does no I/O.
 #pragma once
@@ -10,6 +10,7 @@
 
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/command.hpp"
+#include "ipam/model/imports/row_hints.hpp"
 
 namespace ipam {
 

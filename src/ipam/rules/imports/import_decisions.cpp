@@ -14,7 +14,6 @@
 #include "ipam/rules/fields/definitions.hpp"
 #include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
-#include "ipam/rules/imports/marked_gateways.hpp"
 #include "ipam/rules/imports/netbox_numbering.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
 #include "ipam/rules/imports/rival_holders.hpp"
@@ -112,7 +111,7 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
   if (const auto* vlan = std::get_if<CreateVlan>(&body);
       vlan != nullptr && decision.rules.named_vlans_stay) {
     if (auto error = decision.check_access(body)) return *std::move(error);
-    return import_vlan(decision, *vlan, has_field(terms.derived, "name"));
+    return import_vlan(decision, *vlan, hints_of(terms).derives("name"));
   }
   if (!std::holds_alternative<Allocate>(body)) return decision.decide_any(body);
   const Allocate& allocate = std::get<Allocate>(body);
@@ -220,7 +219,7 @@ struct UpdateOf {
   const Cells& newer;  // These cells were changed after the export.
 
   bool adds_tags() const {
-    return rules_of(version).imports_keep_protections && has_field(terms.derived, "tags");
+    return rules_of(version).imports_keep_protections && hints_of(terms).adds_tags();
   }
 
   std::optional<CommandBody> operator()(const CreateVrf& row) const {
@@ -233,7 +232,7 @@ struct UpdateOf {
         vrf == nullptr ? nullptr : plan.network(vrf->vrf.id, row.prefix);
     if (state == nullptr) return std::nullopt;
     const NetworkExtras extras = row.extras.value_or_default();
-    const Given given(terms, kept_fields(state->network, terms.derived), newer);
+    const Given given(terms, kept_fields(state->network, hints_of(terms).derived), newer);
     UpdateNetwork update{.id = state->network.id};
     update.description = given.field("description", row.description);
     update.tags = given.field("tags", row.tags);
@@ -256,7 +255,8 @@ struct UpdateOf {
                          held.last().value - first.value == row.count - 1;
     if (!is_same) return std::nullopt;
     const Allocation host = held.unpacked();
-    const Given given(terms, kept_fields(host, row.options->metadata, terms.derived), newer);
+    const Given given(terms, kept_fields(host, row.options->metadata, hints_of(terms).derived),
+                      newer);
     UpdateAllocation update{.id = held.id()};
     update.hostname = given.field("hostname", row.hostname);
     update.description = given.field("description", row.description);
@@ -281,7 +281,7 @@ struct UpdateOf {
       update.first = first;
       update.last = last;
     }
-    const Given given(terms, kept_fields(*there, terms.derived), newer);
+    const Given given(terms, kept_fields(*there, hints_of(terms).derived), newer);
     update.reason = given.field("reason", row.reason);
     update.tags = given.field("tags", row.tags);
     if (adds_tags()) update.tags = with_added_tags(there->tags, row.tags);
@@ -291,7 +291,7 @@ struct UpdateOf {
   std::optional<CommandBody> operator()(const CreateVlan& row) const {
     const Vlan* const there = plan.catalog().vlan(VlanPlace{row.group, row.vid});
     if (there == nullptr) return std::nullopt;
-    const Given given(terms, terms.derived, newer);
+    const Given given(terms, hints_of(terms).derived, newer);
     UpdateVlan update{.id = there->id};
     update.name = given.field("name", row.name);
     update.status = given.field("status", row.status, VlanStatus::active);
@@ -422,7 +422,7 @@ bool fill_gateway(Decision& decision, const CommandBody& body, const RowTerms& t
                   std::size_t row, ImportReport& report) {
   const auto* const host = std::get_if<Allocate>(&body);
   if (host == nullptr || !decision.rules.addresses_fill_gateways ||
-      !marks_gateway(terms.derived))
+      !hints_of(terms).marks_gateway())
     return false;
   const Address& ip = *host->options->ip;
   const auto state = network_for(decision.plan, host->vrf, ip, terms);
@@ -654,9 +654,9 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   if (age != RowAge::gone) report.warnings.insert(report.warnings.end(), kept.begin(), kept.end());
   if (report.created > created) held.reset();
   // The file cannot give values to a reservation that the import itself adds.
-  const bool may_lack_values = decision.rules.subnets_have_holders &&
+  const bool may_lack_values = decision.rules.added_reservations_need_no_fields &&
                                std::holds_alternative<CreateReservation>(body) &&
-                               has_field(terms.derived, "metadata");
+                               hints_of(terms).derives("metadata");
   const std::size_t earlier = report.warnings.size();
   if (const auto written = object_of_row(decision, body, terms))
     warn_of_row_values(decision, held, *written, row, command.is_strict && !may_lack_values,
@@ -727,6 +727,8 @@ Outcome Decision::decide(const Import& command) {
   pools.warn(report);
   create_referenced_labels(*this, command);
   numbering.finish(report, object_at);
+  if (!rules.import_warnings_have_kinds)
+    for (RowWarning& warning : report.warnings) warning.kind = WarningKind::other;
   if (command.is_strict && !report.is_clean()) {
     attempt.undo();
     plan.forget_notes();

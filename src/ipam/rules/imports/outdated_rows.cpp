@@ -27,8 +27,7 @@ bool shrinks_reservation(const PlanObject& held, const CommandBody& row, const s
 RowAge age_of_row(const AddressPlan& plan, const RowTerms& terms,
                   const std::optional<ExportStamp>& held) {
   if (!terms.stamp) {
-    const bool is_lease = has_field(terms.derived, "expires_at");
-    return terms.is_generated || is_lease ? RowAge::unknown : RowAge::stated;
+    return terms.is_generated || hints_of(terms).is_lease() ? RowAge::unknown : RowAge::stated;
   }
   const ExportStamp& stamp = *terms.stamp;
   if (held && held->is_same_object(stamp)) {
@@ -59,6 +58,7 @@ void RowGuard::warn_outdated(const CommandBody& row, bool is_skipped, bool is_ed
       is_skipped ? skipped : "and the row creates it again");
   warn(is_skipped && is_edited ? RowConcern::differs : RowConcern::none, std::move(detail));
   report_.warnings.back().is_skipped = is_skipped;
+  if (is_skipped) report_.warnings.back().kind = WarningKind::outdated_row;
 }
 
 void RowGuard::warn(RowConcern concern, std::string detail, std::string kept_field) {
@@ -80,7 +80,7 @@ std::optional<Cells> RowGuard::merge(const PlanObject& held, const CommandBody& 
       // Somebody who takes back an imported edit leaves a cell that looks untouched.
       const bool is_own = terms.own.contains(cell.name);
       const bool is_any_actor = decision_.rules.imports_name_every_loss;
-      const bool is_lost = is_own && (is_any_actor || !terms.is_actor_shared);
+      const bool is_lost = is_own && (is_any_actor || !terms.excuses_own_cells);
       std::string cause = ", because it was imported after the export";
       if (is_any_actor) cause += ": export again, and repeat your edit";
       warn(is_lost ? RowConcern::differs : RowConcern::none,
@@ -274,7 +274,8 @@ bool RowGuard::keeps(const std::string& field, const std::string& protection, bo
   const bool is_reviewed = is_removed && decision_.rules.imports_have_one_rule;
   // The JSON exports of earlier releases look like rows that a person wrote.
   if (age_ == RowAge::stated && !is_reviewed)
-    report_.warnings.push_back({row_, "the row replaces " + protection});
+    report_.warnings.push_back(
+        {.row = row_, .detail = "the row replaces " + protection, .kind = WarningKind::lost_value});
   if (age_ != RowAge::unknown && age_ != RowAge::changed) return false;
   warn(RowConcern::differs,
        fmt::format("the row does not replace {}, because the file may be outdated: if the row is "

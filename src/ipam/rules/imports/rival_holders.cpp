@@ -7,8 +7,8 @@
 #include <map>
 #include <utility>
 
+#include "ipam/model/imports/row_hints.hpp"
 #include "ipam/rules/imports/cells.hpp"
-#include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/networks/tenants.hpp"
@@ -53,7 +53,7 @@ bool have_one_holder(const PlanObject& object, const Cells& row, bool may_be_cop
 }
 
 bool is_known_version(const RowTerms& terms) {
-  return terms.seen && !has_field(terms.derived, reused_revision_mark);
+  return terms.seen && !hints_of(terms).is_revision_reused;
 }
 
 // The addresses that an exported row claims.
@@ -153,7 +153,7 @@ class HolderComparison {
     const bool is_same = stamp_of_holder(*held).is_same_object(stamp);
     // RowReview reports a holder that an update replaces.
     if (!is_same && (skips || age == RowAge::gone) &&
-        !have_one_holder(*held, cells_of_row(body), has_field(terms.derived, imported_holder_mark)))
+        !have_one_holder(*held, cells_of_row(body), hints_of(terms).is_holder_imported))
       return false;
     listed_.emplace(object_id_of(*held), claim.range);
     if (!skips) return true;

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "ipam/model/command.hpp"
@@ -14,11 +13,6 @@ namespace ipam {
 class AddressPlan;
 struct Decision;
 enum class RowAge : std::uint8_t;
-
-// This entry of RowTerms::derived says that an import wrote the object at the row's addresses.
-inline constexpr std::string_view imported_holder_mark = "holder=imported";
-// This one says that the object had the row's revision here too, but from another write.
-inline constexpr std::string_view reused_revision_mark = "revision=reused";
 
 // These bound the work and the report of one command. A warning says where the comparison stopped.
 inline constexpr std::size_t compared_holders_max = 200'000;

@@ -33,7 +33,7 @@ std::vector<RowLoss> losses_of_host(const Allocation& held, const CommandBody& r
       losses.push_back({cell, RowConcern::replaces, false});
     else if (cell.held.empty())
       gives_name |=
-          (cell.name == "hostname" || cell.name == "name") && !has_field(terms.derived, cell.name);
+          (cell.name == "hostname" || cell.name == "name") && !hints_of(terms).derives(cell.name);
     else if (!is_identified && cell.name != "expires_at" &&
              (cell.name != "tags" || !only_adds_tags))
       losses.push_back({cell});
@@ -52,7 +52,7 @@ RowConcern concern_of_network_cell(const Network& held, const RowTerms& terms,
   if (cell.name == "metadata.site" || cell.name == "metadata.tenant") return RowConcern::replaces;
   const bool is_protection =
       cell.name == "gateway" ||
-      (cell.name == "quarantine_seconds" && !has_field(terms.derived, no_quarantine_mark)) ||
+      (cell.name == "quarantine_seconds" && !hints_of(terms).states_no_quarantine) ||
       (cell.name == "status" && !hands_out_addresses(held.status()) && !terms.is_status_stated);
   return is_protection && cell.wanted.empty() ? RowConcern::unprotected : RowConcern::none;
 }
@@ -78,6 +78,14 @@ std::string loss_text(const CommandBody& row, const CellDifference& cell) {
                        subject_of_row(row), name, shown_cell(cell.held));
   return fmt::format("the row {} the {} {} of {}", cell.wanted.empty() ? "removes" : "replaces",
                      name, shown_cell(cell.held), subject_of_row(row));
+}
+
+RowWarning loss_warning(std::uint32_t number, const CommandBody& row, const CellDifference& cell,
+                        RowConcern concern = RowConcern::none) {
+  return {.row = number,
+          .detail = loss_text(row, cell),
+          .concern = concern,
+          .kind = cell.held == cell.wanted ? WarningKind::other : WarningKind::lost_value};
 }
 
 // Returns the differences that are more than another spelling.
@@ -118,16 +126,16 @@ void RowReview::updated(const PlanObject& after) const {
   if (cells.empty()) return;
   const Cells result = cells_of(after);
   const auto warn_of_own = [&](const CellDifference& cell) {
-    if (names_every_loss || terms.is_actor_shared)
-      warnings.push_back(
-          {number, loss_text(row, cell) + ", which an earlier import may have written"});
+    if (!names_every_loss && !terms.excuses_own_cells) return;
+    warnings.push_back(loss_warning(number, row, cell));
+    warnings.back().detail += ", which an earlier import may have written";
   };
   for (const CellDifference& cell : cells) {
     if (cell_in(result, cell.name) != cell.held) {
       if (is_identified && is_own_cell(terms, cell)) warn_of_own(cell);
       if (names_every_loss && !is_identified && cell.name == "quarantine_seconds" &&
-          has_field(terms.derived, no_quarantine_mark))
-        warnings.push_back({number, loss_text(row, cell)});
+          hints_of(terms).states_no_quarantine)
+        warnings.push_back(loss_warning(number, row, cell));
       continue;
     }
     const bool is_explained = std::ranges::count(std::span(warnings).subspan(first_warning),
@@ -143,7 +151,7 @@ void RowReview::updated(const PlanObject& after) const {
     if (loss.spares_own_imports && is_own_cell(terms, cell))
       warn_of_own(cell);
     else
-      warnings.push_back({number, loss_text(row, cell), false, {}, loss.concern});
+      warnings.push_back(loss_warning(number, row, cell, loss.concern));
   }
 }
 

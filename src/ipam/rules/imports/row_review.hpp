@@ -3,15 +3,11 @@
 // replaced that the row does not identify. It applies from command version 7 on, and does no I/O.
 #pragma once
 
-#include <string_view>
 #include <vector>
 
 #include "ipam/rules/imports/cells.hpp"
 
 namespace ipam {
-
-// This entry of RowTerms::derived says that the row's quarantine period of 0 is no empty cell.
-inline constexpr std::string_view no_quarantine_mark = "quarantine_seconds=0";
 
 // Something that an object would lose to a row without a usable revision.
 struct RowLoss {
