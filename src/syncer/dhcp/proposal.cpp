@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <set>
 #include <utility>
 
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "client/json.hpp"
 #include "syncer/dhcp/comparison/own_file.hpp"
+#include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/kea_placement.hpp"
 #include "syncer/dhcp/kea_requirements.hpp"
 #include "syncer/dhcp/sync_state.hpp"
@@ -40,6 +42,7 @@ class Proposer {
                       .is_takeover = !is_current && !is_earlier && !is_exported_file(present_)};
     if (options_.base_file) TRY_VOID(add_base(proposal, is_earlier && !options_.is_forced));
     place(proposal);
+    if (!around_.dhcpd.empty()) leave_out_declared_hosts(proposal);
     if (options_.is_dry_run || (proposal.is_takeover && !present_.empty()))
       proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
     if (server_.format == transfer::ExportFormat::kea) check_main_configuration(proposal);
@@ -113,6 +116,31 @@ class Proposer {
     proposal.unserved = std::move(placed.unserved);
     proposal.warnings.insert(proposal.warnings.begin(), placed.warnings.begin(),
                              placed.warnings.end());
+  }
+
+  // A second declaration would hide the settings of a host in dhcpd's main configuration. A host
+  // that the file already has stays.
+  void leave_out_declared_hosts(Proposal& proposal) const {
+    const auto outside = dhcpd_declarations("", around_);
+    if (!outside) return;
+    std::set<FileHost> declared;
+    for (const Declaration& one : *outside)
+      if (one.own.size() > one.own.count(address_setting) + one.own.count(hostname_setting))
+        declared.insert(FileHost{one.name, one.place});
+    if (declared.empty()) return;
+    for (const FileHost& host : hosts_in(present_)) declared.erase(host);
+    std::string kept;
+    for (const std::string_view line : base::split_list(proposal.text, "\n")) {
+      const std::vector<FileHost> hosts = hosts_in(line);
+      if (hosts.empty() || !declared.contains(hosts.front()))
+        kept.append(line).append("\n");
+      else
+        proposal.warnings.push_back(fmt::format(
+            "left out {}: {} declares this host with settings of its own. Remove that declaration, "
+            "or set dhcp.sync=off on the allocation",
+            hosts.front().address, server_.configuration));
+    }
+    proposal.text = std::move(kept);
   }
 
   // Global reservations stop only a takeover, so that a running process keeps applying changes.

@@ -101,7 +101,8 @@ def dhcp_kea_keeps_serving_after_every_failure(env):
     sync = [*lab.configure_kea(), '--base', 'base.json', '--once']
     lab.start_kea()
     add_host(client, 5, mac=mac(11), description='"}]} <?include "/nonexistent"?>')
-    check('10.77.0.5:' in env.ipam(*sync).stderr, 'no warning names the duplicate')
+    complains(env.ipam(*sync, expect=1), 1, 'gains option routers')
+    check('10.77.0.5:' in env.ipam(*sync, '--force').stderr, 'no warning names the duplicate')
     check_equal(sorted((one['id'], one['valid-lifetime']) for one in kea_subnets()),
                 [(7, 600), (8, 7200)], 'settings of the base file')
     good = lab.read(lab.file)

@@ -202,3 +202,22 @@ def dhcp_first_sync_after_an_upgrade_serves_the_same_and_reports(env):
     add_host(site.client, 13)
     check('--force' not in site.sync('--once').stderr, 'the warning remains')
     check('1400' in site.file(), 'the confirmed option is missing')
+
+
+@test()
+def dhcp_sync_does_not_hide_a_host_of_dhcpds_main_configuration(env):
+    lab = Lab(env, 'dhcpd')
+    _, client = start_plan(env)
+    include = f'include "{lab.file}";'
+    lab.write('dhcpd.conf', f'{include} host kept {{ hardware ethernet {mac(11)}; '
+              'fixed-address 10.77.0.11; filename "boot"; }')
+    sync = ('dhcp', 'sync', 'dhcpd', '--file', lab.file, '--dhcp-config', 'dhcpd.conf',
+            '--reload', 'true', '--once')
+    env.ipam(*sync)
+    for number in (11, 12):
+        add_host(client, number)
+    done = env.ipam(*sync)
+    complains(done, 0, 'left out 10.77.0.11: dhcpd.conf declares')
+    says(done, '(1 host)')
+    lab.write('dhcpd.conf', include)
+    says(env.ipam(*sync), '(2 hosts)')
