@@ -154,6 +154,7 @@ api_sources = files(
   'query/host_sources.cpp',
   'discovery/finding_sieve.cpp',
   'import/moved_ranges.cpp',
+  'import/account_json.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

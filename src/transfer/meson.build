@@ -100,6 +100,9 @@ transfer_sources = files(
   'sighting_reader.cpp',
   'text/spreadsheet_values.cpp',
   'tables/field_cells.cpp',
+  'rows/omitted_rows.cpp',
+  'rows/row_ledger.cpp',
+  'tables/row_account.cpp',
 )
 transfer_lib = static_library('transfer', transfer_sources,
   dependencies: [usual, base, ipam, boost_json, file_libraries])

@@ -64,6 +64,9 @@ void Reader::finish() {
   if (findings_.is_over()) return;
   format_reader_->finish(findings_);
   findings_.set_source({});
+  if (findings_.is_over()) return;
+  findings_.ledger().finish();
+  check_omissions();
   if (findings_.error_count() == 0) check_result();
   if (findings_.error_count() == 0) findings_.warn_about_skipped();
 }
@@ -139,6 +142,9 @@ void Reader::begin_text() {
     is_foreign_ = !is_blank && entry().match(sample) == Match::none &&
                   !(has_verbatim_text(format_) && recognise(sample) == Format::csv);
   }
+  if (!has_read_table() && !findings_.options().omitted.empty())
+    return findings_.stop(0, fmt::format("rows can be omitted only from a table, but the file was "
+                                         "read as {}: remove them from the file", entry().name));
   format_reader_ = entry().make(sample);
   feed_text(head);
   feed_text(std::string_view(text).substr(end));
@@ -148,6 +154,33 @@ void Reader::feed_text(std::string_view text) {
   if (findings_.is_over() || text.empty()) return;
   if (has_verbatim_text(format_)) return format_reader_->feed(text, findings_);
   format_reader_->feed(filter_.clean(text), findings_);
+}
+
+// A mistyped selection would import the rows that the user wants to leave out.
+void Reader::check_omissions() {
+  std::vector<std::string> names;
+  std::map<std::string, std::uint64_t> ends = {{"", 0}};
+  std::size_t filled_count = 0;
+  for (const RowLedger::Sheet& sheet : findings_.ledger().sheets()) {
+    if (!sheet.name.empty()) names.push_back(sheet.name);
+    if (sheet.last_position > 0) ++filled_count;
+    ends[sheet.name] = sheet.last_position;
+    ends[""] = std::max(ends[""], sheet.last_position);
+  }
+  const auto in_quotes = [](const std::string& name) { return fmt::format("{:?}", name); };
+  const std::string known = names.empty() ? "It is not a workbook, so give only rows, such as 3,7-9"
+                                          : "Its sheets are " + first_items(names, in_quotes);
+  for (const auto& [name, start] : findings_.options().omitted.last_starts()) {
+    if (!ends.contains(name))
+      findings_.refuse_file(0, fmt::format("the file has no sheet {:?} to omit. {}", name, known));
+    else if (name.empty() && filled_count > 1)
+      findings_.refuse_file(0, "the workbook has several sheets: write SHEET:ROWS to omit rows, or "
+                               "SHEET: to omit a sheet. " + known);
+    else if (start > ends[name])
+      findings_.refuse_file(
+          0, fmt::format("row {} cannot be omitted, because the last row of {} is {}: correct the "
+                         "number", start, name.empty() ? "the file" : in_quotes(name), ends[name]));
+  }
 }
 
 void Reader::check_result() {

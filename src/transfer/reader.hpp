@@ -47,6 +47,7 @@ class Reader {
   void begin_text();
   void feed_text(std::string_view text);
   const FormatEntry& entry() const;
+  void check_omissions();
   void check_result();
 
   const FormatTable table_;

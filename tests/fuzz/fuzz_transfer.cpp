@@ -10,6 +10,7 @@
 #include "syncer/dhcp/comparison/own_file.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/plan.hpp"
+#include "transfer/tables/row_account.hpp"
 
 namespace {
 
@@ -34,6 +35,25 @@ std::vector<transfer::Row> read(transfer::Format format, std::string_view text,
   }
   reader.finish();
   return reader.findings().error_count() > 0 ? std::vector<transfer::Row>() : reader.take_rows();
+}
+
+// The last line also serves as the value of --omit. The small limit truncates longer tables.
+void preview(transfer::Format format, std::string_view text) {
+  transfer::Reader reader(format);
+  reader.findings().ledger().enable_preview(8192);
+  const std::string last_line(text.substr(text.rfind('\n') + 1));
+  if (auto omitted = transfer::OmittedRows::parse({last_line})) reader.options().omitted = *omitted;
+  reader.feed(text);
+  reader.finish();
+  for (const transfer::Row& row : reader.findings().rows())
+    ASSERT(!reader.options().omitted.contains(row.source, row.position));
+  for (const auto detail : {transfer::RowDetail::log, transfer::RowDetail::tables}) {
+    const auto account = transfer::account_for_rows(reader.findings().ledger(), {}, detail);
+    std::uint64_t listed = 0;
+    for (const auto& run : account.unused) listed += run.count;
+    ASSERT(listed == account.count(transfer::RowState::unused) ||
+           account.unused.size() == transfer::unused_runs_max);
+  }
 }
 
 struct Check {
@@ -82,6 +102,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     text.remove_prefix(end + 1);
   }
   compare_as_dhcp_files(text);
+  preview(format, text);
   const std::size_t piece = 1 + size % 256;
   auto rows = read(format, text, text.size() + 1);
   for (const transfer::Row& row : rows) std::visit(Check(), row.object);

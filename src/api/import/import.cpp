@@ -28,6 +28,8 @@ constexpr std::size_t import_body_bytes_max = 8u << 20;  // as http::Limits::bod
 // A table repeats its column names in each row, so its rows can be far larger than the body. Rows
 // of this size would not fit into a log entry, so reading stops there.
 constexpr std::size_t import_rows_bytes_max = 16u << 20;
+// A preview lets other requests run after this much text, because unused rows have no limit.
+constexpr std::size_t preview_part_bytes = 64u << 10;
 
 base::Result<transfer::Format, http::Response> format_of(const Query& query) {
   const std::string* text = query.find("format");
@@ -53,6 +55,9 @@ base::Result<transfer::ReadOptions, http::Response> read_options_of(const Call& 
     if (!column) return base::fail(invalid_parameter("column " + column.error()));
     options.columns.push_back(*std::move(column));
   }
+  auto omitted = transfer::OmittedRows::parse(call.query.all("omit"));
+  if (!omitted) return base::fail(invalid_parameter("omit " + omitted.error()));
+  options.omitted = *std::move(omitted);
   return options;
 }
 
@@ -116,6 +121,9 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
   piece.warnings = findings.warnings();
   piece.order = findings.source_order();
   piece.plan.ignored = findings.ignored();
+  piece.can_omit_errors = reader.has_read_table() && !findings.has_file_error();
+  if (piece.is_dry_run && reader.has_read_table())
+    piece.ledger = std::move(reader.findings().ledger());
   std::vector<transfer::ReadError> errors = findings.errors();
   if (findings.row_count() == 0 && may_have_lost_line_ends(body)) {
     if (errors.empty()) errors.push_back({1, "the body has only one line, which is not a data "
@@ -143,18 +151,34 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
   return problem_with_file(Problem::invalid_argument, errors, piece);
 }
 
+struct ImportUpload {
+  std::string body;
+  std::size_t offset = 0;
+  std::optional<transfer::Encoding> encoding;
+  std::optional<std::vector<ipam::CustomField>> fields;
+  std::optional<transfer::Reader> reader;
+
+  // Returns whether a part of the body remains.
+  bool read_part(const ipam::StateMachine& state) {
+    reader->options().custom_fields = [&]() -> const std::vector<ipam::CustomField>& {
+      if (fields) return *fields;
+      fields.emplace();
+      for (const auto& [id, field] : state.catalog().custom_fields()) fields->push_back(field);
+      return *fields;
+    };
+    const std::string_view part = std::string_view(body).substr(
+        offset, reader->findings().ledger().is_preview() ? preview_part_bytes : body.size());
+    reader->feed(part);
+    offset += part.size();
+    if (offset < body.size() && !reader->findings().is_over()) return true;
+    if (!body.empty()) reader->finish();
+    return false;
+  }
+};
+
 // Returns a response if the file cannot be imported.
-std::optional<http::Response> read_upload(transfer::Reader& reader, std::string_view body,
-                                          const ipam::StateMachine& state, ImportedFile& piece) {
-  std::vector<ipam::CustomField> fields;
-  reader.options().custom_fields = [&]() -> const std::vector<ipam::CustomField>& {
-    if (fields.empty())
-      for (const auto& [id, field] : state.catalog().custom_fields()) fields.push_back(field);
-    return fields;
-  };
-  reader.limit_rows_to(import_rows_bytes_max);
-  reader.feed(body);
-  if (!body.empty()) reader.finish();
+std::optional<http::Response> take_upload(transfer::Reader& reader, std::string_view body,
+                                          ImportedFile& piece) {
   if (reader.findings().has_too_many_bytes())
     return problem(Problem::body_too_large,
                    fmt::format("nothing was imported because the rows, with their column names, "
@@ -184,6 +208,10 @@ Body import_rows(const Call& call) {
   if (!clears_empty) return Answer{clears_empty.error()};
   const auto is_strict = call.query.boolean("strict");
   if (!is_strict) return Answer{is_strict.error()};
+  const auto shows_tables = call.query.boolean("tables");
+  if (!shows_tables) return Answer{shows_tables.error()};
+  if (*shows_tables && !call.is_dry_run)
+    return Answer{problem(Problem::invalid_parameter, "tables needs dry_run=true")};
   if (*clears_empty && *on_conflict != ipam::OnConflict::update)
     return Answer{problem(Problem::invalid_parameter, "clear_empty needs on_conflict=update")};
   if (call.request.body.size() > import_body_bytes_max)
@@ -198,14 +226,21 @@ Body import_rows(const Call& call) {
   piece->on_conflict = *on_conflict;
   piece->subnet_lengths = *subnet_lengths;
   piece->vrf = call.query.text("vrf").value_or("");
-  piece->read = [format = *format, named = *encoding, options = *std::move(options),
-                 body = std::string(call.request.body)](const ipam::StateMachine& state,
-                                                        ImportedFile& file) {
-    transfer::Reader reader(format, ipam::operations_max + 1, named ? &*named : nullptr,
-                            file.clears_empty);
-    reader.options() = options;
-    reader.options().subnet_lengths = file.subnet_lengths;
-    return read_upload(reader, body, state, file);
+  piece->shows_tables = *shows_tables;
+  const auto upload = std::make_shared<ImportUpload>();
+  upload->body = call.request.body;
+  upload->encoding = *encoding;
+  transfer::Reader& reader =
+      upload->reader.emplace(*format, ipam::operations_max + 1,
+                             upload->encoding ? &*upload->encoding : nullptr, *clears_empty);
+  reader.options() = *std::move(options);
+  reader.options().subnet_lengths = *subnet_lengths;
+  reader.limit_rows_to(import_rows_bytes_max);
+  if (call.is_dry_run)
+    reader.findings().ledger().enable_preview(transfer::upload_preview_bytes_max);
+  piece->read_part = [upload](const ipam::StateMachine& state) { return upload->read_part(state); };
+  piece->take_rows = [upload](ImportedFile& file) {
+    return take_upload(*upload->reader, upload->body, file);
   };
   return import_write(std::move(piece), call.caller);
 }
@@ -221,8 +256,8 @@ Routes import_routes() {
        .access = for_allocators,
        .traits = Trait::plan_write | Trait::own_body,
        .parameters = {"format", "on_conflict", "encoding", "clear_empty", "dry_run", "column",
-                      "vrf", "strict", "create_subnets"},
-       .filters = {"column"},
+                      "vrf", "strict", "create_subnets", "omit", "tables"},
+       .filters = {"column", "omit"},
        .group = "bulk",
        .summary = "Import networks, allocations, VLANs and other objects from a file",
        .body_types =

@@ -82,6 +82,8 @@ std::vector<transfer::ColumnUse> name_candidates(const transfer::Findings& findi
 }  // namespace
 
 std::string ImportAdvice::detail() const {
+  if (parameter == for_bad_rows)
+    return fmt::format("{} row{} the import", count, count == 1 ? " blocks" : "s block");
   if (parameter == for_emptied_cells)
     return fmt::format("{} emptied cell{} ignored", count, count == 1 ? " is" : "s are");
   if (parameter == for_new_column)
@@ -99,6 +101,26 @@ std::string ImportAdvice::detail() const {
                        count == 1 ? "" : "s");
   return fmt::format("{} row{} a subnet that does not exist yet", count,
                      count == 1 ? " needs" : "s need");
+}
+
+transfer::RowsBySheet rows_with(const std::vector<transfer::ReadError>& errors) {
+  transfer::RowsBySheet rows;
+  for (const transfer::ReadError& error : errors)
+    if (error.position != 0 && error.reason != "ADDRESS_UNPROTECTED")
+      rows[error.source].insert(error.position);
+  return rows;
+}
+
+std::vector<ImportAdvice> omission_advice(const transfer::RowsBySheet& rows) {
+  std::vector<ImportAdvice> advice;
+  std::size_t range_count = 0;
+  for (const auto& [sheet, positions] : rows) {
+    advice.push_back({std::string(ImportAdvice::for_bad_rows),
+                      transfer::OmittedRows::value_for(sheet, positions), positions.size()});
+    range_count += 1 + static_cast<std::size_t>(std::ranges::count(advice.back().value, ','));
+  }
+  if (range_count > transfer::omitted_ranges_max) advice.clear();
+  return advice;
 }
 
 std::vector<transfer::ReadError> settle_advice(std::vector<ImportAdvice>& advice, bool all_exist) {

@@ -18,6 +18,7 @@ struct ImportAdvice {
   static constexpr std::string_view for_names = "column";
   static constexpr std::string_view for_subnets = "create_subnets";
   static constexpr std::string_view for_emptied_cells = "clear_empty";
+  static constexpr std::string_view for_bad_rows = "omit";
   // No parameter helps, and `value` is the heading of a column that the file needs.
   static constexpr std::string_view for_new_column = {};
 
@@ -31,6 +32,11 @@ struct ImportAdvice {
 // Removes the advice that is needless if all objects exist, because they may have what the file
 // lacks. Advice without a parameter is removed too, and returned as warnings.
 std::vector<transfer::ReadError> settle_advice(std::vector<ImportAdvice>& advice, bool all_exist);
+
+// Returns the rows with these errors. An unprotected address is no fault of its row.
+transfer::RowsBySheet rows_with(const std::vector<transfer::ReadError>& errors);
+// Proposes to omit the rows, with one entry for each sheet.
+std::vector<ImportAdvice> omission_advice(const transfer::RowsBySheet& rows);
 
 // If hosts, ranges or networks lack names although their rows have text, proposes the best column.
 class NameAdvisor {

@@ -7,6 +7,7 @@
 
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
+#include "api/import/account_json.hpp"
 #include "base/stable_sort.hpp"
 #include "ipam/model/released_text.hpp"
 
@@ -37,16 +38,16 @@ void write_file_messages(JsonWriter& json, std::string_view key,
 void write_how_read(JsonWriter& json, const ImportedFile& file,
                     const std::vector<transfer::ReadError>& warnings) {
   if (!file.format.empty()) json.text("format", file.format);
-  json.key("columns");
-  json.begin_array();
-  for (const transfer::ColumnUse& column : file.columns) {
-    json.begin_object();
-    json.text("header", column.header);
-    json.text("field", column.field);
-    json.end_object();
-  }
-  json.end_array();
+  write_import_columns(json, file.columns);
   write_file_messages(json, "warnings", warnings);
+}
+
+void write_file_account(JsonWriter& json, const ImportedFile& file,
+                        const transfer::RowsBySheet& refused) {
+  if (!file.ledger) return;
+  const auto detail = file.shows_tables ? transfer::RowDetail::tables : transfer::RowDetail::text;
+  write_row_account(json, transfer::account_for_rows(*file.ledger, refused, detail),
+                    file.shows_tables);
 }
 
 void write_import_advice(JsonWriter& json, std::vector<ImportAdvice> advice) {
@@ -314,6 +315,9 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
     const auto changes = applied_changes(with_repeats_compared(file, report), report);
     write_import_changes(json, changes);
     write_previewed_rows(json, file, changes, report, refused);
+    transfer::RowsBySheet places;
+    for (const ImportPlan::Refused& row : refused) places[row.source].insert(row.position);
+    write_file_account(json, file, places);
   }
   json.end_object();
 }
@@ -330,11 +334,17 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
   const std::string detail =
       fmt::format("nothing was imported:{}{} {}", place, place.empty() ? "" : ":", first.text);
   const Refusal refusal{.problem = problem, .detail = detail, .summary = first.text};
+  transfer::RowsBySheet refused = rows_with(errors);
+  std::vector<ImportAdvice> advice = file.plan.advice;
+  if (file.can_omit_errors)
+    std::ranges::move(omission_advice(refused), std::back_inserter(advice));
+  for (const ImportPlan::Refused& row : file.plan.refused) refused[row.source].insert(row.position);
   return api::problem(refusal, [&](JsonWriter& json) {
     write_file_position(json, first);
     write_file_messages(json, "errors", errors);
     write_how_read(json, file, file.warnings);
-    write_import_advice(json, file.plan.advice);
+    write_import_advice(json, advice);
+    write_file_account(json, file, refused);
   });
 }
 

@@ -13,8 +13,11 @@ namespace api {
 
 // The rows of a file, the options of its import, and what the response reports about it.
 struct ImportedFile {
-  // Fills in the rows, or returns the refusal. It needs the state for the labels of custom fields.
-  std::function<std::optional<http::Response>(const ipam::StateMachine&, ImportedFile&)> read;
+  // Reads a part of the body, and returns whether more remains. It needs the state for the labels
+  // of custom fields.
+  std::function<bool(const ipam::StateMachine&)> read_part;
+  // Fills in the rows after the last part, or returns the refusal.
+  std::function<std::optional<http::Response>(ImportedFile&)> take_rows;
   std::string_view format;  // empty if it was not detected
   std::vector<transfer::ColumnUse> columns;
   std::vector<transfer::ReadError> warnings;
@@ -26,6 +29,9 @@ struct ImportedFile {
   SubnetLengths subnet_lengths = {};
   bool is_strict = false;
   bool is_dry_run = false;
+  bool shows_tables = false;
+  bool can_omit_errors = false;  // True if the file is a table without an error of the whole file.
+  std::optional<transfer::RowLedger> ledger;  // Only the dry run of a table has one.
   std::vector<ImportChange> changes;  // In a dry run, this has one element for each row of `plan`.
 };
 

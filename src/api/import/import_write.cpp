@@ -104,7 +104,9 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
 Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
                                 const Caller& caller) {
   ASSERT(!write.early_response);  // The route takes no CIDR.
-  write.early_response = std::exchange(file.read, {})(steps.state(), file);
+  while (file.read_part(steps.state())) co_await steps.yield();
+  file.read_part = nullptr;
+  write.early_response = std::exchange(file.take_rows, {})(file);
   // An unreadable file does not use up its idempotency key.
   if (write.early_response && !steps.state().has_key(write.command, steps.view().version))
     co_await steps.refuse(*write.early_response);

@@ -349,6 +349,11 @@ const FieldText parameters[] = {
     {"create_subnets", R"({"type":"string"})",
      "Create subnets of this prefix length for addresses that have no network. A length above 32 "
      "applies to IPv6, and 24,64 covers both families", R"("24")"},
+    {"omit", R"({"type":"string"})",
+     "Leave out rows of a table (3,7-9,20-), rows of a sheet (Hosts:3) or a whole sheet (Hosts:)",
+     R"("3,7-9")"},
+    {"tables", R"({"type":"boolean","default":false})",
+     "In a dry run, also return the columns and cells of each table", "true"},
     {"clear_empty", R"({"type":"boolean","default":false})",
      "With on_conflict=update, blank cells clear existing values", "true"},
     {"at", R"({"type":"string"})",

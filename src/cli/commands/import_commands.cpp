@@ -154,6 +154,8 @@ class Importer {
       options.columns.push_back(*transfer::parse_column_use(text));
     if (const auto lengths = context_.arguments.get("create-subnets"))
       options.subnet_lengths = *api::parse_subnet_lengths(*lengths);
+    options.omitted = *transfer::OmittedRows::parse(context_.arguments.all("omit"));
+    if (is_dry_run_) reader_.findings().ledger().enable_preview(transfer::local_preview_bytes_max);
     options.now = std::chrono::duration_cast<std::chrono::milliseconds>(
                       std::chrono::system_clock::now().time_since_epoch()).count();
     options.read_include = [this](std::string_view path) {
@@ -224,6 +226,7 @@ class Importer {
     base::stable_sort(errors_, std::cref(findings.source_order()));
     print_how_read(context_.io.err, context_.hints, reader_);
     print_import_errors(context_.io.err, context_.hints, errors_);
+    totals_.bad_rows = api::rows_with(errors_);
     return base::fail(failed(fmt::format("nothing was imported: the {} has {}{} error{}",
                                          is_file_ ? "file" : "source",
                                          is_incomplete ? "at least " : "", errors_.size(),
@@ -525,6 +528,7 @@ class Importer {
       add(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     }
     print_import_errors(context_.io.err, context_.hints, rows, transfer::Findings::errors_max);
+    totals_.bad_rows = api::rows_with(rows);
     const std::size_t count = rows.size();
     if (is_unclean) {
       error.message = fmt::format("--strict found {}{} problem{}{}",
@@ -621,7 +625,8 @@ CommandResult check_source_options(const Arguments& arguments) {
             usage(fmt::format("--{} requires --from-netbox or --from-phpipam", option)));
     return base::Ok{};
   }
-  for (const std::string option : {"from-phpipam", "format", "encoding", "column", "clear-empty"})
+  for (const std::string option :
+       {"from-phpipam", "format", "encoding", "column", "omit", "clear-empty"})
     if (option != program->option && arguments.has(option))
       return base::fail(
           usage(fmt::format("--{} cannot be combined with --{}", option, program->option)));
@@ -643,6 +648,8 @@ CommandResult check_import(const Arguments& arguments) {
   for (const std::string& text : arguments.all("column"))
     if (const auto column = transfer::parse_column_use(text); !column)
       return base::fail(usage("--column " + column.error()));
+  if (const auto omitted = transfer::OmittedRows::parse(arguments.all("omit")); !omitted)
+    return base::fail(usage("--omit " + omitted.error()));
   if (const auto text = arguments.get("create-subnets"); text && !api::parse_subnet_lengths(*text))
     return base::fail(usage(
         fmt::format("--create-subnets must be {}, not '{}'", api::subnet_lengths_syntax, *text)));
@@ -660,8 +667,10 @@ CommandResult report_import(Context& context, const Importer& importer, const Co
     print_import_report(context, importer.totals(), importer.reader());
   else if (importer.totals().rows > 0)  // The warnings concern the batches that were imported.
     print_how_read(context.io.err, context.hints, importer.reader());
+  if (!done && importer.totals().refused.empty())
+    print_unused_rows(context.io.err, importer.totals(), importer.reader());
   if (!done || context.format != OutputFormat::json)
-    print_import_advice(context, importer.totals());
+    print_import_advice(context, importer.totals(), importer.reader());
   if (!done) return done;
   const std::size_t refused = importer.totals().refused.size();
   if (refused == 0) return base::Ok{};
@@ -727,6 +736,11 @@ std::vector<Command> import_commands() {
           .value_name = "HEADER=FIELD",
           .help = "import the file's column HEADER into the ipam field FIELD, such as "
                   "Notes=description. Use HEADER=ignore to skip a column",
+          .repeats = true},
+         {.name = "omit",
+          .value_name = "ROWS",
+          .help = "leave out rows of a table (3,7-9,20-), rows of a sheet (Hosts:3) or a whole "
+                  "sheet (Hosts:)",
           .repeats = true},
          {"create-subnets", 0, "LENGTH",
           "create subnets of this prefix length for addresses that have no network, such as 24 for "

@@ -54,10 +54,17 @@ base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
                                 "not {:?}", text));
 }
 
+void Findings::note_row(std::uint64_t position, const std::vector<std::string>& cells,
+                        bool is_prose) {
+  const bool is_omitted = omits(position);
+  if (is_omitted) ++ignored_["omitted row"];
+  ledger_.add_row({position, is_omitted ? RowState::omitted : RowState::unused, is_prose}, cells);
+}
+
 void Findings::add(std::uint64_t position, Object&& object, std::vector<std::string> resets,
                    ipam::RowHints hints, std::optional<ipam::NetboxId> netbox_id,
                    ipam::Metadata column_values) {
-  if (is_over_) return;
+  if (is_over_ || omits(position)) return;
   if (rows_.size() >= rows_max_)
     return stop(position, fmt::format("the file has more than {} rows: split the file", rows_max_));
   bytes_ += string_bytes(resets) + string_bytes(hints.derived) +
@@ -67,6 +74,7 @@ void Findings::add(std::uint64_t position, Object&& object, std::vector<std::str
   if (has_too_many_bytes())
     return stop(position, fmt::format("the text in the rows exceeds the limit of {} bytes: split "
                                       "the file", bytes_max_));
+  ledger_.mark(position, RowState::used);
   skipped_.add_row(object);
   rows_.push_back(
       {position, std::move(object), std::move(resets), source_, std::move(hints), netbox_id});
@@ -82,13 +90,21 @@ void Findings::count_column_name(std::uint64_t position, std::size_t bytes) {
 }
 
 void Findings::refuse(std::uint64_t position, std::string text) {
+  if (is_over_ || omits(position)) return;
+  ledger_.mark(position, RowState::refused);
+  errors_.push_back({position, std::move(text), source_});
+  is_over_ = ++error_count_ == errors_max;
+}
+
+void Findings::refuse_file(std::uint64_t position, std::string text) {
   if (is_over_) return;
+  has_file_error_ = true;
   errors_.push_back({position, std::move(text), source_});
   is_over_ = ++error_count_ == errors_max;
 }
 
 void Findings::stop(std::uint64_t position, std::string text) {
-  refuse(position, std::move(text));
+  refuse_file(position, std::move(text));
   is_over_ = true;
 }
 
@@ -99,6 +115,7 @@ void Findings::ignore(std::string kind, std::uint64_t count) {
 }
 
 void Findings::warn(std::uint64_t position, std::string text) {
+  if (omits(position)) return;
   if (warnings_.size() > errors_max || std::ranges::count(warnings_, text, &ReadError::text) > 0)
     return;
   if (warnings_.size() == errors_max)
@@ -109,16 +126,19 @@ void Findings::warn(std::uint64_t position, std::string text) {
 
 void Findings::note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
                             std::optional<std::string_view> vrf, std::string_view remedy) {
+  if (omits(position)) return;
   skipped_.add_text({position, source_, place, vrf, remedy}, text, false);
 }
 
 void Findings::note_dropped(std::uint64_t position, std::string_view place, std::string_view text,
                             std::optional<std::string_view> vrf) {
+  if (omits(position)) return;
   skipped_.add_text({position, source_, place, vrf}, text, true);
 }
 
 void Findings::note_mention(std::uint64_t position, SkippedAddresses::Kind kind, const Range& range,
                             std::string_view vrf) {
+  if (omits(position)) return;
   // One column "Range" would not do, because a range that equals a prefix becomes a network there.
   constexpr std::string_view remedy =
       "to protect those in use, list them in a new table with the columns \"Start\", \"End\" and "

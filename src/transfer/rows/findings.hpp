@@ -14,7 +14,9 @@
 
 #include "base/result.hpp"
 #include "ipam/model/imports/warning_kind.hpp"
+#include "transfer/rows/omitted_rows.hpp"
 #include "transfer/rows/row.hpp"
+#include "transfer/rows/row_ledger.hpp"
 #include "transfer/rows/skipped_addresses.hpp"
 #include "transfer/rows/workbook_options.hpp"
 
@@ -41,15 +43,6 @@ struct Ignored {
   std::uint64_t count = 0;
 
   friend bool operator==(const Ignored&, const Ignored&) = default;
-};
-
-// Records which field a table column was mapped to.
-struct ColumnUse {
-  std::string header;
-  // The field name as --column accepts it, such as "ip", "metadata.rack" or "ignore".
-  std::string field;
-
-  friend bool operator==(const ColumnUse&, const ColumnUse&) = default;
 };
 
 // Parses the value of a --column option, such as "Notes=description". The error message describes
@@ -91,6 +84,7 @@ struct ReadOptions {
   // They must stay unchanged while the file is read.
   std::function<const std::vector<ipam::CustomField>&()> custom_fields = {};
   SkippedAddresses::Lengths subnet_lengths = {};  // The value of --create-subnets.
+  OmittedRows omitted = {};
 };
 
 class Findings {
@@ -106,6 +100,12 @@ class Findings {
       : rows_max_(rows_max), clears_empty_(clears_empty) {}
 
   void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
+  // Records a nonempty row of a table. A reader calls this before it judges the row.
+  void note_row(std::uint64_t position, const std::vector<std::string>& cells,
+                bool is_prose = false);
+  // Returns whether the user has left out this row of the current sheet. The functions below drop
+  // its objects, errors and warnings, so a reader must ask only if a row can affect other rows.
+  bool omits(std::uint64_t position) const { return options_.omitted.contains(source_, position); }
   void add(std::uint64_t position, Object&& object, std::vector<std::string> resets = {},
            ipam::RowHints hints = {}, std::optional<ipam::NetboxId> netbox_id = {},
            ipam::Metadata column_values = {});
@@ -114,6 +114,8 @@ class Findings {
   // keeps the name.
   void count_column_name(std::uint64_t position, std::size_t bytes);
   void refuse(std::uint64_t position, std::string text);
+  // Reports an error that remains even if its row is omitted.
+  void refuse_file(std::uint64_t position, std::string text);
   // Reports an error after which the rest of the file cannot be read.
   void stop(std::uint64_t position, std::string text);
   void ignore(std::string kind, std::uint64_t count = 1);
@@ -156,6 +158,8 @@ class Findings {
   void translate_positions(
       const std::function<std::pair<std::string, std::uint64_t>(std::uint64_t)>& translate);
 
+  RowLedger& ledger() { return ledger_; }
+  const RowLedger& ledger() const { return ledger_; }
   ReadOptions& options() { return options_; }
   const ReadOptions& options() const { return options_; }
   const std::vector<ReadError>& warnings() const { return warnings_; }
@@ -165,6 +169,7 @@ class Findings {
   const SourceOrder& source_order() const { return source_order_; }
 
   bool is_over() const { return is_over_; }
+  bool has_file_error() const { return has_file_error_; }
   bool has_too_many_bytes() const {
     return bytes_ > bytes_max_ || column_name_bytes_ / column_names_factor > bytes_max_;
   }
@@ -189,6 +194,7 @@ class Findings {
   std::vector<Row> rows_;
   std::vector<ReadError> errors_, warnings_;
   SkippedAddresses skipped_;
+  RowLedger ledger_;
   std::vector<ColumnUse> columns_;
   std::set<std::pair<std::string, std::string>> neighbors_;
   // The indexes of the entries in options_.columns that have matched a column header.
@@ -200,6 +206,7 @@ class Findings {
   std::uint64_t error_count_ = 0;
   std::map<std::string, std::uint64_t> ignored_;
   bool is_over_ = false;
+  bool has_file_error_ = false;
 };
 
 }  // namespace transfer

@@ -26,6 +26,7 @@ class CsvRecords {
   // Call this at the end of the input. If an unterminated last record remains, stores it in
   // `record` and returns true.
   bool finish(CsvRecord& record);
+  std::uint64_t line() const { return line_; }  // the line of the next byte
 
  private:
   enum class State : std::uint8_t { value_start, plain, quoted, quote_in_quoted };

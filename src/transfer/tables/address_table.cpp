@@ -130,16 +130,7 @@ void AddressTable::start(Findings& findings) {
       (!setting_.is_embedded &&
        (!has_addresses_ || (!has_hosts_ && std::ranges::all_of(columns_, has_own_name))));
   is_skipped_ = setting_.is_embedded && !is_phpipam_dump(header_.cells) && has_other_subject();
-  if (!is_skipped_) {
-    report_columns(columns_, sample, findings);
-    warn_if_incomplete(setting_.sheet_name, header_, findings);
-  } else {
-    // The user's mapping may be the reason for skipping the table, and it did find its column.
-    for (const ColumnUse& use : findings.options().columns)
-      for (const TableColumn& column : columns_)
-        if (is_same_heading(use.header, column.header))
-          findings.note_column({column.header, use.field});
-  }
+  report(sample, findings);
   read_title(findings);
   if (setting_.dialect != TableDialect::ipam_export &&
       setting_.dialect != TableDialect::ipam_web_table) {
@@ -155,6 +146,29 @@ void AddressTable::start(Findings& findings) {
   cells = FieldCells(columns_, setting_.dialect, findings.options());
   for (const CsvRecord& row : sample_) cells.survey(row);
   if (!cells.has_ambiguous_cells()) read_held_rows(findings);
+}
+
+void AddressTable::report(const TableSample& sample, Findings& findings) const {
+  RowLedger::Table table{.start = header_.line,
+                         .heading = header_.is_empty() ? 0 : header_.line,
+                         .is_recognized = !is_skipped_};
+  for (const TitleLine& title : setting_.title) table.start = std::min(table.start, title.line);
+  if (!is_skipped_) {
+    table.columns = report_columns(columns_, sample, findings);
+    table.has_known_headings = match_header(header_.cells, findings.options()).is_clear;
+    warn_if_incomplete(setting_.sheet_name, header_, findings);
+  } else {
+    for (const TableColumn& column : columns_) {
+      table.columns.push_back({column.header, {}});
+      // The user's mapping may be the reason for skipping the table, and it did find its column.
+      for (const ColumnUse& use : findings.options().columns) {
+        if (folded_word(use.header) != folded_word(column.header)) continue;
+        table.columns.back().field = use.field;
+        findings.note_column(table.columns.back());
+      }
+    }
+  }
+  findings.ledger().add_table(std::move(table));
 }
 
 void AddressTable::read_held_rows(Findings& findings) {
@@ -207,7 +221,8 @@ void AddressTable::read_title(Findings& findings) {
       const auto address = is_one_of(field, {"ip", "gateway"}) ? ipam::parse_address(row.cells[i])
                                                                : std::nullopt;
       if (address && field == "ip") context.hosts.push_back(*address);
-      if (address && field == "gateway" && !context.gateway) context.gateway = address;
+      if (address && field == "gateway" && !context.gateway && !findings.omits(row.line))
+        context.gateway = address;
     }
   has_plain_hosts_ = !context.hosts.empty();
   interpreter_.expect_hosts(context.hosts);
@@ -217,6 +232,11 @@ void AddressTable::read_title(Findings& findings) {
 
 void AddressTable::read(const CsvRecord& row, Findings& findings) {
   if (!row.error.empty()) return findings.refuse(row.line, row.error);
+  if (findings.omits(row.line)) {
+    // An omitted heading still names the network of the last octets below it.
+    if (!is_skipped_) skips_heading(row, findings);
+    return;
+  }
   if (is_skipped_) {
     mentions_.note(row, findings);
     if (std::ranges::any_of(row.cells, mentions_address))
@@ -252,7 +272,7 @@ bool AddressTable::skips_heading(const CsvRecord& row, Findings& findings) {
       !mentions_address(*first) && first->find("::") == std::string::npos;
   if (!is_remark && (!says_total(*first) || std::ranges::any_of(row.cells, mentions_address)))
     return false;
-  findings.ignore(std::string(placeless_row_kind));
+  if (!findings.omits(row.line)) findings.ignore(std::string(placeless_row_kind));
   return true;
 }
 

@@ -41,6 +41,7 @@ class AddressTable {
 
  private:
   void start(Findings& findings);
+  void report(const TableSample& sample, Findings& findings) const;
   bool has_titled_network() const;
   bool has_other_subject() const;
   void read_title(Findings& findings);

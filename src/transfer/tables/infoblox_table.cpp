@@ -90,7 +90,11 @@ void InfobloxTable::take_header(const CsvRecord& record) {
 }
 
 void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
-  if (is_header(record)) return take_header(record);
+  if (is_header(record)) {
+    findings.ledger().mark(record.line, RowState::heading);
+    return take_header(record);
+  }
+  if (findings.omits(record.line)) return;
   const std::string kind = base::lower_case(record.cells.front());
   const auto columns = columns_.find(kind);
   if (columns == columns_.end())
@@ -126,6 +130,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   if (kind.ends_with("container")) fields.push_back({"status", "container", {}});
   if (kind.ends_with("hostaddress"))
     if (Host* host = host_of(fields, record.line, findings)) {
+      findings.ledger().mark(host->line, RowState::used);
       (kind.starts_with("ipv6") ? host->has_ipv6_records : host->has_ipv4_records) = true;
       fields.insert(fields.end(), host->fields.begin(), host->fields.end());
       if (infoblox_value(fields, "vrf").empty() && !host->view.empty())

@@ -72,6 +72,12 @@ bool is_labelled_line(std::string_view text) {
                    {"cidr", "mask", "gateway", "vlan", "dhcp_range"});
 }
 
+// A line outside the tables counts as a row if it could give an object or one of its values.
+void note_prose(std::uint64_t line, std::string_view text, Findings& findings) {
+  if (mentions_address(text) || is_labelled_line(text))
+    findings.note_row(line, {std::string(text)}, true);
+}
+
 }  // namespace
 
 void MarkdownReader::read_running_text(std::uint64_t line, std::string_view text,
@@ -114,8 +120,8 @@ void MarkdownReader::finish(Findings& findings) {
   end_table(findings);
   end_title(findings);
   if (!has_table_)
-    findings.stop(0, "the document has no table of networks or addresses: add a table with a "
-                     "column such as Subnet or IP address");
+    findings.refuse(0, "the document has no table of networks or addresses: add a table with a "
+                       "column such as Subnet or IP address");
 }
 
 // Returns whether the line is in a code block or a comment. These are not imported, even if they
@@ -137,6 +143,7 @@ void MarkdownReader::read_line(std::string_view line, Findings& findings) {
   line = base::trim(line.substr(std::min(line.find_first_not_of("> \t"), line.size())));
   if (skips_line(line)) {
     read_previous(findings);
+    note_prose(line_, line, findings);
     return read_running_text(line_, line, findings);
   }
   const std::size_t level = std::min(line.find_first_not_of('#'), line.size());
@@ -151,6 +158,7 @@ void MarkdownReader::read_line(std::string_view line, Findings& findings) {
   if (previous_ && is_delimiter_row(line)) {
     header_ = markdown_row_of(previous_->line, previous_->text);
     if (!header_->error.empty()) findings.stop(header_->line, header_->error);
+    note_header(findings);
     TableColumns columns;
     for (const std::string& cell : header_->cells) {
       columns.push_back({cell, cell, {}});
@@ -171,11 +179,22 @@ void MarkdownReader::read_line(std::string_view line, Findings& findings) {
     previous_ = TitleLine{line_, std::string(line)};
 }
 
+// The table counts as unrecognized until an AddressTable reports its columns.
+void MarkdownReader::note_header(Findings& findings) {
+  if (!header_->is_empty()) findings.note_row(header_->line, header_->cells);
+  RowLedger::Table table{.start = std::exchange(last_table_line_, line_) + 1,
+                         .heading = header_->is_empty() ? 0 : header_->line};
+  for (const std::string& cell : header_->cells)
+    table.columns.push_back({column_header(cell, table.columns.size()), {}});
+  findings.ledger().add_table(std::move(table));
+}
+
 void MarkdownReader::read_previous(Findings& findings) {
   if (!previous_) return;
   const TitleLine line{previous_->line, without_markup(previous_->text)};
   const bool is_bold = previous_->text.starts_with("**") && previous_->text.ends_with("**");
   previous_.reset();
+  note_prose(line.line, line.text, findings);
   if (is_labelled_line(line.text) || (is_bold && names_network(line.text))) {
     if (title_.size() >= title_rows_max) end_title(findings);
     title_.push_back(line);
@@ -186,6 +205,8 @@ void MarkdownReader::read_previous(Findings& findings) {
 
 void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
   if (!header_) return;
+  if (!row.is_empty() || !row.error.empty()) findings.note_row(row.line, row.cells);
+  last_table_line_ = row.line;
   const auto is_struck = [](const std::string& cell) {
     return cell.starts_with("~~") && cell.ends_with("~~") && mentions_address(cell);
   };
@@ -222,6 +243,7 @@ void MarkdownReader::begin_section(std::size_t level, TitleLine heading, Finding
   while (sections_.back().level >= level) sections_.pop_back();
   sections_.push_back({level, sections_.back().networks});
   heading.text = without_markup(heading.text);
+  note_prose(heading.line, heading.text, findings);
   title_.push_back(std::move(heading));
 }
 

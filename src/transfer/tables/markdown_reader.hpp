@@ -28,6 +28,7 @@ class MarkdownReader final : public FormatReader {
 
   void read_line(std::string_view line, Findings& findings);
   bool skips_line(std::string_view line);
+  void note_header(Findings& findings);
   void read_row(CsvRecord row, Findings& findings);
   void read_running_text(std::uint64_t line, std::string_view text, Findings& findings) const;
   void read_previous(Findings& findings);
@@ -38,6 +39,7 @@ class MarkdownReader final : public FormatReader {
   KnownRanges ranges_;
   std::string partial_line_;
   std::uint64_t line_ = 0;
+  std::uint64_t last_table_line_ = 0;
   // The previous line, which is held back until the next line shows whether it is a table header.
   std::optional<TitleLine> previous_;
   std::string hidden_until_;  // The marker that ends the open code block or comment, or empty.

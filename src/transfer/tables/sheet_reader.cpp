@@ -103,8 +103,8 @@ class SheetReader::Grid {
         text += fmt::format(". {}", phpipam_language_advice);
       return findings.warn(0, std::move(text));
     }
-    findings.stop(1, "no header line was found: add a line of column names above the values, "
-                     "including cidr, ip, start or name");
+    findings.refuse_file(1, "no header line was found: add a line of column names above the "
+                            "values, including cidr, ip, start or name");
   }
 
   bool has_table = false;
@@ -117,7 +117,7 @@ class SheetReader::Grid {
     rows.erase(rows.begin());
     has_table = sites_->fits(rows);
     if (has_table) {
-      sites_->report_columns(findings);
+      sites_->report_columns(header.line, findings);
       for (const CsvRecord& title : std::exchange(waiting_, {}))
         if (!title.is_empty()) findings.ignore("line above the header");
     } else {
@@ -139,7 +139,10 @@ class SheetReader::Grid {
   }
 
   void add_infoblox(const CsvRecord& record, Findings& findings) {
-    if (!infoblox_) infoblox_.emplace();
+    if (!infoblox_) {
+      infoblox_.emplace();
+      findings.ledger().add_table({.start = record.line, .is_recognized = true});
+    }
     has_table = true;
     if (!record.error.empty()) return findings.refuse(record.line, record.error);
     if (!record.is_empty()) infoblox_->take(record, findings);
@@ -174,16 +177,25 @@ class SheetReader::Grid {
     waiting_.pop_front();
     if (findings.is_over()) return;
     if (stacks_.size() == 1 || !record.error.empty())
-      return stacks_.front().add(std::move(record), findings);
-    for (std::size_t i = 0; i < stacks_.size(); ++i) {
-      const std::size_t end = i + 1 < starts_.size() ? starts_[i + 1] : SIZE_MAX;
-      stacks_[i].add({record.line, cells_between(record, starts_[i], end), {}}, findings);
-    }
+      return select_stack(0, findings).add(std::move(record), findings);
+    for (std::size_t i = 0; i < stacks_.size(); ++i)
+      select_stack(i, findings)
+          .add({record.line, cells_between(record, starts_[i], end_of_stack(i)), {}}, findings);
+  }
+
+  std::size_t end_of_stack(std::size_t index) const {
+    return index + 1 < starts_.size() ? starts_[index + 1] : SIZE_MAX;
+  }
+
+  TableStack& select_stack(std::size_t index, Findings& findings) {
+    findings.ledger().select_columns(starts_[index], end_of_stack(index));
+    return stacks_[index];
   }
 
   void finish_stacks(Findings& findings) {
-    for (TableStack& stack : stacks_)
-      if (stack.finish(findings)) has_table = true;
+    for (std::size_t i = 0; i < stacks_.size(); ++i)
+      if (select_stack(i, findings).finish(findings)) has_table = true;
+    findings.ledger().select_columns();
     stacks_.clear();
   }
 
@@ -216,6 +228,7 @@ SheetReader::SheetReader(TableDialect dialect)
 SheetReader::~SheetReader() = default;
 
 void SheetReader::add(CsvRecord record, Findings& findings) {
+  if (!record.is_empty() || !record.error.empty()) findings.note_row(record.line, record.cells);
   grid_->add(std::move(record), findings);
 }
 

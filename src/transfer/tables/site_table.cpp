@@ -69,7 +69,8 @@ bool SiteTable::fits(const std::vector<CsvRecord>& sample) const {
   return !names.empty();
 }
 
-void SiteTable::report_columns(Findings& findings) const {
+void SiteTable::report_columns(std::uint64_t line, Findings& findings) const {
+  findings.ledger().add_table({line, line, columns_, true, true});
   for (const ColumnUse& column : columns_)
     if (!column.header.empty()) findings.note_column(column);
 }

@@ -20,7 +20,7 @@ class SiteTable {
 
   // Returns true if the rows name different sites and contain no IP address.
   bool fits(const std::vector<CsvRecord>& sample) const;
-  void report_columns(Findings& findings) const;
+  void report_columns(std::uint64_t line, Findings& findings) const;
   // Imports one row as a site. If `is_implied` is true, it is not a conflict if the site already
   // exists. This is for a list of sites that accompanies other sheets.
   void take(const CsvRecord& row, bool is_implied, Findings& findings) const;

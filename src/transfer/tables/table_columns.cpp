@@ -159,7 +159,7 @@ class ColumnJudge {
   void read_names() {
     for (std::size_t i = 0; i < sample_.header.size(); ++i) {
       const std::string& name = sample_.header[i];
-      const std::string header = name.empty() ? fmt::format("column {}", i + 1) : name;
+      const std::string header = column_header(name, i);
       const std::string_view field = table_field_of(name);
       const bool is_metadata = name.starts_with(metadata_column_prefix);
       columns_.push_back({header, header, is_metadata ? name : std::string(field), is_metadata});
@@ -407,12 +407,19 @@ TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findin
   return ColumnJudge(sample, line, findings).judge();
 }
 
-void report_columns(const TableColumns& columns, const TableSample& sample, Findings& findings) {
+std::string column_header(std::string_view heading, std::size_t index) {
+  return heading.empty() ? fmt::format("column {}", index + 1) : std::string(heading);
+}
+
+std::vector<ColumnUse> report_columns(const TableColumns& columns, const TableSample& sample,
+                                      Findings& findings) {
+  std::vector<ColumnUse> uses;
   const bool has_types = has_column_for(columns, {"type"});
   const bool has_hosts = has_column_for(columns, {"ip"});
   const bool has_networks = has_column_for(columns, {"cidr", "range"});
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const auto is_empty = [i](const CsvRecord& row) { return sampled_cell(row, i).empty(); };
+    uses.push_back({columns[i].header, {}});
     if (sample.header[i].empty() && std::ranges::all_of(sample.rows, is_empty)) continue;
     std::string field = columns[i].field == shown_field ? "ignore" : columns[i].field;
     const bool fits_no_row =
@@ -426,7 +433,8 @@ void report_columns(const TableColumns& columns, const TableSample& sample, Find
       findings.warn(0, fmt::format("the column {:?} is stored as metadata, which all readers can "
                                    "see: if it holds secrets, map it to ignore",
                                    columns[i].header));
-    findings.note_column({columns[i].header, std::move(field)});
+    uses.back().field = std::move(field);
+    findings.note_column(uses.back());
     for (const char* const name : {"name", "description", "reason"})
       if (has_column_for(columns, {name})) findings.note_neighbor({columns[i].header, name});
     // The empty field stands for a handwritten table without any column for names.
@@ -434,6 +442,7 @@ void report_columns(const TableColumns& columns, const TableSample& sample, Find
         !has_column_for(columns, {"name", "hostname", "description", "reason"}))
       findings.note_neighbor({columns[i].header, ""});
   }
+  return uses;
 }
 
 bool has_column_for(const TableColumns& columns, std::initializer_list<std::string_view> fields) {

@@ -43,7 +43,11 @@ struct TableSample {
 
 // Decides which field each column fills. Warns if it has to guess which column has the addresses.
 TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findings& findings);
-void report_columns(const TableColumns& columns, const TableSample& sample, Findings& findings);
+// Notes the columns in `findings`, and returns the use of each one.
+std::vector<ColumnUse> report_columns(const TableColumns& columns, const TableSample& sample,
+                                      Findings& findings);
+// Returns TableColumn::header for a heading, which may be empty.
+std::string column_header(std::string_view heading, std::size_t index);
 bool has_column_for(const TableColumns& columns, std::initializer_list<std::string_view> fields);
 
 // Returns whether the field holds a network, an address or a range.

@@ -1,5 +1,7 @@
 #include "transfer/tables/table_reader.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -92,20 +94,30 @@ bool TableReader::is_table(std::string_view head) { return match(head) >= Match:
 
 void TableReader::feed(std::string_view text, Findings& findings) {
   if (!records_) records_.emplace(csv_layout_of(text, findings.options()).separator);
+  ends_with_line_break_ = text.ends_with('\n');
   CsvRecord record;
   while (!findings.is_over() && records_->next(text, record))
-    take(std::exchange(record, {}), findings);
+    take(std::exchange(record, {}), records_->line() - 1, findings);
 }
 
 void TableReader::finish(Findings& findings) {
   CsvRecord record;
   if (records_ && !findings.is_over() && records_->finish(record))
-    take(std::move(record), findings);
+    take(std::move(record), records_->line() - (ends_with_line_break_ ? 1 : 0), findings);
   sheet_.finish(findings);
 }
 
-void TableReader::take(CsvRecord record, Findings& findings) {
+void TableReader::take(CsvRecord record, std::uint64_t last_line, Findings& findings) {
   if (record.line == 1 && !record.cells.empty() && names_separator(record.cells.front())) return;
+  // A stray quote joins the next lines to its row, and they must not be left out unnoticed.
+  if (!record.error.empty() && findings.omits(record.line) && !findings.omits(last_line))
+    findings.refuse_file(record.line, fmt::format("{}, so the row extends to line {}: correct the "
+                                                  "quotes, or omit {}-{}", record.error, last_line,
+                                                  record.line, last_line));
+  // Such a cell may also contain the secret columns of those lines.
+  if (!record.error.empty())
+    for (std::string& cell : record.cells)
+      if (cell.find_first_of("\n,;\t|") != std::string::npos) cell = "…";
   sheet_.add(std::move(record), findings);
 }
 

@@ -25,11 +25,12 @@ class TableReader final : public FormatReader {
   static bool is_table(std::string_view head);
 
  private:
-  void take(CsvRecord record, Findings& findings);
+  void take(CsvRecord record, std::uint64_t last_line, Findings& findings);
 
   // The CSV parser, which is created when the first text arrives.
   std::optional<CsvRecords> records_;
   SheetReader sheet_;
+  bool ends_with_line_break_ = false;
 };
 
 }  // namespace transfer

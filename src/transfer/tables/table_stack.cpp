@@ -92,6 +92,7 @@ void TableStack::take_first(Findings& findings) {
       row.shape == Shape::comment || (row.shape == Shape::header && table_ &&
                                       row.record.cells[0].starts_with("# "));
   if (row.shape == Shape::blank || is_repeated || is_comment) {
+    if (is_repeated && row.filled > 0) findings.ledger().mark(row.record.line, RowState::heading);
     if (!is_comment) follows_gap_ = row.shape == Shape::blank;
   } else if (!row.record.error.empty() && !table_) {
     findings.refuse(row.record.line, row.record.error);
@@ -99,6 +100,7 @@ void TableStack::take_first(Findings& findings) {
     add_to_table(findings);
   } else if (has_second_header_row()) {
     if (row.shape != Shape::header) findings.ignore("line above the header");
+    else findings.ledger().mark(row.record.line, RowState::heading);
     open(joined_header(row.record, std::move(waiting_[1].record)), findings);
     waiting_.pop_front();
   } else if ((is_new_header(0) && (row.filled > 1 || !is_header_ahead())) || is_unknown_header()) {

@@ -95,7 +95,7 @@ class TitleParser {
 
   // Reads one line of the title, and returns whether it contained anything usable. `next` is the
   // following line, which may have the mask for this line.
-  bool read(const TitleLine& title, std::string_view next) {
+  bool read(const TitleLine& title, const TitleLine& next) {
     const std::string text =
         cleaned(context_.is_phpipam_dump ? without_html_entities(title.text) : title.text);
     if (text.size() > title_bytes_max) return false;
@@ -119,7 +119,10 @@ class TitleParser {
     const bool has_network = networks_.size() > known;
     if (has_network) innermost_ = known;
     const auto vid = has_network || context_.reads_vlan_lines ? vid_of_title(text) : std::nullopt;
-    if (vid) vid_ = vid;
+    if (vid && !findings_.omits(title.line)) {
+      vid_ = vid;
+      vid_line_ = title.line;
+    }
     return has_network || (!networks_.empty() && (vid || !mentions.empty()));
   }
 
@@ -128,7 +131,7 @@ class TitleParser {
     std::vector<Row> pools;
     for (const Detail& detail : details_) {
       const Mention& mention = detail.mention;
-      if (place(detail, pools) || is_host(mention)) continue;
+      if (findings_.omits(detail.line) || place(detail, pools) || is_host(mention)) continue;
       const std::string subject = mention.last.empty()
                                       ? fmt::format("address {}", mention.first)
                                       : fmt::format("range {}-{}", mention.first, mention.last);
@@ -138,7 +141,11 @@ class TitleParser {
     std::vector<ipam::Prefix> prefixes;
     for (std::size_t i = 0; i < networks_.size(); ++i) {
       NetworkRow& row = networks_[i].row;
-      if (vid_ && i >= innermost_) row.metadata.emplace("vlan", std::to_string(*vid_));
+      if (vid_ && i >= innermost_) {
+        row.metadata.emplace("vlan", std::to_string(*vid_));
+        note_use(vid_line_, networks_[i]);
+      }
+      note_use(networks_[i].mask_line, networks_[i]);
       if (!row.gateway && context_.gateway && row.prefix.contains(*context_.gateway))
         row.gateway = context_.gateway;
       prefixes.push_back(row.prefix);
@@ -153,6 +160,7 @@ class TitleParser {
   struct Named {
     std::uint64_t line;
     NetworkRow row;
+    std::uint64_t mask_line = 0;
   };
   struct Detail {
     std::uint64_t line;
@@ -161,8 +169,13 @@ class TitleParser {
     bool is_excluded = false;
   };
 
+  // Records that the line has supplied a value of the network.
+  void note_use(std::uint64_t line, const Named& network) {
+    if (!findings_.omits(network.line)) findings_.ledger().mark(line, RowState::used);
+  }
+
   void read_mentions(std::uint64_t line, std::string_view text,
-                     const std::vector<Mention>& mentions, std::string_view next) {
+                     const std::vector<Mention>& mentions, const TitleLine& next) {
     std::size_t end = 0;
     for (std::size_t i = 0; i < mentions.size(); ++i) {
       const Mention& mention = mentions[i];
@@ -173,7 +186,8 @@ class TitleParser {
       std::string mask = mention.mask;
       if (mask.empty() && i + 1 < mentions.size() && mentions[i + 1].is_mask())
         mask = mentions[i + 1].first;
-      if (mask.empty() && field == "cidr") mask = next.substr(next.rfind(' ') + 1);
+      const bool takes_next = mask.empty() && field == "cidr";
+      if (takes_next) mask = next.text.substr(next.text.rfind(' ') + 1);
       const auto network = subnet_of_title(mention.first, mask);
       if (!network || field == "dhcp_range" || !is_wanted(*network)) {
         details_.push_back({line, field, mention, says_excluded(before)});
@@ -185,6 +199,7 @@ class TitleParser {
       if (name.starts_with('(') && name.ends_with(')')) name = name.substr(1, name.size() - 2);
       networks_.push_back(
           {line, {.prefix = *network, .description = std::string(name), .is_implied = true}});
+      if (takes_next) networks_.back().mask_line = next.line;
     }
   }
 
@@ -215,6 +230,7 @@ class TitleParser {
       }
       if (detail.field != "gateway" || is_range || named->row.gateway) return false;
       named->row.gateway = span->first;
+      note_use(detail.line, *named);
       return true;
     }
     return false;
@@ -228,6 +244,7 @@ class TitleParser {
   std::size_t innermost_ = 0;
   std::vector<Detail> details_;
   std::optional<std::uint32_t> vid_;
+  std::uint64_t vid_line_ = 0;
 };
 
 }  // namespace
@@ -276,7 +293,8 @@ std::vector<ipam::Prefix> add_title(const std::vector<TitleLine>& lines,
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::string_view next = i + 1 < lines.size() ? lines[i + 1].text : std::string_view();
     const bool has_mask = field_of_label(next.substr(0, next.rfind(' '))) == "mask";
-    if (!parser.read(lines[i], has_mask ? next : std::string_view()))
+    if (!parser.read(lines[i], has_mask ? lines[i + 1] : TitleLine()) &&
+        !findings.omits(lines[i].line))
       findings.ignore("line above the header");
   }
   std::vector<ipam::Prefix> networks = parser.finish();

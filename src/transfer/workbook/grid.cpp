@@ -53,6 +53,7 @@ void Grid::begin_sheet(std::string_view name) {
   sheet_ = {};
   sheet_.name = name.empty() ? fmt::format("Sheet{}", sheet_count_) : shortened_name(name);
   findings_.set_source(sheet_.name);
+  findings_.ledger().begin_sheet(sheet_.name);
 }
 
 void Grid::end_sheet() {
@@ -82,6 +83,8 @@ void Grid::end_sheet() {
 
 void Grid::skip_hidden_sheet(std::string_view name) {
   count_sheet();
+  findings_.ledger().begin_sheet(shortened_name(name));
+  if (findings_.options().omitted.contains(shortened_name(name), 0)) return;
   findings_.warn(0, fmt::format("the sheet {:?} is hidden and was not imported: unhide it if you "
                                 "want to import it", shortened_name(name)));
 }
@@ -101,8 +104,9 @@ void Grid::set(CellPlace place, std::string text) {
   sheet_.row = place.row;
   if (!sheet_.is_export && stripped(text).size() != text.size()) text = std::string(stripped(text));
   charge(cell_cost_bytes + text.size());
+  if (text.size() > record_bytes_max && findings_.omits(place.row)) text = shortened_name(text);
   if (text.size() > record_bytes_max) return refuse_long_cell(place);
-  if (place.column >= columns_max) return sheet_.outside.add(place, {});
+  if (place.column >= columns_max) return note_unreadable(sheet_.outside, place);
   if (place.column >= sheet_.cells.size()) {
     sheet_.cells.reserve(sheet_.width);
     sheet_.cells.resize(place.column + 1);
@@ -112,18 +116,26 @@ void Grid::set(CellPlace place, std::string text) {
 
 void Grid::set_number(CellPlace place, double number, const NumberFormat& format, bool is_1904) {
   const auto address = format.has_separators ? address_in_number(number) : std::nullopt;
-  if (address) sheet_.addresses.add(place, *address);
+  if (address && !findings_.omits(place.row)) sheet_.addresses.add(place, *address);
   set(place, address ? *address : number_text(number, format, is_1904));
 }
 
 void Grid::set_error(CellPlace place, std::string_view error) {
   charge(cell_cost_bytes);
-  sheet_.errors.add(place, error);
+  note_unreadable(sheet_.errors, place, error);
 }
 
 void Grid::set_uncalculated(CellPlace place) {
   charge(cell_cost_bytes);
-  sheet_.uncalculated.add(place, {});
+  note_unreadable(sheet_.uncalculated, place);
+}
+
+void Grid::note_unreadable(Tally& tally, CellPlace place, std::string_view text) {
+  if (!findings_.omits(place.row)) tally.add(place, text);
+  if (place.row < sheet_.row) return;
+  if (place.row > sheet_.row) end_row();
+  sheet_.row = place.row;
+  sheet_.has_unreadable_cell = true;
 }
 
 void Grid::refuse_long_cell(CellPlace place) {
@@ -144,6 +156,8 @@ void Grid::charge(std::size_t bytes) {
 // Finishes the current row. A row that only continues merged cells from above counts as empty. A
 // title that is merged across several rows is therefore passed on only once.
 void Grid::end_row() {
+  if (std::exchange(sheet_.has_unreadable_cell, false) && sheet_.cells.empty())
+    findings_.note_row(sheet_.row, {});
   if (sheet_.cells.empty() || is_over()) return;
   // Pad the row with empty cells to the width of the sheet, as a CSV export of the sheet would.
   sheet_.width = std::max(sheet_.width, sheet_.cells.size());

@@ -78,6 +78,7 @@ class Grid {
     std::uint32_t row = 0;   // The row to which `cells` belong.
     bool has_begun = false;  // True once the sheet has been announced to the sink.
     bool is_export = false;  // True if a row was the header of an ipam export.
+    bool has_unreadable_cell = false;  // True if the row has a cell that `cells` lacks.
     std::size_t width = 0;
     std::vector<std::string> cells;
     std::deque<Merge> merges;
@@ -86,6 +87,7 @@ class Grid {
   };
 
   void count_sheet();
+  void note_unreadable(Tally& tally, CellPlace place, std::string_view text = {});
   void end_row();
   void apply_merges();
   void charge(std::size_t bytes);

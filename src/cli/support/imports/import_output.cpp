@@ -8,6 +8,7 @@
 #include <set>
 
 #include "api/core/warnings.hpp"
+#include "api/import/account_json.hpp"
 #include "cli/common/shell_quoting.hpp"
 #include "client/released_text.hpp"
 
@@ -141,6 +142,25 @@ void print_source_report(std::ostream& out, const ImportTotals& totals, bool is_
                        totals.only_in_ipam.size() - shown);
 }
 
+transfer::RowAccount account_of_import(const ImportTotals& totals, const transfer::Reader& reader) {
+  transfer::RowsBySheet refused = totals.bad_rows;
+  for (const boost::json::value& row : totals.refused)
+    refused[text_of(row.as_object(), "source")].insert(
+        row.as_object().at("position").to_number<std::uint64_t>());
+  return transfer::account_for_rows(reader.findings().ledger(), refused, transfer::RowDetail::log);
+}
+
+void add_account_members(boost::json::object& report, const transfer::RowAccount& account) {
+  std::string text;
+  api::JsonWriter json(text);
+  json.begin_object();
+  api::write_row_account(json, account, false);
+  json.end_object();
+  const boost::json::value members = client::parse_or_null(text);
+  if (const boost::json::object* const object = members.if_object())
+    for (const auto& member : *object) report[member.key()] = member.value();
+}
+
 boost::json::object import_report_json(const ImportTotals& totals, const transfer::Reader& reader,
                                        bool is_dry_run) {
   boost::json::array columns;
@@ -178,6 +198,7 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
   if (is_dry_run) {
     report["changes"] = totals.changes;
     report["rows"] = totals.outcomes;
+    add_account_members(report, account_of_import(totals, reader));
   }
   return report;
 }
@@ -255,7 +276,28 @@ void print_import_errors(std::ostream& out, const Hints& hints,
   }
 }
 
-void print_import_advice(Context& context, const ImportTotals& totals) {
+void print_unused_rows(std::ostream& out, const ImportTotals& totals,
+                       const transfer::Reader& reader) {
+  const transfer::RowAccount account = account_of_import(totals, reader);
+  const std::uint64_t count = account.count(transfer::RowState::unused);
+  if (count == 0) return;
+  out << fmt::format("unused: {} row{} gave no object{}\n", count, count == 1 ? "" : "s",
+                     account.is_complete ? "" : " before the errors ended the reading");
+  std::uint64_t listed = 0;
+  for (const transfer::RowAccount::Run& run : account.unused) {
+    std::string line = run.source.empty() ? "" : fmt::format("{}, ", run.source);
+    line += run.count == 1 ? fmt::format("row {}", run.position)
+                           : fmt::format("rows {}-{}", run.position, run.last_position);
+    if (!run.text.empty()) line += ": " + run.text;
+    if (!run.last_text.empty()) line += " … " + run.last_text;
+    out << "  " << printable(line) << "\n";
+    listed += run.count;
+  }
+  if (listed < count) out << fmt::format("  and {} more\n", count - listed);
+}
+
+void print_import_advice(Context& context, const ImportTotals& totals,
+                         const transfer::Reader& reader) {
   const bool updates = context.arguments.get("on-conflict") == "update";
   const bool is_stored = totals.created > 0 && !context.arguments.has("dry-run");
   for (const api::ImportAdvice& one : totals.advice) {
@@ -272,6 +314,14 @@ void print_import_advice(Context& context, const ImportTotals& totals) {
                           one.value);
     context.io.err << fmt::format("advice: {}. {}\n", one.detail(), printable(remedy));
   }
+  if (!reader.has_read_table() || reader.findings().has_file_error() ||
+      context.arguments.positionals().empty())
+    return;
+  std::string options;
+  for (const api::ImportAdvice& one : api::omission_advice(totals.bad_rows))
+    options += " --omit " + shell_quoted(one.value);
+  if (!options.empty())
+    context.io.err << "To import only the other rows, add" << printable(options) << "\n";
 }
 
 void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reader& reader) {
@@ -293,6 +343,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
   if (context.format == OutputFormat::csv) {
     print_source_report(context.io.err, totals, dry_run);
     print_how_read(context.io.err, context.hints, reader);
+    print_unused_rows(context.io.err, totals, reader);
     return print_refused_as_csv(context, totals.refused);
   }
   if (!totals.changes.empty() || !totals.outcomes.empty())
@@ -327,6 +378,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
                                   printable(text_of(kind.as_object(), "kind")),
                                   text_of(kind.as_object(), "count"));
   print_how_read(context.io.out, context.hints, reader);
+  print_unused_rows(context.io.out, totals, reader);
 }
 
 }  // namespace cli

@@ -31,6 +31,7 @@ struct ImportTotals {
   std::vector<SourceList> source_lists;
   boost::json::array only_in_ipam;
   std::vector<api::ImportAdvice> advice;
+  transfer::RowsBySheet bad_rows;  // the rows whose errors have stopped the import
 
   // Adds the server's advice about the subnets and the emptied cells of one batch.
   void add_advice(const boost::json::object& response);
@@ -45,7 +46,11 @@ std::string import_message(const transfer::ReadError& message);
 void print_import_errors(std::ostream& out, const Hints& hints,
                          const std::vector<transfer::ReadError>& errors,
                          std::size_t lines_max = SIZE_MAX);
-void print_import_advice(Context& context, const ImportTotals& totals);
+void print_import_advice(Context& context, const ImportTotals& totals,
+                         const transfer::Reader& reader);
+// Prints the rows of a table that gave no object. Only a dry run has recorded them.
+void print_unused_rows(std::ostream& out, const ImportTotals& totals,
+                       const transfer::Reader& reader);
 // Prints how the file was interpreted: its format, its columns, and the reader's warnings.
 void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reader& reader);
 void print_import_report(Context& context, const ImportTotals& totals,
