@@ -91,9 +91,9 @@ std::string cause_of_no_leader(const Surroundings& now) {
   if (now.lacks_entries)
     return fmt::format(
         "this node lacks log entries that the cluster has committed, so it waits for a leader that "
-        "has those entries. Start the other nodes, and run `ipam cluster status` against them to "
-        "see why they have no leader (see docs/run/troubleshooting.md).{}",
-        besides);
+        "has those entries. {}. Run `ipam cluster status` against the other nodes to see whether "
+        "they have a leader.{}",
+        network_advice, besides);
   if (now.is_founding) return why_not_founded(missing);
   if (!missing.empty()) return fmt::format("{}. {}", missing, network_advice);
   if (!now.is_voter)

@@ -56,7 +56,7 @@ TEST_CASE("the reason for a missing leader names the cause and the next step") {
   now.is_voter = false;
   says(now, "does not vote yet", "`ipam cluster status`");
   now.lacks_entries = true;
-  says(now, "lacks log entries", "Start the other nodes");
+  says(now, "lacks log entries", "Check the network");
   now.peers[0].has_new_directory = now.peers[1].has_new_directory = true;
   says(now, "the data directory of node 2 and node 3 is new", "`ipam cluster recover`");
 }
