@@ -22,20 +22,18 @@ LAB = 'Subnet,Description\n10.1.0.0/24,'
 SUBNETS = table('Subnet,Name', '10.1.0.0/24,a', '10.2.0.0/24,b')
 MENTIONS = [
     Mention('10.1.0.1', LAB + 'HSRP VIP 10.1.0.1 and DNS 192.0.2.1\n'),
-    Mention('10.1.0.100-10.1.0.199', LAB + 'Tills (.100-.199)\n'),
-    Mention('10.1.0.1-10.1.0.4 10.1.0.6-10.1.0.9', LAB + '.1 through .9\n\nIP,Name\n10.1.0.5,a\n'),
+    Mention('10.1.0.100-10.1.0.199', LAB + 'Tills (10.1.0.100-.199)\n'),
+    Mention('10.1.0.1-10.1.0.4 10.1.0.6-10.1.0.9',
+            LAB + '10.1.0.1 through 10.1.0.9\n\nIP,Name\n10.1.0.5,a\n'),
     Mention('10.1.0.128-10.1.0.159', LAB + 'VPN 10.1.0.128/27\n'),
-    Mention('10.1.0.3-10.1.0.9', LAB + 'Caixas de .3 a .9\n'),
+    Mention('10.1.0.3-10.1.0.9', LAB + 'Caixas de 10.1.0.3 a 10.1.0.9\n'),
     Mention('10.9.0.1', 'Subnet,Name\n10.9.0.1/32,Loopback\n'),
     Mention('fd00::1', 'Subnet,Description\nfd00::/64,Lab (router fd00::1)\n'),
-    Mention('10.1.0.1', 'Subnet,VRF,Description\n10.1.0.0/24,lab,VIP .1\n'),
+    Mention('10.1.0.1', 'Subnet,VRF,Description\n10.1.0.0/24,lab,VIP 10.1.0.1\n'),
     Mention('10.1.0.7', 'Name,IP,Notes\na,10.1.0.5,(iLO 10.1.0.7)\n', '--create-subnets 24'),
     Mention('10.1.9.7', 'Name,IP,Notes\na,10.1.0.5,iLO 10.1.9.7\n', '--create-subnets 16'),
     Mention('10.1.1.7', 'Name,IP,Notes\na,10.1.0.5/23,iLO 10.1.1.7\n', '--create-subnets 24'),
     Mention('10.1.0.2', 'Subnet,Name,Port on core (10.1.0.2)\n10.1.0.0/24,a,7\n'),
-    Mention('10.1.0.50-10.1.0.60 10.2.0.50-10.2.0.60', SUBNETS + 'Printers use .50 to .60.\n'),
-    Mention('10.1.0.254 10.2.0.254', SUBNETS + 'The firewall is 10.x.x.254.\n'),
-    Mention('10.3.0.8-10.3.0.9', SUBNETS + '## Shop 10.3.0.0/24\nTills use .8-.9.\n'),
 ]
 
 
@@ -57,7 +55,7 @@ def follow_mention(env: Environment, mention: Mention, database: str) -> None:
                             *mention.options.split(), *options).stdout)
 
     rows = added_rows(load(mention.text, '--dry-run'))
-    report = load(f'{mention.text}\n' + (table(*rows) if '|' in mention.text else '\n'.join(rows)))
+    report = load('\n'.join([mention.text, *rows]))
     check(MARK not in report, f'the problem remains: {report}')
     stored = map(json.loads, env.ipam('export', '--db', database).stdout.splitlines())
     check_equal(['-'.join(dict.fromkeys((row['start'], row['end']))) for row in stored
@@ -73,7 +71,8 @@ def mention_remedies_reserve_addresses_from_any_text(env: Environment) -> None:
 @test()
 def mention_remedies_continue_in_the_next_preview(env: Environment) -> None:
     plan = Plan(env)
-    text = 'Subnet,Description\n' + ''.join(f'10.1.{i}.0/24,VIP .1\n' for i in range(120))
+    text = 'Subnet,Description\n' + ''.join(f'10.1.{i}.0/24,VIP 10.1.{i}.1\n'
+                                            for i in range(120))
     report = plan.load(text, '--dry-run')
     check_has(report, 'reserve the listed ones and preview the import again')
     text += '\n'.join(['', *added_rows(report), ''])
@@ -86,10 +85,13 @@ def mention_remedies_continue_in_the_next_preview(env: Environment) -> None:
 def mention_remedies_spare_exports_and_unused_addresses(env: Environment) -> None:
     plan = Plan(env, description='VIP 10.0.0.1', metadata={'password': 'x'})
     for text in (plan.export('csv'), plan.export(), LAB + 'All of 10.1.0.1-10.1.0.254 in v1.2\n',
+                 LAB + 'Scanned every .1 second\n',
                  'Subnet,Name,First usable,Last usable\n10.1.0.0/24,a,10.1.0.1,10.1.0.254\n',
                  'Name,IP,Gateway,Notes\na,10.1.0.5,10.1.0.1,via 10.1.0.1\n'):
         report = plan.load(text, '--dry-run', '--create-subnets', '24', *UPDATE)
         check('warning' not in report, report)
+    report = plan.load(SUBNETS + 'Printers use .50 to .60.\n', '--dry-run')
+    check(MARK not in report, report)
     upload = plan.client.post('/import?format=csv&strict=true&create_subnets=16',
                               b'ip,description\n10.1.0.5,iLO 10.1.9.7\n', 200).json()
     check_has(upload['warnings'][0]['detail'], f'10.1.9.7 (row 2), {MARK}')

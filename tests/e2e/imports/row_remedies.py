@@ -73,9 +73,9 @@ def row_remedies_clear_emptied_cells(env: Environment) -> None:
     plan.client.request('PATCH', '/allocations/alloc-1', {'owner': 'later'})
     rows = with_cells(exported, {'description': '', 'tags': '', 'metadata.rack': ''})
     for other in ((exported, *UPDATE), (rows, '--on-conflict', 'skip'),
-                  (exported, *UPDATE, '--column', 'description=ignore'),
-                  (with_cells(rows, {'ip': '10.0.0.9'}), *UPDATE, '--dry-run')):
+                  (exported, *UPDATE, '--column', 'description=ignore')):
         check('emptied' not in plan.load(*other), f'there is advice for {other}')
+    check_has(plan.load(with_cells(rows, {'ip': '10.0.0.9'}), *UPDATE, '--dry-run'), '1 emptied')
     rows = rows.replace('office', '')
     report = plan.client.post('/import?format=csv&on_conflict=update', rows.encode(), 200).json()
     check_equal([(one['parameter'], one['value'], one['count']) for one in report['advice']],

@@ -46,6 +46,8 @@ REMEDIES = [
     Remedy('correct it or the prefix length', 'Hostname,IP,Gateway\na,10.0.0.5,10.9.0.5\n',
            '"start":"10.0.0.1"', ('10.9.0.5', '10.0.0.1'), '--column Gateway=gateway'),
     Remedy('map the column to ip', OTHER, NINE, options='--column Other=ip'),
+    Remedy('map its two columns to start and end', 'From,To,Description\n10.0.0.1,10.0.0.99,VPN\n',
+           '"end":"10.0.0.99"', options='--column From=start --column To=end'),
     Remedy('or gateway', OTHER, '"start":"10.0.0.9"', options='--column Other=gateway'),
     Remedy('give each one a row of its own', OTHER, NINE, (END, 'b,10.0.0.9,\n')),
     Remedy('give each one a row of its own', 'Subnet,Backup\n10.1.0.0/24,10.2.0.0/24\n',
@@ -182,3 +184,13 @@ def subnets_for_listed_hosts_keep_the_quarantine_of_a_container(env: Environment
     for subnet in ('172.16.1', '172.16.2'):
         plan.run('release', f'{subnet}.5')
         check_has(plan.run('address', 'show', f'{subnet}.5'), f'{subnet}.0/24', 'quarantined')
+
+
+@test()
+def headings_may_have_line_breaks(env: Environment) -> None:
+    plan = Plan(env)
+    plan.run('field', 'add', 'rack_unit', '--for', 'allocation')
+    plan.load('IP,"Serial \r\n number","Old\nnotes","Used\tby","Rack\nunit"\n10.0.0.5,X1,a,ops,7\n',
+              '--column', 'Old notes=ignore', '--column', 'Used by=owner', '--strict')
+    check_equal((plan.host()['metadata'], plan.host()['owner']),
+                ({'serial number': 'X1', 'rack_unit': '7'}, 'ops'), 'the host')

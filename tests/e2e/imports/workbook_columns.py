@@ -77,3 +77,19 @@ def workbook_columns_report_the_emptied_mac_of_a_copied_row(env: Environment) ->
     plan.run('import', 'plan.xlsx', *UPDATE, '--clear-empty')
     check_equal([one.get('mac') or '' for one in plan.client.get('/allocations').json()],
                 [MAC, ''], 'the MAC addresses')
+
+
+@test()
+def workbook_columns_report_the_emptied_tenant_of_a_copied_row(env: Environment) -> None:
+    plan = Plan(env, metadata={'tenant': 'Shop', 'site': 'Leeds'})
+    data, rows = exported(plan)
+    copy = {(NETWORK_ROW, 'cidr'): '10.1.0.0/24', (NETWORK_ROW, 'metadata.tenant'): ''}
+    for edits in {**copy, (NETWORK_ROW, 'revision'): ''}, copy:
+        Path(env.path('plan.xlsx')).write_bytes(edited_workbook(data, rows[0], edits))
+        for mode in 'fail', 'skip', 'update':
+            check_has(plan.run('import', 'plan.xlsx', '--on-conflict', mode, '--dry-run'),
+                      '1 emptied cell is ignored',
+                      'add --clear-empty' + ' --on-conflict update' * (mode != 'update'))
+    plan.run('import', 'plan.xlsx', '--clear-empty', *UPDATE)
+    check_equal(plan.client.get('/networks/net-2').json()['metadata'], {'site': 'Leeds'},
+                'the copy')
