@@ -30,8 +30,20 @@ bool has_several_cells(const CellViews& cells) {
   return std::ssize(cells) - std::ranges::count(cells, std::string_view()) > 1;
 }
 
+// Also matches "SNMP community", "PSK (guests)" and "Key: abc". Most cells pass through this test
+// and the next one on the I/O thread, so neither examines each word.
 bool has_secret_word(std::string_view text) {
-  return std::ranges::any_of(base::split_list(text, " \n_-:=()"), is_secret_name);
+  if (text.size() < 3) return false;
+  if (is_secret_name(text)) return true;
+  const std::string_view label =
+      base::trim(text.substr(0, std::min({text.find(':'), text.find('='), text.find('(')})));
+  const std::string_view word = label.substr(std::max(label.rfind(' ') + 1, label.rfind('_') + 1));
+  return word.size() < text.size() && is_secret_name(word);
+}
+
+bool begins_with_full_address(std::string_view cell) {
+  const std::size_t end = std::min({cell.find(' '), cell.find('/'), cell.find('-')});
+  return ipam::parse_address(cell.substr(0, end)).has_value();
 }
 
 std::string addresses_in_cell(std::string_view cell) {
@@ -41,10 +53,6 @@ std::string addresses_in_cell(std::string_view cell) {
       text.append(text.empty() ? "" : " ")
           .append(cell.substr(mention.begin, mention.end - mention.begin));
   return text;
-}
-
-bool has_complete_address(const CellViews& cells) {
-  return std::ranges::any_of(cells, [](auto cell) { return !addresses_in_cell(cell).empty(); });
 }
 
 std::string without_numbers(std::string text) {
@@ -151,7 +159,8 @@ class SheetAccount {
     enter_tables(row.position);
     CellViews cells = views_of_cells(stored);
     if (cells.empty()) cells.emplace_back();
-    const bool may_have_labels = row.state != RowState::used && !has_complete_address(cells);
+    const bool may_have_labels =
+        row.state != RowState::used && std::ranges::none_of(cells, begins_with_full_address);
     // Markdown takes the first row of a table as its headings, even if it lists a host.
     if (row.state == RowState::heading && !may_have_labels) row.state = RowState::unused;
     if (row.state == RowState::heading || row.state == RowState::used)
