@@ -361,7 +361,9 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   if (!dialect_rows_.translate(fields, row.line, findings)) return;
   const Field* const revision = filled_field(fields, "revision");
   const bool is_stamped = revision != nullptr && ipam::parse_export_stamp(revision->value);
-  if (!findings.clears_empty() && (is_stamped || setting_.dialect == TableDialect::ipam_export)) {
+  const bool has_exported_json =
+      setting_.dialect == TableDialect::ipam_export && has_column_for(columns_, {"metadata"});
+  if (!findings.clears_empty() && (is_stamped || has_exported_json)) {
     ipam::RowHints hints{.blanks = blank_cells_of(row, columns_, fields)};
     // Without a revision, only the cell `metadata` can show that a column had a value.
     if (!is_stamped) hints.blanks.columns = 0;
