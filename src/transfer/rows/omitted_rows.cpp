@@ -42,8 +42,8 @@ base::Result<OmittedRows, std::string> OmittedRows::parse(const std::vector<std:
       std::optional<RowRange> range = parse_row_range(base::trim(item));
       if (rows.empty() && !sheet.empty()) range = RowRange(0, UINT64_MAX);
       if (!range)
-        return base::fail(fmt::format("must name rows or a sheet, such as 3,7-9,20- or Hosts:3 or "
-                                      "Hosts, not {:?}", value));
+        return base::fail(fmt::format("must name rows or a sheet, such as '3,7-9,20-', 'Hosts:3' "
+                                      "or 'Hosts:', not {:?}", value));
       if (++count > omitted_ranges_max)
         return base::fail(fmt::format("lists more than {} rows, ranges and sheets: join rows into "
                                       "ranges such as 7-90, or remove them from the file",

@@ -104,7 +104,8 @@ bool is_secret_name(std::string_view name) {
   const std::string lower = base::lower_case(name);
   for (const std::string_view word : {"passw", "passphrase", "secret", "token", "credential"})
     if (lower.find(word) != std::string::npos) return true;
-  return lower.ends_with("key") || is_one_of(lower, {"psk", "pwd", "pass", "community"});
+  return lower.ends_with("key") ||
+         is_one_of(lower, {"psk", "pw", "pwd", "pass", "passe", "pin", "kennwort", "community"});
 }
 
 std::string range_text(const Range& range) {

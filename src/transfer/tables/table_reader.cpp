@@ -114,7 +114,15 @@ void TableReader::take(CsvRecord record, std::uint64_t last_line, Findings& find
     findings.refuse_file(record.line, fmt::format("{}, so the row extends to line {}: correct the "
                                                   "quotes, or omit {}-{}", record.error, last_line,
                                                   record.line, last_line));
-  // Such a cell may also contain the secret columns of those lines.
+  for (auto line = record.line + 1; line <= last_line && !findings.omits(record.line); ++line) {
+    if (!findings.omits(line)) continue;
+    findings.refuse_file(record.line,
+                         fmt::format("line {} cannot be omitted, because it continues this row: "
+                                     "give the line on which a text editor shows each row's start",
+                                     line));
+    break;
+  }
+  // A cell with a stray quote may contain the secret columns of the next lines.
   if (!record.error.empty())
     for (std::string& cell : record.cells)
       if (cell.find_first_of("\n,;\t|") != std::string::npos) cell = "…";

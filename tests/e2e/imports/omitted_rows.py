@@ -57,10 +57,11 @@ def preview_lists_unused_rows(env):
 def previews_hide_secrets_also_when_they_fail(env):
     _, client = start_server(env)
     unknown = '| box | a | b | {} |\n|---|---|---|---|\n| web | 10.1.0.5 | 10.2.0.5 | hunter2 |\n'
-    output = run(env, unknown.format('Kennwort'), '--dry-run', expect=1)
+    output = run(env, unknown.format('Wachtwoord'), '--dry-run', expect=1)
     check('row 3: 10.1.0.5 | 10.2.0.5\n' in output and 'hunter2' not in output, output)
     for content in (unknown.format('Password'), HOSTS + '10.1.0.300,b,,hunter2\n#x,c,,hunter2\n',
                     HOSTS + '10.1.0.3,"b,,hunter2\n10.1.0.4,c,,hunter2\n',
+                    *map(unknown.format, ('PW', 'PIN', 'Kennwort', 'Mot de passe')),
                     'Password:,hunter2\n' + HOSTS, HOSTS + '\nWho,SNMP community\n,hunter2\n',
                     xlsx({'Logins': [['Who', 'Password'], ['root', 'hunter2']]})):
         report = preview(client, content)
@@ -127,6 +128,7 @@ def a_wrong_selection_imports_nothing(env):
             (xlsx(BOOK), '10', 1, 'several sheets: write SHEET:ROWS'),
             (HOSTS, 'Hosts', 1, 'not a workbook'), (HOSTS, '3', 1, 'last row of the file is 2'),
             (HOSTS, '1-', 1, 'omitted row (2)'), (quoted, '3', 1, 'or omit 3-4'),
+            (HOSTS + '10.1.0.3,b,,"x\ny"\n10.1.0.4,c\n', '4', 1, 'continues this row'),
             ('{"cidr":"10.1.0.0/24"}\n', '1', 1, 'only from a table'),
             (HOSTS, '2,' * 1000 + '2', 2, 'more than 1000'),
             *((HOSTS, bad, 2, 'must name rows') for bad in ('0', '3-2', '2,', ':', '9' * 30))):
