@@ -33,7 +33,7 @@ bool has_several_cells(const CellViews& cells) {
 // Also matches "SNMP community", "PSK (guests)" and "Key: abc". Most cells pass through this test
 // and the next one on the I/O thread, so neither examines each word.
 bool has_secret_word(std::string_view text) {
-  if (text.size() < 3) return false;
+  if (text.size() < 2) return false;
   if (is_secret_name(text)) return true;
   const std::string_view label =
       base::trim(text.substr(0, std::min({text.find(':'), text.find('='), text.find('(')})));

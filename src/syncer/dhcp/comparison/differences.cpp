@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/stable_sort.hpp"
 #include "base/text.hpp"
 #include "syncer/dhcp/address_set.hpp"
 #include "transfer/dhcp/syntax.hpp"
@@ -65,7 +66,7 @@ class Comparison {
       if (one->kind != Kind::pool && !one->is_outside) note_entire(*one, "is removed", true);
     for (const Declaration* const one : added_)
       if (one->kind != Kind::pool) note_entire(*one, "is new", false);
-    std::ranges::stable_partition(found_, &Difference::is_loss);
+    base::stable_sort(found_, [](const auto& a, const auto& b) { return a.is_loss > b.is_loss; });
     return std::move(found_);
   }
 
