@@ -137,10 +137,16 @@ def start_standalone(env):
     return ways
 
 
-def write_workbook(env):
+def write_workbooks(env):
     with open(env.path('sites.xlsx'), 'wb') as file:
         file.write(workbook_files.xlsx(
             {'Sites': [['Subnet', 'Description'], ['10.12.1.0/24', 'Genève']]}))
+    with open(env.path('hosts.xlsx'), 'wb') as file:
+        file.write(workbook_files.xlsx({
+            'Hosts': [['IP', 'Hostname', 'Password'], ['10.80.0.5', 'web', 'hunter2'],
+                      ['10.80.0.256', 'typo'], ['#10.80.0.7', 'spare']],
+            'Old, 2019': [['IP', 'Hostname'], ['10.80.0.8', 'retired']],
+            'Notes': [['Task', 'Due'], ['Order cables', 'May']]}))
 
 
 def start_guarded(env):
@@ -222,7 +228,7 @@ def main():
         if arguments.tools:
             os.symlink(os.path.abspath(os.path.join(arguments.tools, 'node_modules')),
                        env.path('node_modules'))
-        write_workbook(env)
+        write_workbooks(env)
         scripts = glob.glob(os.path.join(ROOT, 'tests/web/*.mjs'))
         for path in scripts:
             shutil.copy(path, env.directory)

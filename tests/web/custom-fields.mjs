@@ -232,7 +232,8 @@ await flow('an import shows labels and warns about invalid values', async (page)
   await press(pane(page), 'Import');
   await enter(dialog(page), {Rows: 'ip,stage\n10.2.0.60,retired'});
   await press(dialog(page), 'Preview');
-  await dialog(page).getByLabel('Warnings').getByText('"retired"').waitFor();
+  await press(dialog(page), '1 warning');
+  await dialog(page).getByRole('row').getByText('"retired"').waitFor();
   await dialog(page).getByText('Life cycle: retired').waitFor();
   await submit(page, 'Import');
 }, at('networks'));

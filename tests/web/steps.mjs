@@ -59,6 +59,18 @@ export async function submit(page, button, values = {}) {
   await dialog(page).waitFor({state: 'detached'});
 }
 
+// The button is "Import a file" while the VRF is empty.
+export const openImport = (page) => pane(page).getByRole('button', {name: /^Import/}).click();
+
+/** Opens the import preview of a file. */
+export async function upload(page, name, content) {
+  await openImport(page);
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'),
+    press(dialog(page), 'Choose a file')]);
+  await chooser.setFiles({name, mimeType: 'application/octet-stream',
+    buffer: Buffer.from(content)});
+}
+
 export function checkEqual(found, expected) {
   const [a, b] = [found, expected].map((value) => JSON.stringify(value));
   check(a === b, `found ${a}, expected ${b}`);

@@ -1,27 +1,16 @@
 // Everyday tasks with the import and the overview. Each result is checked through the API.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, way} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, press, submit,
-  untilEqual} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, openImport, pane, press, submit, untilEqual,
+  upload} from './steps.mjs';
 
 const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;
 const markup = '<img src=x onerror=alert(1)>';
-
-// The button is "Import a file" while the VRF is empty.
-const openImport = (page) => pane(page).getByRole('button', {name: /^Import/}).click();
 
 async function paste(page, rows) {
   await openImport(page);
   await enter(dialog(page), {Rows: rows});
   await press(page, 'Preview');
-}
-
-async function upload(page, name, content) {
-  await openImport(page);
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'),
-    press(dialog(page), 'Choose a file')]);
-  await chooser.setFiles({name, mimeType: 'application/octet-stream',
-    buffer: Buffer.from(content)});
 }
 
 await flow('task: see when networks will run out', async (page) => {
@@ -114,7 +103,7 @@ await flow('task: paste into a VRF', async (page) => {
   checkEqual((await api('networks?cidr=10.66.0.0/24')).map(({vrf}) => vrf), ['Alpha']);
 }, {hash: '#/vrf/Alpha'});
 
-const alarms = (page) => dialog(page).locator('[role=alert], [aria-label=Warnings], tr.error')
+const alarms = (page) => dialog(page).locator('[role=alert], [aria-label=Warnings], .row-notes')
     .filter({hasText: /\S/}).allTextContents();
 
 await api('vrfs', {name: 'Named'});
@@ -131,11 +120,18 @@ await flow('task: import a sheet of VLANs, names and subnets', async (page) => {
   await pane(page).locator('.page-head').getByText('Warehouse scanners').waitFor();
 }, {hash: '#/vrf/Named'});
 
+await flow('a hosts file has a list, in which equal errors share a row', async (page) => {
+  await upload(page, 'hosts', [1, 2, 3, 4, 5].map((i) => `10.79.0.${i} pc-${i}\n`).join(''));
+  await page.getByText('4 more such errors, in rows 2–5').waitFor();
+  checkEqual(await dialog(page).getByRole('checkbox').count(), 0);
+  await submit(page, 'Cancel');
+});
+
 await api('vrfs', {name: 'Devices'});
 await flow('task: import a sheet of devices without subnets, and copy its rows', async (page) => {
   await upload(page, 'devices.csv', ['Device,IP',
     ...Array.from({length: 90}, (_, i) => `Camera ${i},10.72.${i % 3}.${10 + i}`)].join('\n'));
-  await page.getByText('89 more such errors, in rows 3–91').waitFor();
+  await page.getByText('90 rows cannot be imported').waitFor();
   checkEqual((await alarms(page)).length, 1);
   await checkAccessible(page, 'dialog');
   await press(page, 'Add the missing subnets');

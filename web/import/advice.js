@@ -18,8 +18,7 @@ const offer = (text, ...controls) =>
 /** @param {Preview} preview @param {string} text @param {() => unknown} act */
 const remedy = (preview, text, act) => make('button', {class: 'do', onclick: () => {
   act();
-  preview.element.dispatchEvent(new Event('change'));
-  void preview.update();
+  preview.edited();
 }}, text);
 
 /** @param {Preview} preview @param {Advice} advice */
@@ -54,7 +53,7 @@ const clearingOffer = (preview, {count}) =>
 /**
  * Returns a notice if the file has DHCP leases, which are usually meant to measure a pool.
  * @param {string} vrf
- * @param {import('./preview.js').Row[]} rows
+ * @param {import('./records.js').Row[]} rows
  */
 export function leaseNotice(vrf, rows, format = '') {
   const isDhcp = ['dnsmasq', 'dhcpd', 'kea', 'windows-dhcp'].includes(format);
@@ -62,6 +61,19 @@ export function leaseNotice(vrf, rows, format = '') {
     (isDhcp || (format === 'csv' && values?.['metadata.mac'])));
   return hasLeases && offer('Leases become allocations. To measure a DHCP pool instead, run:',
       make('code', {}, leaseImportCommand(vrf)));
+}
+
+/**
+ * Returns the button that changes the selected rows so that a failed dry run can succeed.
+ * @param {Preview} preview
+ * @param {import('./preview.js').Report} report
+ */
+export function selectionRemedy(preview, {rows = [], tables, advice = []}) {
+  const {omissions} = preview;
+  if (tables && advice.some(({parameter}) => parameter === 'omit'))
+    return remedy(preview, 'Leave out the rows with errors',
+        () => omissions.set(rows.filter(({position}) => position), true));
+  return omissions.values().length > 0 && remedy(preview, 'Include all rows', omissions.clear);
 }
 
 /** @param {Preview} preview @param {Advice[]} advice */

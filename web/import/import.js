@@ -1,6 +1,6 @@
 // The dialogs that import pasted lists and files. The server parses the data. Before anything is
 // imported, the user sees the result of a dry run and can correct it.
-import {screenOf, write} from '../core/api.js';
+import {screenOf} from '../core/api.js';
 import {counted, make} from '../core/elements.js';
 
 const {ask, refreshForms} = await screenOf('forms/dialogs');
@@ -21,8 +21,7 @@ async function confirm(title, file, vrf, changed, hasInput = false) {
   const preview = new Preview(file, vrf, refreshForms);
   preview.element.addEventListener('change', () => (hasInput = true));
   let isBack = false;
-  const asked = ask(title, 'Import', [], async (_, once) =>
-    (await write('POST', preview.path(), file, once)).data, {
+  const asked = ask(title, 'Import', [], async (_, once) => (await preview.send(once)).data, {
     isWide: true, text: preview.element, back: () => (isBack = true),
     isReady: () => preview.isReady, holdsInput: () => hasInput,
     said: ({created, updated, skipped, refused}) =>

@@ -1,11 +1,12 @@
-// The preview of an import: its options, the recognized columns, and the outcome of every row. Each
-// change of an option or a column repeats the dry run.
-import {parseAddress} from '../core/addresses.js';
+// The preview of an import: its options, its dry run and the summary of the result. Each change of
+// an option, a column or the selected rows repeats the dry run.
 import {Refusal, screenOf, withQuery, write} from '../core/api.js';
-import {attributeName, builtInKeys, definitions} from '../core/custom-fields.js';
-import {counted, fill, icon, make} from '../core/elements.js';
+import {counted, fill, icon, make, sentence} from '../core/elements.js';
 
-const {leaseNotice, offersOf} = await screenOf('import/advice');
+const [{leaseNotice, offersOf, selectionRemedy}, {fieldsFor, keepingFocus, menu}, {Omissions},
+  {kindsOf, listOf, outcomes, placeOf}, {joinRows}, {Sheets}] = await Promise.all([
+  screenOf('import/advice'), screenOf('import/controls'), screenOf('import/omissions'),
+  screenOf('import/records'), screenOf('import/sheet-rows'), screenOf('import/sheets')]);
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
@@ -14,50 +15,13 @@ const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', '
 const lineFormats = ['csv', 'prefixes', 'markdown', 'phpipam', 'hosts', 'zone', 'dnsmasq', 'dhcpd'];
 const encodings = ['auto', 'windows-1250', 'windows-1251', 'windows-1252', 'ibm850', 'macintosh',
   'shift_jis', 'gb18030', 'big5', 'euc-kr'];
-const namedKeys = ['site', 'tenant', 'role', 'vlan_name', 'vlan_group'].map(
-    (key) => `metadata.${key}`);
-const columnFields = ['cidr', 'mask', 'gateway', 'ip', 'end_ip', 'range', 'start', 'end',
-  'dhcp_range', 'dhcp_start', 'dhcp_end', 'hostname', 'name', 'mac', 'description', 'comments',
-  'owner', 'reason', 'tags', 'status', 'expires_at', 'vrf', 'vlan', ...namedKeys, 'ignore'];
 const macInLine = /^[^#\n]*\s(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}\.){2}[0-9a-f]{4})\s/im;
-const rowsPerStep = 200; // the number of rows that are added each time the user scrolls to the end
-const lineLengthMax = 200;
-const separateErrorsMax = 3; // More errors of one kind share a row.
+const editDelayMs = 150; // Edits in quick succession share one dry run.
 
 /**
- * @typedef {object} Row the outcome of one row of the file
- * @property {string} outcome
- * @property {number} position
- * @property {string} [source]
- * @property {string} [object]
- * @property {string} [detail]
- * @property {Record<string, unknown[]>} [fields] the old and the new values of an existing record
- * @property {Record<string, unknown>} [values] the values of a new record
- * @property {Row[]} [others] the later rows with the same error
+ * @typedef {import('./records.js').Row} Row
+ * @typedef {Partial<Omit<Api.ImportReport, 'rows'>> & {rows?: Row[], failure?: string}} Report
  */
-
-/** The outcomes of a row, each with its name in the table and its sentence in the summary. */
-const outcomes = {error: ['Error', 'cannot be imported'],
-  conflict: ['Skip', 'will be skipped because the existing values differ'],
-  create: ['Create', 'will be created'], update: ['Update', 'will be updated'],
-  unchanged: ['No change', 'will stay unchanged']};
-
-/**
- * @param {string} label
- * @param {string[]} options
- * @param {string} chosen
- * @param {(value: string) => void} act
- */
-function menu(label, options, chosen, act) {
-  const select = make('select', {'aria-label': label, onchange: () => act(select.value)},
-      ...[...new Set([...options, chosen])].map((value) => make('option',
-          {value, selected: value === chosen}, value.replace(/^metadata\./,
-              namedKeys.includes(value) ? '' : 'metadata: '))));
-  return make('label', {}, make('span', {}, label), select);
-}
-
-const placeOf = (/** @type {Partial<Row>} */ {source, position}) =>
-  [source, position].filter(Boolean).join(', ');
 
 /**
  * Returns the lines of a UTF-8 file, or an empty array for any other file.
@@ -68,69 +32,21 @@ async function linesOf(file) {
   return /[\ufffd\0]/.test(text) ? [] : text.split(/\r\n|\r|\n/);
 }
 
-/** Returns a text such as "11 networks and 5 VLANs". @param {Row[]} rows */
-function kindsOf(rows) {
-  /** @type {Map<string, number>} */
-  const counts = new Map();
-  for (const {object = '', outcome} of rows) {
-    const word = outcome === 'error' ? 'row' : object.replace(/^(VLAN group|\S+).*/is, '$1');
-    const kind = word === 'vrf' ? 'VRF' : word;
-    counts.set(kind, (counts.get(kind) ?? 0) + 1);
+/**
+ * Returns the sentence of each filter that has rows, by the filter's name.
+ * @param {Report} report
+ * @param {number} warningCount the number of warnings that are shown at their rows
+ */
+function summaryOf({rows = [], row_counts: counts}, warningCount) {
+  const sentences = new Map();
+  for (const [outcome, [, text]] of Object.entries(outcomes)) {
+    const some = rows.filter((row) => row.outcome === outcome && (row.position || row.object));
+    if (some.length > 0) sentences.set(outcome, `${kindsOf(some)} ${text}`);
   }
-  return [...counts].map(([kind, count]) => counted(count, kind)).join(', ')
-      .replace(/, (?!.*, )/, ' and ');
-}
-
-const textOf = (/** @type {unknown} */ value) =>
-  (Array.isArray(value) ? value.join(', ') : String(value ?? ''));
-
-/** Shows the value of a field, after its old value if it has one. */
-const difference = (/** @type {string} */ label, /** @type {unknown} */ before,
-    /** @type {unknown} */ after) => make('span', {},
-    make('span', {class: 'quiet'}, `${label}: `),
-    ...(textOf(before) ? [make('del', {}, textOf(before)), ' → '] : []),
-    textOf(after) || '(empty)');
-
-/** Combines the errors of a sheet that differ only in their addresses. @param {Row[]} rows */
-function withErrorsGrouped(rows) {
-  /** @type {Map<string, Row[]>} */
-  const groups = new Map();
-  return rows.map((row) => {
-    if (row.outcome !== 'error' || !row.position) return [row];
-    const key = `${row.source} ${row.detail?.replace(/([\da-f.:]*[\da-f:])(\/\d+)?/g,
-        (word, address) => (parseAddress(address) ? '' : word))}`;
-    const group = groups.get(key) ?? [];
-    group.push(row);
-    groups.set(key, group);
-    return group;
-  }).flatMap((group, at) => {
-    if (group.length <= separateErrorsMax) return [rows[at]];
-    return group[0] === rows[at] ? [{...rows[at], others: group.slice(1)}] : [];
-  });
-}
-
-/** Returns a text such as "3–7, 9". @param {Row[]} rows */
-function rangesOf(rows) {
-  const all = new Set(rows.map(({position}) => position));
-  return [...all].map((at) => (!all.has(at - 1) ? `, ${at}` : all.has(at + 1) ? '' : `–${at}`))
-      .join('').slice(2);
-}
-
-/** @param {Row} row */
-function detailsOf({outcome, object = '', fields = {}, values = {}, detail, others}) {
-  if (others)
-    return [detail, make('b', {},
-        `and ${counted(others.length, 'more such error')}, in rows ${rangesOf(others)}`)];
-  if (detail) return [detail];
-  const holder = textOf((fields.hostname ?? fields.name)?.[0]);
-  const isTaken = outcome === 'conflict' && holder && object.startsWith('allocation');
-  const kind = object.split(' ')[0].toLowerCase();
-  return [isTaken && `This address belongs to another host, ${holder}. `,
-    outcome === 'conflict' && make('span', {class: 'quiet'}, 'Not applied: '),
-    ...Object.entries(values).map(([name, value]) =>
-      difference(attributeName(kind, name), null, value)),
-    ...Object.entries(fields).map(([name, [before, after]]) =>
-      difference(attributeName(kind, name), before, after))];
+  if (counts?.unused) sentences.set('unused', `${counted(counts.unused, 'row')} not used`);
+  if (counts?.omitted) sentences.set('omitted', `${counted(counts.omitted, 'row')} left out`);
+  if (warningCount > 0) sentences.set('warning', counted(warningCount, 'warning'));
+  return sentences;
 }
 
 export class Preview {
@@ -151,14 +67,20 @@ export class Preview {
     this.options = {format: 'auto', encoding: 'auto', conflict: 'skip', clears: false, subnets: ''};
     /** The user's corrections, by column heading. @type {Map<string, string>} */
     this.corrections = new Map();
-    /** @type {{header: string, field: string}[]} */
-    this.known = [];
+    this.omissions = new Omissions();
+    /** The last report that described the file. @type {Report} */
+    this.known = {};
+    /** The name of the pressed filter, or an empty string. */
+    this.filter = '';
     this.runs = 0;
+    /** The dry run in flight, which the next one waits for. @type {Promise<unknown>} */
+    this.running = Promise.resolve();
     const option = (/** @type {string} */ label, /** @type {string[]} */ values,
         /** @type {'format' | 'encoding' | 'conflict'} */ name) =>
       menu(label, values, this.options[name], (value) => {
         this.options[name] = value;
         if (name !== 'conflict') this.corrections.clear();
+        if (name === 'format') this.omissions.clear();
         clears.hidden = this.options.conflict !== 'update';
         void this.update();
       });
@@ -170,13 +92,12 @@ export class Preview {
         make('span', {}, 'Blank cells clear existing values'));
     const format = option('Format', formats, 'format');
     this.formatMenu = /** @type {HTMLSelectElement} */ (format.lastChild);
-    this.columns = make('div', {class: 'columns', role: 'group', 'aria-label': 'Columns'});
+    this.status = make('p', {class: 'quiet push', role: 'status'});
     this.result = make('div', {class: 'result', tabindex: -1});
+    this.sheets = new Sheets(this);
     this.element = make('div', {class: 'import'}, make('div', {class: 'toolbar'},
         option('If a record exists', ['stop', 'skip', 'update'], 'conflict'), clears,
-        format, option('Encoding', encodings, 'encoding')),
-    make('div', {class: 'mapping'}, make('span', {}, 'Read the columns as'), this.columns),
-    this.result);
+        format, option('Encoding', encodings, 'encoding'), this.status), this.result);
   }
 
   /** @param {import('../core/api.js').Query} more */
@@ -186,7 +107,32 @@ export class Preview {
       encoding: encoding === 'auto' ? '' : encoding,
       on_conflict: conflict === 'stop' ? 'fail' : conflict,
       clear_empty: clears && conflict === 'update' ? 'true' : '',
+      omit: this.omissions.values(),
       column: [...this.corrections].map(([header, field]) => `${header}=${field}`), ...more});
+  }
+
+  /**
+   * Sends the file. A node of 1.6.0 knows neither `tables` nor `omit`. The request is repeated
+   * without the first, but never without the second, which would import every row.
+   * @param {Parameters<typeof write>[3]} once
+   * @param {import('../core/api.js').Query} more
+   * @returns {ReturnType<typeof write>}
+   */
+  async send(once, more = {}) {
+    const hasOmissions = this.omissions.values().length > 0;
+    try {
+      return await write('POST', this.path(more), this.file, once);
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      const isOlder = error.reason === 'UNKNOWN_PARAMETER';
+      if (hasOmissions && (isOlder || [414, 431].includes(error.status)))
+        throw new Refusal(error.status, error.reason, isOlder ?
+          'A node runs an older version, which cannot leave out rows. Finish the upgrade, or ' +
+          'include all rows.' :
+          'Too many separate rows are left out. Include them again, or delete them from the file.');
+      if (isOlder && more.tables) return this.send(once, {...more, tables: ''});
+      throw error;
+    }
   }
 
   /** Returns the report of a dry run. If the import would fail, the report has a `failure`. */
@@ -195,8 +141,8 @@ export class Preview {
       return {failure: 'The file is larger than 8 MiB. Split it, or use "ipam import", which ' +
         'accepts files of any size.'};
     try {
-      const path = this.path({dry_run: 'true', ...more});
-      const {data, warnings} = await write('POST', path, this.file, {key: ''});
+      const {data, warnings} =
+        await this.send({key: ''}, {dry_run: 'true', tables: 'true', ...more});
       return {...data, warnings: [...warnings.map((detail) => ({detail})), ...data.warnings ?? []]};
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
@@ -230,7 +176,7 @@ export class Preview {
     const skipped = rows.filter(({outcome}) => outcome === 'skip');
     if (skipped.length === 0) return;
     const keyOf = (/** @type {Row} */ row) => `${placeOf(row)} ${row.object}`;
-    const {rows: updates = []} = await this.dryRun({on_conflict: 'update'});
+    const {rows: updates = []} = await this.dryRun({on_conflict: 'update', tables: ''});
     const byKey = new Map(updates.map((/** @type {Row} */ row) => [keyOf(row), row]));
     for (const row of skipped) {
       const {outcome, fields, detail} = byKey.get(keyOf(row)) ?? {};
@@ -238,91 +184,101 @@ export class Preview {
     }
   }
 
+  /** Repeats the dry run after an edit, which the dialog then guards as an unsaved change. */
+  edited() {
+    this.element.dispatchEvent(new Event('change'));
+    void this.update();
+  }
+
+  /** The previous result stays visible meanwhile, so that the user can continue to edit. */
   async update() {
     const run = ++this.runs;
     this.isReady = false;
     this.changed();
-    if (this.result.matches(':focus-within')) this.result.focus();
-    fill(this.result, make('p', {class: 'quiet', role: 'status'}, 'Reading the file …'));
-    const report = await this.read();
-    await this.compareSkipped(report.rows ?? []);
-    const lines = lineFormats.includes(report.format) ? await linesOf(this.file) : [];
+    this.result.setAttribute('aria-busy', 'true');
+    fill(this.status, 'Reading the file …');
+    await Promise.allSettled(
+        [this.running, run > 1 && new Promise((done) => setTimeout(done, editDelayMs))]);
     if (run !== this.runs) return;
-    this.showColumns(report.columns ?? []);
+    const report = await (this.running = this.read());
+    if (run === this.runs) await (this.running = this.compareSkipped(report.rows ?? []));
+    const lines =
+      !report.tables && lineFormats.includes(report.format) ? await linesOf(this.file) : [];
+    if (run !== this.runs) return;
+    // If an edit has made the file unreadable, keep the controls with which it can be reverted.
+    const isEdited = this.corrections.size > 0 || this.omissions.values().length > 0;
+    if (!report.failure || !isEdited || report.tables?.length || report.columns?.length)
+      this.known = report;
+    this.omissions.addRows(report.tables ?? []);
+    fill(this.status, report.format && `Read as ${report.format}. `,
+        'Rows that name no VRF go to ', make('b', {}, `VRF ${this.vrf}`), '.');
     this.showReport(report, lines);
+    this.result.removeAttribute('aria-busy');
     this.isReady = report.created + report.updated > 0;
     this.changed();
   }
 
-  /** @param {{header: string, field: string}[]} columns */
-  showColumns(columns) {
-    // Keep the column menus if a correction has made the table unreadable, so that the user can
-    // revert that correction.
-    if (columns.length > 0 || this.corrections.size === 0) this.known = columns;
-    const focused = [...this.columns.children].findIndex((one) => one.matches(':focus-within'));
-    const defined = definitions.filter(({key}) => !builtInKeys.includes(key))
-        .map(({key}) => `metadata.${key}`);
-    fill(this.columns, ...this.known.filter(({header}) => header).map(({header, field}) =>
-      menu(header, [...columnFields, ...defined, `metadata.${header.toLowerCase()}`],
-          this.corrections.get(header) ?? field, (value) => {
-            this.corrections.set(header, value);
-            void this.update();
-          })));
-    this.columns.children[focused]?.querySelector('select')?.focus();
+  /** @param {{header?: string, field?: string}} column @param {number} index */
+  columnMenu({header = '', field = ''}, index) {
+    const correction = this.corrections.get(header);
+    return menu(header, [...(correction ? ['auto'] : []), ...fieldsFor(header)],
+        correction ?? field, (value) => {
+          if (['auto', ''].includes(value)) this.corrections.delete(header);
+          else this.corrections.set(header, value);
+          void this.update();
+        }, `column ${index}`);
+  }
+
+  /** @param {Report} report @param {string[]} lines */
+  showReport(report, lines) {
+    const {rows = [], failure, format, warnings = [], ignored = [], advice = []} = report;
+    const {sheets, otherRecords, otherWarnings} = joinRows(this.known.tables ?? [], rows, warnings);
+    const hasSheets = sheets.length > 0;
+    const summary = summaryOf(report, warnings.length - otherWarnings.length);
+    if (!summary.has(this.filter)) this.filter = '';
+    const filters = [...summary].map(([name, text]) => make('button', {class: `do ${name}`,
+      'aria-pressed': String(name === this.filter), 'data-focus': name,
+      title: 'Show only these rows', onclick: () => {
+        this.filter = name === this.filter ? '' : name;
+        this.showReport(report, lines);
+      }}, icon('filter'), text));
+    const fileErrors = hasSheets && failure ? otherRecords.filter(({position}) => !position) : [];
+    const kinds = ignored.filter(({kind}) => kind !== 'omitted row')
+        .map(({kind, count}) => `${kind} (${count})`);
+    const notes = [report.row_counts?.complete === false &&
+      'Reading stopped early. Later rows appear when the errors are fixed or left out.',
+    report.tables_truncated &&
+      'The file is too large to show completely. Its later rows are imported too.',
+    ...otherWarnings.map(({detail = '', ...one}) =>
+      (one.position ? `Row ${placeOf(one)}: ${detail}` : sentence(detail))),
+    kinds.length > 0 && `Not imported: ${kinds.join(', ')}`].filter(Boolean);
+    keepingFocus(this.result, this.result, () => fill(this.result,
+        failure && make('div', {class: 'notice bad toolbar'}, make('span', {role: 'alert'},
+            fileErrors.map(({source, detail = ''}) =>
+              sentence(source ? `Sheet ${source}: ${detail}` : detail)).join(' ') || failure),
+        selectionRemedy(this, report)),
+        !failure && rows.length === 0 && make('p', {}, 'The file contains no records.'),
+        ...offersOf(this, advice), leaseNotice(this.vrf, rows, format),
+        notes.length > 0 && make('ul', {class: 'notice', tabindex: 0, 'aria-label': 'Warnings'},
+            ...notes.map((text) => make('li', {}, text))),
+        filters.length > 0 && make('div', {class: 'toolbar'}, ...filters),
+        ...(hasSheets ? [] : this.plainList(rows, lines))));
+    if (!hasSheets) return this.sheets.element.remove();
+    if (!this.sheets.element.parentNode) this.element.append(this.sheets.element);
+    return this.sheets.show(sheets, otherRecords.filter((one) => !fileErrors.includes(one)),
+        this.filter);
   }
 
   /**
-   * @param {Partial<Omit<Api.ImportReport, 'rows'>> & {rows?: Row[], failure?: string}} report
+   * Shows a file without its cells. A node of 1.6.0 reports only the columns of a table.
+   * @param {Row[]} rows
    * @param {string[]} lines
    */
-  showReport({rows = [], failure, format, warnings = [], ignored = [], advice = []}, lines) {
-    const table = make('div');
-    const show = (/** @type {Row[]} */ some) =>
-      fill(table, some.length > 0 && tableOf(withErrorsGrouped(some), lines));
-    const counts = failure ? [] : Object.entries(outcomes).map(([outcome, [, text]]) => {
-      const some = rows.filter((/** @type {Row} */ row) => row.outcome === outcome);
-      const button = make('button', {class: `do ${outcome}`, 'aria-pressed': 'false',
-        title: 'Show only these rows', onclick: () => {
-          const isOn = button.getAttribute('aria-pressed') === 'false';
-          for (const one of counts)
-            one?.setAttribute('aria-pressed', String(isOn && one === button));
-          show(isOn ? some : rows);
-        }}, icon('filter'), `${kindsOf(some)} ${text}`);
-      return some.length > 0 ? button : null;
-    });
-    const notes = [...warnings.map((one) =>
-      `${one.position ? `Row ${placeOf(one)}: ` : ''}${one.detail}`),
-    ...ignored.map((one) =>
-      `Not imported: ${one.kind} (${one.count})`)];
-    show(rows);
-    fill(this.result, failure ? make('p', {class: 'problem', role: 'alert'}, failure) :
-      make('p', {role: 'status'}, rows.length === 0 ? 'The file contains no records. ' : '',
-          `${format ? `Read as ${format}. ` : ''}Rows that name no VRF go to `,
-          make('b', {}, `VRF ${this.vrf}`), '.'),
-    ...offersOf(this, advice), leaseNotice(this.vrf, rows, format),
-    !failure && make('div', {class: 'toolbar'}, ...counts),
-    notes.length > 0 && make('ul', {class: 'notice', tabindex: 0, 'aria-label': 'Warnings'},
-        ...notes.map((text) => make('li', {}, text))), table);
+  plainList(rows, lines) {
+    const columns = this.known.columns?.filter(({header}) => header) ?? [];
+    const listed = rows.filter(({outcome}) => !this.filter || outcome === this.filter);
+    return [columns.length > 0 && make('div', {class: 'toolbar', role: 'group',
+      'aria-label': 'Columns'}, ...columns.map((one, at) => this.columnMenu(one, at))),
+    listed.length > 0 && listOf(listed, lines)];
   }
-}
-
-/** @param {Row[]} rows @param {string[]} lines of the file, if they are known */
-function tableOf(rows, lines) {
-  const body = make('tbody');
-  const lineOf = (/** @type {Row} */ {position}) =>
-    lines[position - 1]?.slice(0, lineLengthMax).replaceAll('\t', '  ');
-  const add = () => body.append(...rows.slice(body.children.length,
-      body.children.length + rowsPerStep).map((row) => make('tr', {class: row.outcome},
-      make('td', {class: 'quiet figure'}, placeOf(row)),
-      make('td', {class: 'outcome'}, outcomes[/** @type {'error'} */ (row.outcome)][0]),
-      make('td', {class: 'record'}, row.object),
-      make('td', {}, make('div', {class: 'values'}, ...detailsOf(row)),
-          make('div', {class: 'mono quiet'}, lineOf(row))))));
-  add();
-  const region = make('div', {class: 'preview-rows', tabindex: 0, role: 'region',
-    'aria-label': 'Rows of the file', onscroll: () =>
-      region.scrollTop + 3 * region.clientHeight > region.scrollHeight && add()},
-  make('table', {}, make('thead', {}, make('tr', {}, ...['Row', 'Result', 'Record', 'Details'].map(
-      (name) => make('th', {scope: 'col'}, name)))), body));
-  return region;
 }

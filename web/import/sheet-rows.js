@@ -1,0 +1,79 @@
+// Joins the rows of a file's tables with the records and the warnings that a dry run reports.
+
+/**
+ * @typedef {import('./records.js').Row} Row
+ * @typedef {NonNullable<Api.ImportReport['tables']>[number]} Table
+ * @typedef {{source?: string, position?: number, detail?: string}} Warning
+ * @typedef {Table['rows'][number] & {source?: string, records: Row[], warnings: Warning[]}}
+ *   SheetRow
+ */
+
+/**
+ * @typedef {object} Sheet a table as its tab shows it
+ * @property {string} name
+ * @property {Table} table
+ * @property {SheetRow[]} rows lacks a row that only repeats the names of the columns
+ * @property {boolean} isAlone whether the sheet or file has no other table
+ * @property {boolean} sharesRows whether another table is beside this one
+ */
+
+export const keyOf = (/** @type {{source?: string, position?: number}} */
+  {source = '', position}) => `${source}:${position}`;
+
+/** @template Item @param {Item[]} items @param {(item: Item) => string} key */
+function grouped(items, key) {
+  /** @type {Map<string, Item[]>} */
+  const groups = new Map();
+  for (const item of items) {
+    const group = groups.get(key(item)) ?? [];
+    group.push(item);
+    groups.set(key(item), group);
+  }
+  return groups;
+}
+
+/** @param {Table} table @param {Table['rows'][number]} row */
+const repeatsColumns = (table, {position, state, cells}) => position === table.position &&
+  (state === 'heading' || (state === 'omitted' && table.recognized)) &&
+  cells.every((text, at) => !text || text.trim() === table.columns[at]?.header);
+
+/**
+ * Returns the sheets, and the records and warnings that belong to none of their rows.
+ * @param {Table[]} tables
+ * @param {Row[]} records
+ * @param {Warning[]} warnings
+ */
+export function joinRows(tables, records, warnings) {
+  const [recordsAt, warningsAt] = [grouped(records, keyOf), grouped(warnings, keyOf)];
+  const bySource = grouped(tables, ({source = ''}) => source);
+  const rowsByTable = tables.map((table) => table.rows.map(({position, state, cells}) => {
+    const {source} = table;
+    const key = keyOf({source, position});
+    return {source, position, state, cells, warnings: warningsAt.get(key) ?? [],
+      records: recordsAt.get(key) ?? []};
+  }).filter((row) => row.records.length > 0 || !repeatsColumns(table, row)));
+  const rowsAt = grouped(rowsByTable.flat(), keyOf);
+  // Tables side by side share positions. An unused row must not show the result of its neighbor.
+  for (const rows of rowsAt.values()) {
+    const unused = rows.filter(({state}) => state === 'unused');
+    if (unused.length < rows.length) for (const row of unused) row.records = [];
+  }
+  const sheets = tables.map((table, at) => {
+    const siblings = bySource.get(table.source ?? '') ?? [];
+    const [number, isAlone] = [siblings.indexOf(table) + 1, siblings.length === 1];
+    const rows = rowsByTable[at];
+    return {table, rows, isAlone,
+      name: !table.source ? `Table ${number}` : `${table.source}${isAlone ? '' : ` (${number})`}`,
+      sharesRows: !isAlone && rows.some((row) => rowsAt.get(keyOf(row))?.length !== 1)};
+  });
+  return {sheets, otherRecords: records.filter((one) => !rowsAt.has(keyOf(one))),
+    otherWarnings: warnings.filter((one) => !rowsAt.has(keyOf(one)))};
+}
+
+/**
+ * @param {SheetRow} row
+ * @param {string} filter an outcome, a state, "warning", or an empty string for all rows
+ */
+export const matches = ({state, records, warnings}, filter) => !filter ||
+  (state === 'refused' ? 'error' : state) === filter ||
+  (filter === 'warning' ? warnings.length > 0 : records.some(({outcome}) => outcome === filter));
