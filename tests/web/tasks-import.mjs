@@ -156,11 +156,15 @@ await flow('task: import a sheet of devices without subnets, and copy its rows',
       [['10.72.2.12', 'Camera 2'], ['10.72.2.15', 'Camera 5']]);
 }, {hash: '#/vrf/Devices'});
 
-await flow('the preview offers to clear the emptied cells of an export', async (page) => {
-  const {id} = await api('networks', {cidr: '10.73.0.0/24', description: 'Obsolete'});
+async function exportedLines() {
   const response = await fetch(`${way.api}/api/v1/export?format=csv`,
       {headers: way.token ? {Authorization: `Bearer ${way.token}`} : {}});
-  const [header, ...rows] = (await response.text()).split('\n');
+  return (await response.text()).split(/\r?\n/);
+}
+
+await flow('the preview offers to clear the emptied cells of an export', async (page) => {
+  const {id} = await api('networks', {cidr: '10.73.0.0/24', description: 'Obsolete'});
+  const [header, ...rows] = await exportedLines();
   await upload(page, 'plan.csv',
       `${header}\n${rows.find((row) => row.includes('Obsolete')).replace('Obsolete', '')}\n`);
   await page.getByLabel('If a record exists').selectOption('update');
@@ -169,4 +173,16 @@ await flow('the preview offers to clear the emptied cells of an export', async (
   check(await page.getByLabel('Blank cells clear').isChecked(), 'the option is not shown as set');
   await submit(page, 'Import');
   check(!(await api(`networks/${id}`)).description, 'the description remains');
+});
+
+await flow('clearing the emptied cell of a copied row also selects the update', async (page) => {
+  await api('networks', {cidr: '10.73.2.0/24', metadata: {tenant: 'Shop'}});
+  const [header, ...rows] = await exportedLines();
+  const copy = rows.find((row) => row.includes('10.73.2.0')).replace('10.73.2.0', '10.73.1.0');
+  await upload(page, 'copy.csv', `${header},metadata.tenant\n${copy},\n`);
+  await press(page, 'Clear those values');
+  await page.getByRole('button', {name: 'Clear those values'}).waitFor({state: 'hidden'});
+  checkEqual(await page.getByLabel('If a record exists').inputValue(), 'update');
+  await submit(page, 'Import');
+  check(!(await api('networks/10.73.1.0/24')).metadata?.tenant, 'the tenant remains');
 });

@@ -47,8 +47,7 @@ function subnetOffer(preview, {count, value}) {
 /** @param {Preview} preview @param {Advice} advice */
 const clearingOffer = (preview, {count}) =>
   offer(`The import ignores ${counted(count, 'emptied cell')}.`,
-      remedy(preview, 'Clear those values',
-          () => (preview.options.clears = preview.clearsBox.checked = true)));
+      remedy(preview, 'Clear those values', () => preview.clearEmptiedCells()));
 
 /**
  * Returns a notice if the file has DHCP leases, which are usually meant to measure a pool.

@@ -81,14 +81,15 @@ export class Preview {
         this.options[name] = value;
         if (name !== 'conflict') this.corrections.clear();
         if (name === 'format') this.omissions.clear();
-        clears.hidden = this.options.conflict !== 'update';
+        this.clearsLabel.hidden = this.options.conflict !== 'update';
         void this.update();
       });
     this.clearsBox = make('input', {type: 'checkbox', onchange: () => {
       this.options.clears = !this.options.clears;
       void this.update();
     }});
-    const clears = make('label', {hidden: true}, this.clearsBox,
+    this.conflictMenu = option('If a record exists', ['stop', 'skip', 'update'], 'conflict');
+    this.clearsLabel = make('label', {hidden: true}, this.clearsBox,
         make('span', {}, 'Blank cells clear existing values'));
     const format = option('Format', formats, 'format');
     this.formatMenu = /** @type {HTMLSelectElement} */ (format.lastChild);
@@ -96,8 +97,16 @@ export class Preview {
     this.result = make('div', {class: 'result', tabindex: -1});
     this.sheets = new Sheets(this);
     this.element = make('div', {class: 'import'}, make('div', {class: 'toolbar'},
-        option('If a record exists', ['stop', 'skip', 'update'], 'conflict'), clears,
+        this.conflictMenu, this.clearsLabel,
         format, option('Encoding', encodings, 'encoding'), this.status), this.result);
+  }
+
+  /** Only an update can clear values, so this selects that mode too. */
+  clearEmptiedCells() {
+    const select = /** @type {HTMLSelectElement} */ (this.conflictMenu.querySelector('select'));
+    this.options.conflict = select.value = 'update';
+    this.options.clears = this.clearsBox.checked = true;
+    this.clearsLabel.hidden = false;
   }
 
   /** @param {import('../core/api.js').Query} more */
