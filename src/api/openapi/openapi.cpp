@@ -165,11 +165,36 @@ void write_request_body(JsonWriter& json, const Route& route) {
   json.end_object();
 }
 
+void write_response_headers(JsonWriter& json, const Route& route, int status) {
+  const auto declare = [&json](std::string_view name, std::string_view description) {
+    json.key(name);
+    json.raw(fmt::format(R"({{"description":"{}","schema":{{"type":"string"}}}})", description));
+  };
+  const auto takes = [&route](std::string_view parameter) {
+    return std::ranges::count(route.parameters, parameter) > 0;
+  };
+  const bool returns_object = !route.returns.empty() && route.returns.find_first_of("[@") != 0;
+  json.key("headers");
+  json.begin_object();
+  declare("Warning", "A warning for people. The header can repeat");
+  if (route.has(Trait::reads_data) || route.has(Trait::keyed))
+    declare("X-Ipam-Revision", "The revision of the data");
+  if (route.has(Trait::keyed)) declare("Idempotent-Replayed", "It is true for a repeated response");
+  if (status == 201) declare("Location", "The path of the new object, if there is only one");
+  if (returns_object && (route.has(Trait::keyed) || route.pattern.ends_with('}')))
+    declare("ETag", "The object's version for If-Match, if it has one");
+  if (takes("cursor")) declare("Link", "The URL of the next page, if there is one");
+  if (takes("cursor") && takes("count"))
+    declare("X-Total-Count", "The number of results, if count is true");
+  json.end_object();
+}
+
 void write_success(JsonWriter& json, const Route& route, int status,
                    std::string_view description) {
   json.key(fmt::format("{}", status));
   json.begin_object();
   json.text("description", description);
+  write_response_headers(json, route, status);
   std::string_view schema = route.returns;
   if (schema.starts_with('@')) {
     json.key("content");

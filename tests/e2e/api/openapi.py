@@ -223,6 +223,10 @@ def unlike_the_document(document, operation, answer):
     """What of this answer the document says otherwise, or does not say."""
     kind = answer.headers.get('content-type', '').split(';')[0]
     content = operation['responses'].get(str(answer.status), {}).get('content', {})
+    declared = operation['responses'].get(str(answer.status), {}).get('headers', {})
+    for name in 'Link', 'Location', 'ETag', 'Warning', 'X-Total-Count', 'Idempotent-Replayed':
+        if answer.status < 300 and name.lower() in answer.headers and name not in declared:
+            return f'the header {name} is not declared'
     if answer.status >= 400:
         schema = {'$ref': '#/components/schemas/Problem'}
     elif kind == 'application/json' and kind in content:
