@@ -7,9 +7,9 @@
   register: children
   changed_when: false
 
-# The mark identifies a subnet whatever its size and description are. Without it, the closest match
-# by description is used. A release accepts no doubtful match, because a second run could otherwise
-# delete somebody else's subnet of the same name.
+# The mark identifies a subnet whatever its size, description and labels are. Without it, the
+# closest match by description is used. A release accepts no doubtful match, because a second run
+# could otherwise delete somebody else's subnet of the same name.
 - name: Find the subnet
   ansible.builtin.set_fact:
     subnet_ids: >-
@@ -28,7 +28,8 @@
         {% set has_size = child.cidr.endswith('/' ~ subnet.prefix_length) -%}
         {% set may_be_resized = state == 'present' and not mark and not labels.missing
                                 and child.status | default('active') == 'active' -%}
-        {% if not labels.other and (state == 'present' or not labels.missing) and (is_marked
+        {% if state == 'present' and is_marked
+              or not labels.other and (state == 'present' or not labels.missing) and (is_marked
               or child.description == subnet.name | string and (has_size or may_be_resized)) -%}
           {% set distance = [] if is_marked or state == 'absent'
                             else [labels.missing, not has_size, labels.extra] -%}

@@ -450,7 +450,7 @@ CommandResult network_delete(Context& context) {
 
 std::vector<Command> network_commands() {
   OptionSpec parent = choosing_where_option("the parent network", "free space");
-  parent.help += ". The outermost matches come first, and assigned subnets are skipped";
+  parent.help += ". The outermost matches come first. LANs and assigned subnets are skipped";
   parent.replaces_positionals = true;
   return {
       {{"network add",

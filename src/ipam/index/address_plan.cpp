@@ -586,34 +586,28 @@ const Quarantine* AddressPlan::first_quarantine_in(NetworkId id, U128 first, U12
 }
 
 const LastHeld* AddressPlan::last_held(NetworkId id, const std::string& owner) const {
-  const auto it = last_held_.find({id, owner});
-  return it == last_held_.end() ? nullptr : &it->second;
+  const auto it = last_held().find({id, owner});
+  return it == last_held().end() ? nullptr : &it->second;
 }
 
 const LastHeld* AddressPlan::any_last_held(NetworkId id) const {
-  const auto it = last_held_.lower_bound({id, std::string()});
-  return it == last_held_.end() || it->first.first != id ? nullptr : &it->second;
+  const auto it = last_held().lower_bound({id, std::string()});
+  return it == last_held().end() || it->first.first != id ? nullptr : &it->second;
 }
 
 void AddressPlan::put_last_held(LastHeld held) {
-  const OwnerKey key(held.network_id, held.owner);
-  const auto [it, is_new] = last_held_.try_emplace(key);
-  if (!is_new) last_held_by_age_.erase({it->second.revision, key});
-  last_held_by_age_.emplace_hint(last_held_by_age_.end(), held.revision, key);
-  const LastHeld before = std::exchange(it->second, std::move(held));
-  if (!journal_.is_open()) return;
-  if (is_new)
-    journal_.note([key](AddressPlan& plan) { plan.remove_last_held(key.first, key.second); });
-  else
-    journal_.note([before](AddressPlan& plan) { plan.put_last_held(before); });
+  if (journal_.is_open()) {
+    const OwnerKey key(held.network_id, held.owner);
+    if (const LastHeld* const before = last_held(key.first, key.second))
+      journal_.note([old = *before](AddressPlan& plan) { plan.put_last_held(old); });
+    else
+      journal_.note([key](AddressPlan& plan) { plan.remove_last_held(key.first, key.second); });
+  }
+  former_owners_.put(std::move(held));
 }
 
 void AddressPlan::remove_last_held(NetworkId id, const std::string& owner) {
-  const auto it = last_held_.find({id, owner});
-  ASSERT(it != last_held_.end());
-  const LastHeld removed = std::move(it->second);
-  last_held_by_age_.erase({removed.revision, it->first});
-  last_held_.erase(it);
+  const LastHeld removed = former_owners_.remove({id, owner});
   if (journal_.is_open())
     journal_.note([removed](AddressPlan& plan) { plan.put_last_held(removed); });
 }
@@ -642,11 +636,6 @@ void AddressPlan::add_grant(Grant grant) {
 
 void AddressPlan::remove_grant(GrantId id) {
   journal_.note([removed = grants_.remove(id)](AddressPlan& plan) { plan.add_grant(removed); });
-}
-
-const LastHeld& AddressPlan::oldest_last_held() const {
-  ASSERT(!last_held_by_age_.empty());
-  return last_held_.at(last_held_by_age_.begin()->second);
 }
 
 }  // namespace ipam

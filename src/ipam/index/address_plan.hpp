@@ -21,6 +21,7 @@
 #include "ipam/index/access/token_table.hpp"
 #include "ipam/index/address_set.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/index/former_owners.hpp"
 #include "ipam/index/lookups/network_order.hpp"
 #include "ipam/index/lookups/recent_changes.hpp"
 #include "ipam/index/observations/departure_table.hpp"
@@ -95,7 +96,6 @@ struct QuarantineEnd {
   friend auto operator<=>(const QuarantineEnd&, const QuarantineEnd&) = default;
 };
 
-using OwnerKey = std::pair<NetworkId, std::string>;
 
 class AddressPlan {
  public:
@@ -218,7 +218,8 @@ class AddressPlan {
   // REQUIRES: it exists.
   void remove_last_held(NetworkId id, const std::string& owner);
   // REQUIRES: there is one.
-  const LastHeld& oldest_last_held() const;
+  const LastHeld& oldest_last_held() const { return former_owners_.oldest(); }
+  const LastHeld* surplus_last_held(NetworkId id) const { return former_owners_.surplus(id); }
 
   // Who may change it: kept here so that the same journal takes it back.
   // REQUIRES: no other token has its name.
@@ -303,7 +304,7 @@ class AddressPlan {
   using Quarantines = std::map<std::pair<NetworkId, U128>, Quarantine>;
   const Quarantines& quarantines() const { return quarantines_; }
   const std::set<QuarantineEnd>& quarantine_ends() const { return quarantine_ends_; }
-  const std::map<OwnerKey, LastHeld>& last_held() const { return last_held_; }
+  const std::map<OwnerKey, LastHeld>& last_held() const { return former_owners_.all(); }
 
  private:
   // Must be called before anything changes the network, its statistics or its number of children.
@@ -341,8 +342,7 @@ class AddressPlan {
   std::set<Lease> leases_;
   Quarantines quarantines_;
   std::set<QuarantineEnd> quarantine_ends_;
-  std::map<OwnerKey, LastHeld> last_held_;
-  std::set<std::pair<Revision, OwnerKey>> last_held_by_age_;
+  FormerOwners former_owners_;
   ObservationTable observations_;
   DepartureTable departures_;
   std::map<NetworkId, PoolUse> pool_uses_;

@@ -174,6 +174,11 @@ struct Rules {
   bool imports_name_both_holders = version >= 9;  // See rules/imports/rival_holders.hpp.
   bool import_warnings_have_kinds = version >= 9;
   bool allocators_leave_dhcp_settings = version >= 9;  // This adds the metadata key dnsmasq.
+  bool choices_spare_lans = version >= 9;
+  // These warnings concern a renamed tenant, a parent's quarantine and a choice in another VRF.
+  bool orders_warn_of_surprises = version >= 9;
+  // Former owners block no change of networks, and a network with too many of them forgets some.
+  bool former_owners_give_way = version >= 9;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

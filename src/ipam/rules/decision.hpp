@@ -58,6 +58,7 @@ struct Decision {
   std::string_view message = {};  // It goes into every audit entry of the command.
   std::string undo_purpose = {};  // Set if an undo took an address that only an editor may take.
   std::size_t moves = 0;  // that the command has made so far: at most moves_max
+  std::size_t moved_owners = 0;  // They use what `moves` leaves of that limit, and block nothing.
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
   bool is_importing = false;

@@ -96,8 +96,10 @@ void Undoing::displace(const NetworkState& state, VrfId vrf, bool is_removed) {
   take_out(plan_, state, holdings);
   for (const Quarantine& quarantine : holdings.quarantines)
     decision_.changes.push_back(QuarantineEnded{quarantine.network_id, quarantine.first});
-  for (const LastHeld& held : holdings.last_held)
-    decision_.changes.push_back(LastHeldForgotten{held.network_id, held.owner});
+  // Stored owners are deleted with their network, and need no change if the network returns.
+  if (!decision_.rules.former_owners_give_way)
+    for (const LastHeld& held : holdings.last_held)
+      decision_.changes.push_back(LastHeldForgotten{held.network_id, held.owner});
   // If the undo removes the network, drop the quarantines and LastHeld records that this undo has
   // just created in it, as a normal deletion would. From command version 4 on, the quarantines are
   // kept and move to the parent network.
@@ -105,6 +107,7 @@ void Undoing::displace(const NetworkState& state, VrfId vrf, bool is_removed) {
   if (is_removed) {
     if (!decision_.rules.undo_keeps_quarantines) std::erase_if(holdings.quarantines, is_new);
     std::erase_if(holdings.last_held, is_new);
+    limit_moved_owners(decision_, holdings.last_held);
   }
   displaced_.push_back({vrf, state.usable, is_removed, std::move(holdings)});
 }

@@ -181,12 +181,13 @@ void Undoing::put_quarantine(const Quarantine& quarantine, const Displaced& from
 
 void Undoing::put_last_held(LastHeld held, VrfId vrf) {
   const NetworkState* home = plan_.network(held.network_id);
+  const bool is_stored = home != nullptr && decision_.rules.former_owners_give_way;
   if (home == nullptr) home = plan_.network_of(vrf, held.address);
   if (home == nullptr) return;
   held.network_id = home->network.id;
   const LastHeld* const other = plan_.last_held(held.network_id, held.owner);
   if (other != nullptr && other->revision > held.revision) return;
-  decision_.changes.push_back(LastHeldPut{held});
+  if (!is_stored || other != nullptr) decision_.changes.push_back(LastHeldPut{held});
   plan_.put_last_held(std::move(held));
 }
 

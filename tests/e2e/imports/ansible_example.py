@@ -128,9 +128,11 @@ def ansible_example_finds_a_changed_subnet(env: Environment) -> None:
     check_equal(changes_of(env, f'{allocator} {provision}'), 1, 'changes of an allocator')
     check_equal(changes_of(env, provision), 1, 'changes that mark the subnet')
     env.ipam('network', 'edit', '10.20.0.0/23', '--cidr', '10.20.0.0/22', '-d', '{{ 1/0 }}')
+    env.ipam('site', 'edit', 'London', '--name', 'Docklands')
     output = env.run(['sh', '-c', provision], seconds_max=180).stdout
     for expected in ('changed=0', '"10.20.0.0/22"', '"web-01": "10.20.0.1"', '"prefix_length"'):
         check(expected in output, f'{expected} is not in {output}')
+    env.ipam('site', 'edit', 'Docklands', '--name', 'London')
     check_equal(changes_of(env, release), 2, 'changes of the release')
     check_equal([one['cidr'] for one in ipam_json(env, 'network', 'list')], ['10.20.0.0/16'],
                 'the remaining networks')

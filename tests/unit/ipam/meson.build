@@ -1,6 +1,6 @@
 test('ipam', executable('test_ipam', 'address_set_test.cpp', 'address_test.cpp', 'btree_test.cpp',
   'clock_test.cpp', 'command_test.cpp', 'digest_test.cpp', 'free_blocks_test.cpp',
-  'grace_test.cpp',
+  'former_owners_test.cpp', 'grace_test.cpp',
   'idempotency_test.cpp', 'import_test.cpp', 'model_test.cpp', 'moving_hosts_test.cpp',
   'occupancy_test.cpp', 'packed_allocation_test.cpp', 'placement_test.cpp', 'prefix_tree_test.cpp',
   'record_kinds_test.cpp',

@@ -11,6 +11,9 @@
 
 namespace ipam {
 
+// How readily an automatic choice divides a network that matches its filter.
+enum class ParentRank : std::uint8_t { outermost, nested, last_resort, never };
+
 // The parameters of a command that determine whether a network has room for the request.
 struct WantedRoom {
   std::uint64_t count = 1;
@@ -20,8 +23,8 @@ struct WantedRoom {
   std::vector<AddressRange> exclude = {};
   std::uint64_t align = 1;
   bool is_scattered = false;
-  // It is set to the request's tenant, which may be empty, if nested matches may become parents.
-  std::optional<std::string> nesting_tenant = {};
+  ParentRank rank = ParentRank::outermost;  // The worst rank that may become the parent.
+  std::string tenant = {};                  // The request's tenant, unless the rank is the best.
 
   friend bool operator==(const WantedRoom&, const WantedRoom&) = default;
 };

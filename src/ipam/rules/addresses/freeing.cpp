@@ -35,10 +35,15 @@ void remember_owner(Decision& decision, const Allocation& ended) {
                       decision.revision};
   plan.put_last_held(held);
   decision.changes.emplace_back(LastHeldPut{held});
-  if (plan.last_held().size() <= last_held_max) return;
-  const LastHeld oldest = plan.oldest_last_held();
-  plan.remove_last_held(oldest.network_id, oldest.owner);
-  decision.changes.emplace_back(LastHeldForgotten{oldest.network_id, oldest.owner});
+  const auto forget = [&](const LastHeld& old) {
+    LastHeldForgotten gone{old.network_id, old.owner};
+    plan.remove_last_held(gone.network_id, gone.owner);
+    decision.changes.emplace_back(std::move(gone));
+  };
+  // Forgetting two for each new one also shrinks a network that is far above its limit.
+  for (int i = 0; i < 2 && decision.rules.former_owners_give_way; ++i)
+    if (const LastHeld* const surplus = plan.surplus_last_held(held.network_id)) forget(*surplus);
+  if (plan.last_held().size() > last_held_max) forget(plan.oldest_last_held());
 }
 
 // Returns nullopt unless the write moves the host to another address.

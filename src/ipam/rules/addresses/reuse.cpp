@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string_view>
 #include <tuple>
 #include <vector>
@@ -262,6 +263,7 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
   AddressPlan& plan = decision.plan;
   std::map<NetworkId, SubnetMatch> matches;  // Selected networks can contain each other.
   const Network* of_other_size = nullptr;
+  std::set<NetworkId> namesakes;
   for (const NetworkState* const parent :
        searched_networks(decision, command.where, plan.network(command.parent))) {
     const Network& whole = parent->network;
@@ -271,6 +273,7 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
       plan.note_steps(1);
       if (one.description != command.description) return;
       if (one.prefix.length == command.prefix_length) {
+        namesakes.insert(one.id);
         if (auto match = compare_subnet(decision, one, whole, command))
           matches.emplace(one.id, *std::move(match));
       } else if (decision.rules.subnets_have_holders && of_other_size == nullptr &&
@@ -285,6 +288,14 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
                               "use it, delete the new /{} and request a /{}.",
                               name_in_alert(decision, *of_other_size), command.prefix_length,
                               of_other_size->prefix.length));
+  // A description that several tenants share, such as "web", is no sign of a renaming.
+  else if (matches.empty() && namesakes.size() == command.count &&
+           decision.rules.orders_warn_of_surprises)
+    decision.warn(fmt::format("{} has this description but another site or tenant, so it was not "
+                              "reused. If that was renamed, delete the new /{} and request the new "
+                              "name.",
+                              name_in_alert(decision, plan.network(*namesakes.begin())->network),
+                              command.prefix_length));
   if (matches.empty()) return std::nullopt;
   keep_closest(matches, command.count);
   if (matches.size() != command.count)

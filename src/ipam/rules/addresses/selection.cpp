@@ -9,7 +9,6 @@
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/access/covered_networks.hpp"
 #include "ipam/rules/access/grant_check.hpp"
-#include "ipam/rules/networks/tenants.hpp"
 
 namespace ipam {
 namespace {
@@ -59,23 +58,6 @@ std::optional<Term> rare_term(const TermIndex& index, const std::vector<TermChoi
     lowest = count;
   }
   return rarest;
-}
-
-bool is_selected(const NetworkSelector& selector, const Network& network, CommandVersion version) {
-  const auto has_entry = [&](const auto& entry) {
-    const std::string* const value = find_value(metadata_of(network), entry.first);
-    if (value == nullptr) return false;
-    const auto vid = selected_vid(entry, version);
-    return vid ? parse_vid(*value) == vid : *value == entry.second;
-  };
-  const auto has_tag = [&](const std::string& tag) {
-    return std::ranges::find(network.tags, tag) != network.tags.end();
-  };
-  return (!selector.within || selector.within->contains(network.prefix)) &&
-         (!selector.status || *selector.status == network.status()) &&
-         (!selector.description || *selector.description == network.description) &&
-         std::ranges::all_of(selector.metadata, has_entry) &&
-         std::ranges::all_of(selector.tags, has_tag);
 }
 
 class NetworkChoice {
@@ -318,63 +300,35 @@ Error no_match(const Decision& decision, const NetworkSelector& selector) {
   return {ErrorCode::network_not_found, std::move(detail)};
 }
 
-// Tells the blocks that a filter matches from the subnets that were created in them.
-class MatchNesting {
- public:
-  MatchNesting(Decision& decision, const NetworkSelector& selector)
-      : decision_(decision), selector_(selector) {}
-
-  // Returns the outermost match that the caller may use around this one, which may be itself.
-  const Network& outermost(const Network& match) {
-    if (last_ != nullptr && last_->vrf == match.vrf && last_->prefix.contains(match.prefix))
-      return *last_;
-    last_ = &match;
-    tree_of(match).for_each_containing(match.prefix, [this](const NetworkState& around) {
-      if (around.network.prefix.length < last_->prefix.length &&
-          is_selected(selector_, around.network, decision_.version) &&
-          has_role_in(decision_, Role::editor, around.network))
-        last_ = &around.network;
-    });
-    return *last_;
-  }
-
-  bool may_divide(const NetworkState& match, std::string_view requested_tenant) {
-    const Network& outer = outermost(match.network);
-    if (&outer == &match.network) return true;
-    if (match.network.status() != NetworkStatus::container && match.children_count == 0)
-      return false;
-    const std::string_view tenant = nearest_tenant(match.network);
-    return tenant == requested_tenant || tenant == nearest_tenant(outer);
-  }
-
- private:
-  const PrefixTree<NetworkState>& tree_of(const Network& network) const {
-    return decision_.plan.vrf(network.vrf)->tree;
-  }
-
-  std::string_view nearest_tenant(const Network& network) const {
-    std::string_view tenant;
-    tree_of(network).for_each_containing(network.prefix, [&tenant](const NetworkState& around) {
-      if (const auto own = tenant_in(metadata_of(around.network)); !own.empty()) tenant = own;
-    });
-    return tenant;
-  }
-
-  Decision& decision_;
-  const NetworkSelector& selector_;
-  const Network* last_ = nullptr;  // Consecutive matches usually lie in the same block.
-};
-
-// Returns true if an earlier operation of the transaction found no room in the outermost matches.
-bool are_outer_matches_full(const Decision& decision, const CarveNetworks& command) {
-  return decision.earlier_choices != nullptr &&
-         std::ranges::any_of(*decision.earlier_choices, [&](const EarlierChoice& one) {
-           return one.room.nesting_tenant && one.room.count == command.count &&
-                  one.room.prefix_length == command.prefix_length && one.selector == *command.where;
-         });
+void warn_of_other_vrf(Decision& decision, const Network& full, const Network& chosen) {
+  if (!decision.rules.orders_warn_of_surprises || full.vrf == chosen.vrf ||
+      rank_of(chosen) < rank_of(full))
+    return;
+  const std::string& passed = decision.plan.vrf(full.vrf)->vrf.name;
+  decision.warn(fmt::format("{} in VRF {} could not serve the request, so {} in VRF {} was chosen. "
+                            "To stay in one VRF, add vrf to the filter.",
+                            to_string(full.prefix), passed, to_string(chosen.prefix),
+                            decision.plan.vrf(chosen.vrf)->vrf.name));
 }
 
 }  // namespace
+
+bool is_selected(const NetworkSelector& selector, const Network& network, CommandVersion version) {
+  const auto has_entry = [&](const auto& entry) {
+    const std::string* const value = find_value(metadata_of(network), entry.first);
+    if (value == nullptr) return false;
+    const auto vid = selected_vid(entry, version);
+    return vid ? parse_vid(*value) == vid : *value == entry.second;
+  };
+  const auto has_tag = [&](const std::string& tag) {
+    return std::ranges::find(network.tags, tag) != network.tags.end();
+  };
+  return (!selector.within || selector.within->contains(network.prefix)) &&
+         (!selector.status || *selector.status == network.status()) &&
+         (!selector.description || *selector.description == network.description) &&
+         std::ranges::all_of(selector.metadata, has_entry) &&
+         std::ranges::all_of(selector.tags, has_tag);
+}
 
 base::Result<const NetworkState*, Error> select_network(
     Decision& decision, const NetworkSelector& selector, Role role, const WantedRoom& room,
@@ -382,8 +336,16 @@ base::Result<const NetworkState*, Error> select_network(
   const AddressPlan& plan = decision.plan;
   const VrfState* const named = selector.vrf ? plan.vrf(*selector.vrf) : nullptr;
   if (selector.vrf && named == nullptr) return base::fail(vrf_not_found(*selector.vrf));
-  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role,
-                       has_room);
+  const Network* first_full = nullptr;
+  const std::function<bool(const NetworkState&)> fits = [&](const NetworkState& state) {
+    if (has_room(state)) return true;
+    const bool is_full = room.prefix_length == 0 ? hands_out_addresses(state.network.status())
+                                                 : state.children_count > 0;
+    if (is_full && (first_full == nullptr || rank_of(state.network) < rank_of(*first_full)))
+      first_full = &state.network;
+    return false;
+  };
+  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role, fits);
   if (!decision.rules.selection_runs_in_order)
     choice.search_by_rarest_term();
   else if (decision.earlier_choices == nullptr)
@@ -391,7 +353,10 @@ base::Result<const NetworkState*, Error> select_network(
   else
     search_after_earlier_choice(choice, *decision.earlier_choices,
                                 {selector, role, room, first_rank});
-  if (choice.best() != nullptr) return choice.best();
+  if (choice.best() != nullptr) {
+    if (first_full != nullptr) warn_of_other_vrf(decision, *first_full, choice.best()->network);
+    return choice.best();
+  }
   if (choice.matches() == 0 && choice.uncovered() != nullptr)
     return base::fail(no_covered_match(decision, selector, role, *choice.uncovered()));
   if (choice.matches() == 0) return base::fail(no_match(decision, selector));
@@ -405,64 +370,24 @@ base::Result<const NetworkState*, Error> select_network(
   return base::fail(Error{ErrorCode::network_full, std::move(detail)});
 }
 
-base::Result<const NetworkState*, Error> select_parent(
-    Decision& decision, const CarveNetworks& command,
-    const std::function<bool(const NetworkState&)>& has_room) {
-  WantedRoom room{.count = command.count, .prefix_length = command.prefix_length};
-  const std::string wanted = fmt::format("{} x /{}", command.count, command.prefix_length);
-  const auto first_that = [&](const std::function<bool(const NetworkState&)>& fits) {
-    return select_network(decision, *command.where, Role::editor, room, wanted, fits);
-  };
-  if (!decision.rules.subnets_have_holders) return first_that(has_room);
-
-  MatchNesting nesting(decision, *command.where);
-  if (!are_outer_matches_full(decision, command)) {
-    auto outer = first_that([&](const NetworkState& match) {
-      return &nesting.outermost(match.network) == &match.network && has_room(match);
-    });
-    if (outer || outer.error().code != ErrorCode::network_full) return outer;
-  }
-
-  const std::string_view tenant = tenant_in(command.metadata);
-  room.nesting_tenant.emplace(tenant);
-  const Network* assigned = nullptr;
-  bool is_any_larger = false;
-  auto nested = first_that([&](const NetworkState& match) {
-    is_any_larger = is_any_larger || match.network.prefix.length < command.prefix_length;
-    if (nesting.may_divide(match, tenant)) return has_room(match);
-    if (assigned == nullptr && has_room(match)) assigned = &match.network;
-    return false;
-  });
-  if (nested)
-    decision.warn(fmt::format(
-        "No outermost network that matches the filter has room for {}, so the nested network {} "
-        "was chosen. Check that it is meant to be divided.",
-        wanted, name_in_alert(decision, nested.value()->network)));
-  if (nested || nested.error().code != ErrorCode::network_full) return nested;
-  Error error = nested.error();
-  if (assigned != nullptr)
-    error.detail += fmt::format(", except assigned subnets such as {}: add a network that matches, "
-                                "or name the parent instead of a filter",
-                                name_in_alert(decision, *assigned));
-  else if (!is_any_larger)
-    error.detail += ", because a subnet must be smaller than its parent: request a longer prefix, "
-                    "or add a larger network that matches";
-  return base::fail(std::move(error));
+bool has_match(Decision& decision, const NetworkSelector& selector, Role role,
+               const std::function<bool(const NetworkState&)>& accepts) {
+  const VrfState* const named = selector.vrf ? decision.plan.vrf(*selector.vrf) : nullptr;
+  if (selector.vrf && named == nullptr) return false;
+  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role,
+                       accepts);
+  choice.search(first_rank, std::nullopt);
+  return choice.best() != nullptr;
 }
 
 std::vector<const NetworkState*> selected_networks(Decision& decision,
                                                    const NetworkSelector& selector) {
   std::vector<const NetworkState*> all;
-  const VrfState* const named = selector.vrf ? decision.plan.vrf(*selector.vrf) : nullptr;
-  if (selector.vrf && named == nullptr) return all;
-  const std::function<bool(const NetworkState&)> collect = [&all](const NetworkState& state) {
+  const Permissions* const permissions = std::exchange(decision.permissions, nullptr);
+  has_match(decision, selector, Role::viewer, [&all](const NetworkState& state) {
     all.push_back(&state);
     return false;
-  };
-  const Permissions* const permissions = std::exchange(decision.permissions, nullptr);
-  NetworkChoice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), Role::viewer,
-                collect)
-      .search(first_rank, std::nullopt);
+  });
   decision.permissions = permissions;
   return all;
 }

@@ -10,6 +10,8 @@
 
 namespace ipam {
 
+bool is_selected(const NetworkSelector& selector, const Network& network, CommandVersion version);
+
 // Returns the first matching network in which the caller has `role` and for which `has_room`
 // returns true. Networks are ordered by family (IPv4 first), address, prefix length and VRF.
 // `wanted` completes "has room for …" in the error message.
@@ -19,11 +21,15 @@ base::Result<const NetworkState*, Error> select_network(
     std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room);
 
 // Chooses the parent for a command with a filter. Subnets copy the values of their parent and thus
-// match its filter, so the outermost matches come first. A nested match is a last resort, and only
-// if it is not assigned to somebody else.
+// match its filter, so the outermost matches come first. Nested matches follow, unless they are
+// assigned to somebody else, and then networks that may be LANs. A LAN without subnets is spared.
 base::Result<const NetworkState*, Error> select_parent(
     Decision& decision, const CarveNetworks& command,
     const std::function<bool(const NetworkState&)>& has_room);
+
+// Returns whether `accepts` returns true for a matching network in which the caller has `role`.
+bool has_match(Decision& decision, const NetworkSelector& selector, Role role,
+               const std::function<bool(const NetworkState&)>& accepts);
 
 // Returns all matching networks in the caller's VRFs, whatever the caller's role in them is.
 std::vector<const NetworkState*> selected_networks(Decision& decision,

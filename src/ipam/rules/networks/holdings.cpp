@@ -116,6 +116,7 @@ void put_in(Decision& decision, Holdings&& holdings, const Home& home) {
     put_allocation(decision, std::move(allocation), home);
   for (Quarantine& quarantine : holdings.quarantines)
     put_quarantine(decision, std::move(quarantine), home);
+  limit_moved_owners(decision, holdings.last_held);
   for (LastHeld& held : holdings.last_held) put_last_held(decision, std::move(held), home);
   for (Reservation& reservation : holdings.reservations)
     put_reservation(decision, std::move(reservation), home);
@@ -198,9 +199,24 @@ std::optional<Error> count_moves(Decision& decision, const NetworkState& state,
     if (it->first.first != id) break;
   const auto owners = plan.last_held().lower_bound({id, std::string()});
   for (auto it = owners; moves <= moves_max && it != plan.last_held().end(); ++it, ++moves)
-    if (it->first.first != id) break;
+    if (it->first.first != id || decision.rules.former_owners_give_way) break;
   if (moves <= moves_max) return std::nullopt;
   return too_many_moves(state);
+}
+
+void limit_moved_owners(Decision& decision, std::vector<LastHeld>& owners) {
+  if (!decision.rules.former_owners_give_way) return;
+  const std::size_t room = moves_max - std::min(moves_max, decision.moves + decision.moved_owners);
+  if (owners.size() > room) {
+    decision.warn(fmt::format("The oldest {} of {} former owners are forgotten, because no more "
+                              "can move at once. The strategy sticky may give them new addresses.",
+                              owners.size() - room, owners.size()));
+    const auto end = owners.begin() + static_cast<std::ptrdiff_t>(room);
+    std::partial_sort(owners.begin(), end, owners.end(),
+                      [](const auto& a, const auto& b) { return was_released_before(b, a); });
+    owners.erase(end, owners.end());
+  }
+  decision.moved_owners += owners.size();
 }
 
 std::optional<Error> count_moves_of(Decision& decision, const NetworkState& state,
