@@ -89,7 +89,8 @@ TEST_CASE("subnets and hosts that commands cannot identify need a reload") {
   CHECK(command_names(by_client_id, subnet_with("")).ends_with("has no MAC address"));
   CHECK(command_names(by_client_id, by_client_id).empty());
   auto with_host = by_client_id;
-  with_host.at(0).at("reservations").as_array().push_back({{"hw-address", "02:00:00:00:00:01"}});
+  with_host.at(0).at("reservations").as_array().push_back(
+      boost::json::object{{"hw-address", "02:00:00:00:00:01"}});
   CHECK(command_names(by_client_id, with_host).starts_with("reservation-add"));
 }
 
