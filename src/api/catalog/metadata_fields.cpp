@@ -66,15 +66,16 @@ void put_metadata_field(Fields& fields, auto& entries, std::string_view key, con
 
 std::optional<ipam::Allocation> other_holder_of_mac(const ipam::StateMachine& state,
                                                     const ipam::Allocation& allocation) {
-  const auto mac = ipam::mac_of(allocation);
+  const std::string* const mac = ipam::find_value(ipam::metadata_of(allocation), ipam::mac_key);
   const auto term = mac ? ipam::Term::metadata(ipam::mac_key, *mac) : std::nullopt;
   std::optional<ipam::Allocation> found;
   if (!term) return found;
   std::size_t visits = 0;
   state.catalog().terms(ipam::Table::allocations).visit(*term, 0, [&](std::uint64_t id) {
+    if (id == allocation.id.value()) return true;
     auto other = state.allocation(ipam::AllocationId(id));
-    if (other && other->id != allocation.id && other->network_id == allocation.network_id &&
-        ipam::mac_of(*other) == mac)
+    if (other && other->network_id == allocation.network_id && ipam::mac_of(*other) &&
+        ipam::mac_of(*other) == ipam::parse_mac(*mac))
       found = std::move(other);
     return !found && ++visits < list_visits_max;
   });

@@ -402,9 +402,8 @@ bool Database::forget_history(ipam::TimeMs time, std::size_t rows_max) {
 
 // What is numbered from the counters on, which are as of the entry before, is new.
 void Database::write(const ipam::Change& change, std::uint64_t revision) {
-  const auto keep = [revision](auto& versions, auto id, std::uint64_t next,
-                               ipam::NetworkId network = {}) {
-    if (id.value() < next) versions.supersede(id.value(), revision, network);
+  const auto keep = [revision](auto& versions, auto id, std::uint64_t next) {
+    if (id.value() < next) versions.supersede(id.value(), revision, {});
   };
   std::visit(Overloaded{
                  [&](const ipam::VrfPut& put_) {
@@ -434,8 +433,6 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    const ipam::Allocation& allocation = put_.allocation;
                    const bool is_new = allocation.id.value() >= counters_.next_allocation;
                    new_allocations_.flush_around(allocation.id.value());
-                   keep(allocation_versions_, allocation.id, counters_.next_allocation,
-                        allocation.network_id);
                    write_allocation(allocation, revision);
                    if (!is_new || allocation.status == ipam::AllocationStatus::allocated) return;
                    new_allocations_.flush_around(allocation.id.value());
@@ -523,7 +520,11 @@ void Database::write_network(const ipam::Network& network) {
 
 void Database::write_allocation(const ipam::Allocation& allocation, std::uint64_t revision) {
   const std::uint64_t id = allocation.id.value();
-  const auto before = id <= last_allocation_ ? past_hosts_.stored_head(id) : std::nullopt;
+  std::optional<HostHeads::Head> before;
+  if (id < counters_.next_allocation)
+    before = allocation_versions_.supersede(id, revision, allocation.network_id);
+  else if (id <= last_allocation_)
+    before = past_hosts_.stored_head(id);
   past_hosts_.note(allocation, revision, before);
   if (before && before->is_active) count_rows(RowCounts::Table::allocations, -1);
   if (allocation.status == ipam::AllocationStatus::allocated)

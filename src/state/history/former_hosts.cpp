@@ -117,15 +117,17 @@ void FormerHosts::build_ranges() {
 
 void FormerHosts::note(const ipam::Allocation& allocation, std::uint64_t revision) {
   const std::uint64_t id = allocation.id.value();
-  select_replaced_.start(id, revision);
-  HostTerms lost = select_replaced_.step() ? terms_of_row(select_replaced_) : HostTerms();
-  select_replaced_.reset();
   std::string_view owner;
   if (allocation.extras) owner = allocation.extras->owner;
-  const HostTerms own = terms_of_host(allocation.hostname, owner, ipam::metadata_of(allocation));
-  for (const std::int64_t term : own) std::erase(lost, term);
-  if (allocation.status != ipam::AllocationStatus::allocated) {
-    lost.insert(lost.end(), own.begin(), own.end());
+  HostTerms own = terms_of_host(allocation.hostname, owner, ipam::metadata_of(allocation));
+  HostTerms lost;
+  if (allocation.status == ipam::AllocationStatus::allocated) {
+    select_replaced_.start(id, revision);
+    if (select_replaced_.step()) lost = terms_of_row(select_replaced_);
+    select_replaced_.reset();
+    for (const std::int64_t term : own) std::erase(lost, term);
+  } else {  // An allocation ends with the values that it had, so its old row adds nothing.
+    lost = std::move(own);
     widen_range(allocation.network_id.value(), range_key(allocation.first),
                 range_key(allocation.last));
   }

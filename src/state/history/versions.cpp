@@ -40,7 +40,7 @@ Versions<Object>::Versions(sqlite::Connection& connection) : connection_(connect
     return connection.prepare(fmt::format(fmt::runtime(sql), Versioned<Object>::table));
   };
   select_head_ = prepare(Versioned<Object>::is_never_deleted
-                             ? "SELECT revision, crc, network_id FROM {0} WHERE id=?"
+                             ? "SELECT revision, crc, network_id, status FROM {0} WHERE id=?"
                              : "SELECT revision, crc FROM {0} WHERE id=?");
   // OR FAIL saves a statement journal, as in row_writer.cpp.
   insert_ = prepare("INSERT OR FAIL INTO old_{0} SELECT *, ?, ? FROM {0} WHERE id=?");
@@ -67,16 +67,21 @@ Versions<Object>::Versions(sqlite::Connection& connection) : connection_(connect
 }
 
 template <class Object>
-void Versions<Object>::supersede(std::uint64_t id, std::uint64_t until, ipam::NetworkId network) {
+std::optional<HostHeads::Head> Versions<Object>::supersede(std::uint64_t id, std::uint64_t until,
+                                                           ipam::NetworkId network) {
+  std::optional<HostHeads::Head> head;
   select_head_.start(id);
   if (select_head_.step()) {
     if (select_head_.number(0) < until) keep_row(id, until);
     // Where one revision moves it twice, the first one says where it was.
-    if constexpr (Versioned<Object>::is_never_deleted)
-      if (select_head_.number(2) != network.value())
-        put_row(put_moved_, moved_table, id, until, select_head_.number(2));
+    if constexpr (Versioned<Object>::is_never_deleted) {
+      head = HostHeads::Head{select_head_.number(2), select_head_.number(3) == 1};
+      if (head->network != network.value())
+        put_row(put_moved_, moved_table, id, until, head->network);
+    }
   }
   select_head_.reset();
+  return head;
 }
 
 template <class Object>

@@ -13,6 +13,7 @@
 
 #include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/history/host_heads.hpp"
 #include "state/tables/record_rows.hpp"
 #include "state/tables/rows.hpp"
 
@@ -62,7 +63,9 @@ class Versions {
 
   // Keeps the row as it is now, if there is one and it was not made by `until` itself. To be called
   // before it is replaced or deleted by that revision. Of an allocation: and is in `network` then.
-  void supersede(std::uint64_t id, std::uint64_t until, ipam::NetworkId network);
+  // For an allocation, it returns the head of the row, which saves the caller another read.
+  std::optional<HostHeads::Head> supersede(std::uint64_t id, std::uint64_t until,
+                                           ipam::NetworkId network);
 
   // Of a row of NAME that `until` both made and ended, which nothing supersedes: so that forget()
   // finds it as it finds all that ended. No question about a revision does.
