@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 
 namespace bench {
 namespace {
@@ -29,6 +30,22 @@ CpuTimes cpu_times_of(pid_t pid) {
     out[name == process ? "io" : name] += std::chrono::nanoseconds(ran);
   }
   return out;
+}
+
+std::chrono::nanoseconds cpu_time_of_family(pid_t pid) {
+  std::int64_t ticks = 0;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
+    std::string line, skipped;
+    if (!std::getline(std::ifstream(entry.path() / "stat"), line)) continue;
+    // In proc(5), field 4 is the parent, and fields 14 to 17 are the times.
+    std::istringstream fields(line.substr(line.rfind(')') + 1));
+    pid_t parent = 0;
+    fields >> skipped >> parent;
+    if (parent != pid && entry.path().filename() != std::to_string(pid)) continue;
+    for (int field = 5; field < 14; ++field) fields >> skipped;
+    for (std::int64_t field = 14, time = 0; field <= 17 && fields >> time; ++field) ticks += time;
+  }
+  return std::chrono::nanoseconds(std::chrono::seconds(ticks)) / ::sysconf(_SC_CLK_TCK);
 }
 
 CpuTimes operator-(const CpuTimes& later, const CpuTimes& earlier) {

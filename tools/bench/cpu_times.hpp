@@ -19,6 +19,8 @@ using CpuTimes = std::map<std::string, std::chrono::nanoseconds>;
 // User and system, of /proc/PID/task/*/schedstat: /proc/PID/stat counts in hundredths of a second.
 // Threads that have ended are not in it.
 CpuTimes cpu_times_of(pid_t pid);
+// Returns the time of a process and its children, including those that have ended.
+std::chrono::nanoseconds cpu_time_of_family(pid_t pid);
 CpuTimes operator-(const CpuTimes& later, const CpuTimes& earlier);
 
 // What was spent between two moments.

@@ -25,10 +25,13 @@ LoadResult read_pgbench_log(std::istream& log, std::chrono::milliseconds warm_up
     std::int64_t end_us = 0;
     if (!(fields >> unused >> unused >> latency_us >> unused >> end_seconds >> end_us))
       throw std::runtime_error("the pgbench log has a failed or unreadable transaction: " + line);
+    const microseconds previous = last;
     last = std::chrono::seconds(end_seconds) + microseconds(end_us);
     if (begin.count() == 0) begin = last + warm_up;
     if (last < begin || last >= begin + duration) continue;
     ++out.done;
+    out.longest_gap =
+        std::max<std::chrono::nanoseconds>(out.longest_gap, last - std::max(previous, begin));
     out.latency.record(microseconds(latency_us));
   }
   if (out.done == 0)

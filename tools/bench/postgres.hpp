@@ -33,6 +33,7 @@ class Postgres {
   LoadResult run(const LoadOptions& load) const;
   // Runs at least `count` transactions without measuring them.
   void age(std::uint64_t count, std::size_t clients) const;
+  pid_t primary_pid() const { return servers_.front()->pid(); }
 
  private:
   // Returns when the standbys have replayed the run, so that they do not slow down the next system.

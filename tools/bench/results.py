@@ -178,12 +178,16 @@ def sustained_of(results: Results) -> str:
         if result := results.get('sustained', TURNOVER, system):
             written = results.values('sustained', 'written for each request', system)
             memory = results.values('sustained', 'the largest node', system)
+            costs = [results.values('sustained', work, system)
+                     for work in ('longest pause', "leader's CPU time for each write")]
             rows.append((name, spread(result['rates']),
                          multiple(ratios_of(result, postgres) if system in ('ipam', 'tls') else []),
                          p99_of(result), spread(written) if written else '–',
-                         number(max(memory)) if memory else '–'))
+                         number(max(memory)) if memory else '–',
+                         *(spread(values) if values else '–' for values in costs)))
     return table(('System', 'Writes/s', 'Multiple of PostgreSQL', 'p99 (ms)',
-                  'kB that a node writes per request', 'Memory of a node (MiB)'), rows)
+                  'kB that a node writes per request', 'Memory of a node (MiB)',
+                  'Longest pause (ms)', "Leader's CPU time per write (µs)"), rows)
 
 
 def comparison_of(results):

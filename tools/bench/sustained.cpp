@@ -29,6 +29,13 @@ struct SustainedRounds {
   Rounds rounds;
   std::vector<double> written_kb;    // The most that a node wrote for each request.
   std::vector<double> resident_mib;  // The memory of the largest node.
+  std::vector<double> pause_ms;      // The longest time without an acknowledged write.
+  std::vector<double> leader_us;     // The processor time of the leader or primary for each write.
+
+  void add_costs(const LoadResult& result, std::chrono::nanoseconds of_leader) {
+    pause_ms.push_back(milliseconds_of(result.longest_gap));
+    leader_us.push_back(1000 * milliseconds_of(of_leader) / static_cast<double>(result.done));
+  }
 };
 
 class AgedCluster {
@@ -81,6 +88,9 @@ class AgedCluster {
       written.push_back(static_cast<double>(ipam_.node(i).written_bytes() - before[i]) / 1000 /
                         static_cast<double>(result.done));
     into.rounds.add(result, use);
+    std::chrono::nanoseconds of_leader{0};
+    for (const auto& [thread, time] : use.leader) of_leader += time;
+    into.add_costs(result, of_leader);
     into.written_kb.push_back(spread_of(written).most);
     into.resident_mib.push_back(spread_of(resident).most);
 
@@ -147,8 +157,8 @@ class AgedCluster {
 };
 
 // Returns the rounds of PostgreSQL, which is stopped afterwards.
-Rounds alternate_with_postgres(const Settings& settings, Report& report,
-                               std::deque<AgedCluster>& clusters) {
+SustainedRounds alternate_with_postgres(const Settings& settings, Report& report,
+                                        std::deque<AgedCluster>& clusters) {
   const SustainedSettings& sustained = settings.sustained;
   std::optional<Postgres> postgres;
   if (!settings.postgres.empty()) {
@@ -156,25 +166,30 @@ Rounds alternate_with_postgres(const Settings& settings, Report& report,
                      postgres_turnover(sustained.networks, sustained.clients));
     postgres->age(sustained.age, sustained.clients);
   }
-  Rounds out;
+  SustainedRounds out;
   for (std::size_t round = 1; round <= settings.rounds; ++round) {
     const std::string title = fmt::format("round {}", round);
     for (AgedCluster& cluster : clusters) cluster.measure(title, cluster.measured);
     if (!postgres) continue;
+    const auto before = cpu_time_of_family(postgres->primary_pid());
     const LoadResult result = postgres->run(sustained_load(settings));
-    out.add(result);
+    out.rounds.add(result);
+    out.add_costs(result, cpu_time_of_family(postgres->primary_pid()) - before);
     Rounds single;
     single.add(result);
     print_rounds(title, "pg", single);
     for (const AgedCluster& cluster : clusters)
       report.add_round_ratios(cluster.system + " / PostgreSQL", cluster.measured.rounds.rates(),
-                              out.rates());
+                              out.rounds.rates());
   }
   return out;
 }
 
 void report_sustained(Report& report, const std::string& system, const SustainedRounds& measured) {
   report.add("release and allocate", system, measured.rounds);
+  report.add("longest pause", system, "ms", measured.pause_ms);
+  report.add("leader's CPU time for each write", system, "us", measured.leader_us);
+  if (measured.written_kb.empty()) return;  // PostgreSQL lacks the other figures.
   report.add("written for each request", system, "kB", measured.written_kb);
   report.add("the largest node", system, "MiB", measured.resident_mib);
 }
@@ -211,12 +226,12 @@ void measure_sustained(const Settings& settings, Report& report) {
   if (!settings.baseline.empty())
     clusters.emplace_back(baseline_of(settings), "base", Security::none);
   if (sustained.has_tls) clusters.emplace_back(settings, "tls", Security::tls_and_tokens);
-  const Rounds postgres = alternate_with_postgres(settings, report, clusters);
+  const SustainedRounds postgres = alternate_with_postgres(settings, report, clusters);
 
   fmt::print("\nAll rounds\n");
   for (const AgedCluster& cluster : clusters)
     report_sustained(report, cluster.system, cluster.measured);
-  if (!postgres.rates().empty()) report.add("release and allocate", "pg", postgres);
+  if (!postgres.pause_ms.empty()) report_sustained(report, "pg", postgres);
   if (!settings.baseline.empty())
     report.add_round_ratios("ipam / baseline", ours.measured.rounds.rates(),
                             clusters[1].measured.rounds.rates());

@@ -163,6 +163,9 @@ def sustained_writes_are_compared_with_postgresql(env: Environment) -> None:
                 f'tokens | {number(rates["tls"])} | {number(rates["tls"] / rates["pg"])} |',
                 f'writes | {number(rates["late"])} | – |', '| Start after `kill -9`'):
         check(row in tables, f'{row} is missing from {tables}')
+    for system in 'ipam', 'PostgreSQL':
+        costs = tables.split(f'\n| {system} | ')[1].splitlines()[0].split('|')[-3:-1]
+        check(all(float(cell.replace(',', '')) > 0 for cell in costs), f'{system} has {costs}')
 
 
 @test()
