@@ -50,7 +50,9 @@ def check_clients(env, fault):
         expected.append(added.partition('/')[0])
 
     def service(urls):
-        env.ipam(*SYNC, '--once', '--server', ','.join(urls))
+        # The file `hosts` is the test's /etc/hosts.
+        sync = ['dhcp.hosts' if word == 'hosts' else word for word in SYNC]
+        env.ipam(*sync, '--once', '--server', ','.join(urls))
     for client in (cli, plugin, service):
         check_delay(env, f'{fault}: {client.__name__}', client)
     check_equal(addresses(), sorted(expected), 'the allocated addresses')

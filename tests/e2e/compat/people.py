@@ -72,6 +72,7 @@ def credential_breaks(server: Any, facts: Any, kind: str) -> Iterator[Difference
 @for_each_release(commands_min=4)
 def released_sessions_and_personal_tokens_stay_valid(env: Any, release: str) -> None:
     facts = unpacked(env, release)
+    stored.continue_after_the_recording(env, facts['time'])
     # Credentials are valid only with the recorded issuer. Nobody signs in, so it gets no request.
     [issuer] = set(re.findall(r'as the subject \S+ of (https://[\d.:]+)', json.dumps(facts)))
     env.variables.update(Site(env).settings, IPAM_OIDC_ISSUER=issuer)

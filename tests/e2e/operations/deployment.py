@@ -179,8 +179,10 @@ def deployed_node_on_localhost_gets_peers_and_is_rolled_back(env):
     diverged = '/var/lib/ipam-node1/set-aside-1/state.db'
     wait_until('node 1 has moved its data', (cluster.root(1) / diverged[1:]).exists)
     cluster.expect()
-    _, compare = blocks('recovery', 'Choose a history')
-    preview = cluster.on(1, cluster.exports + compare.replace('other-history.db', diverged))
+    save, = blocks('recovery', 'Choose a history')
+    compare, = blocks('recovery', 'Compare the histories')
+    cluster.on(1, save.replace('--cluster', f'--db {os.path.dirname(diverged)}'))
+    preview = cluster.at_client(compare)
     check('10.9.0.0/16' in preview, preview)
 
 
