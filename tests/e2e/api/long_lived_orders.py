@@ -15,7 +15,12 @@ def orders_spare_lans_and_say_so(env):
     detail = order(client, 'A', 26, 409).json()['detail']
     check('only LANs match the filter, such as 10.0.0.0/24' in detail, detail)
     client.post('/networks', network('10.0.1.0/24'))
-    undo(client, quiet(order(client, 'A', 26)))
+    client.post('/vrfs', {'name': 'lab'})
+    lab = client.post('/networks', network('10.0.1.0/24', status='container', vrf='lab'))
+    chosen = quiet(order(client, 'A', 26))
+    check(chosen.json()[0].get('vrf') != 'lab', 'a container has drawn the order into its VRF')
+    undo(client, chosen)
+    undo(client, lab)
     client.post('/networks', network('10.0.2.0/25', status='container'))
     for cidr in '10.0.2.0/26', '10.0.2.64/26':
         check_equal(quiet(order(client, 'A', 26)).json()[0]['cidr'], cidr, 'the subnet')
@@ -80,10 +85,11 @@ def former_owners_are_limited_and_block_no_change_of_networks(env):
     check(stored_owners() == owners, 'undoing a resize has changed the owners')
 
     come_and_go(client, ids[1], range(12, 22))
-    undo(client, warned(client.post('/networks/merge', {'ids': ids}), 'The oldest 2 of 20000'))
+    undo(client, warned(client.post('/networks/merge', {'ids': ids}), '"2 of 20000 former'))
     check_equal(len(stored_owners()), 19_998, 'the owners after the merge and its undo')
     ids = [one['id'] for one in client.get('/networks').json()]
     whole = client.post('/networks/merge', {'ids': ids}).json()['id']
-    warned(client.post(f'/networks/{whole}/split', {'prefix_length': 24}), 'The oldest 6 of')
+    warned(client.post(f'/networks/{whole}/split', {'prefix_length': 24}), '"6 of 19998')
     check_equal(sticky('10.0.4.0/24', 'pod-21-76'), '10.0.4.77', 'a recent owner')
+    check_equal(sticky('10.0.3.0/24', 'database'), '10.0.3.250', 'the oldest owner')
     env.ipam('audit', 'verify')

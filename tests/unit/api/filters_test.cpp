@@ -252,6 +252,7 @@ TEST_CASE("where chooses the first matching network that has room") {
     CHECK_MESSAGE(reason(world, post("allocations", body)) == "INVALID_FIELD", std::string(body));
   CHECK(reason(world, post("networks/subnets", R"({"prefix_length":28})")) == "INVALID_FIELD");
   must_post(world, "transactions", R"({"operations":[
+    {"op":"network.update","id":"net-3","status":"container"},
     {"op":"network.carve","where":{"site":"New York"},"prefix_length":28},
     {"op":"allocation.create","where":{"within":"10.0.2.16/28"}}]})");
   CHECK(ids_of(world, "allocations?network_id=net-4") == "alloc-7");

@@ -123,6 +123,8 @@ class Trials {
       http::Request sent;
       const auto edit = [&](http::Request& request, Intent& intent) {
         if (option != nullptr) set_option(request, intent, option->name, option->value);
+        if (option != nullptr && option->name == "tables")  // Only a dry run accepts it.
+          set_option(request, intent, "dry_run", true);
         sent = request;
       };
       driver_.rewind(start);

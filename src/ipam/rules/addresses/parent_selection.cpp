@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
+#include <map>
 #include <utility>
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
@@ -36,13 +36,15 @@ class ParentRanking {
     if (is_nested && (is_leaf || has_other_tenant(match.network, outer))) return ParentRank::never;
     if (decision_.rules.choices_spare_lans) {
       if (is_lan(match)) return is_leaf ? ParentRank::never : ParentRank::last_resort;
-      if (is_leaf && (!match.allocations.empty() || matches_container()))
+      if (is_leaf && (!match.allocations.empty() || matches_container_beside(match.network)))
         return ParentRank::last_resort;
     }
     return is_nested ? ParentRank::nested : ParentRank::outermost;
   }
 
  private:
+  using Space = std::pair<VrfId, Family>;
+
   // Returns the outermost match that the caller may use around this one, which may be itself.
   const Network& outermost(const Network& match) {
     if (last_ != nullptr && last_->vrf == match.vrf && last_->prefix.contains(match.prefix))
@@ -62,14 +64,16 @@ class ParentRanking {
     return tenant != tenant_ && tenant != nearest_tenant(outer);
   }
 
-  bool matches_container() {
-    if (!matches_container_) {
-      const auto is_container = [](const NetworkState& match) {
-        return match.network.status() == NetworkStatus::container;
-      };
-      matches_container_ = has_match(decision_, selector_, Role::editor, is_container);
-    }
-    return *matches_container_;
+  // A container of another VRF or family is no substitute for the network.
+  bool matches_container_beside(const Network& network) {
+    const auto space_of = [](const Network& one) { return Space(one.vrf, one.prefix.base.family); };
+    const auto is_container = [&](const NetworkState& match) {
+      return match.network.status() == NetworkStatus::container &&
+             space_of(match.network) == space_of(network);
+    };
+    const auto [known, is_new] = has_container_.try_emplace(space_of(network));
+    if (is_new) known->second = has_match(decision_, selector_, Role::editor, is_container);
+    return known->second;
   }
 
   const PrefixTree<NetworkState>& tree_of(const Network& network) const {
@@ -88,7 +92,7 @@ class ParentRanking {
   const NetworkSelector& selector_;
   const std::string_view tenant_;
   const Network* last_ = nullptr;  // Consecutive matches usually lie in the same block.
-  std::optional<bool> matches_container_;
+  std::map<Space, bool> has_container_;
 };
 
 // Returns true if an earlier operation of the transaction found no room at this rank.
@@ -104,7 +108,7 @@ void note_chosen_parent(Decision& decision, const NetworkState& parent, ParentRa
                         const std::string& wanted) {
   if (rank == ParentRank::nested)
     decision.warn(fmt::format(
-        "No outermost network that matches the filter has room for {}, so the nested network {} "
+        "No outermost network that matches the filter can provide {}, so the nested network {} "
         "was chosen. Check that it is meant to be divided.",
         wanted, name_in_alert(decision, parent.network)));
   if (rank != ParentRank::last_resort) return;

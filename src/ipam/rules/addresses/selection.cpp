@@ -339,9 +339,11 @@ base::Result<const NetworkState*, Error> select_network(
   const Network* first_full = nullptr;
   const std::function<bool(const NetworkState&)> fits = [&](const NetworkState& state) {
     if (has_room(state)) return true;
-    const bool is_full = room.prefix_length == 0 ? hands_out_addresses(state.network.status())
-                                                 : state.children_count > 0;
-    if (is_full && (first_full == nullptr || rank_of(state.network) < rank_of(*first_full)))
+    const bool is_candidate = room.prefix_length == 0
+                                  ? hands_out_addresses(state.network.status())
+                                  : state.network.prefix.length < room.prefix_length &&
+                                        (state.children_count > 0 || !state.allocations.empty());
+    if (is_candidate && (first_full == nullptr || rank_of(state.network) < rank_of(*first_full)))
       first_full = &state.network;
     return false;
   };

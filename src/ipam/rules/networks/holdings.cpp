@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
+#include <utility>
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/records/change_times.hpp"
@@ -208,13 +210,16 @@ void limit_moved_owners(Decision& decision, std::vector<LastHeld>& owners) {
   if (!decision.rules.former_owners_give_way) return;
   const std::size_t room = moves_max - std::min(moves_max, decision.moves + decision.moved_owners);
   if (owners.size() > room) {
-    decision.warn(fmt::format("The oldest {} of {} former owners are forgotten, because no more "
-                              "can move at once. The strategy sticky may give them new addresses.",
+    decision.warn(fmt::format("{} of {} former owners are forgotten, because no more can move at "
+                              "once. The strategy sticky may give them new addresses.",
                               owners.size() - room, owners.size()));
-    const auto end = owners.begin() + static_cast<std::ptrdiff_t>(room);
-    std::partial_sort(owners.begin(), end, owners.end(),
-                      [](const auto& a, const auto& b) { return was_released_before(b, a); });
-    owners.erase(end, owners.end());
+    std::ranges::sort(owners, [](auto& a, auto& b) { return was_released_before(b, a); });
+    std::set<Address> addresses;
+    std::vector<LastHeld> superseded;
+    for (LastHeld& held : std::exchange(owners, {}))
+      (addresses.insert(held.address).second ? owners : superseded).push_back(std::move(held));
+    std::ranges::move(superseded, std::back_inserter(owners));
+    owners.resize(room);
   }
   decision.moved_owners += owners.size();
 }

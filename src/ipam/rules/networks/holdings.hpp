@@ -55,6 +55,7 @@ std::uint64_t take_in(Decision& decision, Holdings&& holdings, const Network& ne
 // Returns an error if the total exceeds moves_max.
 std::optional<Error> count_moves(Decision& decision, const NetworkState& state, std::uint64_t made);
 // Keeps the newest of the former owners that still fit into moves_max, and warns of the others.
+// The latest owner of each address comes first.
 void limit_moved_owners(Decision& decision, std::vector<LastHeld>& owners);
 // Like count_moves(), but only for the part of the network that is inside the prefix.
 std::optional<Error> count_moves_of(Decision& decision, const NetworkState& state,
