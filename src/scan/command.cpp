@@ -203,11 +203,11 @@ base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, Scan
   RouterReader routers(request.routers);
   TRY(auto findings, probe_networks(context.io, request, selection));
   if (!request.routers.empty()) {
-    TRY(auto planned, read_planned_ranges(context.client, request.vrf));
+    TRY(const auto planned, read_planned_ranges(context.client, request.vrf));
     const std::vector<RouterTable> tables =
         routers.finish([&context](const std::string& line) { show_progress(context.io, line); });
     show_progress(context.io, "");
-    summary.add(merge_tables(tables, networks, RangeSet(std::move(planned)), findings));
+    summary.add(merge_tables(tables, networks, RangeSet(planned), findings));
   }
   summary.add_temporary(drop_temporary(networks, findings.hosts));
   return findings;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -60,17 +59,6 @@ void sort_unique(std::vector<Host>& hosts) {
   hosts.erase(std::unique(hosts.begin(), hosts.end()), hosts.end());
 }
 
-RangeSet::RangeSet(std::vector<Range> ranges) : ranges_(std::move(ranges)) {
-  std::ranges::sort(ranges_, {}, &Range::first);
-  for (std::size_t i = 1; i < ranges_.size(); ++i)
-    ranges_[i].last = std::max(ranges_[i].last, ranges_[i - 1].last);
-}
-
-bool RangeSet::contains(const Address& ip) const {
-  const auto after = std::ranges::upper_bound(ranges_, ip, {}, &Range::first);
-  return after != ranges_.begin() && ip <= std::prev(after)->last;
-}
-
 RouterSummary merge_tables(const std::vector<RouterTable>& tables,
                            const std::vector<Network>& networks, const RangeSet& plan,
                            Findings& findings) {
@@ -117,10 +105,9 @@ RouterSummary merge_tables(const std::vector<RouterTable>& tables,
 }
 
 std::size_t drop_temporary(const std::vector<Network>& networks, std::vector<Host>& hosts) {
-  std::vector<Range> ranges;
+  RangeSet known;
   for (const Network& network : networks)
-    ranges.insert(ranges.end(), network.known.begin(), network.known.end());
-  const RangeSet known(std::move(ranges));
+    for (const Range& range : network.known) known.add(range);
   std::set<Address> dropped;
   for (const Host& host : hosts)
     if (looks_random(host.ip) && !known.contains(host.ip)) dropped.insert(host.ip);

@@ -48,16 +48,6 @@ struct RouterSummary {
 
 void sort_unique(std::vector<Host>& hosts);
 
-// Tests whether one of many ranges contains an address. The ranges may overlap.
-class RangeSet {
- public:
-  explicit RangeSet(std::vector<Range> ranges);
-  bool contains(const Address& ip) const;
-
- private:
-  std::vector<Range> ranges_;  // Both `first` and `last` are in ascending order.
-};
-
 // Adds the routers' entries in `networks` to the findings, each after the reply of its host. A
 // routed network is partial unless a router that was read completely has an entry in it.
 // `plan` has all networks of the VRF.

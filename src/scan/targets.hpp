@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "scan/packets.hpp"
+#include "transfer/rows/range_set.hpp"
 
 namespace scan {
 
@@ -36,12 +37,8 @@ struct Route {
 };
 using FindRoute = std::function<Route(const Address&)>;
 
-struct Range {
-  Address first = {};
-  Address last = {};  // The range includes this address.
-
-  bool contains(const Address& ip) const { return first <= ip && ip <= last; }
-};
+using transfer::Range;
+using transfer::RangeSet;
 
 // Returns the entries whose addresses are in the range. REQUIRES: `entries` is sorted by address.
 template <typename Entry>

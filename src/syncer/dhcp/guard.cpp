@@ -93,18 +93,21 @@ bool are_too_many_hosts(std::size_t removed, std::size_t all) {
   return removed > unguarded_removals_max && removed * 2 > all;
 }
 
-AddressSet offered_by_kea(std::string_view text) {
-  AddressSet offered;
+constexpr transfer::Range all_ipv4{{ipam::Family::ipv4, 0}, {ipam::Family::ipv4, UINT32_MAX}};
+
+transfer::RangeSet offered_by_kea(std::string_view text) {
+  transfer::RangeSet offered;
   const boost::json::array subnets = parse_kea_subnets(text).value_or(boost::json::array());
   for (const boost::json::value& subnet : subnets)
     for (const boost::json::value& pool : list_at(subnet, "pools"))
       if (const auto range = parse_kea_pool(string_at(pool, "pool"))) offered.add(*range);
-  return offered;
+  return transfer::RangeSet(offered.parts_inside(all_ipv4));
 }
 
 // The ranges of dnsmasq are not in the file, so it may offer any address that the file lacks.
-AddressSet offered_by_dnsmasq(std::string_view text) {
-  AddressSet offered = AddressSet::all();
+transfer::RangeSet offered_by_dnsmasq(std::string_view text) {
+  transfer::RangeSet offered;
+  offered.add(all_ipv4);
   for (const std::string_view line : base::split_list(text, "\n"))
     for (const std::string_view value : base::split_list(line.substr(0, line.find('#'))))
       if (const auto address = ipam::parse_address(value))
@@ -168,8 +171,8 @@ std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
                                                const PlanQuestions& plan) {
   if (format == transfer::ExportFormat::dhcpd) return std::nullopt;
   const auto offered = format == transfer::ExportFormat::kea ? offered_by_kea : offered_by_dnsmasq;
-  const AddressSet remaining = offered(wanted);
-  AddressSet lost = offered(present);
+  const transfer::RangeSet remaining = offered(wanted);
+  transfer::RangeSet lost = offered(present);
   lost.remove(remaining);
   if (lost.empty()) return std::nullopt;
   for (const FileHost& host : hosts_in(wanted))

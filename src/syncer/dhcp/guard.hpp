@@ -12,10 +12,10 @@
 
 #include "base/result.hpp"
 #include "ipam/model/address.hpp"
-#include "syncer/dhcp/address_set.hpp"
 #include "syncer/dhcp/comparison/differences.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "transfer/export/writer.hpp"
+#include "transfer/rows/range_set.hpp"
 
 namespace syncer::dhcp {
 
@@ -42,8 +42,8 @@ struct PlanQuestions {
   std::function<base::Result<std::set<ipam::Prefix>, std::string>(const ipam::Prefix&)>
       networks_within;
   // Returns the pools that contain any of the addresses.
-  std::function<base::Result<std::vector<PlannedPool>, std::string>(const AddressSet&)> pools_with =
-      {};
+  std::function<base::Result<std::vector<PlannedPool>, std::string>(const transfer::RangeSet&)>
+      pools_with = {};
   // Returns the allocated parts of the pool.
   std::function<base::Result<std::vector<transfer::Range>, std::string>(const PlannedPool&)>
       allocated_in = {};

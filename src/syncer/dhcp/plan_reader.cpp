@@ -28,7 +28,7 @@ PlanQuestions PlanReader::questions() {
           [this](const ipam::Prefix& prefix) {
             return prefixes_of({{"within", ipam::to_string(prefix)}});
           },
-          [this](const AddressSet& addresses) { return pools_with(addresses); },
+          [this](const transfer::RangeSet& addresses) { return pools_with(addresses); },
           [this](const PlannedPool& pool) {
             return ranges_in(pool.range, "/allocations", {{"network_id", pool.network_id}});
           }};
@@ -51,8 +51,9 @@ FindAllocations PlanReader::allocation_finder() {
 }
 
 base::Result<std::vector<PlannedPool>, std::string> PlanReader::pools_with(
-    const AddressSet& addresses) {
-  const transfer::Range bounds = addresses.bounds();
+    const transfer::RangeSet& addresses) {
+  const std::vector<transfer::Range> parts = addresses.ranges();
+  const transfer::Range bounds{parts.front().first, parts.back().last};
   ipam::Prefix around{bounds.first, ipam::bits_of(bounds.first.family)};
   while (!around.contains(bounds.last)) {
     --around.length;

@@ -40,7 +40,8 @@ class PlanReader {
   base::Result<boost::json::array, cli::CommandError> list(std::string_view path, cli::Query query);
   base::Result<std::set<FileHost>, std::string> ended_leases(const std::vector<FileHost>& hosts);
   base::Result<std::set<ipam::Prefix>, std::string> prefixes_of(cli::Query query);
-  base::Result<std::vector<PlannedPool>, std::string> pools_with(const AddressSet& addresses);
+  base::Result<std::vector<PlannedPool>, std::string> pools_with(
+      const transfer::RangeSet& addresses);
   base::Result<std::vector<transfer::Range>, std::string> ranges_in(const transfer::Range& limits,
                                                                     std::string_view path,
                                                                     const cli::Query& query);

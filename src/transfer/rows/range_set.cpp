@@ -7,6 +7,10 @@
 
 namespace transfer {
 
+RangeSet::RangeSet(const std::vector<Range>& ranges) {
+  for (const Range& range : ranges) add(range);
+}
+
 std::vector<Range> RangeSet::add(const Range& range) {
   std::vector<Range> new_parts = parts_outside(range);
   Range joined = range;
@@ -18,10 +22,23 @@ std::vector<Range> RangeSet::add(const Range& range) {
   return new_parts;
 }
 
+void RangeSet::remove(const Range& range) {
+  ASSERT(range.first.family == range.last.family && range.first <= range.last);
+  while (overlaps(range)) {
+    const auto [first, last] = *first_reaching(range.first);
+    ranges_.erase(first);
+    if (first < range.first) ranges_[first] = {first.family, range.first.value - 1};
+    if (range.last < last) ranges_[{last.family, range.last.value + 1}] = last;
+  }
+}
+
+void RangeSet::remove(const RangeSet& other) {
+  for (const Range& range : ranges())
+    for (const Range& part : other.parts_inside(range)) remove(part);
+}
+
 std::vector<Range> RangeSet::parts_inside(const Range& range) const {
-  RangeSet outside;
-  for (const Range& part : parts_outside(range)) outside.add(part);
-  return outside.parts_outside(range);
+  return RangeSet(parts_outside(range)).parts_outside(range);
 }
 
 std::vector<Range> RangeSet::parts_outside(const Range& range) const {
@@ -38,9 +55,16 @@ std::vector<Range> RangeSet::parts_outside(const Range& range) const {
   return parts;
 }
 
-bool RangeSet::contains(const ipam::Address& address) const {
-  const auto found = first_reaching(address);
-  return found != ranges_.end() && found->first <= address;
+bool RangeSet::overlaps(const Range& range) const {
+  const auto found = first_reaching(range.first);
+  return found != ranges_.end() && found->first <= range.last;
+}
+
+std::vector<Range> RangeSet::ranges() const {
+  std::vector<Range> all;
+  all.reserve(ranges_.size());
+  for (const auto& [first, last] : ranges_) all.push_back({first, last});
+  return all;
 }
 
 RangeSet::Ranges::const_iterator RangeSet::first_reaching(const ipam::Address& address) const {

@@ -10,14 +10,22 @@ namespace transfer {
 
 class RangeSet {
  public:
+  RangeSet() = default;
+  explicit RangeSet(const std::vector<Range>& ranges);
+
   // Adds the range, and returns the parts of it that were not in the set yet.
   std::vector<Range> add(const Range& range);
+  void remove(const Range& range);
+  void remove(const RangeSet& other);
 
   // parts_inside() returns the parts of the range that are in the set, and parts_outside() returns
   // the other parts. Both results are in ascending order.
   std::vector<Range> parts_inside(const Range& range) const;
   std::vector<Range> parts_outside(const Range& range) const;
-  bool contains(const ipam::Address& address) const;
+  bool overlaps(const Range& range) const;
+  bool contains(const ipam::Address& address) const { return overlaps({address, address}); }
+  bool empty() const { return ranges_.empty(); }
+  std::vector<Range> ranges() const;
 
  private:
   using Ranges = std::map<ipam::Address, ipam::Address>;

@@ -44,8 +44,10 @@ base::Result<Interface, std::string> read_interface(std::string_view text,
 // An address range, parsed from "10.0.0.5", "10.0.0.5-10.0.0.9" or "10.0.0.5 – 9". read_range()
 // also accepts the last address as a separate string.
 struct Range {
-  ipam::Address first;
-  ipam::Address last;
+  ipam::Address first = {};
+  ipam::Address last = {};
+
+  bool contains(const ipam::Address& ip) const { return first <= ip && ip <= last; }
 };
 base::Result<Range, std::string> read_range(std::string_view first, std::string_view last = {});
 

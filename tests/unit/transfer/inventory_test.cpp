@@ -274,7 +274,13 @@ TEST_CASE("a range set equals a bit mask for all triples of small ranges") {
           for (const Range& range : {a, b, c}) {
             const unsigned wanted = mask_of({range});
             const bool has_first = (held & mask_of({{range.first, range.first}})) != 0;
+            RangeSet rest = set, new_part(std::vector{range});
+            rest.remove(range);
+            new_part.remove(set);
             if (set.contains(range.first) != has_first ||
+                set.overlaps(range) != ((wanted & held) != 0) ||
+                mask_of(rest.ranges()) != (held & ~wanted) ||
+                mask_of(new_part.ranges()) != (wanted & ~held) ||
                 mask_of(set.parts_inside(range)) != (wanted & held) ||
                 mask_of(set.add(range)) != (wanted & ~held))
               ++wrong_count;

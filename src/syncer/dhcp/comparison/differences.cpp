@@ -11,8 +11,8 @@
 
 #include "base/stable_sort.hpp"
 #include "base/text.hpp"
-#include "syncer/dhcp/address_set.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/rows/range_set.hpp"
 #include "transfer/rows/skipped_addresses.hpp"
 
 namespace syncer::dhcp {
@@ -38,7 +38,7 @@ std::string shown_setting(const std::string& name, const std::string& value) {
   return value.empty() ? name : name + ' ' + shown_value(name, value);
 }
 
-void add_addresses(AddressSet& set, const std::optional<std::string>& list) {
+void add_addresses(transfer::RangeSet& set, const std::optional<std::string>& list) {
   if (!list) return;
   for (const std::string_view word : base::split_list(*list, ", "))
     if (const auto address = ipam::parse_address(word)) set.add({*address, *address});
@@ -132,8 +132,8 @@ class Comparison {
         for (const Declaration* const after : new_pools)
           if (before->range.first <= after->range.last && after->range.first <= before->range.last)
             compare_settings(*before, *after);
-        AddressSet in_use = addresses_outside(*before, new_pools);
-        AddressSet lost = in_use;
+        transfer::RangeSet in_use = addresses_outside(*before, new_pools);
+        transfer::RangeSet lost = in_use;
         lost.remove(occupied_);
         in_use.remove(lost);
         note_addresses(*before, "no longer offers ", lost, true);
@@ -145,16 +145,16 @@ class Comparison {
     }
   }
 
-  AddressSet addresses_outside(const Declaration& pool, const Unmatched& others) const {
-    AddressSet addresses;
+  transfer::RangeSet addresses_outside(const Declaration& pool, const Unmatched& others) const {
+    transfer::RangeSet addresses;
     addresses.add(pool.range);
     for (const Declaration* const other : others) addresses.remove(other->range);
     addresses.remove(reserved_);
     return addresses;
   }
 
-  void note_addresses(const Declaration& pool, const char* verb, const AddressSet& addresses,
-                      bool is_loss) {
+  void note_addresses(const Declaration& pool, const char* verb,
+                      const transfer::RangeSet& addresses, bool is_loss) {
     std::string list;
     for (const transfer::Range& range : addresses.ranges())
       transfer::dhcp::append(list, ", ", transfer::range_text(range));
@@ -183,9 +183,9 @@ class Comparison {
   Unmatched removed_;
   Unmatched added_;
   std::set<std::string> subnets_;  // The subnets of the present file.
-  AddressSet reserved_;            // The hosts of the present file, which no pool offers.
+  transfer::RangeSet reserved_;    // The hosts of the present file, which no pool offers.
   // The hosts, routers, network addresses and broadcast addresses of the new file.
-  AddressSet occupied_;
+  transfer::RangeSet occupied_;
   std::set<std::pair<std::string, std::string>> noted_;
   std::vector<Difference> found_;
 };
