@@ -11,13 +11,16 @@ from report import Report
 from schedule import run_checks
 from skips import ALLOWED_SKIPS
 
+MORE_TESTS = 'These were the main tests. To run all unit tests, use ./scripts/test.sh --unit'
+
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog='scripts/test.sh', allow_abbrev=False,
-        description='Builds ipam and runs the unit tests, the simulations and the main end-to-end '
-                    'tests. Missing packages are installed first.')
+        description='Builds ipam and runs the tests of Raft and of the engine, the simulations and '
+                    'the main end-to-end tests. Missing packages are installed first.')
     mode = parser.add_mutually_exclusive_group()
+    mode.add_argument('--unit', action='store_true', help='run all unit tests')
     mode.add_argument('--ci', action='store_true', help='run the checks for every submission')
     mode.add_argument('--all', nargs='*', metavar='PART', choices=list(plan.PARTS),
                       help=f'run everything, or only these parts: {", ".join(plan.PARTS)}')
@@ -36,7 +39,7 @@ def main() -> int:
     arguments = parse_arguments()
     os.chdir(ROOT)
     is_strict = arguments.ci or arguments.all is not None
-    parts = {'short': plan.SHORT}
+    parts = {'unit': plan.ALL_UNIT_TESTS} if arguments.unit else {'short': plan.SHORT}
     if is_strict:
         names = ['ci'] if arguments.ci else arguments.all or plan.PARTS
         parts = {name: plan.PARTS[name] for name in names}
@@ -61,7 +64,7 @@ def main() -> int:
                     run_checks(with_prerequisites(checks), report, finished)
     except KeyboardInterrupt:
         report.result('run', 'FAILED', 0, 'it was interrupted')
-    return report.end()
+    return report.end(MORE_TESTS if 'short' in parts else '')
 
 
 if __name__ == '__main__':

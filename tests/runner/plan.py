@@ -1,11 +1,12 @@
-"""Lists the checks of the short run, of --ci and of each part of --all.
+"""Lists the checks of the short run, of --unit, of --ci and of each part of --all.
 
 To add a check, add a Check to one of the lists. Earlier checks start first.
 """
 import dataclasses
 import pathlib
 import random
-from typing import Any
+import shlex
+from typing import Any, Iterable
 
 from checks import CORES, LOGS, ROOT, Check
 
@@ -20,9 +21,11 @@ HUGE_PAGES = 'GLIBC_TUNABLES=glibc.malloc.hugetlb=1'
 FRESH_SEED = random.SystemRandom().randrange(10**6, 10**9)
 
 
-def unit_tests(name: str, folder: str, build: Check, variables: str = '', slower: int = 5) -> Check:
+def unit_tests(name: str, folder: str, build: Check, variables: str = '', slower: int = 5,
+               only: Iterable[str] = ()) -> Check:
     return Check(name, f'{variables} meson test -C {folder} --no-rebuild --print-errorlogs '
-                       f'--num-processes {CORES} --timeout-multiplier {slower}'.lstrip(),
+                       f'--num-processes {CORES} --timeout-multiplier {slower} '
+                       f'{shlex.join(only)}'.strip(),
                  (build,), cores=CORES, is_suite=True)
 
 
@@ -92,9 +95,23 @@ def build(name: str, targets: str) -> Check:
 FUZZERS = sorted(path.stem.removeprefix('fuzz_') for path in TREE.glob('tests/fuzz/fuzz_*.cpp'))
 RELEASES = sorted(path.name for path in TREE.glob('tests/e2e/compat/releases/*'))
 
+# The short run compiles only the tests of Raft, the simulators and the engine, because compiling
+# takes most of its time. This table maps Meson's name of each test to its program.
+MAIN_UNIT_TESTS = {
+    'raft core': 'tests/unit/raft_core/test_raft_core',
+    'raft_storage': 'tests/unit/raft_storage/test_raft_storage',
+    'raft transport': 'tests/unit/raft_transport/test_raft_transport',
+    'raft node': 'tests/unit/raft_node/test_raft_node',
+    'raft replica': 'tests/library/test_replica',
+    'simulation': 'tests/simulation/test_simulation',
+    'scenarios': 'tests/simulation/test_scenarios',
+    'simulation of nodes': 'tests/simulation/node/test_node_simulation',
+    'ipam': 'tests/unit/ipam/test_ipam',
+}
+
 SET_UP = Check('set-up', 'scripts/setup.sh ci', cores=0)
 BUILD = build('build', 'build all')
-SHORT_BUILD = build('build the tests', f'build {BINARY} meson-test-prereq')
+SHORT_BUILD = build('build the tests', f'build {BINARY} {" ".join(MAIN_UNIT_TESTS.values())}')
 SERVER_BUILD = build('build the server', '')
 BENCH_BUILD = build('build the benchmarks', f'build {BINARY} tools/bench')
 HASH_BUILD = build('build trace_hash', 'build tools/trace_hash')
@@ -109,8 +126,9 @@ RELEASE_BUILDS = [Check(f'build release {commit}', f'tests/e2e/compat/build_rele
 
 # The two suites run side by side, so that no core idles while the last simulation ends.
 SHORT = [dataclasses.replace(suite, cores=0) for suite in (
-    unit_tests('unit', 'build', SHORT_BUILD, 'IPAM_TEST_SHORT=1'),
+    unit_tests('unit', 'build', SHORT_BUILD, 'IPAM_TEST_SHORT=1', only=MAIN_UNIT_TESTS),
     end_to_end('e2e', '--selection short', SHORT_BUILD, jobs=2 * CORES))]
+ALL_UNIT_TESTS = [unit_tests('unit', 'build', build('build the tests', 'build meson-test-prereq'))]
 
 
 def recording(name: str) -> str:

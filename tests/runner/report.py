@@ -53,7 +53,7 @@ class Report:
         self.durations.append((f'total of {name}', time.monotonic() - started,
                                sum(used for _, _, used in self.durations[first:])))
 
-    def end(self) -> int:
+    def end(self, advice: str = '') -> int:
         """Prints the summary and returns the exit code."""
         if self.durations:
             say('elapsed s  processor s')
@@ -64,6 +64,8 @@ class Report:
         for outcome in ('skipped', 'FAILED'):
             for text in self.results[outcome]:
                 say(f'{outcome}: {text}')
+        if advice:
+            say(advice)
         passed, skipped, failed = map(len, self.results.values())
         say(f'{passed} passed, {failed} failed' + (f', {skipped} skipped' if skipped else ''))
         return 1 if failed or not passed else 0
