@@ -25,7 +25,7 @@ RUN case "$IPAM_BUILD" in \
       optimized) scripts/build.sh --optimized build ;; \
       *) echo "IPAM_BUILD is '$IPAM_BUILD'; set it to ordinary or optimized" >&2; exit 2 ;; \
     esac \
-    && strip build/src/server/ipam \
+    && strip -o build/ipam build/src/server/ipam \
     && scripts/third-party-notices.sh >build/third-party-notices.txt
 
 FROM debian:bookworm-slim
@@ -34,7 +34,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates
     && rm -rf /var/lib/apt/lists/*
 RUN useradd --system --uid 10001 --home-dir /data --shell /usr/sbin/nologin ipam \
     && mkdir /data && chown ipam:ipam /data
-COPY --from=build /src/build/src/server/ipam /usr/bin/ipam
+COPY --from=build /src/build/ipam /usr/bin/ipam
 COPY --from=build /src/build/third-party-notices.txt /usr/share/doc/ipam/
 COPY examples/cluster/docker-entrypoint.sh examples/cluster/docker-healthcheck.sh /usr/lib/ipam/
 USER ipam

@@ -79,6 +79,8 @@ elif get_option('b_pgo') == 'use'
   # g++ inline differently and give false warnings, and the ordinary build has checked the sources.
   profile_arguments = ['-fprofile-use', '-fprofile-correction', '-fprofile-partial-training',
     '-Wno-missing-profile', '-Wno-error']
+  # A backtrace needs the line tables of this very binary, because no two trainings are equal.
+  profile_arguments += '-g1'
   add_project_arguments(profile_arguments, language: 'cpp')
   add_project_link_arguments(profile_arguments, '-O2', '-w', language: 'cpp')
 endif

@@ -10,6 +10,8 @@ Usage: scripts/package.sh [--binary FILE] [OUTPUT_DIR]
 Writes OUTPUT_DIR/ipam_VERSION_ARCHITECTURE.deb (default: packages/). Without --binary it runs
 scripts/build.sh --optimized first. The same sources and binary give the same bytes: all times are those of
 the last commit, or SOURCE_DATE_EPOCH. IPAM_MAINTAINER="NAME <MAIL>" signs it. Needs dpkg-dev, python3.
+
+The binary's symbols go into a second package, ipam-dbgsym_VERSION_ARCHITECTURE.deb.
 TEXT
 }
 
@@ -23,7 +25,7 @@ while [ $# -gt 0 ]; do
     *) output=$1; shift ;;
   esac
 done
-for tool in dpkg-deb dpkg-shlibdeps python3 strip; do
+for tool in dpkg-deb dpkg-shlibdeps python3 strip objcopy readelf; do
   command -v $tool >/dev/null ||
     { echo "package: $tool is missing; apt-get install dpkg-dev binutils python3" >&2; exit 1; }
 done
@@ -170,11 +172,43 @@ if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
 fi
 TEXT
 chmod 755 "$tree"/DEBIAN/{postinst,prerm,postrm}
-(cd "$tree" && find . -path ./DEBIAN -prune -o -type f -printf '%P\0' | LC_ALL=C sort -z |
-  xargs -0 md5sum) >"$tree/DEBIAN/md5sums"
 
-find "$tree" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+# Packs the folder $1 into the package $2.
+pack() {
+  (cd "$1" && find . -path ./DEBIAN -prune -o -type f -printf '%P\0' | LC_ALL=C sort -z |
+    xargs -0 md5sum) >"$1/DEBIAN/md5sums"
+  find "$1" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+  dpkg-deb --root-owner-group -Zxz --build "$1" "$2" >/dev/null
+}
+
 mkdir -p "$output"
 package=$output/ipam_${version}_$architecture.deb
-dpkg-deb --root-owner-group -Zxz --build "$tree" "$package" >/dev/null
+pack "$tree" "$package"
+
+# gdb finds the symbols by the binary's build ID, so it never takes those of another build.
+headers=$(LC_ALL=C readelf --notes --sections --wide "$binary")
+build_id=$(sed -n 's/.*Build ID: //p' <<<"$headers")
+symbols_package=$output/ipam-dbgsym_${version}_$architecture.deb
+if [[ -z $build_id || $headers != *.symtab* ]]; then
+  echo "package: $binary is stripped or has no build ID, so ipam-dbgsym was not made" >&2
+else
+  symbols=$work/symbols
+  objcopy --only-keep-debug --compress-debug-sections "$binary" "$work/ipam.debug"
+  install -D -m 644 "$work/ipam.debug" \
+    "$symbols/usr/lib/debug/.build-id/${build_id:0:2}/${build_id:2}.debug"
+  install -D -m 644 /dev/stdin "$symbols/DEBIAN/control" <<TEXT
+Package: ipam-dbgsym
+Source: ipam
+Version: $version
+Architecture: $architecture
+Maintainer: $maintainer
+Installed-Size: $(du -sk "$symbols" | cut -f1)
+Section: debug
+Priority: optional
+Build-Ids: $build_id
+Description: debug symbols for ipam
+ gdb uses these symbols for the backtrace of a crash.
+TEXT
+  pack "$symbols" "$symbols_package"
+fi
 echo "$package"

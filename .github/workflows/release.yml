@@ -49,7 +49,7 @@ jobs:
             tar -x
             scripts/setup.sh test
             tests/e2e/run.py --selection short --binary build/src/server/ipam'
-      - name: Make the package and the archives
+      - name: Make the packages and the archives
         run: |
           mkdir packages
           git archive HEAD | docker run --rm --interactive --volume "$PWD/packages:/packages" \
@@ -59,7 +59,7 @@ jobs:
               apt-get -qq install -y --no-install-recommends dpkg-dev
               scripts/package.sh --binary build/src/server/ipam /packages'
           docker run --rm ipam-build \
-            tar -cz -C /src/build third-party-notices.txt -C /src/build/src/server ipam \
+            tar -cz -C /src/build third-party-notices.txt ipam \
             >"packages/ipam_${VERSION}_linux_$ARCHITECTURE.tar.gz"
           docker save "ipam:$VERSION" | gzip >"packages/ipam_${VERSION}_image_$ARCHITECTURE.tar.gz"
       - name: Install the package on plain Debian and allocate an address
@@ -93,6 +93,6 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          sha256sum ipam_* >SHA256SUMS
+          sha256sum ipam* >SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes \
-            --title "ipam ${GITHUB_REF_NAME#v}" ipam_* SHA256SUMS
+            --title "ipam ${GITHUB_REF_NAME#v}" ipam* SHA256SUMS

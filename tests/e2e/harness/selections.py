@@ -52,6 +52,8 @@ NOT_SANITIZED = {
     'cni_500_concurrent_adds_survive_a_killed_leader':
         'Its 500 sanitized processes starve the nodes of all tests.',
     'debian_package': 'A package contains the binary with static libraries.',
+    'crash_of_a_packaged_server_yields_a_backtrace':
+        "A core dump would contain the sanitizer's terabytes of shadow memory.",
     'binary_needs_only_glibc_2_34': 'The sanitized binary uses shared libraries.',
     'own_code_is_hardened': 'The sanitizer replaces the options for hardening.',
 }
@@ -100,7 +102,8 @@ SELECTIONS: dict[str, Callable[[Test], bool]] = {
     'soak': lambda test: uses(test, 'Soak'),
     'short': lambda test: test.name in SHORT,
     'sanitized': lambda test: runs_in_ci(test) and test.name not in NOT_SANITIZED,
-    'package': lambda test: test.name in (*SHORT, 'debian_package', 'binary_needs_only_glibc_2_34'),
+    'package': lambda test: test.name in (*SHORT, 'debian_package', 'binary_needs_only_glibc_2_34',
+                                          'crash_of_a_packaged_server_yields_a_backtrace'),
     'seeded': lambda test: is_seeded(test) and runs_in_ci(test),
     'timed': lambda test: uses(test, 'check_time'),
     'sized': lambda test: uses(test, 'full') and not SELECTIONS['released'](test),
