@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Kubernetes' own types read the files of examples/kubernetes/.
 
-Types and schemas come from the npm registry into a temporary folder, at fixed versions: the
+Types and schemas come from the npm package kubernetes-models: the
 TypeScript compiler finds fields that Kubernetes does not know, the schemas values that it does not
 take.
 """
@@ -14,9 +14,8 @@ import tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from harness.programs import install_from_npm  # noqa: E402
+from harness.programs import link_npm_packages  # noqa: E402
 
-PACKAGES = ('kubernetes-models@4.5.1', 'js-yaml@4.3.2', 'typescript@5.9.3')
 COMPLAINT = re.compile(r'^(objects\d+)\.(.*\n(?: .*\n)*)', re.MULTILINE)
 # Each makes a file that must be refused: what is replaced, and by what.
 CANARIES = (('maxUnavailable: 1', 'maxUnavailble: 1'), ('containerPort: 8080', 'containerPort: x'),
@@ -66,7 +65,7 @@ def complaints(folder, texts):
 
 def main():
     with tempfile.TemporaryDirectory(prefix='ipam-kubernetes-') as folder:
-        install_from_npm(folder, PACKAGES)
+        link_npm_packages(folder)
         with open(os.path.join(folder, 'check.js'), 'w', encoding='utf-8') as file:
             file.write(SCRIPT)
         paths = sorted(glob.glob(os.path.join(ROOT, 'examples/kubernetes/*.yaml')))

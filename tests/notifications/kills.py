@@ -14,12 +14,11 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'e2e'))
 import harness  # noqa: E402
 from harness import Cluster, check, check_equal, free_port, wait_until  # noqa: E402
-from harness.programs import copy_of_binary, install_from_npm  # noqa: E402
+from harness.programs import copy_of_binary, link_npm_packages  # noqa: E402
 from harness.retrying import RetryingLoad  # noqa: E402
 from network_services.notify_lab import (follow, history, new_secret, once, read,  # noqa: E402
                                          write)
 
-VERIFIER = 'standardwebhooks@1.4.2'
 CHANGES = 10_000
 VICTIMS = ('process', 'receiver', 'leader') * 3
 WAIT_SECONDS_MAX = 300
@@ -104,7 +103,7 @@ def run(env):
 def main():
     env = harness.Environment('notifications', copy_of_binary(*sys.argv[1:]))
     try:
-        install_from_npm(env.directory, [VERIFIER])
+        link_npm_packages(env.directory)
         run(env)
         env.check_sanitizers()
     except AssertionError:

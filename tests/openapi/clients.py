@@ -8,11 +8,8 @@ import re
 import shutil
 import sys
 
-from validate import ROOT, copy_of_binary, harness, install_from_npm, start_server
+from validate import ROOT, copy_of_binary, harness, link_npm_packages, start_server
 
-# Versions that run on Node.js 18, which Debian 12 has.
-PACKAGES = ('openapi-typescript@7.13.0', 'openapi-fetch@0.17.0', '@hey-api/openapi-ts@0.85.2',
-            'typescript@5.9.3', '@types/node@20.19.0', 'eventsource-parser@3.0.6')
 PROGRAMS = ('with_openapi_typescript', 'with_hey_api')
 CAST = re.compile(r'\b(?:as|any)\b|@ts-(?:ignore|nocheck)|[\w)\]]!(?!=)')
 
@@ -40,7 +37,7 @@ def generate_and_run(env):
 def main():
     env = harness.Environment('clients', copy_of_binary(*sys.argv[1:]))
     try:
-        install_from_npm(env.directory, PACKAGES)
+        link_npm_packages(env.directory)
         generate_and_run(env)
         env.check_sanitizers()
     finally:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A validator that is not ours reads the OpenAPI document of a running server.
 
-The validator comes from the npm registry into a temporary folder, at a fixed version.
+The validator is the npm package @seriousme/openapi-schema-validator.
 """
 import os
 import subprocess
@@ -11,15 +11,13 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import harness  # noqa: E402
 from cli.standalone import start_server  # noqa: E402
-from harness.programs import copy_of_binary, install_from_npm  # noqa: E402
-
-VALIDATOR = '@seriousme/openapi-schema-validator@2.11.0'
+from harness.programs import copy_of_binary, link_npm_packages  # noqa: E402
 
 
 def main():
     env = harness.Environment('openapi', copy_of_binary(*sys.argv[1:]))
     try:
-        install_from_npm(env.directory, [VALIDATOR])
+        link_npm_packages(env.directory)
         _, client = start_server(env)
         for name, change in (('openapi', lambda text: text),
                              ('canary', lambda text: text.replace(b'"responses"', b'"answers"', 1))):

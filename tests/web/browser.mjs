@@ -1,9 +1,10 @@
 // Provides one Chromium browser for all test flows. A flow fails if the page writes to the console
 // or sends a request to another host.
-import {readFileSync} from 'node:fs';
+import {spawn} from 'node:child_process';
+import {closeSync, openSync, readFileSync, writeFileSync} from 'node:fs';
 import {chromium} from 'playwright-core';
 
-/** The configuration that check.py wrote: `ways` describes each way to sign in, and the other
+/** The configuration from browser_run.py: `ways` describes each way to sign in, and the other
  * fields are the options of this run. */
 export const servers = JSON.parse(readFileSync('servers.json', 'utf8'));
 /**
@@ -13,10 +14,49 @@ export const servers = JSON.parse(readFileSync('servers.json', 'utf8'));
  */
 export let way = servers.ways.none ?? Object.values(servers.ways)[0];
 export let {url} = way;
-const browser = await chromium.launch({executablePath: servers.chromium, args: ['--no-sandbox']});
+const browser = await chromium.launch({executablePath: servers.chromium,
+  args: ['--no-sandbox', ...servers.chromiumArguments ?? []]});
 const answerMsMax = 20_000; // the machine may be busy
 const tokenName = 'ipam-token';
 const failures = [];
+let part;
+let flowCount = 0;
+
+/** Prints a failure, and saves its details and a screenshot of each open page. */
+async function recordFailure(name, error, noise = []) {
+  const places = error.stack?.match(/[\w-]+\.mjs:\d+/g)?.filter((one) => !/^browser/.test(one));
+  const text = `FAILED ${name} (${places?.join(', ')}): ${error.message}`;
+  failures.push(text.split('\n', 3).join(' '));
+  console.log(text);
+  const stem = `failure-${failures.length}`;
+  const pages = browser.contexts().flatMap((context) => context.pages())
+      .filter((page) => page.url() !== 'about:blank');
+  writeFileSync(`${stem}.json`, JSON.stringify({part, flow: name, error: error.stack?.split('\n'),
+    pages: pages.map((page) => page.url()), console: noise}, null, 2));
+  await Promise.all(pages.map((page, i) => page.screenshot({path: `${stem}-page-${i + 1}.png`})
+      .catch(({message}) => console.log(`The screenshot of ${page.url()} failed: ${message}`))));
+}
+
+// This catches errors between flows, and rejected promises that no flow awaits.
+process.once('uncaughtException', async (error) => {
+  console.log(error);
+  await recordFailure('with an uncaught error', error);
+  for (const failure of failures) console.log(failure);
+  process.exit(1);
+});
+
+export function beginPart(name) {
+  part = name;
+  console.log(`${name}:`);
+}
+
+/** Starts one of `way.nodes`, and appends its output to its log. */
+export function spawnNode({command: [program, ...options], variables, log}) {
+  const output = openSync(log, 'a');
+  const child = spawn(program, options, {stdio: ['ignore', output, output], env: variables});
+  closeSync(output);
+  return child;
+}
 
 export function check(condition, text) {
   if (!condition) throw new Error(text);
@@ -106,11 +146,14 @@ export async function signInBy(name) {
 /**
  * @param {string} name
  * @param {(page: import('playwright-core').Page, noise: string[]) => Promise<void>} act
- * @param {{hash?: string, start?: string, isAlone?: boolean}} options `hash` is the URL fragment
- *   at which the flow starts. With `isAlone`, the flow gets its own page. All other options are
- *   passed to the browser context.
+ * @param {{hash?: string, start?: string, isAlone?: boolean, waitUntil?: string}} options `hash` is
+ *   the URL fragment at which the flow starts, and `waitUntil` is passed to that navigation. With
+ *   `isAlone`, the flow gets its own page. All other options are passed to the browser context.
  */
-export async function flow(name, act, {hash = '', start = url, isAlone = false, ...options} = {}) {
+export async function flow(name, act, {hash = '', start = url, isAlone = false, waitUntil,
+  ...options} = {}) {
+  if (!name.includes(servers.flow ?? '')) return;
+  ++flowCount;
   const begin = Date.now();
   const isShared = !isAlone && start === url && Object.keys(options).length === 0;
   const noise = isShared ? sharedNoise : [];
@@ -119,16 +162,13 @@ export async function flow(name, act, {hash = '', start = url, isAlone = false, 
   noise.length = 0;
   let isGood = true;
   try {
-    await page.goto(`${start}/${hash}`);
+    await page.goto(`${start}/${hash}`, {waitUntil});
     await act(page, noise);
     check(noise.length === 0, noise.join('; '));
     console.log(`ok ${name} (${((Date.now() - begin) / 1000).toFixed(1)} s)`);
   } catch (error) {
     isGood = false;
-    const places = error.stack.match(/[\w-]+\.mjs:\d+/g)?.filter((one) => !/^browser/.test(one));
-    const text = `FAILED ${name} (${places?.join(', ')}): ${error.message}`;
-    failures.push(text.split('\n', 3).join(' '));
-    console.log(text);
+    await recordFailure(name, error, noise);
   }
   if (isShared && isGood) {
     await page.evaluate((kept) => Object.keys(localStorage).forEach((name) =>
@@ -143,6 +183,8 @@ export async function flow(name, act, {hash = '', start = url, isAlone = false, 
 /** Repeats the failures, because the test runner shows only the end of the output. */
 export async function end() {
   await browser.close();
+  if (servers.flow && flowCount === 0)
+    failures.push(`No flow has "${servers.flow}" in its name. Run without --flow to see them all.`);
   for (const failure of failures) console.log(failure);
   process.exitCode = failures.length > 0 ? 1 : 0;
 }

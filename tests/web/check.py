@@ -1,18 +1,13 @@
 #!/usr/bin/env python3
 """Checks the web UI with TypeScript and ESLint, and tests user workflows in Chromium.
 
-Pinned versions of the tools are installed from npm into a temporary folder, and Chromium comes from
-Debian.
-
 `check.py keyboard,mouse` runs only those parts of parts.json, and `check.py lint` runs none.
 `--sign-in token` runs all parts with a token.
 `check.py picture` recreates docs/page.png and docs/overview.png from `ipam demo`, and
 `check.py cluster-picture` recreates docs/cluster.png.
 """
-import argparse
 import concurrent.futures
 import functools
-import glob
 import json
 import os
 import shutil
@@ -24,15 +19,11 @@ sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import api_types  # noqa: E402
 import harness  # noqa: E402
 from api import sign_in  # noqa: E402
+from browser_run import SCRIPTS, BrowserRun, Failed, argument_parser  # noqa: E402
 from cli import demo, standalone  # noqa: E402
 from cluster import preloads  # noqa: E402
-from harness.programs import BINARY, copy_of_binary, install_from_npm, need  # noqa: E402
 from harness.rewriting_proxy import start_proxy  # noqa: E402
 from imports import workbook_files  # noqa: E402
-
-# Versions that run on Node.js 18, which Debian 12 has.
-PACKAGES = ('typescript@5.9.3', 'eslint@9.39.5', '@eslint/js@9.39.5', 'playwright-core@1.61.0',
-            'axe-core@4.14.1')
 
 
 def way(node, nodes, pages, **signed_in):
@@ -42,7 +33,8 @@ def way(node, nodes, pages, **signed_in):
     """
     return {'url': pages[node.id], 'api': f'http://127.0.0.1:{node.http_port}', **signed_in,
             'nodes': {one.id: {'url': pages[one.id], 'pid': one.process.popen.pid,
-                               'command': one.process.popen.args, 'variables': one.variables}
+                               'command': one.process.popen.args, 'variables': one.variables,
+                               'log': one.process.log_path}
                       for one in nodes}}
 
 
@@ -66,7 +58,7 @@ def form_relayed(env):
         port = harness.free_port()
         nodes[node.id] = {
             'url': f'http://127.0.0.1:{node.http_port}', 'raftPort': node.raft_port,
-            'listenPort': port, 'variables': node.variables,
+            'listenPort': port, 'variables': node.variables, 'log': env.path(f'node{node.id}.log'),
             'command': [env.path('ipam'), 'server', '--cluster', '--config', node.config,
                         '--host', '127.0.0.1', '--port', str(node.http_port),
                         '--raft-listen', f'127.0.0.1:{port}']}
@@ -177,7 +169,25 @@ def choose_parts(arguments):
             else way for name, way in chosen.items()}
 
 
-def start_lint(env, scripts):
+def parts_to_repeat(parts, failed):
+    """Returns the failed parts, and the earlier ones that have left data on the same servers."""
+    needed, servers = [], set()
+    for name, way in reversed(parts.items()):
+        server = 'token' if way == 'proxy' else way
+        if name in failed or server in servers:
+            needed.insert(0, name)
+            servers.add(server)
+    return needed
+
+
+def given_options(parser, arguments):
+    """Returns the options of this run as they would be typed, without the parts."""
+    return ['--' + name.replace('_', '-') + ('' if value is True else f'={value}')
+            for name, value in vars(arguments).items()
+            if name != 'parts' and value != parser.get_default(name)]
+
+
+def start_lint(env):
     """Starts the type check and the linter, and returns their processes."""
     shutil.copytree(os.path.join(ROOT, 'web'), env.path('web'),
                     ignore=shutil.ignore_patterns('node_modules'))
@@ -187,17 +197,14 @@ def start_lint(env, scripts):
     return [subprocess.Popen(command, cwd=env.directory) for command in (
         ['node_modules/.bin/tsc', '-p', 'web'],
         ['node_modules/.bin/eslint', '--config', 'web/eslint.config.mjs', 'web',
-         *map(os.path.basename, scripts)])]
+         *map(os.path.basename, SCRIPTS)])]
 
 
-def main():
-    parser = argparse.ArgumentParser(description='Test the web UI in Chromium.')
+def create_parser():
+    parser = argument_parser('Test the web UI in Chromium.')
     parser.add_argument('parts', nargs='?', help='comma-separated parts of parts.json to run')
     parser.add_argument('--sign-in', choices=('none', 'token', 'proxy'),
                         help='authentication method for all parts (default: set by each part)')
-    parser.add_argument('--tools', metavar='DIR',
-                        help='use the node_modules in this folder instead of installing them')
-    parser.add_argument('--binary', default=BINARY, help='the ipam binary to test')
     parser.add_argument('--no-lint', action='store_true', help='skip TypeScript and ESLint')
     parser.add_argument('--timed', action='store_true',
                         help='also check time limits, which needs an idle machine')
@@ -205,12 +212,14 @@ def main():
                         help='delay random responses by up to this time, to expose races')
     parser.add_argument('--screenshots', metavar='DIR', type=os.path.abspath,
                         help='save each state of the part `cluster` in this folder')
-    arguments = parser.parse_args()
-    parts = choose_parts(arguments)
-    binary = copy_of_binary(arguments.binary)
-    environments = [harness.Environment(name, binary)
-                    for name in ('web', 'web-guarded', 'web-disposable', 'web-relayed')]
-    env, guarded_env, disposable_env, relayed_env = environments
+    return parser
+
+
+def start_servers(run, parts):
+    """Starts the servers that these parts use, and returns their descriptions by name."""
+    env = run.env
+    guarded_env, disposable_env, relayed_env = map(
+        run.add_environment, ('web-guarded', 'web-disposable', 'web-relayed'))
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
                 (start_standalone, env, {'alone', 'migration', 'demo'}),
                 (start_aged, env, {'aged'}), (start_grown, env, {'capacity'}),
@@ -219,44 +228,41 @@ def main():
                 (form_relayed, relayed_env, {'relayed'}),
                 (start_wordless, env, {'wordless'}),
                 (start_disposable, disposable_env, {'outage', 'empty'})]
-    try:
-        with concurrent.futures.ThreadPoolExecutor() as threads:
-            clusters = [threads.submit(start, where) for start, where, ways in starters
-                        if ways & set(parts.values())]  # They start while npm downloads.
-            if not arguments.tools:
-                install_from_npm(env.directory, PACKAGES)
-        if arguments.tools:
-            os.symlink(os.path.abspath(os.path.join(arguments.tools, 'node_modules')),
-                       env.path('node_modules'))
-        write_workbooks(env)
-        scripts = glob.glob(os.path.join(ROOT, 'tests/web/*.mjs'))
-        for path in scripts:
-            shutil.copy(path, env.directory)
-        with open(env.path('servers.json'), 'w', encoding='utf-8') as file:
-            json.dump({'ways': {name: one for ways in clusters for name, one
-                                in ways.result().items()},
-                       'parts': parts, 'sources': os.path.join(ROOT, 'web'),
-                       'isTimed': arguments.timed, 'delayMs': arguments.delay,
-                       'picture': os.path.join(ROOT, 'docs/page.png'),
-                       'overviewPicture': os.path.join(ROOT, 'docs/overview.png'),
-                       'clusterPicture': os.path.join(ROOT, 'docs/cluster.png'),
-                       'screenshots': arguments.screenshots,
-                       'filters': os.path.join(ROOT, 'tests/e2e/api/filter_table.json'),
-                       'fieldValues': os.path.join(ROOT, 'tests/data/field-values.json'),
-                       'chromium': need('chromium-headless-shell'),
-                       'axe': 'node_modules/axe-core/axe.min.js'}, file)
-        processes = [] if arguments.no_lint else start_lint(env, scripts)
-        if parts:
-            processes.append(subprocess.Popen(['node', 'flows.mjs'], cwd=env.directory))
-        failed = [' '.join(process.args[:2]) for process in processes if process.wait()]
-        for one in environments:
-            one.check_sanitizers()
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        clusters = [threads.submit(start, where) for start, where, ways in starters
+                    if ways & set(parts.values())]
+    return {name: one for ways in clusters for name, one in ways.result().items()}
+
+
+def main():
+    parser = create_parser()
+    arguments = parser.parse_args()
+    parts = choose_parts(arguments)
+    with BrowserRun('web', arguments) as run:
+        run.install()
+        write_workbooks(run.env)
+        servers = {'ways': start_servers(run, parts),
+                   'parts': parts, 'sources': os.path.join(ROOT, 'web'),
+                   'isTimed': arguments.timed, 'delayMs': arguments.delay,
+                   'picture': os.path.join(ROOT, 'docs/page.png'),
+                   'overviewPicture': os.path.join(ROOT, 'docs/overview.png'),
+                   'clusterPicture': os.path.join(ROOT, 'docs/cluster.png'),
+                   'screenshots': arguments.screenshots,
+                   'filters': os.path.join(ROOT, 'tests/e2e/api/filter_table.json'),
+                   'fieldValues': os.path.join(ROOT, 'tests/data/field-values.json')}
+        linters = [] if arguments.no_lint else start_lint(run.env)
+        try:
+            if parts:
+                run.browse('flows.mjs', servers)
+        finally:
+            if needed := parts_to_repeat(parts, run.failed_parts()):
+                run.replay_arguments = [*given_options(parser, arguments), ','.join(needed)]
+            failed = [linter.args[0] for linter in linters if linter.wait()]
+            for program in failed:
+                print(f'FAILED {os.path.basename(program)}')
         if failed:
-            sys.exit(f'These programs failed: {", ".join(failed)}')
-    finally:
-        for one in environments:
-            one.end_processes()
-            one.remove()
+            run.replay_arguments = [*given_options(parser, arguments), 'lint']
+            raise Failed('The type check or the linter found problems, which are listed above.')
 
 
 if __name__ == '__main__':

@@ -1,12 +1,10 @@
 // Tests failures: the leader dies between a click and the response, or a script fails to load.
-import {spawn} from 'node:child_process';
-import {api, check, flow, heading, way} from './browser.mjs';
+import {api, check, flow, heading, spawnNode, way} from './browser.mjs';
 import {dialog, press} from './steps.mjs';
 
 const {nodes} = way;
 const restarted = [];
-const restart = ({command: [program, ...options], variables}) =>
-  restarted.push(spawn(program, options, {stdio: 'ignore', env: variables}));
+const restart = (node) => restarted.push(spawnNode(node));
 const leader = async () => nodes[(await api('cluster/status')).leader_id];
 await api('networks', {cidr: '10.12.0.0/24'});
 

@@ -4,22 +4,18 @@
 Each provider serves a cluster of three nodes. HAProxy adds TLS and sends each request to the next
 node. Every server listens on loopback.
 """
-import argparse
 import concurrent.futures
 import json
 import os
-import shutil
-import subprocess
 import sys
 from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import openid_providers as providers  # noqa: E402
-from check import PACKAGES  # noqa: E402
+from browser_run import BrowserRun, argument_parser  # noqa: E402
 from harness import Cluster, Environment, free_port, openldap  # noqa: E402
-from harness.programs import BINARY, copy_of_binary, install_from_npm, need  # noqa: E402
-from single_sign_on import NPM_PACKAGES  # noqa: E402
+from harness.programs import need  # noqa: E402
 
 BROWSER_SECONDS_MAX = 900
 
@@ -94,8 +90,8 @@ def write_secrets(env: Environment) -> None:
     providers.write(env, 'client.secret', providers.CLIENT_SECRET + '\n')
 
 
-def start_servers(env: Environment, sites: list[Site]) -> None:
-    """Starts all servers in parallel, and describes them in servers.json."""
+def start_servers(env: Environment, sites: list[Site]) -> dict[str, Any]:
+    """Starts all servers in parallel, and returns their description for browser.mjs."""
     need('haproxy')
     providers.need_lemonldap()
     write_secrets(env)
@@ -107,41 +103,18 @@ def start_servers(env: Environment, sites: list[Site]) -> None:
         ways = {site.name: threads.submit(site.start, env, other_origin) for site in sites}
         portal = threads.submit(providers.start_lemonldap, env, portal_port, ldap_site.issuer,
                                 f'{ldap_site.url}/')
-        axe = next(name for name in PACKAGES if name.startswith('axe-core@'))
-        install_from_npm(env.directory, (*NPM_PACKAGES, axe))
         providers.start_oidc_provider(env, npm_site.provider_port, f'{npm_site.url}/')
         start_haproxy(env, sites, other_port, portal_port)
         portal.result()
-    providers.write(env, 'servers.json', json.dumps({
-        'ways': {name: way.result() for name, way in ways.items()}, 'otherOrigin': other_origin,
-        'password': openldap.PASSWORD, 'markup': providers.MARKUP,
-        'chromium': need('chromium-headless-shell'),
-        'axe': 'node_modules/axe-core/axe.min.js'}))
+    return {'ways': {name: way.result() for name, way in ways.items()}, 'otherOrigin': other_origin,
+            'password': openldap.PASSWORD, 'markup': providers.MARKUP}
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('--binary', default=BINARY, help='the ipam binary to test')
-    binary = copy_of_binary(parser.parse_args().binary)
-    env = Environment('openid', binary)
-    sites = [Site(Environment(name, binary), name) for name in ('oidc-provider', 'lemonldap')]
-    environments = [env, *(site.env for site in sites)]
-    try:
-        start_servers(env, sites)
-        for name in ('browser.mjs', 'steps.mjs', 'openid.mjs'):
-            shutil.copy(os.path.join(ROOT, 'tests/web', name), env.directory)
-        subprocess.run(['node', 'openid.mjs'], cwd=env.directory, check=True,
-                       timeout=BROWSER_SECONDS_MAX)
-        for one in environments:
-            one.check_sanitizers()
-    except Exception:
-        for one in environments:
-            one.print_logs(print)
-        raise
-    finally:
-        for one in environments:
-            one.end_processes()
-            one.remove()
+    with BrowserRun('openid', argument_parser(__doc__).parse_args()) as run:
+        run.install()
+        sites = [Site(run.add_environment(name), name) for name in ('oidc-provider', 'lemonldap')]
+        run.browse('openid.mjs', start_servers(run.env, sites), BROWSER_SECONDS_MAX)
 
 
 if __name__ == '__main__':

@@ -1,8 +1,7 @@
 // Runs the nodes of the current way behind TCP relays, which can cut one node off from the others.
-import {spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {connect, createServer} from 'node:net';
-import {api, until, way} from './browser.mjs';
+import {api, spawnNode, until, way} from './browser.mjs';
 
 const running = new Map();
 const links = new Set();
@@ -30,8 +29,8 @@ export function reconnect() {
 }
 
 export function start(id) {
-  const {command: [program, ...options], variables, raftPort} = way.nodes[id];
-  running.set(id, {child: spawn(program, options, {stdio: 'ignore', env: variables}),
+  const {raftPort} = way.nodes[id];
+  running.set(id, {child: spawnNode(way.nodes[id]),
     server: createServer((caller) => relay(id, caller)).listen(raftPort, '127.0.0.1')});
 }
 

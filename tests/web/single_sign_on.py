@@ -4,7 +4,6 @@
 oauth2-proxy comes from conda-forge, and the OpenID provider from npm. Only addresses and paths are
 changed in the example, and every server listens on loopback.
 """
-import argparse
 import json
 import os
 import re
@@ -14,21 +13,19 @@ import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from harness import Environment, check, free_port, wait_until  # noqa: E402
-from harness.programs import (BINARY, copy_of_binary, install_from_conda_forge,  # noqa: E402
-                              install_from_npm, need)
+from browser_run import BrowserRun, argument_parser  # noqa: E402
+from harness import check, free_port, wait_until  # noqa: E402
+from harness.programs import install_from_conda_forge, need  # noqa: E402
 from operations.balancers import adapted, private_nginx_folders  # noqa: E402
 
-# Version 9 of oidc-provider does not run on Node.js 18, which Debian 12 has.
-NPM_PACKAGES = ('oidc-provider@8.8.1', 'playwright-core@1.61.0')
 OAUTH2_PROXY = 'oauth2-proxy=7.15.1'
 BROWSER_SECONDS_MAX = 240
+LOOPBACK_ONLY = '--host-resolver-rules=MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'
 CLIENT_SECRET = 'known-to-the-provider-and-to-oauth2-proxy'
 
 
 def install(env):
     install_from_conda_forge(env.path('conda'), [OAUTH2_PROXY])
-    install_from_npm(env.directory, NPM_PACKAGES)
     env.variables['PATH'] = ':'.join([env.directory, env.path('conda/bin'),
                                       os.path.dirname(need('nginx')), env.variables['PATH']])
 
@@ -51,15 +48,14 @@ def start_provider(env, host):
     port = free_port()
     issuer = f'https://localhost:{port}'
     with open(env.path('settings.json'), 'w', encoding='utf-8') as file:
-        json.dump({'url': f'https://{host}', 'issuer': issuer, 'clientSecret': CLIENT_SECRET,
-                   'chromium': need('chromium-headless-shell')}, file)
-    for name in ('provider.mjs', 'flows.mjs'):
-        shutil.copy(os.path.join(ROOT, 'tests/web/single-sign-on', name), env.directory)
+        json.dump({'url': f'https://{host}', 'issuer': issuer, 'clientSecret': CLIENT_SECRET}, file)
+    shutil.copy(os.path.join(ROOT, 'tests/web/single-sign-on/provider.mjs'), env.directory)
     start(env, 'provider', 'node provider.mjs', port)
     return issuer
 
 
 def follow_readme(env):
+    """Starts the servers, and returns the URLs of the web UI and of the provider."""
     ipam, proxy, nginx = free_port(), free_port(), free_port()
     host = f'127.0.0.1:{nginx}'
     env.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
@@ -88,23 +84,15 @@ def follow_readme(env):
     env.ipam('network', 'add', '10.13.0.0/24')
     for command, port in zip(servers.splitlines(), (ipam, proxy, nginx), strict=True):
         start(env, command.split()[0], command, port)
+    return {'url': f'https://{host}', 'issuer': issuer}
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('--binary', default=BINARY, help='the ipam binary to test')
-    env = Environment('single-sign-on', copy_of_binary(parser.parse_args().binary))
-    try:
-        install(env)
-        follow_readme(env)
-        print(env.run(['node', 'flows.mjs'], seconds_max=BROWSER_SECONDS_MAX).stdout, end='')
-        env.check_sanitizers()
-    except Exception:
-        env.print_logs(print)
-        raise
-    finally:
-        env.end_processes()
-        env.remove()
+    with BrowserRun('single-sign-on', argument_parser(__doc__).parse_args()) as run:
+        run.install()
+        install(run.env)
+        servers = {'ways': {'proxy': follow_readme(run.env)}, 'chromiumArguments': [LOOPBACK_ONLY]}
+        run.browse('single-sign-on.mjs', servers, BROWSER_SECONDS_MAX)
 
 
 if __name__ == '__main__':

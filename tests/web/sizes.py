@@ -3,17 +3,13 @@
 
 It takes about ten minutes and 4 GB of memory. `sizes.py 100` uses a hundredth of the data.
 """
-import json
 import os
-import shutil
-import subprocess
 import sys
 
-import check
-import harness
-from cli.standalone import start_server
-from harness.programs import copy_of_binary, install_from_npm, need
-from performance import scale
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'e2e'))
+from browser_run import BrowserRun, argument_parser  # noqa: E402
+from cli.standalone import start_server  # noqa: E402
+from performance import scale  # noqa: E402
 
 RECORDS = 10_000_000
 NETWORKS = 1_000_000
@@ -30,11 +26,15 @@ def blocks(first_octet, count, length):
 
 
 def main():
-    part = int(sys.argv[1]) if len(sys.argv) > 1 else 1
+    parser = argument_parser(__doc__)
+    parser.add_argument('divisor', nargs='?', type=int, default=1,
+                        help='divide the amount of data by this number')
+    arguments = parser.parse_args()
+    part = arguments.divisor
     wide = WIDE_NETWORKS // part
-    env = harness.Environment('sizes', copy_of_binary())
-    try:
-        install_from_npm(env.directory, check.PACKAGES)
+    with BrowserRun('sizes', arguments) as run:
+        run.install()
+        env = run.env
         _, client = start_server(env)
         with open(env.path('prefixes'), 'w', encoding='ascii') as file:
             file.write(f'10.0.0.0/8\n{WIDE}\n13.0.0.0/8\n')
@@ -44,17 +44,10 @@ def main():
         client.close()  # The server has closed this idle connection.
         network = client.get('/networks?cidr=10.0.0.0/8').json()[0]['id']
         scale.fill(client.port, network, RECORDS // part)
-        for name in ('browser', 'flows', 'sizes'):
-            shutil.copy(os.path.join(check.ROOT, f'tests/web/{name}.mjs'), env.directory)
-        with open(env.path('servers.json'), 'w', encoding='utf-8') as file:
-            url = f'http://127.0.0.1:{client.port}'
-            json.dump({'ways': {'none': {'url': url, 'api': url}}, 'parts': {'sizes': 'none'},
-                       'chromium': need('chromium-headless-shell'),
-                       'sizes': {'records': RECORDS // part, 'wide': WIDE, 'networks': wide}}, file)
-        sys.exit(subprocess.run(['node', 'flows.mjs'], cwd=env.directory).returncode)
-    finally:
-        env.end_processes()
-        env.remove()
+        url = f'http://127.0.0.1:{client.port}'
+        run.browse('flows.mjs', {
+            'ways': {'none': {'url': url, 'api': url}}, 'parts': {'sizes': 'none'},
+            'sizes': {'records': RECORDS // part, 'wide': WIDE, 'networks': wide}})
 
 
 if __name__ == '__main__':

@@ -1,10 +1,13 @@
 """Provides the programs and privileges that tests need."""
 import atexit
+import fcntl
+import hashlib
 import os
 import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 from typing import Iterable
 
 from harness import ROOT, Skip, check, private_network
@@ -47,9 +50,26 @@ def install(command: list[str]) -> None:
     check(done.returncode == 0, f'{" ".join(command)} failed: {done.stderr[-2000:]}')
 
 
-def install_from_npm(folder: str, packages: Iterable[str]) -> None:
-    install([need('npm'), 'install', '--no-save', '--no-package-lock', '--no-audit', '--no-fund',
-             '--ignore-scripts', '--prefix', folder, *packages])
+def link_npm_packages(folder: str) -> None:
+    """Makes the packages of tests/npm available as node_modules in this folder.
+
+    Each version of the lock file is installed once, in its own folder, so that `npm ci` never
+    deletes packages that a running test uses.
+    """
+    files = {name: Path(ROOT, 'tests/npm', name).read_bytes()
+             for name in ('package.json', 'package-lock.json')}
+    cache = Path(ROOT, '.cache/npm', hashlib.sha256(b''.join(files.values())).hexdigest()[:12])
+    cache.mkdir(parents=True, exist_ok=True)
+    marker = cache / 'node_modules/.complete'  # An interrupted installation lacks this file.
+    with open(cache / 'lock', 'wb') as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not marker.exists():
+            for name, content in files.items():
+                (cache / name).write_bytes(content)
+            install([need('npm'), 'ci', '--no-audit', '--no-fund', '--ignore-scripts',
+                     '--prefix', str(cache.resolve())])
+            marker.touch()
+    Path(folder, 'node_modules').symlink_to(marker.parent)
 
 
 def install_from_conda_forge(folder: str, packages: Iterable[str]) -> None:

@@ -7,9 +7,8 @@ import shutil
 import string
 from typing import NamedTuple
 
-from check import PACKAGES
 from harness import ROOT, Environment
-from harness.programs import install_from_npm, need
+from harness.programs import link_npm_packages, need
 
 # A line has a URL below #/vrf/NAME, and may add a step of record.mjs with its text. Each `$word`
 # is a value of an example in installation.py.
@@ -90,12 +89,9 @@ def unvisited(visits: list[str]) -> set[str]:
     return {*screens, *tabs} - {re.findall(r'\w+', visit)[0] for visit in visits}
 
 
-def install_recorder(env: Environment, tools: str | None) -> None:
+def install_recorder(env: Environment) -> None:
     shutil.copy(os.path.join(os.path.dirname(__file__), 'record.mjs'), env.directory)
-    if tools:
-        os.symlink(os.path.abspath(os.path.join(tools, 'node_modules')), env.path('node_modules'))
-    else:
-        install_from_npm(env.directory, [name for name in PACKAGES if 'playwright' in name])
+    link_npm_packages(env.directory)
 
 
 def record(env: Environment, port: int, token: str, example: dict[str, str],

@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
-sys.path += [os.path.join(ROOT, folder) for folder in ('tests/e2e', 'tests', 'tests/web')]
+sys.path += [os.path.join(ROOT, folder) for folder in ('tests/e2e', 'tests')]
 from api.grants import Caller  # noqa: E402
 from api_coverage import row_of  # noqa: E402
 from cluster.own_revisions import netbox_routes  # noqa: E402
@@ -176,8 +176,6 @@ def parse_options() -> argparse.Namespace:
                         help='keep the generated plans in this folder, and reuse them')
     parser.add_argument('--data', metavar='DIR',
                         help="measure the screens on a copy of this stopped server's data")
-    parser.add_argument('--tools', metavar='DIR',
-                        help='use the node_modules in this folder instead of installing them')
     options = parser.parse_args()
     if not os.access(options.binary, os.X_OK):
         parser.error(f'{options.binary} is not a program')
@@ -196,7 +194,7 @@ def check_sites(options: argparse.Namespace) -> list[str]:
         else:
             provide_plan(env, options.networks // 100, options.plans)
         if options.part != 'routes':
-            install_recorder(env, options.tools)
+            install_recorder(env)
             server = Installation(env)
             failures += check_screens(server, options.only, seconds_max)
             server.stop()
