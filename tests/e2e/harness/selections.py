@@ -30,7 +30,16 @@ SHORT = (
     # The command line, import and export.
     'standalone_cli_without_a_server', 'standalone_cli_with_a_server',
     'standalone_server_keeps_all_when_killed', 'netbox_import_accounts_for_every_object',
-    'export_is_imported_again',
+    'export_is_imported_again', 'import_and_export_examples_print_what_they_show',
+    'workbook_errors_name_the_sheet_and_row',
+    # The address plan, its history and the files of the web UI.
+    'address_plan_examples_print_what_they_show', 'custom_field_examples_build_on_each_other',
+    'a_transaction_takes_vacated_addresses_last', 'field_definitions_have_history_undo_and_backups',
+    'terminal_shows_the_capacity_of_each_supply', 'page_is_served_to_browsers',
+    # DNS, DHCP, discovery and notifications.
+    'zone_files_as_documented', 'dhcp_guide_describes_a_network', 'dhcp_sync_explains_wrong_usage',
+    'dns_and_dhcp_have_their_own_status', 'observed_hosts_are_imported_listed_and_forgotten',
+    'notify_posts_signed_events_over_one_tls_connection',
     # Clients: libraries, and those of NetBox.
     'libraries_are_understood_or_told_why_not', 'libraries_find_their_conventions',
     'netbox_objects_and_their_rules', 'netbox_filters', 'netbox_tokens_and_their_vrfs',
