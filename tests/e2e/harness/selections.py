@@ -37,7 +37,8 @@ SHORT = (
     'a_transaction_takes_vacated_addresses_last', 'field_definitions_have_history_undo_and_backups',
     'terminal_shows_the_capacity_of_each_supply', 'page_is_served_to_browsers',
     # DNS, DHCP, discovery and notifications.
-    'zone_files_as_documented', 'dhcp_guide_describes_a_network', 'dhcp_sync_explains_wrong_usage',
+    'pool_names_of_zones_are_skipped', 'dhcp_guide_describes_a_network',
+    'dhcp_sync_explains_wrong_usage',
     'dns_and_dhcp_have_their_own_status', 'observed_hosts_are_imported_listed_and_forgotten',
     'notify_posts_signed_events_over_one_tls_connection',
     # Clients: libraries, and those of NetBox.
