@@ -284,7 +284,7 @@ def files_of_tree():
     except (OSError, subprocess.CalledProcessError):  # an unpacked archive
         found = []
         for folder, folders, names in os.walk(ROOT):
-            folders[:] = [f for f in folders if not f.startswith(('build', '.git'))]
+            folders[:] = [f for f in folders if not f.startswith(('build', '.git', '.cache'))]
             found += [os.path.relpath(os.path.join(folder, name), ROOT) for name in names]
         return sorted(found)
 
