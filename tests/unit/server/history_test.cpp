@@ -162,3 +162,32 @@ TEST_CASE("who holds an address is told of a past revision too") {
   CHECK(told_of(released) == "nobody after alloc-1");
   CHECK(told_of(again) == "alloc-3 after alloc-1");
 }
+
+TEST_CASE("a point-in-time read of an address returns the reservation that covered it") {
+  const TemporaryDirectory directory;
+  Node node(directory.path());
+  const auto write = [&](const std::string& target, const std::string& body) {
+    const http::Response response = node.perform(post(target, body));
+    REQUIRE(response.status < 300);
+    return *response.header("X-Ipam-Revision");
+  };
+  const auto summary = [&](const std::string& ip, const std::string& revision) {
+    const http::Response response = node.perform(get("addresses/" + ip + "?at=" + revision));
+    const json::value body = api_test::parsed(response);
+    std::string text(body.at("status").as_string());
+    if (const json::value& reservation = body.at("reservation"); !reservation.is_null())
+      text += " in " + std::string(reservation.at("id").as_string());
+    return response.header("Warning") ? text + " with a warning" : text;
+  };
+  const std::string empty = write("networks", R"({"cidr":"10.0.0.0/24"})");
+  const std::string path = "networks/net-1/reservations";
+  const std::string pool = write(path, R"({"start":"10.0.0.5","end":"10.0.0.9","tags":["dhcp"]})");
+  CHECK(summary("10.0.0.9", pool) == "reserved in res-1 with a warning");
+  const std::string deleted = write("revisions/" + pool + "/undo", "");
+  const std::string range = write(path, R"({"start":"10.0.0.9","end":"10.0.0.10"})");
+  CHECK(summary("10.0.0.9", empty) == "free");
+  CHECK(summary("10.0.0.9", pool) == "reserved in res-1 with a warning");
+  CHECK(summary("10.0.0.10", pool) == "free");
+  CHECK(summary("10.0.0.9", deleted) == "free");
+  CHECK(summary("10.0.0.9", range) == "reserved in res-2");
+}

@@ -9,8 +9,10 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/warnings.hpp"
 #include "api/filter/finding.hpp"
 #include "api/query/past_plan.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 
 namespace api {
 
@@ -195,6 +197,32 @@ Task<std::optional<ipam::TimeMs>> find_quarantine_end(
   co_return std::nullopt;
 }
 
+struct PastReservation {
+  std::optional<ipam::Reservation> found = {};
+  bool is_known = true;  // The history of reservations can begin later than the rest.
+};
+
+// Finds the reservation that covered an address. Memory has it unless it has changed since then, so
+// only the changed reservations are read from the history.
+Task<PastReservation> find_reservation_at(Steps& steps, ipam::Revision at, ipam::NetworkId network,
+                                          ipam::Address address) {
+  PastReservation past;
+  if (const ipam::Network* const current = steps.state().network(network)) {
+    const ipam::Reservation* const one = steps.state().reservation_of(address, current->vrf);
+    if (one != nullptr && one->network_id == network && one->revision <= at) past.found = *one;
+  }
+  ipam::AtQuery<ipam::Reservation> query{.at = at, .only_superseded = true};
+  while (!past.found && query.from < query.to) {
+    const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Reservation>>(query);
+    for (const ipam::Reservation& one : piece.objects)
+      if (one.network_id == network && one.first <= address && address <= one.last)
+        past.found = one;
+    past.is_known = past.found.has_value() || piece.oldest <= at;
+    query.from = piece.next;
+  }
+  co_return past;
+}
+
 Task<http::Response> read_address_at(Steps& steps, const WantedAddress& wanted, Moment moment) {
   const PointInTime when = co_await revision_at(steps, moment);
   const PlanAt plan = co_await plan_at(steps, when.revision);
@@ -208,18 +236,30 @@ Task<http::Response> read_address_at(Steps& steps, const WantedAddress& wanted, 
     return known.network && holder.network_id == known.network->id &&
            holder.status == ipam::AllocationStatus::allocated;
   });
+  PastReservation reservation;
+  if (known.network)
+    reservation =
+        co_await find_reservation_at(steps, when.revision, known.network->id, wanted.address);
+  known.reservation = reservation.found;
   if (active != holders.end()) {
     known.status = "allocated";
     known.allocation = *active;
   } else if (known.network) {
     const ipam::Network& network = *known.network;
-    if (known.status == "free" && network.gateway() == wanted.address) known.status = "reserved";
+    if (known.status == "free" && (known.reservation || network.gateway() == wanted.address))
+      known.status = "reserved";
     known.quarantine_ends_at =
         co_await find_quarantine_end(steps, when, network, holders, wanted.caller);
     if (known.quarantine_ends_at) known.status = "quarantined";
   }
   http::Response response = list_head(when.revision);
   response.body = address_json(wanted.address, known, holders, wanted.limit);
+  if (known.status == "free" && !reservation.is_known)
+    add_warnings(response, {"The address may have been reserved, because the history of "
+                            "reservations begins later."});
+  if (!known.allocation && known.reservation && ipam::is_dhcp_pool(*known.reservation))
+    add_warnings(response, {"The address was in a DHCP pool. Past leases are unknown, so check "
+                            "the log of the DHCP server."});
   co_return response;
 }
 
