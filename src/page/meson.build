@@ -25,6 +25,7 @@ page_files = files(
   '../../web/forms/controls.js',
   '../../web/forms/custom-inputs.js',
   '../../web/forms/dialogs.js',
+  '../../web/forms/error-text.js',
   '../../web/forms/fields.js',
   '../../web/forms/unsaved.js',
   '../../web/import/advice.js',

@@ -32,7 +32,7 @@ await flow("a tenant's list covers its VRFs, and a new network asks for one", as
   await listedIn(pane(page), networkIds);
   await press(pane(page), 'Add a network');
   await dialog(page).getByLabel('VRF').selectOption('west');
-  await submit(page, 'Create', {CIDR: '10.67.0.0/24'});
+  await submit(page, 'Create', {'CIDR or size': '10.67.0.0/24'});
   await heading(page, '10.67.0.0/24');
   checkEqual((await api('networks?cidr=10.67.0.0/24')).map(({vrf}) => vrf), ['west']);
 }, {hash: '#/vrf/east/tenants/Twins'});

@@ -44,7 +44,8 @@ await deleteFields();
 
 // These objects are older than all fields.
 const old = await api('networks', {cidr: '10.1.0.0/24'});
-const office = await api('networks', {cidr: '10.2.0.0/24', metadata: {site: 'Leeds'}});
+const office = await api('networks',
+    {cidr: '10.2.0.0/24', gateway: '10.2.0.254', metadata: {site: 'Leeds'}});
 await api('networks', {cidr: '10.3.0.0/16', metadata: {site: 'Leeds'}});
 await api(`networks/${old.id}/reservations`, {start: '10.1.0.200', end: '10.1.0.209'});
 await api('vlans', {vid: 7});
@@ -189,7 +190,7 @@ await flow('new networks, subnets and planned subnets get the values', async (pa
 
   await open(page, '10.3.1.0/24', 'n');
   await choose(page, 'Life cycle', 'plan');
-  await submit(page, 'Create', {CIDR: '10.3.2.0/24'});
+  await submit(page, 'Create', {'CIDR or size': '10.3.2.0/24'});
   for (const cidr of ['10.3.0.0/24', '10.3.1.0/24', '10.3.2.0/24'])
     checkEqual((await networkOf(cidr)).metadata,
         {constructor: 'ACME', site: 'Leeds', stage: 'plan'});
@@ -333,7 +334,7 @@ await flow('a key in use becomes an inherited field', async (page) => {
   await page.getByText('inherited', {exact: true}).waitFor();
   await goTo(page, 'addresses/10.20.0.0/24');
   await open(page, '10.20.0.0/24', 'a');
-  await submit(page, 'Allocate', {Hostname: 'proxy'});
+  await submit(page, 'Allocate', {Hostname: 'proxy', Address: '.2'});
   await panel(page).getByText('dmz (inherited)').waitFor();
   await page.locator('.search input').fill('inside');
   await page.getByRole('option', {name: 'Firewall zone: inside'}).waitFor();

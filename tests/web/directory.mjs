@@ -15,7 +15,8 @@ async function signIn(page, user, password = servers.password) {
   await passwordField(page).press('Enter');
 }
 
-for (const cidr of [office, lab]) await api('networks', {cidr});
+for (const cidr of [office, lab])
+  await api('networks', {cidr, gateway: cidr.replace('0/24', '254')});
 await api('grants', {group: servers.group, role: 'editor', within: office});
 
 await browse('a member of a nested group writes, and creates a personal token', async (page) => {

@@ -10,7 +10,7 @@ const counts = () => Promise.all(['networks', 'allocations', 'vlans', 'labels', 
 await flow('an empty address plan offers a network, an import and sample data', async (page) => {
   await heading(page, title);
   await checkAccessible(page, 'body');
-  for (const [button, label] of [['Add a network', 'CIDR'], ['Import a file', 'Rows']]) {
+  for (const [button, label] of [['Add a network', 'CIDR or size'], ['Import a file', 'Rows']]) {
     await press(page, button);
     await dialog(page).getByLabel(label, {exact: true}).waitFor();
     await page.keyboard.press('Escape');
@@ -33,10 +33,9 @@ await flow('one Undo removes the sample data, which can then be loaded again', a
 await flow('the main buttons lead to a block, a subnet with a gateway and a host', async (page) => {
   const pressMain = (hasText) => page.locator('main button.first', {hasText}).click();
   await pressMain('Add a network');
-  await submit(page, 'Create', {CIDR: '10.0.0.0/8'});
+  await submit(page, 'Create', {'CIDR or size': '10.0.0.0/8'});
   await pressMain('Add subnet');
-  await dialog(page).getByText('10.0.0.0/24').waitFor();
-  await dialog(page).getByLabel('Gateway').selectOption('first address');
+  await dialog(page).getByText('This creates 1 subnet: 10.0.0.0/24').waitFor();
   await submit(page, 'Create', {VLAN: '10'});
   const [block, subnet] = await api('networks');
   await pressMain('Allocate 10.0.0.2');

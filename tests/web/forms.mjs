@@ -171,12 +171,12 @@ await flow('every way of adding a subnet copies the site and the tenant', async 
 
   await page.evaluate((hash) => (location.hash = hash), at('10.60.0.0/16').hash);
   await open(page, '10.60.0.0/16', 'c');
-  await enter(dialog(page), {'Prefix length': '24', Description: 'carved'});
+  await enter(dialog(page), {'CIDR or size': '/24', Description: 'carved'});
   await dialog(page).getByText('This creates 1 subnet: 10.60.4.0/24').waitFor();
   await submit(page, 'Create');
 
   await open(page, '10.60.4.0/24', 'n');
-  await submit(page, 'Create', {Description: 'typed', CIDR: '10.60.5.0/24'});
+  await submit(page, 'Create', {Description: 'typed', 'CIDR or size': '10.60.5.0/24'});
   for (const [cidr, description] of
     [['10.60.0.0/24', 'planned'], ['10.60.4.0/24', 'carved'], ['10.60.5.0/24', 'typed']]) {
     const made = await networkOf(cidr);
@@ -184,7 +184,7 @@ await flow('every way of adding a subnet copies the site and the tenant', async 
   }
 
   await open(page, '10.60.5.0/24', 'n');
-  await submit(page, 'Create', {Site: 'Forms York', CIDR: '10.60.6.0/24'});
+  await submit(page, 'Create', {Site: 'Forms York', 'CIDR or size': '10.60.6.0/24'});
   checkEqual((await networkOf('10.60.6.0/24')).metadata, {...labels, site: 'Forms York'});
 }, at('10.60.0.0/16', '', 'plan'));
 
@@ -195,7 +195,7 @@ await flow("a network that is added to a VLAN gets the VLAN's tenant, or else it
     await page.evaluate((hash) => (location.hash = hash), at(id, '', 'vlans').hash);
     await heading(page, `VLAN ${vid} in ${labels.site}`);
     await press(page, 'Add network');
-    await submit(page, 'Create', {CIDR: `10.60.${vid}.0/24`});
+    await submit(page, 'Create', {'CIDR or size': `10.60.${vid}.0/24`});
     checkEqual(sorted((await networkOf(`10.60.${vid}.0/24`)).metadata),
         sorted({...labels, ...own, vlan: String(vid)}));
   }

@@ -1,7 +1,7 @@
 // Grants: the buttons follow the user's role in each network, and an admin manages the grants.
 import {api, flow, heading, live, row, servers, signInBy, until} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, offers, pane, pick, press, submit,
-  visit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, concealed, offers, pane, pick, press,
+  submit, visit} from './steps.mjs';
 
 await signInBy('token');
 const markup = '<img src=x>';
@@ -81,7 +81,7 @@ await flow('an allocator can use the buttons only in covered networks', async (p
   checkEqual(await dialog(page).count(), 0);
 
   await goTo(page, `${hashOf(covered)}?sel=10.57.1.254`);
-  await sheet(page).getByText('This requires the role editor').waitFor();
+  await lacks(sheet(page), 'Allocate this address', 'editor');
   await press(sheet(page), 'Close');
   for (const name of ['Reserve', 'Edit']) await lacks(page, name, 'editor');
   for (const name of ['Add subnet', 'Delete']) await menuLacks(page, name, 'editor');
@@ -138,7 +138,7 @@ await flow('an allocator cannot change the allocations that need an editor', asy
 await flow('the buttons of an editor with a scope follow a grant that comes and goes',
     async (page) => {
   await signInWith(page, {name: 'leeds', role: 'viewer', groups: ['leeds']});
-  await lacks(page, 'Add a network', 'editor');
+  await concealed(page, 'Add a network');
   const {id} = await api('grants', {group: 'leeds', role: 'editor', site});
   for (const name of ['Add a network', 'Reserve', 'Edit']) await enabled(page, name);
   await offers(page, 'Add subnet');
@@ -150,7 +150,7 @@ await flow('the buttons of an editor with a scope follow a grant that comes and 
   await goTo(page, hashOf(covered));
   await enabled(page, 'Reserve');
   await api(`grants/${id}`, undefined, 'DELETE');
-  for (const name of ['Add a network', 'Reserve']) await lacks(page, name, 'editor');
+  for (const name of ['Add a network', 'Reserve']) await concealed(page, name);
 }, {hash: hashOf(covered), ...signedOut});
 
 await flow('a token keeps its own role in its VRF if a grant lets it read more', async (page) => {

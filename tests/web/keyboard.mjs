@@ -20,6 +20,7 @@ await flow('a and Enter allocate the next free address', async (page) => {
   await heading(page, '10.0.0.0/24');
   await openDialog(page, 'a');
   await page.keyboard.press('Enter');
+  await page.getByRole('button', {name: 'Allocate anyway'}).press('Enter'); // There is no gateway.
   await heading(page, '10.0.0.1');
   check((await api('allocations'))[0].ip === '10.0.0.1', 'it was not allocated');
 }, {hash: '#/vrf/default/net/10.0.0.0/24'});

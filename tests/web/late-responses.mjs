@@ -3,7 +3,7 @@ import {api, check, flow, heading, until} from './browser.mjs';
 import {dialog, pane, submit, visit} from './steps.mjs';
 
 const cidr = '10.193.0.0/24';
-await api('networks', {cidr});
+await api('networks', {cidr, gateway: cidr.replace('0/24', '254')});
 const host = await api('allocations', {cidr});
 const options = {hash: `#/vrf/default/net/${cidr}`, isAlone: true};
 

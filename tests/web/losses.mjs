@@ -6,7 +6,7 @@ const {nodes} = way;
 const restarted = [];
 const restart = (node) => restarted.push(spawnNode(node));
 const leader = async () => nodes[(await api('cluster/status')).leader_id];
-await api('networks', {cidr: '10.12.0.0/24'});
+await api('networks', {cidr: '10.12.0.0/24', gateway: '10.12.0.254'});
 
 const allocate = async (page, ip, name, beforeSending = () => {}) => {
   await page.getByRole('button', {name: `Allocate ${ip}`}).click();

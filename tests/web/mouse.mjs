@@ -7,6 +7,7 @@ await api('networks', {cidr: '10.2.0.0/16', description: 'Berlin', metadata: {si
 for (let i = 0; i < 5; ++i)
   await api('networks', {cidr: `10.2.${i}.0/24`, description: `Floor ${i}`});
 const [floor] = await api('networks?cidr=10.2.1.0/24');
+await api(`networks/${floor.id}`, {gateway: '10.2.1.254'}, 'PATCH');
 const allocated = async (ip) => (await api(`addresses/${ip}`)).allocation;
 
 await flow('two clicks for the next free address', async (page) => {
@@ -16,12 +17,13 @@ await flow('two clicks for the next free address', async (page) => {
   check(await allocated('10.2.1.1'), 'it was not allocated');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
-await flow('two clicks for a certain one, on the map', async (page) => {
+await flow('three clicks for a certain one, on the map', async (page) => {
   await page.locator('.row-labels').getByText('.224').waitFor();
   const canvas = page.locator('canvas');
   const {width, height} = await boxOf(canvas);
   await canvas.click({position: {x: width * 17.5 / 32, y: height * 2.5 / 8}});
   await page.getByRole('button', {name: 'Allocate this address'}).click();
+  await press(dialog(page), 'Allocate');
   await page.getByRole('complementary').getByText('allocated', {exact: true}).waitFor();
   check(await allocated('10.2.1.81'), 'it was not allocated');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});

@@ -44,7 +44,8 @@ async function checkNoMarkup(page) {
 for (const provider of ['lemonldap', 'oidc-provider']) {
   console.log(`${provider}:`);
   await signInBy(provider);
-  for (const cidr of [office, lab]) await api('networks', {cidr});
+  for (const cidr of [office, lab])
+    await api('networks', {cidr, gateway: cidr.replace('0/24', '254')});
   await api('grants', {group: 'netops', role: 'editor'});
 
   await browse('two tabs sign in at once, and each returns to its link', async (first) => {
@@ -248,11 +249,11 @@ await browse('a person creates and revokes personal tokens', async (page) => {
 for (const [name, ip, isDialog, endSession] of [
   ['a dialog outlives a revoked session', '10.13.0.2', true,
     () => api('people/tokens?user=alice', undefined, 'DELETE')],
-  ['the address panel outlives an expired cookie', '10.13.0.9', false,
+  ['a dialog of the address panel outlives an expired cookie', '10.13.0.9', false,
     (page) => page.context().clearCookies({name: '__Host-ipam-session'})]])
   await browse(`${name}, because sign-in opens in a new tab`, async (page) => {
     await signIn(page, 'alice');
-    if (isDialog) await press(page, `Allocate ${ip}`);
+    await press(page, `Allocate ${isDialog ? ip : 'this address'}`);
     const form = page.locator('form.edit');
     const hostname = isDialog ? 'typed-in-dialog' : 'typed-in-panel';
     await enter(form, {Hostname: hostname});

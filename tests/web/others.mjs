@@ -2,7 +2,8 @@
 import {api, check, flow, heading, live, newPage, row, servers, until, url} from './browser.mjs';
 import {answer, dialog, openMore, press} from './steps.mjs';
 
-const {id} = await api('networks', {cidr: '10.5.0.0/24', description: 'Shared'});
+const {id} = await api('networks',
+    {cidr: '10.5.0.0/24', gateway: '10.5.0.254', description: 'Shared'});
 const hash = '#/vrf/default/net/10.5.0.0/24';
 
 await flow('two pages show each other what is done', async (page, noise) => {
@@ -70,7 +71,7 @@ await flow('who has an address that is wanted is named, with a link', async (pag
   await page.getByRole('textbox', {name: 'Address', exact: true}).fill('10.5.0.1');
   await page.keyboard.press('Enter');
   await page.getByRole('alert').getByText('(mine, them)').waitFor();
-  await page.getByRole('alert').getByRole('link', {name: /^alloc-/}).click();
+  await page.getByRole('alert').getByRole('link', {name: '10.5.0.1', exact: true}).click();
   await answer(page, 'Discard');
   await heading(page, '10.5.0.1');
   await page.getByRole('complementary').getByText('mine').waitFor();

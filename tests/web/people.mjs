@@ -1,11 +1,11 @@
 // Tests user identity and roles on servers that require authentication.
 import {api, check, flow, heading, live, row, servers, signInBy, way} from './browser.mjs';
-import {checkEqual, dialog, offers, pick, press, visit} from './steps.mjs';
+import {checkEqual, dialog, concealed, pick, press, visit} from './steps.mjs';
 
 const hash = '#/vrf/default/net/10.13.0.0/24';
 await signInBy('token');
 const {token, viewer} = way;
-await api('networks', {cidr: '10.13.0.0/24'});
+await api('networks', {cidr: '10.13.0.0/24', gateway: '10.13.0.254'});
 
 await flow('task: sign in as a viewer', async (page) => {
   await heading(page, 'Sign in to ipam');
@@ -14,14 +14,16 @@ await flow('task: sign in as a viewer', async (page) => {
   await page.getByRole('alert').getByText('This token is not valid.').waitFor();
   await page.getByLabel('Token').fill(viewer);
   await page.keyboard.press('Enter');
-  await page.getByRole('button', {name: 'Add a network', disabled: true}).waitFor();
+  await concealed(page, 'Add a network');
   await row(page, '10.13.0.0/24').click();
-  for (const name of [/^Allocate/, 'Edit', 'Reserve'])
-    await page.getByRole('button', {name, disabled: true}).first().waitFor();
-  await offers(page, 'Delete', {disabled: true});
+  for (const name of [/^Allocate/, 'Edit', 'Reserve']) await concealed(page, name);
+  await press(page, 'More actions');
+  await page.getByRole('menuitem', {name: 'Copy CIDR'}).waitFor();
+  checkEqual(await page.getByRole('menuitem', {name: 'Delete'}).count(), 0);
+  await page.keyboard.press('Escape');
   await page.keyboard.press('a');
   await page.getByRole('link', {name: 'History'}).click();
-  await page.getByRole('button', {name: 'Undo', disabled: true}).waitFor();
+  await concealed(page, 'Undo');
   check(await page.getByRole('dialog').count() === 0, 'a shortcut has opened a form');
   checkEqual(await api('allocations?network_id=10.13.0.0/24'), []);
   await page.getByRole('banner').getByText('viewer', {exact: true}).waitFor();

@@ -121,9 +121,10 @@ const gatewayOf = async ({id}) => (await api(`networks/${id}`)).gateway;
 
 await flow('an allocation and a move offer to record the gateway first', async (page) => {
   await press(pane(page), 'Allocate 10.62.1.1');
+  await enter(dialog(page), {Hostname: 'first'});
+  await press(dialog(page), 'Allocate');
   await dialog(page).getByText('This subnet has no gateway').waitFor();
   await checkAccessible(page, 'dialog');
-  await enter(dialog(page), {Hostname: 'first'});
   await record(page, '10.62.1.1');
   await submit(page, 'Allocate 10.62.1.2');
   await press(page.getByRole('complementary'), 'Move');
@@ -146,6 +147,7 @@ await flow('pasted hosts get a new preview after the gateway is recorded', async
 
 await flow('the offer replaces no gateway, and spares links and pools', async (page) => {
   await press(pane(page), 'Allocate 10.62.4.1');
+  await press(dialog(page), 'Allocate');
   const notice = dialog(page).getByText('This subnet has no gateway');
   await notice.waitFor();
   await api(`networks/${raced.id}`, {gateway: '10.62.4.254'}, 'PATCH');

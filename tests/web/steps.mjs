@@ -24,6 +24,13 @@ export async function offers(scope, name, {disabled = false, title = ''} = {}) {
   await page.keyboard.press('Escape');
 }
 
+/** Waits until a button has been drawn, but is hidden because the user is a viewer. */
+export async function concealed(page, name) {
+  await page.getByRole('button', {name, disabled: true, includeHidden: true}).first()
+      .waitFor({state: 'attached'});
+  await untilEqual(() => page.getByRole('button', {name}).count(), 0);
+}
+
 /** Exports a table in a format, and returns the bytes of the file. */
 export async function exported(table, format) {
   const [file] =

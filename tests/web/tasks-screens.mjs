@@ -13,7 +13,8 @@ const markup = '<img src=x onerror=document.title="evil">';
 await flow('task: first look at an empty server', async (page) => {
   await heading(page, 'Start your address plan');
   await press(pane(page), 'Add a network');
-  await submit(page, 'Create', {CIDR: '10.100.0.0/16', Site: 'Paris', Tenant: 'Initech'});
+  await submit(page, 'Create',
+      {'CIDR or size': '10.100.0.0/16', Site: 'Paris', Tenant: 'Initech'});
   checkEqual((await api('networks')).map(({cidr, metadata}) => [cidr, metadata]),
       [['10.100.0.0/16', {site: 'Paris', tenant: 'Initech'}]]);
 });
@@ -22,7 +23,9 @@ await api('networks', {cidr: users, description: 'Users', vlan: 20, metadata: {s
 
 await flow('task: allocate the next free address', async (page) => {
   await allocate(page);
-  await submit(page, 'Allocate', {Hostname: 'pc-1'});
+  await enter(dialog(page), {Hostname: 'pc-1'});
+  await press(dialog(page), 'Allocate');
+  await submit(page, 'Allocate anyway'); // The subnet has no gateway.
   checkEqual((await holder('10.100.20.1')).hostname, 'pc-1');
 }, at(users));
 
@@ -100,8 +103,9 @@ await flow('task: reserve a DHCP range', async (page) => {
 }, at(users));
 
 await flow('task: record a host inside a reserved range', async (page) => {
-  await enter(sheet(page), {Hostname: 'printer'});
   await press(page, 'Allocate this address');
+  await enter(dialog(page), {Hostname: 'printer'});
+  await press(dialog(page), 'Allocate');
   const text = await page.getByRole('alert').filter({hasText: 'is reserved'}).textContent();
   check(!text.includes('force'), text);
   await press(page, 'Allocate anyway');
@@ -113,8 +117,7 @@ await flow('task: carve four /26s', async (page) => {
   await press(pane(page), 'Add subnet');
   await dialog(page).getByLabel('VLAN', {exact: true}).focus();
   await page.locator('datalist option[value="20"]').waitFor({state: 'attached'});
-  await dialog(page).getByLabel('Gateway').selectOption('first address');
-  await submit(page, 'Create', {'Prefix length': '26', 'Number of subnets': '4', Role: 'lab'});
+  await submit(page, 'Create', {'CIDR or size': '/26', 'Number of subnets': '4', Role: 'lab'});
   checkEqual((await api('networks?role=lab&site=Paris')).map(({gateway}) => gateway),
       [1, 65, 129, 193].map((last) => `10.100.0.${last}`));
 }, at('10.100.0.0/16'));
@@ -173,8 +176,8 @@ const assign = (tenant) =>
 await api(`networks/${(await assign('Hooli')).id}`, undefined, 'DELETE');
 const reassigned = await assign('Initech');
 await flow('task: see who had the prefix of an address', async (page) => {
-  for (const [term, value] of [['tenant', 'Initech'], ['description', 'Initech uplink']])
-    await sheet(page).locator(`dt:text-is("Network ${term}") + dd`).getByText(value).waitFor();
+  await sheet(page).locator('dt:text-is("Network tenant") + dd').getByText('Initech').waitFor();
+  await pane(page).locator('.subtitle').getByText('Initech uplink').waitFor();
   await sheet(page).getByText('deleted 10.109.0.8/29').waitFor();
   checkEqual(await sheet(page).getByText('Hooli · Hooli uplink').count(), 2);
   await page.getByRole('link', {name: 'Show all changes'}).click();
@@ -205,7 +208,7 @@ await flow('task: see what changed in a subnet', async (page) => {
 
 await flow('a second network in a VLAN needs confirmation, and Ctrl+Z undoes it', async (page) => {
   await press(pane(page), 'Add a network');
-  await enter(dialog(page), {CIDR: '10.100.21.0/24', Site: 'Paris', VLAN: '20'});
+  await enter(dialog(page), {'CIDR or size': '10.100.21.0/24', Site: 'Paris', VLAN: '20'});
   await press(dialog(page), 'Create');
   await page.getByRole('alert').getByText(`already has the network ${users}`).waitFor();
   await submit(page, 'Create anyway');
@@ -243,7 +246,7 @@ await flow('task: get the next free VLAN ID', async (page) => {
   await submit(page, 'Create', {Name: 'guests'});
   await heading(page, 'VLAN 101 in Lyon');
   await press(page, 'Add network');
-  await submit(page, 'Create', {CIDR: '10.102.0.0/24'});
+  await submit(page, 'Create', {'CIDR or size': '10.102.0.0/24'});
   await page.getByRole('region', {name: 'Selected VLAN'}).getByText('10.102.0.0/24').waitFor();
   const [{vid, networks}] = await api('vlans?site=Lyon&name=guests');
   checkEqual([vid, networks[0].cidr], [101, '10.102.0.0/24']);

@@ -169,7 +169,7 @@ await flow('the rows that match a filter are selected and released by keyboard',
 
 await flow('task: carve /64s from a /48', async (page) => {
   await page.locator('.page-head .first').getByText('Add subnet').click();
-  await page.getByLabel('Prefix length').fill('64');
+  await page.getByLabel('CIDR or size').fill('64');
   await page.getByLabel('Number of subnets').fill('8');
   await page.getByRole('dialog').getByRole('button', {name: 'Create', exact: true}).click();
   await page.locator('.facts').getByText('8 of 65,536 /64s').waitFor();

@@ -4,7 +4,7 @@ import {boxOf, checkAccessible, checkEqual, enter, press} from './steps.mjs';
 
 const cidr = '10.72.0.0/24';
 const options = {hash: `#/vrf/default/net/${cidr}`, storageState: {cookies: [], origins: []}};
-await api('networks', {cidr});
+await api('networks', {cidr, gateway: cidr.replace('0/24', '254')});
 
 const signInPage = (page) => page.getByRole('dialog', {name: 'Sign in'});
 const checkUser = (page, name) => page.getByRole('banner').getByText(name, {exact: true}).waitFor();

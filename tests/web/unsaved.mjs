@@ -45,7 +45,7 @@ await flow('a dialog asks before it discards entries, but only if there are any'
   await press(pane(page), 'Allocate');
   await enter(dialog(page), {Description: 'typed', Address: '.1'});
   await press(dialog(page), 'Allocate');
-  const followLink = () => dialog(page).getByRole('link', {name: /^alloc-/}).click();
+  const followLink = () => dialog(page).getByRole('link', {name: '10.74.0.1'}).click();
   await dialog(page).getByText('is in use').waitFor();
   for (const state of ['visible', 'detached', 'visible', 'detached']) {
     await page.keyboard.press('Escape');

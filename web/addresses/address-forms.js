@@ -5,7 +5,7 @@ import {requiredBuiltIns} from '../core/custom-fields.js';
 import {hostName, localTime, make, networkName} from '../core/elements.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
-const [{Objection, ask, form}, {gatewayOffer}] =
+const [{Objection, ask, form}, {checkGateway}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/gateway-offer')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
@@ -61,8 +61,7 @@ export async function explain(error, hasAddress, place = '') {
   if (!(error instanceof Refusal)) throw error;
   const message = `${place}${error.message}`;
   const {can_force: canForce, holder: id} = error.problem;
-  if (canForce && hasAddress)
-    throw new Objection('force', `${message.replace(/ by res-\d+/, '')}.`);
+  if (canForce && hasAddress) throw new Objection('force', `${message}.`);
   if (error.reason === 'HOSTNAME_IN_USE') throw new Objection('hostname', `${message}.`);
   const holder = id?.startsWith('alloc-') ? await readOptional(`allocations/${id}`) : {};
   const names = [hostName(holder), holder.description, holder.owner].filter(Boolean).join(', ');
@@ -143,15 +142,26 @@ const newFields = (address, ...own) => withMetadata([
   ...furtherFields({name: 'ttl', label: 'Lease duration',
     hint: 'Example: 8 h or 7 d'}, ...own, nameField)], 'allocation');
 
-/** @type {(networkId: string, values: Values, once: Once) => Promise<Api.Allocation>} */
-async function makeAllocation(networkId, {hostname, ...values}, once) {
+/**
+ * @param {Api.Network} network
+ * @param {Values} values
+ * @param {Once} once
+ * @param {import('./gateway-offer.js').Recorded} recorded
+ * @returns {Promise<Api.Allocation>}
+ */
+async function makeAllocation(network, {hostname, ...values}, once, recorded) {
   // If the user entered a display name, send the hostname unchanged, so that the server rejects an
   // invalid one. Otherwise, hostOf() stores an invalid hostname as the display name.
   const body = bodyOf({...values, ...(values.name ? {hostname} : hostOf(hostname)),
-    network_id: networkId}, 'allocation');
-  await checkMac({mac: body.mac, network_id: networkId}, once);
-  return (await write('POST', 'allocations', {...body, ...overridesOf(body, once.accepted)}, once)
-      .catch((error) => explain(error, 'ip' in body))).data;
+    network_id: network.id}, 'allocation');
+  Object.assign(body, overridesOf(body, once.accepted));
+  await checkMac({mac: body.mac, network_id: network.id}, once);
+  try {
+    await checkGateway(network, body, once, recorded);
+    return (await write('POST', 'allocations', body, once)).data;
+  } catch (error) {
+    return explain(error, 'ip' in body);
+  }
 }
 
 const allocated = (/** @type {Api.Allocation} */ one) =>
@@ -172,15 +182,20 @@ export function proposedRange(ip, count = 1) {
  * Opens the dialog that allocates an address.
  * @param {Api.Network} network
  * @param {string} ip empty for the next free address
+ * @param {Api.Observation | null} [seen] at `ip`, which supplies the MAC address and hostname
  */
-export function allocate(network, ip) {
+export function allocate(network, ip, seen) {
   let proposed = ip ? '' : nextAddressOf(network);
+  const recorded = (/** @type {Api.Network} */ changed) => {
+    [network, ip, proposed] = [changed, '', nextAddressOf(changed)];
+  };
   const act = async (/** @type {Values} */ {ip: typed, ...values}, /** @type {Once} */ once) => {
-    if (!typed || typed !== proposed)
-      return makeAllocation(network.id, {...values, ...addressChoice(typed, network.cidr)}, once);
+    const allocateAt = (/** @type {Values} */ choice) =>
+      makeAllocation(network, {...values, ...choice}, once, recorded);
+    if (!typed || typed !== proposed) return allocateAt(addressChoice(typed, network.cidr));
     const count = Number(values.count || 1);
     try {
-      return await makeAllocation(network.id, {...values, ...proposedRange(typed, count)}, once);
+      return await allocateAt(proposedRange(typed, count));
     } catch (error) {
       if (!(error instanceof Refusal) || error.reason !== 'NETWORK_FULL') throw error;
       if (count > 1) {
@@ -194,19 +209,14 @@ export function allocate(network, ip) {
       throw error;
     }
   };
-  const preview = (/** @type {Values} */ values) => {
-    const next = network.strategy === 'sticky' ? network.stats?.first_available :
-      proposed || nextAddressOf(network);
-    return gatewayOffer(network, [values.ip || next], (changed) => {
-      [network, ip, proposed] = [changed, '', nextAddressOf(changed)];
-    });
-  };
+  const derive = async () => ({ip: ip || proposed,
+    ...(seen && {mac: (ip && seen.mac) ?? '', hostname: (ip && seen.hostname) ?? ''})});
   return ask('Allocate an address', 'Allocate', newFields([{name: 'ip', label: 'Address',
     isMono: true, value: ip || proposed, hint: (values) => (proposed && values.ip === proposed ?
       'This is the next free address.' : 'Leave empty for the next free address.')}],
   {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'}),
-  act, {said: allocated, subtitle: networkLine(network), derive: async () => ({ip: ip || proposed}),
-    preview, object: (values) => (!values.count && parseAddress(values.ip) ? values.ip : '')});
+  act, {said: allocated, subtitle: networkLine(network), derive,
+    object: (values) => (!values.count && parseAddress(values.ip) ? values.ip : '')});
 }
 
 /**
@@ -216,26 +226,11 @@ export function allocate(network, ip) {
  */
 export const allocateFrom = (network, {id, start, end, reason, tags}) =>
   ask('Allocate a reserved address', 'Allocate', newFields([]),
-      (values, once) => makeAllocation(network.id, {...values, reservation_id: id}, once),
+      (values, once) => makeAllocation(network, {...values, reservation_id: id}, once,
+          (changed) => (network = changed)),
       {said: allocated, subtitle: networkLine({cidr: rangeText(start, end), description: reason}),
         text: `The host gets the next free address of this reservation.${tags.includes(poolTag) ?
           ' It is a DHCP pool, so check that the DHCP server has not leased that address.' : ''}`});
-
-/**
- * Returns the form that the address panel shows for an unallocated address.
- * @param {string} networkId
- * @param {string} ip
- * @param {Api.Observation | null} seen supplies the initial MAC address and hostname
- * @param {(result: Api.Allocation | null) => void} done
- */
-export const newAllocationForm = (networkId, ip, seen, done) =>
-  form({button: 'Allocate this address', done, said: allocated,
-    fields: newFields([]).map((field) =>
-      ({...field, value: {mac: seen?.mac, hostname: seen?.hostname}[field.name] ?? field.value})),
-    act: (values, once) => makeAllocation(networkId, {...values, ip}, once).catch((error) => {
-      if (error instanceof Objection) error.button = 'Allocate anyway';
-      throw error;
-    })});
 
 /**
  * Returns the form that edits an allocation.
@@ -260,10 +255,17 @@ export function allocationForm(version, done) {
 
 /** @param {Api.Allocation} allocation */
 export function release(allocation) {
-  const {id, ip, end_ip: end, description, owner} = allocation;
+  const {id, ip, end_ip: end, description, owner, revision} = allocation;
   const holder = hostName(allocation) || description || owner;
-  return ask(`Release ${ip}`, 'Release', [],
-      (_, once) => write('POST', `allocations/${id}/release`, undefined, once),
+  const refused = (/** @type {unknown} */ error) => {
+    if (error instanceof Refusal && error.status === 412)
+      error.message = 'Nothing was released, because someone else has changed this allocation. ' +
+        'Close this dialog and check who has the address now.';
+    throw error;
+  };
+  const act = (/** @type {Values} */ _, /** @type {Once} */ once) => write('POST',
+      `allocations/${id}/release`, undefined, {...once, etag: `"${revision}"`}).catch(refused);
+  return ask(`Release ${ip}`, 'Release', [], act,
       {text: `Release ${end ? rangeText(ip, end) : 'this address'}` +
         `${holder ? ` from ${holder}` : ''}?`, isDanger: true,
         said: () => `Released ${rangeText(ip, end)}.`});

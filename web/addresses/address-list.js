@@ -5,7 +5,7 @@ import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRan
   from '../core/addresses.js';
 import {isPast, read, readNext, screenOf} from '../core/api.js';
 import {inheritedFields} from '../core/custom-fields.js';
-import {hostName, localTime, make, timeLeft} from '../core/elements.js';
+import {hostName, localTime, make, timeLeft, reservationName} from '../core/elements.js';
 import {countStates, nameOfState} from '../map/map.js';
 import {prefixOfNetwork} from '../networks/network-columns.js';
 import {go, place} from '../core/place.js';
@@ -111,7 +111,8 @@ export async function readReserved(network) {
   /** @type {Api.Reservation[]} */
   const reservations = hasReservations ? (await read(`networks/${id}/reservations`)).data : [];
   return [...(gateway ? [{start: gateway, end: gateway, text: 'Gateway'}] : []),
-    ...reservations.map((one) => ({...one, text: `Reserved${one.reason && `: ${one.reason}`}`}))]
+    ...reservations.map((one) =>
+      ({...one, text: ['Reserved', reservationName(one)].filter(Boolean).join(': ')}))]
       .map(({start, end, text}) => ({first: valueOf(start), last: valueOf(end), text}))
       .sort((a, b) => Number(a.first - b.first));
 }

@@ -89,7 +89,7 @@ export async function moveHosts(hosts, given) {
     const table = previewTable('Hosts that will move', ['Host', 'Address', 'New address'],
         rows.map(({name, title, new_ip: ip}) =>
           [name, make('span', {class: 'mono'}, title), ip && make('b', {class: 'mono'}, `→ ${ip}`)]));
-    return make('div', {}, table, offer, ...warningLines(warnings));
+    return make('div', {}, offer, table, ...warningLines(warnings));
   };
 
   return ask(`Move ${what}`, 'Move', [

@@ -156,8 +156,10 @@ export class Related {
     if (!this.key.startsWith(JSON.stringify([vrf, ip]).slice(0, -1))) fill(this.element);
     if (key !== this.key || Date.now() > this.readAt + keptMs) {
       [this.key, this.readAt] = [key, Date.now()];
+      // The changes of enclosing networks would displace those of a host.
+      const enclosing = allocation ? undefined : 'true';
       this.reading = Promise.all([readOthers(host), isPast() ? [] : listOf(
-          read('history', {ip, vrf, enclosing: 'true', objects: 'true', limit: changesMax})),
+          read('history', {ip, vrf, enclosing, objects: 'true', limit: changesMax})),
       network ? readNameServers(network) : '']);
     }
     this.redraw = () => this.draw(vrf, data, host);

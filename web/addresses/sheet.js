@@ -3,7 +3,8 @@
 import {isPast, missingRole, permissionIn, read, screenOf} from '../core/api.js';
 import {customField, customFields, fieldEntries, fieldLabel, inheritedFields, isInvalid, labelOf,
   metadataValue, valueText} from '../core/custom-fields.js';
-import {copy, fill, hostName, localTime, make, tagList, timeLeft} from '../core/elements.js';
+import {copy, fill, hostName, localTime, make, reservationName, tagList, timeLeft}
+  from '../core/elements.js';
 import {go, place} from '../core/place.js';
 import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tenantLink,
   withLinks} from '../core/widgets.js';
@@ -40,7 +41,8 @@ function importedStatus(allocation) {
 const networkEntries = (network) => [
   ['Network', network && network.cidr !== place().cidr && networkLink(network)],
   ['Network tenant', tenantLink(network?.metadata?.tenant)],
-  ['Network description', network?.description && withLinks(network.description)]];
+  ['Network description',
+    network?.description && network.cidr !== place().cidr && withLinks(network.description)]];
 
 export class Sheet {
   /**
@@ -113,9 +115,7 @@ export class Sheet {
     void this.related.show(vrf, data);
     // Open the panel only after it is filled, so that the page is not laid out twice.
     this.setOpen(true);
-    // The focus must not land in the form, because that would stop the live updates of the panel.
-    const control = controls()[focused];
-    (isNew || control?.closest('form') ? this.element : control)?.focus();
+    (isNew ? this.element : controls()[focused])?.focus();
   }
 
   /** @param {boolean} isOpen */
@@ -128,7 +128,8 @@ export class Sheet {
   head({ip, status, allocation, network}, note) {
     const {close} = this.actions;
     const back = iconButton('left', 'Back', close, 'plain phone');
-    const copyButton = iconButton('copy', 'Copy', () => copy(ip), allocation ? 'do' : 'plain');
+    const hasActions = allocation && !isPast() && !missingRole('allocator');
+    const copyButton = iconButton('copy', 'Copy', () => copy(ip), hasActions ? 'do' : 'plain');
     copyButton.title = 'Copy the address (shortcut: y)';
     const {needs} = this;
     const imported = importedStatus(allocation)?.value;
@@ -137,13 +138,13 @@ export class Sheet {
             imported ? make('span', {class: 'tag cut', title: `Allocated: ${imported}`}, imported) :
               make('span', {class: 'tag status'}, status),
             make('span', {class: 'push'}),
-            !allocation && copyButton, iconButton('close', 'Close', close, 'plain desktop')),
+            !hasActions && copyButton, iconButton('close', 'Close', close, 'plain desktop')),
         allocation && hostName(allocation) !== '' && make('p', {}, hostName(allocation)),
-        allocation && make('div', {class: 'line sheet-actions'},
+        hasActions && make('div', {class: 'line sheet-actions'},
             actionButton({text: 'Edit', needs, key: 'e', act: () => this.edit()}),
             !allocation.end_ip && network &&
               actionButton({text: 'Move', needs, act: () => this.move(allocation, network)}),
-            copyButton, !isPast() && menuButton([allocation.expires_at ?
+            copyButton, menuButton([allocation.expires_at ?
               {text: 'Renew', needs, act: () => this.after(forms.renew(allocation))} : null,
             {text: 'Release', needs, isDanger: true, act: this.release}])),
         needs === 'editor' && make('p', {class: 'quiet small'},
@@ -165,7 +166,7 @@ export class Sheet {
       ['MAC address', mono(mac)], entry('Description', allocation.description),
       ...forms.attributes.map(({name, label}) => entry(label, fields[name])),
       ['Block', mono(allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`)],
-      entry('Reservation', reservation && [reservation.reason,
+      entry('Reservation', reservation && [reservationName(reservation),
         `${reservation.start} – ${reservation.end}`].filter(Boolean).join(', ')),
       ['Lease', allocation.expires_at &&
         `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`],
@@ -184,42 +185,37 @@ export class Sheet {
 
   /** @param {Api.AddressInfo} data */
   nobody(data) {
+    const {network, reservation} = data;
     const why = data.status === 'quarantined' ?
       `The quarantine ends ${day(data.quarantine_ends_at)}.` :
-      data.reservation ? `Reserved: ${data.reservation.reason || 'no reason is given'}` :
+      reservation ? `Reserved: ${reservationName(reservation) || 'no reason is given'}` :
       data.status === 'reserved' ? 'This is the gateway.' :
       data.status === 'unmanaged' ? 'No network in this VRF contains this address.' :
       data.status === 'unusable' ?
         'Network and broadcast addresses are not allocated automatically.' : '';
     const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && !isPast();
-    const missing = missingRole(data.status === 'free' ? 'allocator' : 'editor', this.element);
     const [last] = data.history;
-    const entries = networkEntries(data.network);
+    const entries = networkEntries(network);
     if (last)
       entries.push(['Last holder', holderName(last)], ['Held until', day(last.released_at)]);
     return make('section', {class: 'parts'},
         entries.some(([, value]) => value) && pairs(entries),
         why && make('p', {class: 'quiet'}, why),
-        canHave && (missing ?
-          make('p', {class: 'quiet'}, `You cannot allocate this address. ${missing}`) :
-          this.offer(data)));
+        isPast() && reservation?.tags.includes('dhcp') && make('p', {class: 'quiet'},
+            'Past leases are unknown, so check the log of the DHCP server.'),
+        canHave && network && actionButton({text: 'Allocate this address',
+          needs: data.status === 'free' ? 'allocator' : 'editor',
+          act: () => this.allocate(network, data)}, 'do first'));
   }
 
-  /**
-   * Returns the form that allocates the address.
-   * @param {Api.AddressInfo} data
-   */
-  offer({network, ip, observation}) {
+  /** @param {Api.Network} network @param {Api.AddressInfo} data */
+  async allocate(network, {ip, observation}) {
     // The next holder must not inherit the MAC address and hostname of a released host.
-    const seen = observation?.released_on ? null : observation;
-    const form = forms.newAllocationForm(network?.id ?? '', ip, seen, async (result) => {
-      this.isEdited = false;
-      if (result) await this.actions.changed();
-      else this.actions.close();
-    });
-    // A live update must not clear the form.
-    form.addEventListener('focusin', () => (this.isEdited = true));
-    return form;
+    const made = await forms.allocate(network, ip, observation?.released_on ? null : observation);
+    if (!made) return;
+    this.element.focus();
+    if (made.ip !== ip) go({sel: made.ip});
+    await this.actions.changed();
   }
 
   /** @param {Promise<unknown>} done */

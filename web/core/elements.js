@@ -132,16 +132,20 @@ export function tagList(tags) {
   return make('span', {class: 'tags'}, ...tags.map((tag) => make('span', {class: 'tag'}, tag)));
 }
 
+/** @param {{reason?: string, tags?: string[]}} reservation */
+export const reservationName = ({reason, tags}) =>
+  reason || (tags?.includes('dhcp') ? 'DHCP pool' : '');
+
 /**
  * Turns the ids, addresses and networks in a text from the API into links.
  * @param {string} text
  */
-export function linked(text) {
+export function linked(text, linkTo = (/** @type {string} */ name) => `#/find/${name}`) {
   const names = /\b(?:(?:net|alloc)-\d+|(?:\d{1,3}\.){3}\d{1,3}(?:\/\d{1,2})?)\b/g;
   const parts = [];
   let at = 0;
   for (const {0: name, index} of text.matchAll(names)) {
-    parts.push(text.slice(at, index), make('a', {href: `#/find/${name}`}, name));
+    parts.push(text.slice(at, index), make('a', {href: linkTo(name)}, name));
     at = index + name.length;
   }
   return make('span', {}, ...parts, text.slice(at));

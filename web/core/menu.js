@@ -1,5 +1,5 @@
 // The popup of a menu button.
-import {isPast, whyDisabled} from './api.js';
+import {isPast, missingRole, whyDisabled} from './api.js';
 import {icon, make} from './elements.js';
 
 /** @typedef {import('./widgets.js').Action} Action */
@@ -39,13 +39,14 @@ export function openMenu(button, actions) {
     event.preventDefault();
     event.stopPropagation();
   };
+  const onlyReads = isPast() || missingRole('allocator') !== '';
   const {bottom, right, top} = button.getBoundingClientRect();
   const menu = make('div', {class: 'popup', role: 'menu', popover: 'auto', onkeydown,
     'aria-label': button.ariaLabel, ontoggle: () => {
       button.ariaExpanded = String(menu.matches(':popover-open'));
       if (button.ariaExpanded === 'false') menu.remove();
     }}, ...actions.map((one) => one && (typeof one === 'string' ?
-    make('p', {class: 'quiet small cut'}, one) : !(one.needs && isPast()) && item(one))));
+    make('p', {class: 'quiet small cut'}, one) : !(one.needs && onlyReads) && item(one))));
   home.append(menu);
   menu.showPopover();
   const fitsBelow = bottom + menu.offsetHeight + 8 < window.innerHeight;

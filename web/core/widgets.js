@@ -29,6 +29,9 @@ export const iconButton = (name, label, onclick, className = 'plain') => make('b
     {type: 'button', class: `${className} icon`, 'aria-label': label, title: label, onclick},
     icon(name));
 
+const onlyWrite = (/** @type {Actions} */ actions) =>
+  actions.every((one) => !one || typeof one === 'string' || one.needs);
+
 /** @param {Actions | (() => Actions)} actions a list, or a function called on each opening */
 export function menuButton(actions, label = 'More actions', className = 'do') {
   // The browser closes an open menu before the click arrives, and that click must not reopen it.
@@ -38,6 +41,8 @@ export function menuButton(actions, label = 'More actions', className = 'do') {
     else
       (await screenOf('core/menu')).openMenu(button, Array.isArray(actions) ? actions : actions());
   }, className);
+  // A viewer would get an empty menu.
+  if (Array.isArray(actions) && onlyWrite(actions)) button.classList.add('only-writes');
   button.addEventListener('pointerdown', () => (wasOpen = button.ariaExpanded === 'true'));
   return Object.assign(button, {ariaHasPopup: 'menu', ariaExpanded: 'false'});
 }
@@ -60,6 +65,7 @@ export function pageHeader({title, isMono, note, parent, back = parent?.href, pr
   menu = []}) {
   const buttons = others.filter((one) => typeof one === 'object' && one !== null);
   const hasMenu = menu.some(Boolean);
+  const menuClass = onlyWrite([...buttons, ...menu]) ? 'do only-writes' : 'do';
   return make('div', {class: 'page-head'},
       back &&
         make('a', {class: 'plain icon phone', href: back, 'aria-label': 'Back'}, icon('left')),
@@ -71,7 +77,7 @@ export function pageHeader({title, isMono, note, parent, back = parent?.href, pr
           primary && actionButton(primary, 'do first'),
           (hasMenu || buttons.length > 0) &&
             menuButton(() => (isPhone() ? [...buttons, ...menu] : menu), 'More actions',
-                hasMenu ? 'do' : 'do phone')));
+                hasMenu ? menuClass : `${menuClass} phone`)));
 }
 
 /** @param {import('../shell/screens.js').Actions} actions @returns {Action} */

@@ -3,9 +3,10 @@
 // success.
 import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from '../core/api.js';
 import {fill, icon, linked, make, say, unbroken} from '../core/elements.js';
+import {linkTo, place} from '../core/place.js';
 
-const [{controlOf, readable}, {guards, unlessKept}] =
-  await Promise.all([screenOf('forms/controls'), screenOf('forms/unsaved')]);
+const [{controlOf, readable}, {errorText}, {guards, unlessKept}] = await Promise.all(
+    [screenOf('forms/controls'), screenOf('forms/error-text'), screenOf('forms/unsaved')]);
 
 const namedMax = 4; // "More options" names at most this many fields.
 const previewDelayMs = 150; // the pause in typing after which the preview is updated
@@ -47,6 +48,7 @@ const previewDelayMs = 150; // the pause in typing after which the preview is up
  * @property {(values: Values) => Promise<Node | null> | Node | null} [preview] shows what the form
  *   would do with these values
  * @property {boolean} [isPreviewBinding] whether the form stops if its preview has become outdated
+ * @property {boolean} [isPreviewBrief] puts the preview beside the buttons, where it stays in view
  */
 
 /** An error that the user can override with a button, such as "Allocate anyway". */
@@ -55,10 +57,12 @@ export class Objection extends Refusal {
    * @param {string} reason
    * @param {string} detail
    * @param {string} [button]
+   * @param {Node} [remedy] a button that removes the cause
    */
-  constructor(reason, detail, button) {
+  constructor(reason, detail, button, remedy) {
     super(409, reason, detail);
     this.button = button;
+    this.remedy = remedy;
   }
 }
 
@@ -178,6 +182,10 @@ class Inputs {
   refusedBy = ({problem}) =>
     this.controls.find(({field}) => field.isDefined && field.name === problem.field);
 
+  /** Returns an error with links into the form's VRF. @param {Refusal} error */
+  describe = (error) => linked(capitalized(errorText(error, this.controls)),
+      (cidr) => linkTo({vrf: this.values().vrf || place().vrf, view: 'find', cidr}));
+
   /** Fills in the fields that the user has not edited. @param {Values} values */
   propose(values) {
     for (const one of this.controls) {
@@ -239,7 +247,8 @@ function livePreview(draw, inputs) {
       if (!(error instanceof Refusal)) throw error;
       const refused = inputs.refusedBy(error);
       node = make('p', {class: 'quiet'}, refused?.get() === '' ?
-        `Fill in "${refused.field.label}" to see a preview.` : `No preview: ${error.message}`);
+        `Fill in "${refused.field.label}" to see a preview.` :
+        `No preview: ${errorText(error, inputs.controls)}`);
     }
     if (run === runs) fill(element, node);
   };
@@ -263,7 +272,7 @@ function livePreview(draw, inputs) {
  */
 export function form({button, fields, version, current, said, back, act, done, derive, preview,
   writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger, isReady,
-  object, isPreviewBinding, holdsInput}) {
+  object, isPreviewBinding, isPreviewBrief, holdsInput}) {
   let key = newKey();
   let isRepeat = false;
   let isBusy = false;
@@ -291,12 +300,13 @@ export function form({button, fields, version, current, said, back, act, done, d
       async () => derive && inputs.propose(await derive(inputs.values()))));
 
   /** @param {Refusal} error */
-  const showError = (error) => fill(problem, linked(capitalized(error.message)),
+  const showError = (error) => fill(problem, inputs.describe(error),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
-      error instanceof Objection && plain(error.button ?? `${button} anyway`, () => {
-        accepted.add(error.reason);
-        element.requestSubmit();
-      }, 'do anyway'));
+      error instanceof Objection && make('div', {class: 'anyway'}, error.remedy,
+          plain(error.button ?? `${button} anyway`, () => {
+            accepted.add(error.reason);
+            element.requestSubmit();
+          })));
 
   const finish = (/** @type {Result | null} */ result) => {
     guards.delete(element);
@@ -363,8 +373,9 @@ export function form({button, fields, version, current, said, back, act, done, d
     void deriveValues().then(refresh);
     void outlook?.update();
   };
-  const element = make('form', {class: 'edit', onsubmit, oninput}, inputs.element, outlook?.element,
-      make('div', {class: 'form-foot'}, problem, paused,
+  const element = make('form', {class: 'edit', onsubmit, oninput}, inputs.element,
+      !isPreviewBrief && outlook?.element,
+      make('div', {class: 'form-foot'}, problem, paused, isPreviewBrief && outlook?.element,
           make('div', {class: 'buttons'}, back && plain('Back', back, 'do back'),
               hasCancel && plain('Cancel', cancel, 'do cancel'), submit)));
   refreshers.set(element, refresh);

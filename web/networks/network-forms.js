@@ -1,5 +1,5 @@
 // The forms that create, edit and delete networks and VRFs.
-import {formatPrefix, parsePrefix} from '../core/addresses.js';
+import {formatAddress, formatPrefix, parsePrefix, usableRange} from '../core/addresses.js';
 import {Refusal, read, screenOf, write} from '../core/api.js';
 import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make, networkName} from '../core/elements.js';
@@ -7,16 +7,41 @@ import {listedVrf} from '../core/place.js';
 
 const [{Objection, ask}, {cidrList, resizePreview}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('networks/resize')]);
-const {bodyOf, fullAddress, groupOf, halves, inheritedFrom, labelField, more, patchOf, readOptional,
-  tagsField, textField, vlanField, withMetadata} = await screenOf('forms/fields');
+const {bodyOf, fullAddress, groupOf, halves, inheritedFrom, invalid, labelField, more, patchOf,
+  readOptional, tagsField, textField, vlanField, withMetadata} = await screenOf('forms/fields');
 
 /** @typedef {import('../forms/dialogs.js').Values} Values */
+
+const parentsMax = 200; // the number of suggested parent networks
 
 /** The attributes of a network that the forms show as plain text. */
 const attributes = [textField('comments', 'Comments', {type: 'lines'})];
 
 const groupField = () => ({...labelField('vlan_group'), hint: 'The default is the site.'});
-const gatewayField = textField('gateway', 'Gateway', {isMono: true, hint: 'Example: .1'});
+
+/**
+ * Returns the prefix length if the form has a size such as "/24" in place of a CIDR. If the form
+ * must ask for a parent, a bare number is more likely the start of a CIDR.
+ * @param {Values} values
+ */
+const sizeIn = (values) => ('parent' in values ? /^\/(\d+)$/ : /^\/?(\d+)$/).exec(values.cidr)?.[1];
+const hasCidr = (/** @type {Values} */ values) => !sizeIn(values);
+
+const gatewayField = textField('gateway', 'Gateway', {isMono: true,
+  suggest: async () => [['first'], ['last']], hint: (values) =>
+    (hasCidr(values) ? 'Example: .1, first or last' : 'Enter first or last, or leave empty.')});
+
+/**
+ * Returns the address that the gateway field stands for. A server of 1.6.0 accepts `first` and
+ * `last` only with a size.
+ * @param {string} typed
+ * @param {string} cidr
+ */
+function gatewayIn(typed, cidr) {
+  const prefix = parsePrefix(cidr);
+  if (!prefix || (typed !== 'first' && typed !== 'last')) return fullAddress(typed, cidr);
+  return formatAddress({...prefix, value: usableRange(prefix)[typed === 'last' ? 'end' : 'start']});
+}
 
 /** Returns the form values that a subnet of this network starts with. @param {Api.Network} [one] */
 function subnetValues(one) {
@@ -69,46 +94,6 @@ async function checkVlan(cidr, body, once, network = {}) {
 const vrfNames = async (current) => [...new Set(
     [...(await readOptional('vrfs')).map((/** @type {Api.Vrf} */ {name}) => name), current])];
 
-/**
- * Opens the dialog that creates a network. Under "All VRFs", it also asks for the VRF.
- * @param {string} vrf
- * @param {string} cidr
- * @param {Record<string, string>} preset initial values by field name
- */
-export async function makeNetwork(vrf, cidr, preset = {}) {
-  await loadDefinitions(); // The shortcut works before a screen is drawn.
-  const vrfField = listedVrf() ? [] :
-    [textField('vrf', 'VRF', {options: await vrfNames(vrf), value: vrf, required: true})];
-  /** @type {{cidr: string, vrf?: string, parent?: Api.Network}} */
-  let known = {cidr: ''};
-  // If the preset VLAN has no group, the site must stay empty, because with a site the VID would
-  // refer to a different VLAN.
-  const fixed = Object.entries(preset).filter(([name, text]) => text ||
-    (name === 'metadata.site' && preset.vlan && !preset['metadata.vlan_group']));
-  const fields = withMetadata([
-    {name: 'cidr', label: 'CIDR', value: cidr, required: true, isMono: true, hint: (values) =>
-      (known.parent && known.cidr === values.cidr ?
-        `It will be a subnet of ${known.parent.cidr}.` : 'Example: 10.0.0.0/16')},
-    ...vrfField, textField('description', 'Description'),
-    ...halves(labelField('site'), vlanField()), gatewayField,
-    ...more([...halves(labelField('tenant'), statusField(), labelField('role'), groupField()),
-      tagsField(), ...attributes]),
-  ], 'network').map((field) => ({value: preset[field.name], ...field}));
-  const isNamed = vrf !== 'default' && vrfField.length === 0;
-  return ask(isNamed ? `New network in VRF ${vrf}` : 'New network', 'Create', fields,
-      async (values, once) => {
-        const body =
-          bodyOf({vrf, ...values, gateway: fullAddress(values.gateway, values.cidr)}, 'network');
-        await checkVlan(values.cidr, body, once);
-        return /** @type {Api.Network} */ ((await write('POST', 'networks', body, once)).data);
-      }, {said: (network) => `Created ${network.cidr}.`, derive: async (values) => {
-        const chosen = values.vrf ?? vrf;
-        if (values.cidr !== known.cidr || chosen !== known.vrf)
-          known = {cidr: values.cidr, vrf: chosen, parent: await parentOf(chosen, values.cidr)};
-        return {...subnetValues(known.parent), ...Object.fromEntries(fixed)};
-      }});
-}
-
 /** Suggests the usual size of a subnet of this network. @param {string} cidr */
 function usualLength(cidr) {
   const length = Number(cidr.split('/')[1]);
@@ -116,42 +101,144 @@ function usualLength(cidr) {
   return length < 24 ? 24 : Math.min(length + 2, 32);
 }
 
-/** @param {Api.Network[]} made */
-const subnetList = (made) =>
-  make('p', {}, `This creates ${counted(made.length, 'subnet')}: `, cidrList(made));
+/**
+ * Proposes a gateway for a subnet that has the size of a LAN. Blocks and links get none.
+ * @param {Values} values
+ * @param {Api.Network} [parent]
+ */
+function usualGateway(values, parent) {
+  if (!parent || values.status === 'container') return '';
+  const length = Number(sizeIn(values) ?? parsePrefix(values.cidr)?.length);
+  return (parent.cidr.includes(':') ? length === 64 : length >= 23 && length <= 29) ? 'first' : '';
+}
 
-/** @param {Api.Network} network @returns {Promise<Api.Network[] | null>} */
-export function carve(network) {
-  const path = `networks/${network.id}/subnets`;
-  /** @type {Values} */
-  const inherited = subnetValues(network);
-  const fields = withMetadata([
-    ...halves({name: 'prefix_length', label: 'Prefix length', required: true, type: 'number'},
-    {name: 'count', label: 'Number of subnets', type: 'number', value: '1'}),
-    textField('description', 'Description'),
-    ...halves(vlanField(),
-        {name: 'gateway', label: 'Gateway', options: ['none', 'first address', 'last address']}),
-    ...more([...halves(labelField('site'), labelField('tenant'), labelField('role'), groupField()),
-      tagsField()]).map((field) => ({...field, value: inherited[field.name]})),
+/**
+ * Returns a function that finds the parent of the form's network, and remembers the last result.
+ * @param {string} usualVrf
+ * @param {Api.Network} [within]
+ * @returns {(values: Values) => Promise<Api.Network | undefined>}
+ */
+function parentFinder(usualVrf, within) {
+  /** @type {{key?: string, parent?: Promise<Api.Network | undefined>}} */
+  let known = {};
+  const find = async (/** @type {Values} */ values) => {
+    const {vrf = usualVrf, cidr, parent = ''} = values;
+    if (hasCidr(values)) return await parentOf(vrf, cidr) ?? within;
+    return parsePrefix(parent) ? (await readOptional('networks', {vrf, cidr: parent}))[0] : within;
+  };
+  return async (values) => {
+    const key = JSON.stringify([values.vrf, values.cidr, values.parent]);
+    if (key !== known.key) known = {key, parent: find(values)};
+    return known.parent;
+  };
+}
+
+/**
+ * Returns the fields of a new network. Some apply only to a size, and others only to a CIDR.
+ * @param {string} vrf
+ * @param {Api.Network} [within]
+ */
+async function newFields(vrf, within) {
+  const forSize = {required: true, isExempt: hasCidr,
+    isShown: (/** @type {Values} */ values) => !hasCidr(values)};
+  const count = textField('count', 'Number of subnets', {...forSize, type: 'number', value: '1'});
+  const parent = textField('parent', 'Parent network', {...forSize, isMono: true,
+    suggest: async (values) =>
+      (await readOptional('networks', {vrf: values.vrf ?? vrf, limit: parentsMax})).map(
+          (/** @type {Api.Network} */ one) => [one.cidr, networkName(one)])});
+  const vrfField = within || listedVrf() ? [] :
+    [textField('vrf', 'VRF', {options: await vrfNames(vrf), value: vrf, required: true})];
+  const size = within && `/${usualLength(within.cidr)}`;
+  const hint = size ? `Example: ${size} or ${within.cidr.split('/')[0]}${size}` :
+    'Example: 10.0.0.0/16 or /24';
+  return withMetadata([
+    ...halves(textField('cidr', 'CIDR or size', {required: true, isMono: true, hint}),
+        gatewayField),
+    ...vrfField, ...(within ? [count] : halves(parent, count)),
+    textField('description', 'Description'), ...halves(labelField('site'), vlanField()),
+    ...more([...halves(labelField('tenant'), labelField('role'), groupField(), tagsField()),
+      ...[statusField(), ...attributes].map((field) => ({...field, isShown: hasCidr}))]),
   ], 'network');
-  return ask(`Add subnets to ${network.cidr}`, 'Create', fields, async (values, once) => {
-    const gateway = values.gateway === 'none' ? '' : values.gateway.split(' ')[0];
-    const body = bodyOf({...values, gateway}, 'network');
-    // An empty string prevents the subnets from copying the value of their parent.
-    for (const key of Object.keys(inheritedFrom(network)))
-      body.metadata = {[key]: '', ...body.metadata};
-    await checkVlan(network.cidr, body, once);
-    return /** @type {Api.Network[]} */ ((await write('POST', path, body, once)).data);
-  }, {subtitle: networkName(network), isPreviewBinding: true,
-    derive: async () => ({prefix_length: String(usualLength(network.cidr))}),
-    preview: async (values) => {
-      if (!values.prefix_length) return null;
-      const needed = fields.filter(({name, required}) => required || name === 'count' ||
-        inheritedFields().some(({key}) => name === `metadata.${key}`));
-      const body = bodyOf(Object.fromEntries(needed.map(({name}) => [name, values[name]])));
-      return subnetList((await write('POST', path, {...body, dry_run: true}, {key: ''})).data);
-    },
-    said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
+}
+
+/**
+ * Returns the request that creates the network with the form's CIDR.
+ * @param {Values} values
+ * @param {Api.Network} [within]
+ */
+function cidrRequest(values, within) {
+  const {cidr, gateway} = values;
+  const [prefix, outer] = [parsePrefix(cidr), within && parsePrefix(within.cidr)];
+  if (/^\d+$/.test(cidr)) throw invalid(`A size begins with a slash. Enter /${cidr} or a CIDR.`);
+  const around = prefix && outer && prefix.length >= outer.length &&
+    parsePrefix(`${formatAddress(prefix)}/${outer.length}`);
+  if (prefix && within && (!around || formatPrefix(around) !== within.cidr))
+    throw invalid(`${cidr} is not inside ${within.cidr}. Enter a part of it, or a size.`);
+  return {path: 'networks', cidr,
+    body: bodyOf({...values, parent: '', count: '', gateway: gatewayIn(gateway, cidr)}, 'network')};
+}
+
+/**
+ * Returns the request that creates subnets of the form's size in the parent's free space.
+ * @param {Values} values
+ * @param {Api.Network} [parent]
+ */
+function sizeRequest(values, parent) {
+  if (!parent)
+    throw invalid(`There is no network ${values.parent} in this VRF. Choose another parent.`);
+  const body = bodyOf({...values, prefix_length: sizeIn(values) ?? ''}, 'network');
+  for (const name of ['cidr', 'vrf', 'parent', 'status', ...attributes.map((one) => one.name)])
+    delete body[name];
+  // An empty string prevents the subnets from copying the value of their parent.
+  for (const key of Object.keys(inheritedFrom(parent)))
+    if (values[`metadata.${key}`] === '') body.metadata = {[key]: '', ...body.metadata};
+  return {path: `networks/${parent.id}/subnets`, cidr: parent.cidr, body};
+}
+
+/**
+ * Opens the dialog that creates a network from a CIDR, or subnets from a size.
+ * @param {string} vrf
+ * @param {string} cidr
+ * @param {Record<string, string>} preset initial values by field name
+ * @param {Api.Network} [within] the network that must contain the new ones
+ * @returns {Promise<Api.Network[] | null>}
+ */
+export async function makeNetwork(vrf, cidr, preset = {}, within) {
+  await loadDefinitions(); // The shortcut works before a screen is drawn.
+  const fields = (await newFields(vrf, within)).map(
+      (field) => ({value: field.name === 'cidr' ? cidr : preset[field.name], ...field}));
+  const findParent = parentFinder(vrf, within);
+  // If the preset VLAN has no group, the site must stay empty, because with a site the VID would
+  // refer to a different VLAN.
+  const fixed = Object.entries(preset).filter(([name, text]) => text ||
+    (name === 'metadata.site' && preset.vlan && !preset['metadata.vlan_group']));
+  const derive = async (/** @type {Values} */ values) => {
+    if (within) values.cidr ||= `/${usualLength(within.cidr)}`;
+    const parent = await findParent(values);
+    return {cidr: values.cidr, gateway: usualGateway(values, parent), ...subnetValues(parent),
+      ...Object.fromEntries(fixed)};
+  };
+  const preview = async (/** @type {Values} */ values) => {
+    const parent = await findParent(values);
+    if (!parent) return null;
+    if (hasCidr(values))
+      return parent === within ? null : make('p', {}, `It will be a subnet of ${parent.cidr}.`);
+    const needed = fields.filter(({name, required}) =>
+      required || inheritedFields().some(({key}) => name === `metadata.${key}`));
+    const {path, body} =
+      sizeRequest(Object.fromEntries(needed.map(({name}) => [name, values[name]])), parent);
+    const {data: made} = await write('POST', path, {...body, dry_run: true}, {key: ''});
+    return make('p', {}, `This creates ${counted(made.length, 'subnet')}: `, cidrList(made));
+  };
+  const title = within ? `Add subnets to ${within.cidr}` :
+    vrf !== 'default' && listedVrf() ? `New network in VRF ${vrf}` : 'New network';
+  return ask(title, 'Create', fields, async (values, once) => {
+    const request = hasCidr(values) ? cidrRequest({vrf, ...values}, within) :
+      sizeRequest(values, await findParent(values));
+    await checkVlan(request.cidr, request.body, once);
+    return [(await write('POST', request.path, request.body, once)).data].flat();
+  }, {subtitle: within && networkName(within), derive, preview, isPreviewBinding: true,
+    isPreviewBrief: true, said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
       `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`)});
 }
 
@@ -177,7 +264,7 @@ export async function editNetwork(version) {
   ], 'network', version.data);
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
     const body = patchOf(values, version.data, fields);
-    body.gateway &&= fullAddress(body.gateway, body.cidr ?? version.data.cidr);
+    body.gateway &&= gatewayIn(body.gateway, body.cidr ?? version.data.cidr);
     await checkVlan(version.data.cidr, body, once, version.data);
     return (await write('PATCH', path, body, once)).data;
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`,

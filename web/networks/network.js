@@ -322,7 +322,8 @@ export class NetworkPane {
   /** Creates subnets. A single new subnet is opened, and several are shown in their parent's
    * list. */
   async carve() {
-    await this.after((await screenOf('networks/network-forms')).carve(this.network),
+    const {makeNetwork} = await screenOf('networks/network-forms');
+    await this.after(makeNetwork(this.network.vrf, '', {}, this.network),
         (made) => this.actions.choose(made.length === 1 ? made[0].cidr : this.network.cidr));
   }
   reserve = async (/** @type {string} */ start) =>

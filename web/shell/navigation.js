@@ -22,7 +22,7 @@ async function openAddress(/** @type {string} */ ip, vrf = place().vrf) {
 async function makeNetwork(/** @type {string} */ cidr) {
   const made = await (await screenOf('networks/network-forms')).makeNetwork(place().vrf, cidr);
   if (!made) return;
-  choose(made.cidr, made.vrf);
+  choose(made[0].cidr, made[0].vrf);
   await reload();
 }
 

@@ -3,7 +3,7 @@
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, canWrite, isPast, read, screenOf} from '../core/api.js';
 import {customField, fieldLabel} from '../core/custom-fields.js';
-import {fill, hostName, localTime, make, networkName} from '../core/elements.js';
+import {fill, hostName, localTime, make, networkName, reservationName} from '../core/elements.js';
 import {go} from '../core/place.js';
 import {Table, tagsColumn} from '../table/table.js';
 import {pageHeader} from '../core/widgets.js';
@@ -46,13 +46,17 @@ const isInMac = (/** @type {string} */ text, /** @type {string} */ mac) =>
 
 /**
  * Extracts IP addresses, MAC addresses and the host names in URLs from a text such as a log line.
+ * A fully qualified name also yields its first label, because many hosts are recorded by that.
  */
 function termsIn(/** @type {string} */ text) {
   const hosts = [...text.matchAll(/\w:\/\/(?:[^\s/@]*@)?([\w.-]+)/g)].map(([, host]) => host);
   // An IPv4 address may follow an interface name, as in "inside:10.0.0.5/443".
   const words = text.split(/[^\w:.-]+/).map((word) =>
     /\b(?:\d{1,3}\.){3}\d{1,3}\b/.exec(word)?.[0] ?? word.replace(/(\w)[.:]$/, '$1'));
-  const terms = [...hosts, ...words.filter((word) => parseAddress(word) || macPattern.test(word))];
+  const labels = [text, ...hosts].filter((name) => !macPattern.test(name)).flatMap(
+      (name) => /^([\w-]+)\.(?:[\w-]+\.)*[a-z][\w-]+\.?$/i.exec(name)?.[1] ?? []);
+  const terms = [...hosts, ...words.filter((word) => parseAddress(word) || macPattern.test(word)),
+    ...labels];
   return [...new Set(terms)].filter((term) => term !== text).slice(0, termsMax);
 }
 
@@ -131,7 +135,8 @@ async function findAll(text, max, {goesOn, filter, signal}) {
     const network = networks.get(one.network_id) ?? {vrf: result.vrf, cidr: result.network_cidr};
     return {...one, vrf: one.vrf ?? network.vrf, network: network.cidr,
       text: one.cidr ?? one.ip ?? (one.vid ? `VLAN ${one.vid}` : `${one.start} – ${one.end}`),
-      title: one.cidr ? networkName(one) : hostName(one) || one.reason || one.description || '',
+      title: one.cidr ? networkName(one) : one.start ? reservationName(one) :
+        hostName(one) || one.description || '',
       match: matchOf(one, one.isMention ? address : text)};
   });
   objects.push(...observed);

@@ -1,0 +1,56 @@
+// The forms that add a network and allocate an address, on a small laptop and on a phone.
+import {api, flow, heading, until} from './browser.mjs';
+import {checkEqual, dialog, discard, enter, pane, press, submit} from './steps.mjs';
+
+/** Waits until a text of the dialog can be seen without scrolling. */
+const inView = (page, text) => until(`"${text}" is in view`, () =>
+  dialog(page).getByText(text).evaluate((element) => {
+    const {x, y, width, height} = element.getClientRects()[0] ?? {};
+    return width && element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  }));
+
+for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]]) {
+  const at = (place) => ({hash: `#/vrf/${vrf}/${place}`, viewport: {width, height}});
+  const gatewayOf = async (cidr) =>
+    (await api(`networks?vrf=${vrf}&cidr=${cidr}`))[0].gateway ?? null;
+  await api('vrfs', {name: vrf});
+  await api('networks', {vrf, cidr: '10.76.0.0/16'});
+
+  await flow(`"Add subnet" takes a CIDR inside its network, on a ${vrf}`, async (page) => {
+    await press(pane(page), 'Add subnet');
+    await inView(page, 'This creates 1 subnet');
+    await enter(dialog(page), {'CIDR or size': '10.77.50.0/24'});
+    await press(dialog(page), 'Create');
+    await inView(page, 'is not inside');
+    await submit(page, 'Create', {'CIDR or size': '10.76.50.0/24', Gateway: 'last'});
+    await heading(page, '10.76.50.0/24');
+    checkEqual(await gatewayOf('10.76.50.0/24'), '10.76.50.254');
+  }, at('net/10.76.0.0/16'));
+
+  for (const [cidr, gateway] of [['10.76.0.0/24', '10.76.0.1'], ['10.76.16.0/20', null]])
+    await flow(`"Add a network" takes the size of ${cidr}, on a ${vrf}`, async (page) => {
+      await pane(page).locator('.page-head .first').click();
+      await enter(dialog(page), {'CIDR or size': cidr.slice(-3), 'Parent network': '10.76.0.0/16'});
+      await inView(page, `This creates 1 subnet: ${cidr}`);
+      await submit(page, 'Create');
+      checkEqual(await gatewayOf(cidr), gateway);
+    }, at('networks'));
+
+  const {id} = await api('networks', {vrf, cidr: '10.78.0.0/24'});
+  await flow(`each way to the router's address stops the form, on a ${vrf}`, async (page) => {
+    await press(page, 'Allocate this address');
+    for (const Address of ['', '10.78.0.0/28', '.1']) {
+      await enter(dialog(page), {Address});
+      await page.keyboard.press('Enter');
+      await inView(page, 'Allocate anyway');
+      await inView(page, 'This subnet has no gateway');
+    }
+    await discard(page);
+    checkEqual(await api(`allocations?network_id=${id}`), []);
+    await press(page, 'Allocate this address');
+    await press(dialog(page), 'Allocate');
+    await press(dialog(page), 'Record 10.78.0.1 as the gateway');
+    await submit(page, 'Allocate 10.78.0.2');
+    await heading(page, '10.78.0.2');
+  }, at('net/10.78.0.0/24?sel=10.78.0.1'));
+}
