@@ -148,7 +148,8 @@ await flow('an allocation needs required values, and can decline a default', asy
   await panel(page).getByText(markup).waitFor();
   checkEqual(await page.locator('img').count(), 0);
   await goTo(page, `net/${office.cidr}?sel=10.2.0.99`);
-  checkEqual(await input(panel(page), markup).inputValue(), 'ACME');
+  await press(panel(page), 'Allocate this address');
+  checkEqual(await input(dialog(page), markup).inputValue(), 'ACME');
 }, at(`net/${office.cidr}`));
 
 const planned = {constructor: 'ACME', stage: 'plan'};
@@ -351,7 +352,7 @@ await flow('tables show inherited values and sort by them, but do not export the
   await goTo(page, 'addresses/10.20.0.0/16');
   await untilEqual(inherited, ['dmz', 'inside']);
   await press(table, 'Firewall zone');
-  await listedIn(table, ['10.20.0.1', '10.20.3.2', '10.20.3.1']);
+  await listedIn(table, ['10.20.0.2', '10.20.3.2', '10.20.3.1']);
   const file = String(await exported(table, 'CSV file'));
   checkEqual(file.match(/dmz|inside/g), ['dmz']);
 }, at('addresses/10.20.3.0/24'));

@@ -274,9 +274,9 @@ export async function editNetwork(version) {
 
 /** @param {Api.Network} network */
 export function deleteNetwork(network) {
-  const {id, cidr, parent_id: parent, children_count: count, stats} = network;
-  const isEmpty = stats && Number(stats.allocated_ips) + Number(stats.reserved_ips) === 0;
+  const {id, cidr, parent_id: parent, children_count: count, gateway, stats} = network;
   const hosts = Number(stats?.allocated_ips ?? 0);
+  const isEmpty = stats && hosts === 0 && Number(stats.reserved_ips) <= (gateway ? 1 : 0);
   const fate = `It has ${hosts.toLocaleString('en')} allocated address${hosts > 1 ? 'es' : ''}. ` +
     `${parent ? 'Unless you move them to the parent network, you' : 'You'} will be asked to ` +
     'release them. ';
