@@ -45,6 +45,19 @@ std::optional<ipam::Strategy> read_strategy(Fields& fields) {
                      "first, last, random, sparse or sticky");
 }
 
+GatewayField read_gateway_field(Fields& fields, bool accepts_address) {
+  const auto text = fields.unchecked_view("gateway");
+  if (!text) return {};
+  if (*text == "first") return {.position = ipam::GatewayPosition::first};
+  if (*text == "last") return {.position = ipam::GatewayPosition::last};
+  const auto address = ipam::parse_address(*text);
+  if (address && accepts_address) return {.address = address};
+  fields.refuse("gateway",
+                fmt::format("\"gateway\" must be {}first or last, not {}",
+                            accepts_address ? "an IPv4 or IPv6 address, " : "", quoted(*text)));
+  return {};
+}
+
 ipam::VrfReference parse_vrf(std::string_view text) {
   if (const auto id = ipam::parse_vrf_id(text)) return *id;
   return std::string(text);

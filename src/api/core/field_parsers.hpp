@@ -4,6 +4,7 @@
 #pragma once
 
 #include "api/core/json.hpp"
+#include "ipam/model/commands/networks.hpp"
 
 namespace api {
 
@@ -12,6 +13,13 @@ std::optional<std::uint64_t> read_ttl(Fields& fields);
 std::optional<ipam::TimeMs> read_expires_at(Fields& fields);
 std::optional<ipam::Address> read_address(Fields& fields, std::string_view name);
 std::optional<ipam::Strategy> read_strategy(Fields& fields);
+
+// The field "gateway" sets at most one of these members.
+struct GatewayField {
+  std::optional<ipam::GatewayPosition> position = {};
+  std::optional<ipam::Address> address = {};
+};
+GatewayField read_gateway_field(Fields& fields, bool accepts_address = true);
 
 // Accepts the id or the name of a VRF.
 ipam::VrfReference parse_vrf(std::string_view text);

@@ -38,7 +38,8 @@ constexpr FieldText fields[] = {
      "Allocate the address in ip even if it is quarantined, reserved, the network or broadcast "
      "address, or in a network that is not active", "false"},
     {"Network gateway", address_schema,
-     "The gateway address of the network, which is excluded from automatic allocation",
+     "The gateway address of the network, which is excluded from automatic allocation. A request "
+     "may give first or last for that usable address",
      R"("192.168.7.1")"},
     {"subnets gateway", address_schema,
      "Use first or last to make the first or last usable address of each subnet its gateway",

@@ -28,6 +28,15 @@ http::Response no_such_route(std::string_view path) {
   return problem(Problem::not_found, fmt::format("no such route: {}; {}", quoted(path), hint));
 }
 
+http::Response refuse_method(http::Method method, std::string_view path, std::string_view allowed) {
+  std::string detail =
+      fmt::format("{} is not allowed here; allowed: {}", http::to_string(method), allowed);
+  if (method == http::Method::delete_ &&
+      (path.starts_with("/allocations/") || path.starts_with("/addresses/")))
+    detail += ". To release an address, use POST /api/v1/allocations/{id}/release";
+  return problem(Problem::method_not_allowed, detail);
+}
+
 http::Response response_without_route(const http::Request& request) {
   const auto path = below_prefix(request.path);
   const std::string allowed = path ? native_routes().allowed_methods(*path) : "";
@@ -40,9 +49,7 @@ http::Response response_without_route(const http::Request& request) {
         Problem::not_implemented,
         fmt::format("this server does not support the HTTP method; it allows {} here", allowed));
   else
-    response =
-        problem(Problem::method_not_allowed, fmt::format("{} is not allowed here; allowed: {}",
-                                                         http::to_string(request.method), allowed));
+    response = refuse_method(request.method, path.value_or(""), allowed);
   response.headers.push_back({"Allow", allowed});
   return response;
 }

@@ -263,3 +263,18 @@ def empty_vrf_causes_a_warning_unless_it_is_refused(env):
         check(warning in env.ipam(*line.split(), '--vrf', '', expect=None).stderr, line)
         check(warning not in env.ipam(*line.split(), '--vrf', 'default').stderr, line)
     check(warning not in env.ipam('list', '--vrf', '', expect=EXIT_USAGE).stderr, 'list')
+
+
+@test()
+def gateway_is_an_address_or_a_position_in_every_command(env):
+    for line, expected in (
+            ('add 10.0.0.0/24 --gateway first', ['10.0.0.1']),
+            ('edit net-1 --gateway last', ['10.0.0.254']),
+            ('edit net-1 --cidr 10.0.0.0/23 --gateway last', ['10.0.1.254']),
+            ('add 2001:db8::/64 --gateway 2001:db8::9', ['10.0.1.254', '2001:db8::9']),
+            ('edit --where status=active --gateway first --yes', ['10.0.0.1', '2001:db8::1'])):
+        env.ipam('network', *line.split())
+        networks = json.loads(env.ipam('network', 'list', '-o', 'json').stdout)
+        check_equal([network['gateway'] for network in networks], expected, line)
+    error = env.ipam('network', 'edit', 'net-1', '--gateway', 'middle', expect=1).stderr
+    check('first or last' in error, error)

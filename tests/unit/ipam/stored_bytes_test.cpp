@@ -415,6 +415,12 @@ TEST_CASE("the destination of a reservation begins with version 5") {
   CHECK(encode(command, 5) == base::Bytes("\x05\0\x11\0\0\0\0\0\0\0\0\0\x07", 13));
 }
 
+TEST_CASE("the position of an edited gateway begins with version 9") {
+  const Command command{"", UpdateNetwork{.id = {}, .gateway_position = GatewayPosition::last}};
+  CHECK_FALSE(encode(command, 8));
+  CHECK(decode_command(*encode(command, 9)) == VersionedCommand{command, 9});
+}
+
 TEST_CASE("grants and groups are these bytes") {
   check_fourth({"", CreateGrant{"g", Role::allocator, {VrfId(300), "blue"}, net4, "s", "t"}},
                "042700000167050200ac020104626c75650104180000000a01730174");

@@ -13,8 +13,11 @@
 namespace api {
 
 http::Response allocation_not_found(std::string_view id) {
-  return problem(Problem::allocation_not_found,
-                 "allocation not found: " + std::string(id.substr(0, quoted_bytes_max)));
+  std::string detail = "allocation not found: " + std::string(id.substr(0, quoted_bytes_max));
+  if (const auto address = ipam::parse_address(id))
+    detail += fmt::format("; this route takes an ID such as alloc-1, which GET "
+                          "/api/v1/addresses/{} returns", ipam::to_string(*address));
+  return problem(Problem::allocation_not_found, detail);
 }
 
 namespace {

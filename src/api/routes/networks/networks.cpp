@@ -50,11 +50,14 @@ std::uint32_t read_small(Fields& fields, std::string_view name, std::uint32_t ma
   return static_cast<std::uint32_t>(fields.whole_number(name, max).value_or(0));
 }
 
-ipam::NetworkExtras read_extras(Fields& fields) {
+ipam::NetworkExtras read_extras(Fields& fields, const ipam::Prefix* prefix) {
   ipam::NetworkExtras extras;
   extras.status = read_status(fields).value_or(ipam::NetworkStatus::active);
   extras.strategy = read_strategy(fields).value_or(ipam::Strategy::first);
-  extras.gateway = read_address(fields, "gateway");
+  const GatewayField gateway = read_gateway_field(fields);
+  extras.gateway = gateway.address;
+  if (gateway.position && prefix != nullptr)
+    extras.gateway = ipam::gateway_at(*gateway.position, *prefix);
   extras.threshold_percent = read_small(fields, "threshold_percent", 100);
   extras.metadata = fields.metadata("metadata");
   extras.is_pool = fields.boolean("pool").value_or(false);
@@ -146,12 +149,12 @@ Body create_network(const Call& call) {
   command.tags = fields.tags("tags");
   command.quarantine_seconds =
       read_small(fields, "quarantine_seconds", ipam::quarantine_seconds_max);
-  ipam::NetworkExtras extras = read_extras(fields);
+  const auto prefix = parse_cidr(cidr);
+  ipam::NetworkExtras extras = read_extras(fields, prefix ? &*prefix : nullptr);
   command.vlan = read_vlan_link(fields, extras.metadata);
   command.extras = std::move(extras);
   if (const auto vrf = fields.unchecked_text("vrf")) command.vrf = parse_vrf(*vrf);
   if (cidr.empty()) fields.complain(Problem::invalid_field, "cidr is required");
-  const auto prefix = parse_cidr(cidr);
   if (!prefix) fields.complain(Problem::invalid_cidr, prefix.error());
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix = *prefix;
@@ -198,7 +201,9 @@ Body update_network(const Call& call) {
     command.status = read_status(fields).value_or(ipam::NetworkStatus::active);
   if (fields.given("strategy"))
     command.strategy = read_strategy(fields).value_or(ipam::Strategy::first);
-  if (fields.given("gateway")) command.gateway = read_address(fields, "gateway");
+  const GatewayField gateway = read_gateway_field(fields);
+  command.gateway_position = gateway.position;
+  if (fields.given("gateway") && !gateway.position) command.gateway = gateway.address;
   if (fields.given("quarantine_seconds"))
     command.quarantine_seconds =
         read_small(fields, "quarantine_seconds", ipam::quarantine_seconds_max);

@@ -3,6 +3,7 @@
 
 #include "api/catalog/metadata_fields.hpp"
 #include "api/catalog/similar_labels.hpp"
+#include "api/core/field_parsers.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
@@ -51,16 +52,6 @@ ipam::CarveStrategy read_carve_strategy(Fields& fields) {
   return ipam::CarveStrategy::first;
 }
 
-std::optional<ipam::GatewayPosition> read_gateway_position(Fields& fields) {
-  const auto text = fields.unchecked_text("gateway");
-  if (!text) return std::nullopt;
-  if (*text == "last") return ipam::GatewayPosition::last;
-  if (*text != "first")
-    fields.complain(Problem::invalid_field,
-                    fmt::format("\"gateway\" must be first or last, not {}", quoted(*text)));
-  return ipam::GatewayPosition::first;
-}
-
 Body list_free_blocks(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
@@ -97,7 +88,7 @@ Body carve_networks(const Call& call) {
   command.tags = fields.tags("tags");
   command.metadata = fields.metadata("metadata");
   command.vlan = read_vlan_link(fields, command.metadata);
-  command.gateway = read_gateway_position(fields);
+  command.gateway = read_gateway_field(fields, /*accepts_address=*/false).position;
   command.reuses = fields.boolean("reuse").value_or(false);
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix_length = static_cast<std::uint8_t>(*length);

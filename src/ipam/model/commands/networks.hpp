@@ -5,6 +5,16 @@
 
 namespace ipam {
 
+// Which usable address of a network becomes its gateway. Values are written to the log.
+enum class GatewayPosition : std::uint8_t { first = 1, last = 2 };
+constexpr bool is_valid(GatewayPosition position) {
+  return position == GatewayPosition::first || position == GatewayPosition::last;
+}
+inline Address gateway_at(GatewayPosition position, const Prefix& prefix) {
+  const UsableRange usable = usable_range(prefix);
+  return position == GatewayPosition::first ? usable.first : usable.last;
+}
+
 struct CreateNetwork {
   static constexpr CommandTraits traits{.since = 1, .permission = Permission::footprint,
                                         .in_transaction = true, .cost = CommandCost::estimated};
@@ -50,12 +60,13 @@ struct UpdateNetwork {
   std::optional<bool> is_pool = {};
   std::optional<std::string> comments = {};
   VlanId vlan = {};  // links the patched metadata to this VLAN
+  std::optional<GatewayPosition> gateway_position = {};  // It takes the place of `gateway`.
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.description, it.tags, StatusAndPrefix{it.status, it.prefix}, it.strategy,
           it.gateway, it.quarantine_seconds, it.threshold_percent, it.metadata);
     visit(base::since(2, it.vrf), base::since(2, it.is_pool), base::since(2, it.comments));
-    visit(base::since(3, it.vlan));
+    visit(base::since(3, it.vlan), base::since(9, it.gateway_position));
   }
   friend bool operator==(const UpdateNetwork&, const UpdateNetwork&) = default;
 };
@@ -83,12 +94,6 @@ struct NetworkSelector {
   }
   friend bool operator==(const NetworkSelector&, const NetworkSelector&) = default;
 };
-
-// Which usable address of a new subnet becomes its gateway. Values are written to the log.
-enum class GatewayPosition : std::uint8_t { first = 1, last = 2 };
-constexpr bool is_valid(GatewayPosition position) {
-  return position == GatewayPosition::first || position == GatewayPosition::last;
-}
 
 // Creates `count` subnets in the free space of a network, either all of them or none.
 struct CarveNetworks {

@@ -210,9 +210,7 @@ std::optional<SubnetMatch> compare_subnet(const Decision& decision, const Networ
     match.differences.emplace_back("VLAN");
   else if (vlan_place_of(own) && !vlan_place_of(expected))
     match.has_unrequested_values = true;
-  const auto usable = usable_range(subnet.prefix);
-  if (command.gateway &&
-      subnet.gateway() != (command.gateway == GatewayPosition::first ? usable.first : usable.last))
+  if (command.gateway && subnet.gateway() != gateway_at(*command.gateway, subnet.prefix))
     match.differences.emplace_back("gateway");
   return match;
 }

@@ -319,6 +319,8 @@ base::Result<Network, Error> updated(const Decision& decision, Network network,
   if (command.status) extras.status = *command.status;
   if (command.strategy) extras.strategy = *command.strategy;
   if (command.gateway) extras.gateway = *command.gateway;
+  if (command.gateway_position)
+    extras.gateway = gateway_at(*command.gateway_position, network.prefix);
   if (auto error = check_gateway(network.prefix, extras.gateway))
     return base::fail(*std::move(error));
   if (command.threshold_percent) extras.threshold_percent = *command.threshold_percent;
@@ -483,9 +485,7 @@ Outcome Decision::decide(const CarveNetworks& command) {
   extras.metadata = std::move(metadata).value();
   std::vector<NetworkView> made;
   for (const Prefix& block : blocks) {
-    if (command.gateway)
-      extras.gateway = command.gateway == GatewayPosition::first ? usable_range(block).first
-                                                                 : usable_range(block).last;
+    if (command.gateway) extras.gateway = gateway_at(*command.gateway, block);
     Network subnet = network_of({block, command.description, command.tags}, parent->network.vrf);
     subnet.extras.set(extras);
     const Network& added = create(std::move(subnet));
