@@ -2,6 +2,10 @@
 # A three-node ipam cluster on this machine: sets up, builds, forms it, starts it, says how to use it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# Suggested commands must work in the caller's directory.
+root=.
+[ "$OLDPWD" -ef . ] || root=$(printf %q "$PWD")
+self=$root/scripts/3-node-cluster.sh
 
 http_port=${IPAM_CLUSTER_HTTP_PORT:-8081}
 raft_port=${IPAM_CLUSTER_RAFT_PORT:-5001}
@@ -125,7 +129,7 @@ form_node() {
     grep -q "\"raft_addr\": *\"localhost:$(raft_port_of "$node")\"" "$data/node$node/cluster.json" ||
       die "$data/node$node was created with a different Raft port." \
         "Set IPAM_CLUSTER_RAFT_PORT as before, or delete the data with:" \
-        "scripts/3-node-cluster.sh clean"
+        "$self clean"
     return
   fi
   # Node 1 makes the secret that they prove to each other, the others get copies.
@@ -194,18 +198,17 @@ Every node serves the web UI:
   http://$shown:$((first + 1))/
   http://$shown:$((first + 2))/
 
-You can send any request to any node:
-  curl http://$shown:$first/api/v1/health
-  curl -X POST http://$shown:$((first + 1))/api/v1/networks \\
-    -H "Content-Type: application/json" -d '{"cidr": "10.0.0.0/16", "description": "Production network"}'
-  curl -X POST http://$shown:$((first + 2))/api/v1/allocations \\
-    -H "Content-Type: application/json" -d '{"cidr": "10.0.0.0/16", "hostname": "web-server"}'
-  curl http://$shown:$first/api/v1/cluster/status
-  ./ipam list --server http://$shown:$first
+To use the command line, first select the cluster in your terminal:
+  export IPAM_SERVER=http://$shown:$((first + 2))
+  $root/ipam cluster status
+  $root/ipam network add 10.0.0.0/16 --gateway first
+  $root/ipam allocate 10.0.0.0/16 --hostname web-server
 
-To see the cluster survive the loss of its leader: scripts/3-node-cluster.sh failover
+Every node also serves the API:
+  curl http://$shown:$first/api/v1/allocations
 
 Logs: $data/node1.log, node2.log, node3.log
+To see it survive the loss of its leader: $self failover
 TEXT
 }
 
@@ -215,7 +218,7 @@ start() {
   for node in "${nodes[@]}"; do running_pid "$node" >/dev/null || started+=("$node"); done
   if [ ${#started[@]} -eq 0 ]; then
     say "The cluster is already running on HTTP ports $http_port to $((http_port + 2))." \
-      "Stop it with: scripts/3-node-cluster.sh stop"
+      "Stop it with: $self stop"
     return
   fi
   refuse_taken_ports "nothing was started"
@@ -231,11 +234,11 @@ start() {
   wait_until_formed
   print_use
   if [ "$detach" = 1 ]; then
-    say "To stop the cluster: scripts/3-node-cluster.sh stop"
-    say "To stop it and delete its data: scripts/3-node-cluster.sh clean"
+    say "To stop the cluster: $self stop"
+    say "To stop it and delete its data: $self clean"
     return
   fi
-  say "Press Ctrl-C to stop. The data is kept until you run: scripts/3-node-cluster.sh clean"
+  say "Ctrl-C stops the nodes. To delete their data: $self clean"
   stay "${started[@]}"
 }
 
@@ -301,7 +304,7 @@ failover() {
   for node in "${nodes[@]}"; do
     pid=$(running_pid "$node") ||
       die "failover needs three nodes that this script started, but node $node is not running." \
-        "Start it with: scripts/3-node-cluster.sh --detach"
+        "Start it with: $self --detach"
     [ "$(option_of "$pid" --port)" = "$(http_port_of "$node")" ] ||
       die "node $node was started on another port. Set IPAM_CLUSTER_HTTP_PORT as before."
   done
@@ -309,7 +312,7 @@ failover() {
   flock --nonblock 9 || die "another failover is running. Wait until it has finished."
   victim=$(formed) ||
     die "failover needs three healthy nodes, so nothing was killed." \
-      "Check them with: scripts/3-node-cluster.sh status"
+      "Check them with: $self status"
   pid=$(running_pid "$victim")
   host=$(option_of "$pid" --host)
   survivor=$((victim % 3 + 1)) vrf=failover-$(date +%s)-$$ is_restarted=0
@@ -406,5 +409,5 @@ case ${1:-} in
   failover) failover ;;
   clean) clean ;;
   -h | --help) usage ;;
-  *) echo "3-node-cluster: unknown command '$1'; see scripts/3-node-cluster.sh --help" >&2; exit 2 ;;
+  *) echo "3-node-cluster: unknown command '$1'; see $self --help" >&2; exit 2 ;;
 esac

@@ -9,6 +9,7 @@
 #include "app/node_directory.hpp"
 #include "app/start_advice.hpp"
 #include "app/state_directory.hpp"
+#include "base/shell_quoting.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
@@ -190,15 +191,16 @@ void print_secret(const ClusterConfig& config, bool has_secret, cli::Io& io) {
       (std::filesystem::path(config.data_dir) / cluster_secret_name).string();
   if (!has_secret) {
     io.out << fmt::format(
-        "Cluster secret: none. To use --peer-auth required, copy cluster.secret from the node\n"
-        "  that ran `ipam cluster init` to {}\n",
+        "Cluster secret: none. To use --peer-auth required, copy cluster.secret from\n"
+        "  the first node to {}\n",
         file);
     return;
   }
   io.out << fmt::format("Cluster secret: {}\n", file);
-  if (config.join) return;
-  io.out << "  Copy this file to every other node and use `ipam cluster join --secret-file FILE`.\n"
-            "  When every node has the secret, start each server with --peer-auth required.\n";
+  if (config.join || config.initial_members.size() == 1) return;
+  io.print_steps(
+      "  Copy it to the other nodes for `ipam cluster join --secret-file FILE`.\n"
+      "  When every node has the secret, start each server with --peer-auth required.\n");
 }
 
 void print_written(const ClusterConfig& config, const std::string& file, bool has_secret,
@@ -210,13 +212,13 @@ void print_written(const ClusterConfig& config, const std::string& file, bool ha
   for (const auto& [id, address] : config.initial_members)
     io.out << fmt::format("  {}  {}\n", id, address);
   print_secret(config, has_secret, io);
-  io.out << start_advice(config, file, false);
+  io.print_steps(start_advice(config, file, EarlierUse::none));
   if (!founder) {
-    io.out << fmt::format(
-        "Node {} is not a member yet, so it waits until the cluster adds it. To add the node, run "
-        "this command on a member:\n"
+    io.print_steps(fmt::format(
+        "Node {} is not a member yet, so it waits until the cluster adds it.\n"
+        "To add the node, run this command on a member:\n"
         "  ipam cluster add-node {} {} --config FILE\n",
-        config.node_id, config.node_id, config.raft_addr);
+        config.node_id, config.node_id, base::shell_word(config.raft_addr)));
   }
 }
 

@@ -16,9 +16,9 @@
 #include "app/node_directory.hpp"
 #include "app/recovery/restore_command.hpp"
 #include "app/start_advice.hpp"
+#include "base/shell_quoting.hpp"
 #include "base/try.hpp"
 #include "cli/common/draft_file.hpp"
-#include "cli/common/shell_quoting.hpp"
 #include "client/json.hpp"
 #include "net/authority.hpp"
 #include "net/loopback.hpp"
@@ -193,12 +193,12 @@ cli::CommandResult make_output_private() {
   return base::fail(cli::failed("cannot make the output file private; use --file or a pipe"));
 }
 
-void describe_invitation(const Invitation& invitation, bool was_member, const std::string& file,
-                         std::ostream& out) {
+std::string describe_invitation(const Invitation& invitation, bool was_member,
+                                const std::string& file) {
   std::vector<std::string> names;
   names.reserve(invitation.files.size());
   for (const auto& entry : invitation.files) names.push_back(entry.first);
-  out << fmt::format(
+  return fmt::format(
       "Node {} at {} {}.\n"
       "The invitation{} contains the CA's private key and the cluster secret.\n"
       "Its files are {}.\n"
@@ -207,7 +207,7 @@ void describe_invitation(const Invitation& invitation, bool was_member, const st
       invitation.config.node_id, invitation.config.raft_addr,
       was_member ? "is already a member" : "was added, and will vote when it has caught up",
       file == "-" ? "" : " in " + file, fmt::join(names, ", "),
-      cli::shell_word(std::filesystem::path(file).filename().string()));
+      base::shell_word(std::filesystem::path(file).filename().string()));
 }
 
 cli::CommandResult check_invite(const cli::Arguments& arguments) {
@@ -249,7 +249,9 @@ cli::CommandResult invite_node(cli::Context& context) {
   }
   if (draft && !draft->finish(true)) return base::fail(cli::failed(draft->error()));
   if (!draft) context.io.out << text;
-  describe_invitation(invitation, was_member, file, draft ? context.io.out : context.io.err);
+  const std::string steps = describe_invitation(invitation, was_member, file);
+  if (draft) context.io.print_steps(steps);
+  else context.io.err << context.io.err_hints().in_steps(steps);
   return base::Ok();
 }
 

@@ -24,6 +24,7 @@
 #include "app/settings/config_commands.hpp"
 #include "app/settings/service_environment.hpp"
 #include "app/unmade_database.hpp"
+#include "base/shell_quoting.hpp"
 #include "cli/common/help_text.hpp"
 #include "cli/run.hpp"
 #include "cli/support/drawing.hpp"
@@ -49,15 +50,15 @@ std::size_t terminal_width() {
 }
 
 int run_server(const std::vector<std::string>& args, const cli::Environment& environment,
-               std::size_t width) {
+               const cli::Io& io) {
   auto options =
       server::parse_server_options(args, server::server_environment(args, environment, std::cerr));
   if (!options.ok()) {
-    std::cerr << "Error: " << options.error().message << '\n';
+    std::cerr << "Error: " << io.err_hints().in_message(options.error().message) << '\n';
     return static_cast<int>(options.error().code);
   }
   if (options->help) {
-    std::cout << cli::help_text(server::server_spec(), width);
+    std::cout << cli::help_text(server::server_spec(), io.width, io.out_hints());
     return 0;
   }
   for (const std::string& option : options->unused_options)
@@ -67,11 +68,13 @@ int run_server(const std::vector<std::string>& args, const cli::Environment& env
     return 0;
   }
   if (options->checked_user) {
-    const cli::Hints hints{(options->cluster ? " --cluster" : "") +
-                           cli::shell_option("db", options->data_dir)};
+    cli::Hints hints = io.out_hints();
+    hints.selector =
+        (options->cluster ? " --cluster" : "") + cli::shell_option("db", options->data_dir);
     return static_cast<int>(server::check_directory(options->ldap, *options->checked_user, hints,
                                                     std::cout, std::cerr));
   }
+  options->hints = io.err_hints();
   return server::serve(*options);
 }
 
@@ -119,12 +122,14 @@ int main(int argc, char** argv) {
   io.has_colors = is_terminal && cli::wants_colors(environment);
   io.is_err_terminal = ::isatty(STDERR_FILENO) != 0;
   io.has_user = ::isatty(STDIN_FILENO) != 0 && io.is_err_terminal;
+  io.invocation = {.sudo = cli::sudo_prefix(environment), .typed = arguments};
+  if (argc > 0) io.invocation.program = base::shell_word(argv[0]);
   if (argc > 0 && cni::is_plugin_call(argv[0], arguments, environment))
     return cni::run_plugin(environment, io);
   cli::Hooks hooks;
   hooks.open_embedded = [&io](const std::string& data_dir, cli::DataUse use) {
     return server::open_embedded(data_dir, use, [&io](const std::string& note) {
-      io.err << "Note: " << note << '\n';
+      io.err << "Note: " << io.err_hints().in_message(note) << '\n';
     });
   };
   hooks.server_of = [](const std::string& data_dir) { return server::server_of(data_dir); };
@@ -137,7 +142,7 @@ int main(int argc, char** argv) {
     return server::read_local_token(data_dir);
   };
   hooks.run_server = [&](const std::vector<std::string>& args) {
-    return run_server(args, environment, io.width);
+    return run_server(args, environment, io);
   };
   hooks.cluster_init = [&](const std::vector<std::string>& args) {
     return server::cluster_init(args, io, environment);

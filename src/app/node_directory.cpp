@@ -134,13 +134,13 @@ cli::CommandResult create_node_directory(const Invitation& node, const std::stri
   const std::string file = std::filesystem::path(directory) / cluster_config_name;
   io.out << fmt::format("Prepared node {} of cluster {} in {}\nRaft address: {}\n",
                         node.config.node_id, node.config.cluster_id, directory,
-                        node.config.raft_addr)
-         << start_advice(node.config, file, false);
+                        node.config.raft_addr);
+  io.print_steps(start_advice(node.config, file, EarlierUse::none));
   if (node.config.join)
-    io.out << fmt::format("Then check that it becomes a voter:\n  ipam cluster status{}\n",
-                          node_selector(node.config, directory));
+    io.print_steps(fmt::format("Then check that it becomes a voter:\n  ipam cluster status{}\n",
+                               node_selector(node.config, directory)));
   else
-    io.out << growth_advice(node.config, directory, false);
+    io.print_steps(growth_advice(node.config, directory, false));
   return base::Ok();
 }
 

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "app/state_directory.hpp"
-#include "cli/common/shell_quoting.hpp"
+#include "base/shell_quoting.hpp"
 
 namespace server {
 
@@ -26,7 +26,8 @@ bool was_secured(const ipam::StateMachine& state) {
 }
 
 std::string start_advice(const std::optional<ClusterConfig>& cluster, const std::string& path,
-                         bool is_secured) {
+                         EarlierUse use) {
+  const bool is_secured = use == EarlierUse::secured;
   const auto lacks = [&cluster](const char* key) {
     return !cluster || !cluster->settings.contains(key);
   };
@@ -39,9 +40,9 @@ std::string start_advice(const std::optional<ClusterConfig>& cluster, const std:
                        needs_auth ? "Keep IPAM_AUTH=required in the service's settings.\n" : "",
                        unit->name);
   std::string start = fmt::format("\nStart it with:\n  ipam server {} {}{}\n",
-                                  cluster ? "--cluster --config" : "--db", cli::shell_word(path),
+                                  cluster ? "--cluster --config" : "--db", base::shell_word(path),
                                   needs_auth ? " --auth required" : "");
-  if (cluster && cluster->has_authority()) return start;
+  if (use == EarlierUse::none || (cluster && cluster->has_authority())) return start;
   std::string text =
       "\nipam cannot know the following security settings. If a service has them, start that\n"
       "service. Otherwise, add those that you use to the command below.\n"
@@ -76,7 +77,7 @@ std::string growth_advice(const ClusterConfig& cluster, const std::string& direc
 
 std::string node_selector(const ClusterConfig& cluster, const std::string& directory) {
   if (unit_of_directory(cluster.node_id, directory)) return " --cluster";
-  return " --cluster --db " + cli::shell_word(directory);
+  return " --cluster --db " + base::shell_word(directory);
 }
 
 }  // namespace server

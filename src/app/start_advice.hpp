@@ -17,10 +17,14 @@ std::optional<ServerUnit> unit_of_directory(std::uint64_t node_id, const std::st
 // record of that, but only such a server notes the use of a token.
 bool was_secured(const ipam::StateMachine& state);
 
-// Returns the command, after a list of the security settings that it may lack. `path` is the
-// cluster.json that holds `cluster`, or else the directory of a standalone server.
+// Says how the data of a directory was served before. A new node has no such data.
+enum class EarlierUse : unsigned char { none, open, secured };
+
+// Returns the command. For data that was served before, it first lists the security settings that
+// the command may lack. `path` is the cluster.json that holds `cluster`, or else the directory of
+// a standalone server.
 std::string start_advice(const std::optional<ClusterConfig>& cluster, const std::string& path,
-                         bool is_secured);
+                         EarlierUse use);
 
 // Returns the commands that follow the start of the first node. REQUIRES: cluster.has_authority().
 std::string growth_advice(const ClusterConfig& cluster, const std::string& directory,

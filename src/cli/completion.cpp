@@ -6,12 +6,14 @@
 #include <map>
 #include <string_view>
 
+#include "base/shell_quoting.hpp"
 #include "cli/common/help_text.hpp"
-#include "cli/common/shell_quoting.hpp"
 
 namespace cli {
 
 namespace {
+
+using base::shell_quoted;
 
 // What a value is completed with: words of its own, or one of these marks.
 constexpr std::string_view file_mark = ":file";

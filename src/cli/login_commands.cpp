@@ -149,6 +149,11 @@ HolderResult check_renewal(const Hooks& hooks, const net::ClientTls& given,
   return user;
 }
 
+void report_default_login(const Environment& environment, Io& io) {
+  if (const auto current = read_login(environment); current && current->problem.empty())
+    io.out << fmt::format("Your commands default to {}\n", current->url_list());
+}
+
 void report_other_logins(const Environment& environment, const SavedLogin& login,
                          const SavedLogin& former, Io& io) {
   for (const SavedLogin& other : read_logins(environment))
@@ -180,6 +185,11 @@ CommandResult log_in(const Arguments& arguments, const Environment& environment,
   TRY(auto urls, choose_login_urls(arguments, environment));
   const SavedLogin former = former_login(urls, environment);
   SavedLogin login{.file = *file, .urls = std::move(urls)};
+  const bool renews = arguments.has("renew");
+  if (renews && !former.has_urls(login.urls))
+    return base::fail(failed(fmt::format("there is no login to renew for {}. Run `ipam login URL`",
+                                         login.url_list())));
+  if (renews) login = {.file = former.file, .urls = former.urls};
   net::ClientTls tls;
   if (std::ranges::any_of(login.urls, &client::ServerUrl::tls)) {
     TRY(tls, choose_tls(arguments, environment));
@@ -193,11 +203,15 @@ CommandResult log_in(const Arguments& arguments, const Environment& environment,
   const std::string saved_token = former.has_urls(login.urls) ? former.token : "";
   TRY(login.token, read_login_token(saved_token, arguments, environment, io));
   TRY(const auto user, check_renewal(hooks, tls, former, has_explicit_urls, login, io));
-  TRY_VOID(write_login(login, environment));
+  TRY_VOID(renews ? renew_login(login, environment) : write_login(login, environment));
   io.out << fmt::format("Logged in to {} as {}\nThe login is saved in {}\n", login.url_list(),
                         printable(user.name), printable(login.file));
   if (!user.expires_at.empty())
     io.out << fmt::format("The token expires at {}\n", printable(user.expires_at));
+  if (renews) {
+    report_default_login(environment, io);
+    return base::Ok{};
+  }
   report_other_logins(environment, login, former, io);
   report_other_targets(environment, hooks, login, io);
   return base::Ok{};
@@ -218,8 +232,7 @@ CommandResult log_out(const Arguments& arguments, const Environment& environment
                           login.urls.empty() ? "" : " for " + login.url_list());
     if (!login.token.empty()) io.out << "Its token remains valid until it expires or is revoked\n";
   }
-  if (const auto current = read_login(environment); current && current->problem.empty())
-    io.out << fmt::format("Your commands default to {}\n", current->url_list());
+  report_default_login(environment, io);
   return base::Ok{};
 }
 
@@ -233,7 +246,7 @@ CommandSpec login_spec() {
           "XDG_CONFIG_HOME (default ~/.config). The latest login is the default, and --server "
           "selects that of another cluster.",
           {{"URL", "comma-separated URLs of the nodes; omit them to renew the login", true}},
-          {},
+          {{"renew", 0, "", "replace the token of a saved login, and keep the default cluster"}},
           {"ipam login https://node1:8080,https://node2:8080 --ca-cert ca.pem",
            "ipam login https://ipam.example.com < token.txt"}};
 }

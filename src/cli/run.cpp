@@ -177,10 +177,12 @@ std::string join(const std::vector<std::string>& words) {
   return joined;
 }
 
-int fail_with(Io& io, const CommandError& error) {
-  io.err << "Error: " << error.message << '\n';
+int fail_with(Io& io, const CommandError& error, const Hints& hints) {
+  io.err << "Error: " << hints.in_message(error.message) << '\n';
   return static_cast<int>(error.code);
 }
+
+int fail_with(Io& io, const CommandError& error) { return fail_with(io, error, io.err_hints()); }
 
 base::Result<OutputFormat, CommandError> choose_format(const Arguments& arguments) {
   const std::string name = arguments.get("output").value_or("table");
@@ -201,11 +203,9 @@ void aim_hints(Hints& hints, const Target& target, const Arguments& arguments,
   hints.selector = target.selector;
   // The shell that gets the hint may have a login that this command did not see.
   if (target.selector.empty() && environment.get("XDG_CONFIG_HOME") == "/dev/null")
-    hints.launcher = "XDG_CONFIG_HOME=/dev/null ";
-  else if (target.selector.empty() && environment.get("SUDO_UID"))
-    hints.launcher = environment.get("USER").value_or("root") == "root"
-                         ? "sudo "
-                         : "sudo" + shell_option("user", *environment.get("USER")) + " ";
+    hints.variables = "XDG_CONFIG_HOME=/dev/null ";
+  // Access to a data directory depends on the user, whereas anybody can reach a URL.
+  hints.sudo = target.selector.starts_with(" --server") ? "" : sudo_prefix(environment);
   const auto tls = choose_tls(arguments, environment);
   if (!tls || !has_tls(target)) return;
   if (!tls->ca_file.empty()) hints.selector += shell_option("ca-cert", tls->ca_file);
@@ -260,7 +260,7 @@ CommandError with_login_advice(CommandError error, const Target& target, bool ha
   if (error.code == ExitCode::not_reachable && target.login_use == LoginUse::urls_and_credentials)
     error.message += ". To change the login, run `ipam login URL` or `ipam logout URL`";
   else if (error.status == 401 && target.login_use == LoginUse::credentials && !has_own_token)
-    error.message += fmt::format(". To replace the saved token, run `ipam login{}`",
+    error.message += fmt::format(". To replace the saved token, run `ipam login --renew{}`",
                                  shell_option("server", target.name));
   else if (error.status == 401 && target.login_use != LoginUse::none)
     error.message += has_own_token ? ". --token or IPAM_TOKEN has overridden your login"
@@ -271,7 +271,7 @@ CommandError with_login_advice(CommandError error, const Target& target, bool ha
 int finish_command(const CommandSpec& spec, const Arguments& arguments, const CommandResult& done,
                    Io& io) {
   if (!done) return fail_with(io, done.error());
-  warn_of_unread_options(spec, arguments, io.err);
+  warn_of_unread_options(spec, arguments, io.err_hints(), io.err);
   return 0;
 }
 
@@ -301,7 +301,9 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   warn_of_missing_format(command.spec, *arguments, io.err);
   warn_of_empty_vrf(*arguments, io.err);
   if (arguments->get("output") == "wide") io.is_terminal = true;
-  Hints hints{.vrf = arguments->get("vrf").value_or(""), .typed = rest};
+  Hints hints = io.err_hints();
+  hints.vrf = arguments->get("vrf").value_or("");
+  hints.typed = rest;
   arguments->forget_reads();  // An option that was only checked has had no effect yet.
   const auto token = choose_token(*arguments, environment);
   if (!token) return fail_with(io, token.error());
@@ -337,12 +339,12 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
     print_message(context, "Warning: " + warning);
   if (!done) {
     CommandError error = with_stale_advice(done.error(), command, context);
-    error.message = context.hints.in_message(error.message);
-    return fail_with(io, with_login_advice(std::move(error), *target, !token->empty()));
+    error = with_login_advice(std::move(error), *target, !token->empty());
+    return fail_with(io, error, context.hints);
   }
   io.out.flush();
   forget_unused_tls_options(*arguments, *target);
-  warn_of_unread_options(command.spec, *arguments, io.err);
+  warn_of_unread_options(command.spec, *arguments, context.hints, io.err);
   if (io.has_user && *format == OutputFormat::table) print_undo_hint(context);
   // A full disk behind a redirection must not look like success.
   return io.out.good() ? 0 : fail_with(io, failed("cannot write the output"));

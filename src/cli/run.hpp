@@ -17,6 +17,7 @@
 
 #include "base/result.hpp"
 #include "cli/common/arguments.hpp"
+#include "cli/common/hints.hpp"
 #include "cli/common/running_server.hpp"
 #include "client/connection.hpp"
 #include "client/endpoint.hpp"
@@ -42,6 +43,13 @@ struct Io {
   bool has_user = false;    // who can be asked: a terminal for both `in` and `err`
   bool is_terminal = false;  // `out` is a terminal
   bool is_err_terminal = false;
+  Hints invocation = {};  // It says how the user started this process, and has no target.
+
+  // Hints repeat the invocation only on a terminal, because scripts may search a pipe for "ipam".
+  Hints out_hints() const { return is_terminal ? invocation : Hints(); }
+  Hints err_hints() const { return is_err_terminal ? invocation : Hints(); }
+  // Prints text that suggests commands which already name their target.
+  void print_steps(std::string_view text) const { out << out_hints().in_steps(text); }
 };
 
 // What the CLI wants to know of a cluster.json.

@@ -226,6 +226,20 @@ base::Result<base::Ok, CommandError> write_login(const SavedLogin& login,
       login.file, error.message())));
 }
 
+base::Result<base::Ok, CommandError> renew_login(const SavedLogin& login,
+                                                 const Environment& environment) {
+  const AsLoginOwner owner(login.file, environment);
+  const base::FileDescriptor lock = lock_logins(std::filesystem::path(login.file).parent_path());
+  const auto saved = read_login_file(login.file, environment);
+  if (!saved || !saved->shares_url(login.urls))
+    return base::fail(failed("the token was not saved, because another command has changed your "
+                             "logins. Try again"));
+  const std::error_code error = write_login_file(login.file, login);
+  if (!error) return base::Ok{};
+  return base::fail(
+      failed(fmt::format("cannot save the login in {}: {}", login.file, error.message())));
+}
+
 base::Result<std::vector<SavedLogin>, CommandError> remove_logins(
     const std::vector<client::ServerUrl>& urls, const Environment& environment) {
   std::vector<SavedLogin> removed;

@@ -55,6 +55,9 @@ std::vector<SavedLogin> read_logins(const Environment& environment);
 // REQUIRES: `login.file` is login_file().
 base::Result<base::Ok, CommandError> write_login(const SavedLogin& login,
                                                  const Environment& environment);
+// Replaces the saved login of this cluster in its own file, so that the default stays the same.
+base::Result<base::Ok, CommandError> renew_login(const SavedLogin& login,
+                                                 const Environment& environment);
 // Removes and returns the logins that have one of the URLs, or all if `urls` is empty. The latest
 // remaining login becomes the default.
 base::Result<std::vector<SavedLogin>, CommandError> remove_logins(

@@ -80,8 +80,9 @@ TargetResult cluster_node_of_directory(const Hooks& hooks, const net::ClientTls&
   if (config) return connect_to(hooks, tls, "api_addr", config->url);
   return base::fail(CommandError{
       ExitCode::not_reachable,
-      fmt::format("no cluster node is running with the data directory {}; start the node with "
-                  "`ipam server --cluster`, or choose a server with --server URL",
+      fmt::format("no cluster node is running with the data directory {}; select a running cluster "
+                  "with --server URL or IPAM_SERVER, or start the node with `ipam server "
+                  "--cluster --config FILE`",
                   data_dir)});
 }
 
@@ -92,8 +93,8 @@ TargetResult standalone(const Hooks& hooks, const net::ClientTls& tls,
     return base::fail(CommandError{
         ExitCode::not_reachable,
         fmt::format("this command requires a running server, but none is running with the data "
-                    "directory {}; start one with `ipam server`, or choose one with --server URL",
-                    data_dir)});
+                    "directory {}; start one with `ipam server{}`, or choose one with --server URL",
+                    data_dir, data_dir == data_dir_default ? "" : shell_option("db", data_dir))});
   }
   auto embedded = hooks.open_embedded(data_dir, use);
   // A server may have taken the directory between the two questions: what was opened may be that.

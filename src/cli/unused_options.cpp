@@ -38,12 +38,12 @@ void warn_of_empty_vrf(const Arguments& arguments, std::ostream& err) {
     err << "Warning: --vrf is empty; name a VRF or leave the option out\n";
 }
 
-void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments,
+void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments, const Hints& hints,
                             std::ostream& err) {
   for (const std::string& option : arguments.unread_options())
     if (std::ranges::count(options_that_may_stay_unread, option) == 0)
-      err << fmt::format("Warning: --{} had no effect here (see 'ipam {} --help')\n", option,
-                         spec.words);
+      err << fmt::format("Warning: --{} had no effect here (see '{}')\n", option,
+                         hints.command(spec.words + " --help"));
 }
 
 }  // namespace cli

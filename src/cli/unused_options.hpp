@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "cli/common/arguments.hpp"
+#include "cli/common/hints.hpp"
 
 namespace cli {
 
@@ -15,6 +16,7 @@ void warn_of_missing_format(const CommandSpec& spec, const Arguments& arguments,
 void warn_of_empty_vrf(const Arguments& arguments, std::ostream& err);
 
 // Warns of each option that the command has not read. Call it after the command has succeeded.
-void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments, std::ostream& err);
+void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments, const Hints& hints,
+                            std::ostream& err);
 
 }  // namespace cli

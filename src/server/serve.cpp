@@ -18,6 +18,7 @@
 
 #include "api/core/action.hpp"
 #include "api/core/problems.hpp"
+#include "base/shell_quoting.hpp"
 #include "client/endpoint.hpp"
 #include "http/server.hpp"
 #include "net/authority.hpp"
@@ -257,7 +258,7 @@ class Process {
                         "there are not part of the cluster. To read those changes, restore them "
                         "into a new directory with `ipam restore {}/state.db --data-dir "
                         "NEW_DIRECTORY`",
-                        folder.string(), folder.string());
+                        folder.string(), base::shell_word(folder.string()));
       return base::Ok();
     } catch (const std::system_error& error) {
       return base::fail(fmt::format("cannot move the diverged data of this node aside: {}. Check "
@@ -370,7 +371,7 @@ class Process {
   void stop(const std::string& reason, bool failed) {
     failed_ = failed_ || failed;
     if (failed)
-      logger_.error("server", "{}", reason);
+      logger_.error("server", "{}", options_.hints.in_message(reason));
     else
       logger_.info("server", "stopping: {}", reason);
     if (std::exchange(stopping_, true)) return;

@@ -69,7 +69,9 @@ cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, 
   options.data_dir = directory;
   options.log_level = base::LogLevel::warning;
   const int exit_code = serve(options, [&io](const std::string& url) {
-    io.out << fmt::format(
+    // The commands need no sudo, which would drop the variable.
+    const cli::Hints hints{.program = io.invocation.program};
+    io.out << hints.in_steps(fmt::format(
                   "The demo is running with sample data. Open it in a browser:\n\n"
                   "  {0}/#/vrf/default/net/{1}\n\n"
                   "To try the command line, run these commands in another terminal:\n\n"
@@ -78,7 +80,7 @@ cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, 
                   "  ipam network fullest\n"
                   "  ipam allocate {1} --hostname my-laptop\n\n"
                   "Press Ctrl-C to stop the demo and delete its data.\n",
-                  url, api::demo_first_network)
+                  url, api::demo_first_network))
            << std::flush;
     mask_stop_signals(SIG_UNBLOCK);
   });

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/shell_quoting.hpp"
 #include "base/try.hpp"
 #include "raft/node/envelope.hpp"
 #include "server/config/cluster_config.hpp"
@@ -44,7 +45,7 @@ base::Result<raft::LoadedLog, std::string> copy_log(const std::filesystem::path&
   return base::fail(fmt::format(
       "{} is damaged, so nothing was saved. To rescue the remaining data, run `ipam restore {} "
       "--data-dir NEW_DIRECTORY`",
-      (from / "raft.db").string(), (from / "state.db").string()));
+      (from / "raft.db").string(), base::shell_word((from / "state.db").string())));
 }
 
 std::size_t writes_after(const std::vector<raft::Entry>& entries, raft::Index index) {

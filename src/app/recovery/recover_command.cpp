@@ -168,7 +168,8 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
          << describe_members(node, plan) << '\n'
          << describe_effect(node, plan);
   if (done)
-    io.out << start_advice(node.config, file, node.is_secured);
+    io.print_steps(
+        start_advice(node.config, file, node.is_secured ? EarlierUse::secured : EarlierUse::open));
   else
     io.out << "\nNothing was changed. " << next_step(node.survey) << '\n';
 }

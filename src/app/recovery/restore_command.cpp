@@ -88,12 +88,12 @@ NodeSpec spec_of(const std::optional<ClusterConfig>& cluster, const std::string&
 void print_table(const Restoration& done, const std::optional<ClusterConfig>& cluster,
                  const std::string& directory, const state::GapOptions& gap, cli::Io& io) {
   const cli::BackupFacts facts = facts_of(done.backup);
-  io.out << fmt::format(
+  io.print_steps(fmt::format(
       "Restored {} as of revision {}, digest {}\n"
       "The digest is a checksum of the data; `ipam backup verify` prints it for the backup.\n"
       "Holds: {} VRFs, {} networks, {} active allocations, {} audit entries\n",
       directory, facts.revision, facts.digest, facts.vrfs, facts.networks, facts.allocations,
-      facts.audit_entries);
+      facts.audit_entries));
   io.out << describe_gap(gap.size);
   if (gap.size > 0)
     io.out << "       If you restore this backup again later, use a larger --gap.\n";
@@ -105,14 +105,15 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
         "made after the backup. Save that data, and then add those nodes again with empty data\n"
         "directories.\n",
         cluster->node_id, cluster->cluster_id, done.founding.after.epoch);
-  io.out << describe_restored_access(done);
+  io.out << io.out_hints().in_message(describe_restored_access(done));
   const std::string config = (std::filesystem::path(directory) / cluster_config_name).string();
   const bool is_secured = was_secured(done.backup.loaded.state_machine);
-  io.out << start_advice(cluster, cluster ? config : directory, is_secured);
+  io.print_steps(start_advice(cluster, cluster ? config : directory,
+                              is_secured ? EarlierUse::secured : EarlierUse::open));
   if (cluster && cluster->has_authority())
-    io.out << growth_advice(*cluster, directory, is_secured);
+    io.print_steps(growth_advice(*cluster, directory, is_secured));
   else if (cluster)
-    io.out << "Then add more nodes with `ipam cluster join` and `ipam cluster add-node`.\n";
+    io.print_steps("Then add more nodes with `ipam cluster join` and `ipam cluster add-node`.\n");
 }
 
 void print_json(const Restoration& done, const std::optional<ClusterConfig>& cluster,

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <sstream>
 #include <map>
 #include <optional>
 #include <string>
@@ -17,9 +18,9 @@
 #include "app/settings/service_environment.hpp"
 #include "app/start_advice.hpp"
 #include "base/file_descriptor.hpp"
+#include "base/shell_quoting.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
-#include "cli/common/shell_quoting.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/options.hpp"
 #include "server/config/settings.hpp"
@@ -199,7 +200,7 @@ void print_remaining_steps(const ConfigEdits& edits, const ClusterConfig& before
   if (edits.contains("raft_addr"))
     out << fmt::format("Then run this on another member:\n"
                        "  ipam cluster set-address {} {} --cluster\n",
-                       config.node_id, cli::shell_word(config.raft_addr));
+                       config.node_id, base::shell_word(config.raft_addr));
   if (is_shared && config.has_authority())
     out << "Then save a new invitation (`ipam cluster invite`), because a restore uses its "
            "settings.\n";
@@ -230,7 +231,9 @@ cli::CommandResult change_config(const cli::Arguments& arguments, const cli::Env
   TRY(auto warnings, apply_config_change(change, environment));
   warn_of_overrides(edits, environment, unit ? unit->name : "this shell", warnings);
   print_config_edits(edits, *before, change, io.out);
-  print_remaining_steps(edits, *before, change.config, unit, io.out);
+  std::ostringstream steps;
+  print_remaining_steps(edits, *before, change.config, unit, steps);
+  io.print_steps(steps.str());
   for (const std::string& text : warnings) io.err << "Warning: " << cli::printable(text) << '\n';
   return base::Ok();
 }

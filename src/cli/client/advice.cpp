@@ -6,7 +6,7 @@
 #include <array>
 #include <cstddef>
 
-#include "cli/common/shell_quoting.hpp"
+#include "base/shell_quoting.hpp"
 
 namespace cli {
 
@@ -169,7 +169,8 @@ std::string in_cli_terms(const client::Problem& problem,
                              "allocation can allocate a second address";
   if (reason == "INVALID_FIELD" && problem.field.starts_with("metadata."))
     return fmt::format("{} (use --metadata {})", detail,
-                       shell_word(problem.field.substr(problem.field.find('.') + 1) + "=VALUE"));
+                       base::shell_word(problem.field.substr(problem.field.find('.') + 1) +
+                                        "=VALUE"));
   const bool is_invalid =
       reason == "INVALID_ARGUMENT" || reason == "INVALID_FIELD" || reason == "INVALID_PARAMETER";
   if (is_invalid || !problem.field.empty()) name_option(detail, problem.field, is_given);

@@ -69,7 +69,7 @@ void print_warnings(Context& context, const boost::json::object& status) {
   if (warnings == nullptr) return;  // of an earlier server
   for (const boost::json::value& warning : *warnings)
     if (warning.is_string())
-      context.io.out << fmt::format("Warning: {}\n", printable(std::string(warning.as_string())));
+      context.io.print_steps("Warning: " + printable(std::string(warning.as_string())) + "\n");
 }
 
 // Returns the objects in the array `key`, which may be missing.
@@ -110,7 +110,8 @@ void print_cluster_view(Context& context, const boost::json::object& view) {
     context.io.out << "This node has no fresh view from a leader, so it shows its own.\n";
   for (const boost::json::value& node : nodes)
     for (const boost::json::value& problem : objects_under(node.as_object(), "problems")) {
-      const std::string advice = text_of(problem.as_object(), "advice");
+      const std::string advice =
+          context.io.out_hints().in_message(text_of(problem.as_object(), "advice"));
       context.io.out << printable(fmt::format("Node {}: {}{}{}", text_of(node.as_object(), "id"),
                                               text_of(problem.as_object(), "cause"),
                                               advice.empty() ? "" : ". ", advice))

@@ -1,6 +1,8 @@
 // `ipam history` and `ipam undo`.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
@@ -19,6 +21,8 @@ constexpr std::uint64_t history_limit_default = 50;
 // write can also produce entries that cannot be undone, such as a crossed utilization threshold.
 constexpr std::uint64_t entries_searched_for_last_write = 1000;
 constexpr std::size_t undo_rows_on_terminal_max = 20;
+// A narrower terminal omits the seconds and the ID, to leave room for the changes.
+constexpr std::size_t full_history_width_min = 160;
 
 // Describes the changed fields, such as "hostname: web-1 -> web-2; tags: (none) -> prod".
 std::string changes_text(const boost::json::object& item) {
@@ -62,6 +66,13 @@ std::string address_changes_text(const boost::json::object& item) {
   return is_described && !description.empty() ? description : changes_text(item);
 }
 
+// Turns 2026-01-15T10:30:00.000Z into 2026-01-15 10:30.
+std::string minute_of_change(const boost::json::object& item) {
+  std::string time = text_of(item, "timestamp");
+  std::ranges::replace(time, 'T', ' ');
+  return time.substr(0, time.rfind(':'));
+}
+
 // With `with_networks`, the history of an address includes the networks around it.
 CommandResult print_history(Context& context, Query query, bool with_networks) {
   std::vector<Column> columns = {{"Revision", field("revision"), Shown::always, false, true},
@@ -70,13 +81,17 @@ CommandResult print_history(Context& context, Query query, bool with_networks) {
                                  {"Action", field("action")},
                                  {"ID", field("resource")},
                                  {"Object", field("name")}};
+  if (is_for_terminal(context) && context.io.width != 0 &&
+      context.io.width < full_history_width_min && !is_arranged(context.arguments)) {
+    columns[1] = {"Time (UTC)", minute_of_change};
+    std::erase_if(columns, [](const Column& column) { return column.title == "ID"; });
+  }
   if (with_networks) {
     query.emplace_back("enclosing", "true");
     query.emplace_back("objects", "true");
     columns.push_back({"Tenant", changed_tenant, Shown::always, false, false, true});
   }
-  columns.push_back(
-      {"Changes", with_networks ? address_changes_text : changes_text, Shown::always, true});
+  columns.push_back({"Changes", with_networks ? address_changes_text : changes_text});
   columns.push_back(message_column(Shown::always));
   const std::uint64_t limit = limit_or(context.arguments, history_limit_default);
   return print_list(context, {"/history", query, limit}, {columns, "No changes found"});

@@ -3,8 +3,8 @@
 #include <set>
 
 #include "base/ascii.hpp"
+#include "base/shell_quoting.hpp"
 #include "cli/commands.hpp"
-#include "cli/common/shell_quoting.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/access_columns.hpp"
 #include "ipam/model/model.hpp"
@@ -113,7 +113,7 @@ void warn_about_groups(Context& context, const boost::json::array& groups) {
       print_message(context, fmt::format(
           "Warning: the group {} has no grants, so it adds no permissions yet. Check its spelling "
           "and letter case with `ipam grant list`, or run `ipam grant add {} --role ROLE`.",
-          name, shell_word(name)));
+          name, base::shell_word(name)));
 }
 
 CommandResult token_create(Context& context) {

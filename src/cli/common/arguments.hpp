@@ -35,6 +35,8 @@ struct OptionSpec {
   bool repeats = false;                   // It may be given several times.
   bool replaces_positionals = false;      // The command takes either this option or them.
   std::string needs = {};                 // another option that must be given with it
+  // The help shows this heading above the option. Options without a group come first.
+  std::string group = {};
 };
 
 struct PositionalSpec {

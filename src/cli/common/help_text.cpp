@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <span>
 #include <vector>
 
@@ -64,9 +65,18 @@ std::string option_help_rows(std::span<const OptionSpec> options, std::size_t wi
   return text;
 }
 
+std::string option_section(std::string_view heading, std::span<const OptionSpec> options,
+                           bool is_brief, std::size_t width) {
+  if (!is_brief) return fmt::format("\n{}:\n{}", heading, option_help_rows(options, width));
+  std::string names;
+  for (const OptionSpec& option : options) names += " --" + option.name;
+  return fmt::format("\n{}:\n{}", heading,
+                     fill_lines("  ", base::split_list(names, " "), 2, width));
+}
+
 }  // namespace
 
-std::string help_text(const CommandSpec& spec, std::size_t width) {
+std::string help_text(const CommandSpec& spec, std::size_t width, const Hints& hints) {
   std::string synopsis = "ipam " + spec.words;
   for (const PositionalSpec& positional : spec.positionals)
     synopsis += (positional.is_optional ? " [" : " ") + positional.name +
@@ -76,10 +86,21 @@ std::string help_text(const CommandSpec& spec, std::size_t width) {
   if (!spec.positionals.empty()) text += "\nArguments:\n";
   for (const PositionalSpec& positional : spec.positionals)
     text += help_row(positional.name, positional.help, help_option_column, width);
-  if (!spec.options.empty()) text += "\nOptions:\n" + option_help_rows(spec.options, width);
+  bool is_brief = false;
+  for (auto first = spec.options.begin(); first != spec.options.end();) {
+    const std::string& group = first->group;
+    const auto end = std::find_if(first, spec.options.end(),
+                                  [&group](const OptionSpec& one) { return one.group != group; });
+    is_brief = width != 0 && !group.empty();
+    text += option_section(group.empty() ? "Options" : group, {first, end}, is_brief, width);
+    first = end;
+  }
   const std::vector<OptionSpec> options = all_options(spec);
-  text += "\nOptions of every command:\n" +
-          option_help_rows(std::span(options).subspan(spec.options.size()), width);
+  text += option_section("Options of every command",
+                         std::span(options).subspan(spec.options.size()), is_brief, width);
+  if (is_brief)
+    text += "\nFor a description of every option, run:\n" +
+            help_example(hints.command(spec.words + " --help") + " | more", width);
   text += "\nExamples:\n";
   for (const std::string& example : spec.examples) text += help_example(example, width);
   return text;
@@ -91,8 +112,8 @@ std::string headline(const CommandSpec& spec) {
   return sentence;
 }
 
-std::string help_paragraph(std::string_view text, std::size_t width) {
-  return fill_lines("", base::split_list(text, " "), 0, width);
+std::string help_paragraph(std::string_view text, std::size_t width, std::size_t indent) {
+  return fill_lines(std::string(indent, ' '), base::split_list(text, " "), 2 * indent, width);
 }
 
 std::string help_row(std::string_view term, std::string_view description, std::size_t column,

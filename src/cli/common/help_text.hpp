@@ -7,15 +7,18 @@
 #include <string_view>
 
 #include "cli/common/arguments.hpp"
+#include "cli/common/hints.hpp"
 
 namespace cli {
 
-std::string help_text(const CommandSpec& spec, std::size_t width = 0);
+// A terminal gets only the names of the options that have a group, so that the others stay in view.
+std::string help_text(const CommandSpec& spec, std::size_t width = 0, const Hints& hints = {});
 
 // Returns the first sentence of the summary without its period, for lists of commands.
 std::string headline(const CommandSpec& spec);
 
-std::string help_paragraph(std::string_view text, std::size_t width);
+// The lines after the first have twice the indent.
+std::string help_paragraph(std::string_view text, std::size_t width, std::size_t indent = 0);
 // Returns an indented term, and its description, which starts at `column` if there is room.
 std::string help_row(std::string_view term, std::string_view description, std::size_t column,
                      std::size_t width);

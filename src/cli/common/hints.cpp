@@ -5,7 +5,8 @@
 #include <algorithm>
 #include <span>
 
-#include "cli/common/shell_quoting.hpp"
+#include "base/shell_quoting.hpp"
+#include "base/text.hpp"
 
 namespace cli {
 namespace {
@@ -13,8 +14,8 @@ namespace {
 // These commands take no target, or messages only mention them as other processes.
 constexpr std::string_view hints_without_target[] = {
     "backup", "cluster create", "cluster init", "cluster join", "cluster recover",
-    "cni",    "config",         "dhcp sync",    "dns sync",     "help",
-    "login",  "logout",         "restore",      "server"};
+    "cni",    "config",         "dhcp sync",    "dns sync",     "login",
+    "logout", "restore",        "server"};
 
 // In other commands, --vrf may move a network or limit a token.
 constexpr std::string_view hints_with_vrf[] = {
@@ -25,6 +26,10 @@ bool is_hint_of(std::span<const std::string_view> commands, std::string_view wor
   return std::ranges::any_of(commands, [words](std::string_view command) {
     return words.starts_with(command) && (words == command || words[command.size()] == ' ');
   });
+}
+
+bool is_help_hint(std::string_view words) {
+  return words.starts_with("help") || words.ends_with("--help");
 }
 
 // The ID of a network or an allocation implies its VRF.
@@ -48,34 +53,60 @@ std::size_t end_of_hint(std::string_view text) {
 }  // namespace
 
 std::string shell_option(std::string_view name, std::string_view value) {
-  return fmt::format(" --{}{}{}", name, value.starts_with('-') ? '=' : ' ', shell_word(value));
+  return fmt::format(" --{}{}{}", name, value.starts_with('-') ? '=' : ' ',
+                     base::shell_word(value));
+}
+
+std::string sudo_prefix(const Environment& environment) {
+  if (!environment.get("SUDO_UID")) return "";
+  const std::string user = environment.get("USER").value_or("root");
+  return user == "root" ? "sudo " : "sudo" + shell_option("user", user) + " ";
 }
 
 std::string Hints::command(std::string_view words) const {
-  if (is_hint_of(hints_without_target, words)) return fmt::format("ipam {}", words);
+  if (is_help_hint(words)) return fmt::format("{} {}", program, words);
+  const bool serves_target = words == "server" && selector.starts_with(" --db");
+  if (is_hint_of(hints_without_target, words) && !serves_target)
+    return fmt::format("{}{} {}", sudo, program, words);
   const bool needs_vrf =
       !vrf.empty() && is_hint_of(hints_with_vrf, words) && !hint_implies_vrf(words);
-  return fmt::format("{}ipam {}{}{}", launcher, words, needs_vrf ? shell_option("vrf", vrf) : "",
-                     selector);
+  return fmt::format("{}{}{} {}{}{}", sudo, variables, program, words,
+                     needs_vrf ? shell_option("vrf", vrf) : "", selector);
 }
 
 std::string Hints::in_message(std::string_view message) const {
-  constexpr std::string_view opening = "`ipam ";
+  constexpr std::string_view name = "ipam ";
   std::string text;
-  for (std::size_t at = message.find(opening); at != message.npos; at = message.find(opening)) {
+  for (std::size_t at = message.find(name); at != message.npos; at = message.find(name)) {
+    const char mark = at > 0 ? message[at - 1] : ' ';
     text += message.substr(0, at);
-    message.remove_prefix(at + opening.size());
-    const std::size_t end = end_of_hint(message);
-    const std::string span = fmt::format("{}{}`", opening, message.substr(0, end));
+    message.remove_prefix(at + name.size());
+    const std::size_t end = mark == '`' ? end_of_hint(message) : message.find(mark);
+    const std::string_view words = message.substr(0, end);
+    const bool is_hint = mark == '`' || (mark == '\'' && is_help_hint(words));
+    const std::string span = fmt::format("{0}{1}{2}{0}", mark, name, words);
     const auto has_span = [&span](const std::string& word) { return word.find(span) != word.npos; };
-    if (end == message.npos || std::ranges::any_of(typed, has_span)) {
-      text += opening;
+    if (!is_hint || end == message.npos || std::ranges::any_of(typed, has_span)) {
+      text += name;
       continue;
     }
-    text += fmt::format("`{}`", command(message.substr(0, end)));
+    text += command(words) + mark;
     message.remove_prefix(end + 1);
   }
   return text.append(message);
+}
+
+std::string Hints::in_steps(std::string_view text) const {
+  constexpr std::string_view opening = "  ipam ";
+  std::string steps;
+  while (!text.empty()) {
+    const bool has_end = text.find('\n') != text.npos;
+    const std::string_view line = base::take_until(text, '\n');
+    steps += line.starts_with(opening) ? "  " + command(line.substr(opening.size()))
+                                       : in_message(line);
+    if (has_end) steps += '\n';
+  }
+  return steps;
 }
 
 }  // namespace cli

@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
+#include "cli/common/help_text.hpp"
 #include "cli/common/packed.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
@@ -95,14 +96,28 @@ void TableLayout::measure(std::string_view cells) {
 // Takes characters from the widest shrinking column until the row fits or all are at their minimum.
 void TableLayout::fit(std::size_t width) {
   constexpr std::size_t cell_min = 8;  // shorter tells a reader nothing
-  std::size_t total = 0;
-  for (const MeasuredColumn& measured : columns_)
-    if (!measured.is_hidden) total += measured.width + (total > 0 ? 2 : 0);
-  for (; total > width; --total) {
+  const auto minimum_of = [](const MeasuredColumn& measured) {
+    const std::size_t least = std::max({cell_min, measured.column.title.size()});
+    return measured.column.shrinks ? std::min(measured.width, least) : measured.width;
+  };
+  const auto sum = [this](const auto& width_for) {
+    std::size_t total = 0;
+    for (const MeasuredColumn& measured : columns_)
+      if (!measured.is_hidden) total += width_for(measured) + (total > 0 ? 2 : 0);
+    return total;
+  };
+  for (auto last = columns_.rbegin(); last != columns_.rend() && sum(minimum_of) > width; ++last)
+    if (last->column.is_optional) last->is_hidden = true;
+  constexpr std::size_t columns_kept = 2;  // These identify the row.
+  for (std::size_t end = columns_.size(); end > columns_kept && sum(minimum_of) > width; --end) {
+    MeasuredColumn& last = columns_[end - 1];
+    last.is_below = !std::exchange(last.is_hidden, true);
+  }
+  width_ = width;
+  for (std::size_t total = sum(std::mem_fn(&MeasuredColumn::width)); total > width; --total) {
     MeasuredColumn* widest = nullptr;
     for (MeasuredColumn& measured : columns_) {
-      const std::size_t minimum = std::max(cell_min, measured.column.title.size());
-      if (measured.is_hidden || !measured.column.shrinks || measured.width <= minimum) continue;
+      if (measured.is_hidden || measured.width == minimum_of(measured)) continue;
       if (widest == nullptr || measured.width > widest->width) widest = &measured;
     }
     if (widest == nullptr) return;
@@ -113,14 +128,22 @@ void TableLayout::fit(std::size_t width) {
 void TableLayout::append_header(std::string& out, std::size_t width) {
   if (width > 0) fit(width);
   std::string titles;
-  for (const MeasuredColumn& measured : columns_) pack(titles, measured.column.title);
+  for (const MeasuredColumn& measured : columns_)
+    pack(titles, measured.is_below ? "" : measured.column.title);
   append_row(out, titles);
 }
 
 void TableLayout::append_row(std::string& out, std::string_view cells) const {
   const std::size_t begin = out.size();
+  std::string one_line;  // The cells below a row share a line if they fit.
+  std::string own_lines;
   for (const MeasuredColumn& measured : columns_) {
     const std::string_view cell = unpack(cells);
+    if (measured.is_below && !cell.empty()) {
+      const std::string text = fmt::format("{}: {}", printable(measured.column.title), cell);
+      one_line += "  " + text;
+      own_lines += help_paragraph(text, width_, 2);
+    }
     if (measured.is_hidden) continue;
     const std::size_t used = width_of(cell);
     const std::size_t padding = measured.width - std::min(measured.width, used);
@@ -133,6 +156,7 @@ void TableLayout::append_row(std::string& out, std::string_view cells) const {
   }
   while (out.size() > begin && out.back() == ' ') out.pop_back();
   out.push_back('\n');
+  if (!one_line.empty()) out += width_of(one_line) <= width_ ? one_line + '\n' : own_lines;
 }
 
 std::string render_table(const std::vector<Column>& columns, const boost::json::array& rows,
@@ -167,6 +191,11 @@ std::string render_csv(const std::vector<Column>& columns, const boost::json::ar
 
 std::function<std::string(const boost::json::object&)> field(std::string key) {
   return [key = std::move(key)](const boost::json::object& object) { return text_of(object, key); };
+}
+
+Column if_it_fits(Column column) {
+  column.is_optional = true;
+  return column;
 }
 
 Column network_id_column(std::string title, std::string key) {

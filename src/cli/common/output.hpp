@@ -26,11 +26,18 @@ struct Column {
   bool right_aligned = false;
   bool hidden_if_empty = false;  // from a table where no row has it
   bool holds_ids = false;        // A terminal shows the names of these networks or VRFs.
+  bool is_optional = false;
+  // If this is set, --sort compares its result instead of the text.
+  std::function<std::string(const boost::json::object&)> sort_text = {};
 };
 
+// Marks a column that a table omits if it cannot fit otherwise. The last such column goes first.
+Column if_it_fits(Column column);
+
 // Columns aligned under their titles, two blanks between them. Shrinking columns give way until the
-// table fits into `width` characters, where it can; 0 is no limit. Control characters are shown as
-// '?': a description must not drive the terminal.
+// table fits into `width` characters; 0 is no limit. If that is not enough, the last columns become
+// lines below their rows. Control characters are shown as '?', so that they cannot drive the
+// terminal.
 std::string render_table(const std::vector<Column>& columns, const boost::json::array& rows,
                          std::size_t width);
 
@@ -50,10 +57,12 @@ class TableLayout {
     Column column;
     std::size_t width = 0;
     bool is_hidden = false;
+    bool is_below = false;  // The column is hidden, and its cells follow their rows.
   };
   void fit(std::size_t width);
 
   std::vector<MeasuredColumn> columns_;
+  std::size_t width_ = 0;
 };
 
 // RFC 4180, with a header row and CRLF.

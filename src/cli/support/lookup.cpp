@@ -5,9 +5,9 @@
 
 #include <vector>
 
+#include "base/shell_quoting.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
-#include "cli/common/shell_quoting.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "ipam/model/address.hpp"
 
@@ -87,7 +87,7 @@ bool narrows_allocation(const Arguments& arguments) {
 
 std::string search_advice(const std::string& name) {
   return fmt::format("; to find the address of a host, run `ipam search {}`",
-                     shell_quoted(printable(name)));
+                     base::shell_quoted(printable(name)));
 }
 
 FoundObject find_holder(Context& context, const std::string& name, bool is_release) {

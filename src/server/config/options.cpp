@@ -253,6 +253,39 @@ base::Result<cli::OutputFormat, CommandError> read_format(const cli::Arguments& 
       usage(fmt::format("--output must be table, wide, json or csv, not '{}'", name)));
 }
 
+struct OptionGroup {
+  std::string_view heading;
+  std::string_view prefixes;  // An option belongs to the first group that has a prefix of its name.
+};
+
+constexpr OptionGroup option_groups[] = {
+    {"TLS for clients", "tls-"},
+    {"Sign-in", "public-url session- personal-token- oidc- ldap- check-directory"},
+    {"Reverse proxy", "proxy-"},
+    {"Cluster", "raft- peer- cluster- election- heartbeat- log-entries-"},
+    {"Logs and retention", "log- history- audit- idempotency-"},
+    {"Limits and timeouts", "connections- request body- answer- handshake- write- pace- idle-"}};
+constexpr std::string_view common_server_options[] = {"port",    "host",   "db",
+                                                      "cluster", "config", "auth"};
+
+std::vector<cli::OptionSpec> in_groups(std::vector<cli::OptionSpec> options) {
+  std::vector<cli::OptionSpec> grouped;
+  const auto take = [&](std::string_view heading, const auto& is_member) {
+    for (const cli::OptionSpec& option : options)
+      if (is_member(option)) grouped.emplace_back(option).group = heading;
+    std::erase_if(options, is_member);
+  };
+  take("", [](const cli::OptionSpec& option) {
+    return std::ranges::count(common_server_options, option.name) > 0;
+  });
+  for (const OptionGroup& group : option_groups)
+    for (const std::string_view prefix : base::split_list(group.prefixes, " "))
+      take(group.heading,
+           [prefix](const cli::OptionSpec& option) { return option.name.starts_with(prefix); });
+  take("Other options", [](const cli::OptionSpec&) { return true; });
+  return grouped;
+}
+
 }  // namespace
 
 cli::CommandSpec server_spec() {
@@ -266,6 +299,7 @@ cli::CommandSpec server_spec() {
       {"check-directory", 0, "USER",
        "look this user up on every server of --ldap-url, and print the user's entry and groups or "
        "the step that failed, then exit without starting the server"});
+  spec.options = in_groups(std::move(spec.options));
   spec.examples = {"ipam server", "ipam server --port 9000 --db /var/lib/ipam",
                    "ipam server --cluster --config node1-data/cluster.json --port 8081",
                    "ipam server --port 9000 --explain-config"};

@@ -13,6 +13,7 @@
 #include "base/result.hpp"
 #include "cli/common/arguments.hpp"
 #include "cli/common/command_error.hpp"
+#include "cli/common/hints.hpp"
 #include "cli/common/output.hpp"
 #include "http/limits.hpp"
 #include "ipam/model/model.hpp"
@@ -74,6 +75,7 @@ struct ServerOptions {
   std::string config_file;  // where `cluster` was read from
   std::vector<std::string> ignored;  // what was given and does not count, a sentence each
   std::vector<std::string> unused_options = {};  // Those of client commands, such as "token".
+  cli::Hints hints = {};  // These complete the error that stops the server.
   base::LogFormat log_format = base::LogFormat::text;
   base::LogLevel log_level = base::LogLevel::info;
   std::uint32_t election_timeout_ms = 1000;

@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/shell_quoting.hpp"
 #include "raft/node/envelope.hpp"
 #include "raft/node/recovery.hpp"
 #include "server/config/cluster_config.hpp"
@@ -40,8 +41,9 @@ std::string refuse_standalone(sqlite::FileSystem& files, const std::filesystem::
       "{0} is the data directory of a cluster node and cannot be used as a standalone database. "
       "Start the node with `ipam server --cluster --config {1}` and its usual authentication and "
       "TLS options, or send commands to a running node with --server URL. To save the data of a "
-      "stopped node, run `ipam backup FILE --db {0} --stale`",
-      directory.string(), files.exists(config) ? config.string() : "FILE");
+      "stopped node, run `ipam backup FILE --db {2} --stale`",
+      directory.string(), files.exists(config) ? base::shell_word(config.string()) : "FILE",
+      base::shell_word(directory.string()));
 }
 
 bool can_run_standalone(const NodeSpec& spec, const NodeFiles& opened, bool is_of_cluster) {

@@ -5,6 +5,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/shell_quoting.hpp"
 #include "raft/node/recovery.hpp"
 #include "server/replica/set_aside.hpp"
 #include "server/replica/storage_advice.hpp"
@@ -93,7 +94,7 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
             ? std::string()
             : fmt::format(" If you have no backup, `ipam restore {}/state.db --data-dir "
                           "NEW_DIRECTORY` recovers the data up to log entry {}.",
-                          spec.data_dir.string(), applied.last.index.value())));
+                          base::shell_word(spec.data_dir.string()), applied.last.index.value())));
   // Entries that the snapshot has overtaken were never committed, though they may be of a later
   // term than its last one (Raft figure 8). One that was cannot be another than the state has.
   const bool was_committed = log.hard_state.commit >= applied.last.index;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/shell_quoting.hpp"
+
 namespace server {
 namespace {
 
@@ -14,7 +16,8 @@ constexpr std::string_view refill_advice =
     "state.db* files away and start it again. This node then gets all data from the leader.";
 
 std::string rescue_command(const NodeSpec& spec) {
-  return fmt::format("`ipam restore {} --data-dir NEW_DIRECTORY`", path_of(spec, "state.db"));
+  return fmt::format("`ipam restore {} --data-dir NEW_DIRECTORY`",
+                     base::shell_word(path_of(spec, "state.db")));
 }
 
 }  // namespace

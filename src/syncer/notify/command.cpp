@@ -7,8 +7,8 @@
 #include <array>
 #include <utility>
 
+#include "base/shell_quoting.hpp"
 #include "base/try.hpp"
-#include "cli/common/shell_quoting.hpp"
 #include "cli/support/service_options.hpp"
 #include "ipam/model/records/audit_actions.hpp"
 #include "syncer/follow/stop_signals.hpp"
@@ -96,7 +96,7 @@ std::string repeated_options(const cli::Arguments& arguments) {
     words.push_back("--" + option.name);
     const bool is_secret = option.name == "url" || option.name == "token";
     if (!option.value_name.empty())
-      words.push_back(is_secret ? option.value_name : cli::shell_word(as_one_line(*value)));
+      words.push_back(is_secret ? option.value_name : base::shell_word(as_one_line(*value)));
   }
   if (!arguments.positionals().empty()) words.emplace_back("-- PROGRAM...");
   return fmt::to_string(fmt::join(words, " "));

@@ -99,10 +99,10 @@ def check_address_of_acme(env: Any, revision: str) -> None:
 def former_tenants_are_shown_on_terminals_only(env: Any) -> None:
     revision = reassign(start_server(env)[1])
     check_address_of_acme(env, revision)
-    check_equal([row[3:] for row in on_terminal(env, 'history', '10.9.0.9')[1:]],
-                [['network_created', 'net-3', '10.9.0.8/30', 'Globex', 'Globex-uplink'],
-                 ['network_deleted', 'net-1', '10.9.0.8/29', 'Acme', 'Acme-uplink'],
-                 ['network_created', 'net-1', '10.9.0.8/29', 'Acme', 'Acme-uplink']], 'the history')
+    check_equal([row[4:] for row in on_terminal(env, 'history', '10.9.0.9')[1:]],
+                [['network_created', '10.9.0.8/30', 'Globex', 'Globex-uplink'],
+                 ['network_deleted', '10.9.0.8/29', 'Acme', 'Acme-uplink'],
+                 ['network_created', '10.9.0.8/29', 'Acme', 'Acme-uplink']], 'the history')
     check_equal(env.ipam('history', '10.9.0.9').stdout.strip(), 'No changes found', 'in a pipe')
     check('Acme' not in env.ipam('address', 'show', '10.9.0.9', '--at', revision).stdout, 'a pipe')
 

@@ -158,7 +158,9 @@ def inherited_field_edits_name_the_subnets_that_differ(env: Environment) -> None
         ipam(env, f'network add {cidr} --vrf blue')
     ipam(env, 'network add 10.0.2.0/24')
     ipam(env, 'field add zone --for network --inherited')
-    for pair, value in ('zone=lab', 'lab'), ('zone=Büro $2', 'Büro $2'), ('zone', None):
+    for pair, value in (('zone=lab', 'lab'), ('zone=Büro $2', 'Büro $2'),
+                        ("zone=King's Cross", "King's Cross"),
+                        ('"zone=19"", a\\b"', '19", a\\b'), ('zone', None)):
         warning = env.ipam('network', 'edit', 'net-1', '--metadata', pair).stderr
         check('2 subnets differ' in warning and '10.0.1.0/24 (' in warning, warning)
         check_equal(ipam(env, 'network edit net-1 -d other').stderr, '', 'an unrelated edit')

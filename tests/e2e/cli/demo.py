@@ -49,7 +49,7 @@ def demo_shows_a_realistic_plan_and_leaves_nothing_behind(env):
                         f'http://127.0.0.1:{client.port}')
     check_equal(shown[-1][-3:], ['full', 'by', rows[3][7]], 'the forecast of the servers')
 
-    printed = re.findall(r'^  ipam (.*)', demo.log(), re.M)
+    printed = re.findall(r'^  \./ipam (.*)', demo.log(), re.M)
     check(printed, demo.log())
     for command in printed:
         env.ipam(*command.split(), '--server', f'http://127.0.0.1:{client.port}')

@@ -68,6 +68,18 @@ def help_of_cluster_begins_with_the_recommended_commands(env):
 
 
 @test()
+def help_of_server_begins_with_the_common_options(env):
+    text = terminal_output(env, ['server', '--help'], 80).replace('\r', '')
+    check(len(text.splitlines()) <= 80, text)
+    common = text.partition('Options:\n')[2].partition('\n\n')[0]
+    check_equal(re.findall(r'^  .{4}--(\S+)', common, re.M),
+                ['port', 'host', 'db', 'cluster', 'config', 'auth'], 'the first options')
+    server, = (one for one in specifications(env)['commands'] if one['words'] == 'server')
+    for option in server['options']:
+        check(f'--{option["name"]}' in text.split(), f'the help lacks {option["name"]}')
+
+
+@test()
 def help_wraps_to_the_terminal(env):
     for words in ('', 'network', 'site add', 'allocate', 'server', 'cluster init', 'help --all'):
         for width in (50, 80):

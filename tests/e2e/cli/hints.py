@@ -166,12 +166,25 @@ def hints_name_the_right_option_or_a_search(env: Environment) -> None:
 
 
 @test()
+def hints_of_the_api_name_the_route_for_an_address(env: Environment) -> None:
+    _, client = start_server(env)
+    for method, path, status, route in (
+            ('GET', '/allocations/10.0.0.1', 404, b'/addresses/10.0.0.1'),
+            ('POST', '/allocations/2001:db8::1/release', 404, b'/addresses/2001:db8::1'),
+            ('DELETE', '/allocations/alloc-1', 405, b'/release'),
+            ('DELETE', '/addresses/10.0.0.1', 405, b'/release')):
+        response = client.request(method, path)
+        check(response.status == status and route in response.body, response.body)
+
+
+@test()
 def wide_output_is_the_view_of_a_terminal(env: Environment) -> None:
     add_networks(env)
     for line in ('network list', 'list', 'network show net-1', 'network fullest', 'stats',
                  'address show 10.0.10.1', 'history 10.0.10.1'):
         words = line.split()
         wide = env.ipam('-o', 'wide', *words)
-        check_equal((wide.stdout, wide.stderr),
-                    (terminal_output(env, words, 1000).replace('\r', ''), ''), line)
+        shown = terminal_output(env, words, 1000, has_notes=True)
+        check_equal(wide.stdout + wide.stderr, shown.replace('\r', '').replace('./ipam', 'ipam'),
+                    line)
         check(wide.stdout != env.ipam(*words).stdout, f'{line} has only one view')

@@ -177,9 +177,13 @@ def login_is_renewed_as_advised_with_the_saved_ca(env: Environment) -> None:
         error = env.ipam('list', *options, expect=EXIT_FAILED).stderr
         advice = shlex.split(re.findall('`ipam login(.*?)`', error)[-1])
         complains(log_in(env, token(new), *advice), 0, f'Logging in to {urls}')
-        check_equal(user_of(env), new, 'the user after the renewal')
+        check_equal(user_of(env, *options), new, 'the user after the renewal')
+        check_equal(user_of(env) == new, not options, 'whether this cluster is the default')
         log_in(env, 'other', recorder(env).url)
     check_equal(user_of(env, '--server', server.url), 'third', 'the user of the earlier login')
+    complains(log_in(env, '', '--renew', recorder(env).url, expect=None), EXIT_FAILED, 'no login')
+    log_in(env, '', '--server', server.url)
+    check_equal(user_of(env), 'third', 'the default user after a login without --renew')
     complains(log_in(env, token('fourth'), server.url), 0, f'replaces your login to {urls}')
     check_equal(user_of(env), 'fourth', 'the user after a renewal with a URL')
 

@@ -178,7 +178,7 @@ def terminal_notes_a_first_address_without_a_gateway(env: Environment) -> None:
         env.ipam('network', 'add', cidr)
         text = allocate(f'{cidr} {options}')
         check(f'{cidr} has no gateway' in text, text)
-        for command in text.split('  ipam ')[1:]:
+        for command in text.split('  ./ipam ')[1:]:
             env.ipam(*command.split())
         text = allocate(cidr)
         check(second in text and 'gateway' not in text, text)

@@ -550,9 +550,9 @@ TEST_CASE("release asks with the canonical address") {
 TEST_CASE("list") {
   const std::string body = "[" + allocation + "," + block + "]";
   check({{"list"}, {{200, body}}, {"GET /api/v1/allocations"},
-         "ID       IP                         Network  Hostname  Status     Expires\n"
-         "alloc-7  192.168.1.1                net-1    web-01    allocated  "
-         "2024-01-15T11:35:00Z\n"
+         "ID       IP                         Network  Hostname  Status\n"
+         "alloc-7  192.168.1.1                net-1    web-01    allocated\n"
+         "  Expires: 2024-01-15T11:35:00Z\n"
          "alloc-8  192.168.1.1 - 192.168.1.5  net-1              allocated\n"});
   check({{"list", "--output", "json"}, {{200, body}}, {"GET /api/v1/allocations"}, body + "\n"});
   check({{"list", "-n", "net-1", "-a", "--output", "csv"}, {{200, body}},

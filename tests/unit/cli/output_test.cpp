@@ -36,9 +36,9 @@ TEST_CASE("shrinking columns give way until the table fits") {
   SUBCASE("width 0 is no limit") {
     CHECK(render_table(columns, rows(wide), 0).find(std::string(50, 'x')) != std::string::npos);
   }
-  SUBCASE("cells keep what a reader needs even where the table then does not fit") {
-    CHECK(render_table(columns, rows(wide), 10).find("12345  xxxxxxx…  yyyyyyy…\n") !=
-          std::string::npos);
+  SUBCASE("a column that still does not fit follows its row") {
+    CHECK(render_table(columns, rows(wide), 10) ==
+          "ID     A\n12345  xxxxxxx…\n  B:\n    " + std::string(40, 'y') + "\n");
   }
   SUBCASE("a cut falls between characters") {
     const std::string accents = R"([{"id":"1","a":"éééééééééééé","b":""}])";

@@ -184,7 +184,7 @@ TEST_CASE("with --cluster the command speaks to the node of this machine") {
   World world;
   CHECK(world.run({"network", "list", "--cluster"}) == 3);
   CHECK(world.err.starts_with("Error: no cluster node is running with the data directory "
-                              "ipam-cluster-data; start the node with"));
+                              "ipam-cluster-data; select a running cluster"));
   world.configs["ipam-cluster-data/cluster.json"] = {"ipam-cluster-data", "http://127.0.0.1:8080"};
   CHECK(target_of(world, {"--cluster"}) == "server http://127.0.0.1:8080");
   world.servers["ipam-cluster-data"] = "http://127.0.0.1:8081";

@@ -39,20 +39,10 @@ TEST_CASE("init writes a founder's configuration and says how to go on") {
   CHECK(outcome.out == "Initialized node 1 of cluster 100\nConfig: " + data +
                            "/cluster.json\nRaft address: n1:5001\nMembers:\n  1  n1:5001\n"
                            "  2  n2:5002\n  3  n3:5003\nCluster secret: " + data +
-                           "/cluster.secret\n  Copy this file to every other node and use "
+                           "/cluster.secret\n  Copy it to the other nodes for "
                            "`ipam cluster join --secret-file FILE`.\n  When every node has the "
                            "secret, start each server with --peer-auth "
-                           "required.\n\nipam cannot know the following security settings. If a "
-                           "service has them, start that\nservice. Otherwise, add those that you "
-                           "use to the command below.\n"
-                           "  Listening address:    --host\n"
-                           "  Tokens:               --auth\n"
-                           "  Sign-in:              --public-url, --oidc-*, --ldap-*, --proxy-*\n"
-                           "  TLS for clients:      --tls-cert, --tls-key\n"
-                           "  Client certificates:  --tls-client-ca\n"
-                           "  Peer authentication:  --peer-auth, --cluster-secret-file\n"
-                           "  TLS between nodes:    --peer-tls-cert, --peer-tls-key, "
-                           "--peer-tls-ca\n\nStart it with:\n"
+                           "required.\n\nStart it with:\n"
                            "  ipam server --cluster --config " + data + "/cluster.json\n");
   const auto config = server::read_cluster_config(data + "/cluster.json");
   REQUIRE(config);

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <map>
 
+#include "base/shell_quoting.hpp"
 #include "base/try.hpp"
-#include "cli/common/shell_quoting.hpp"
 #include "client/json.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/plan_limits.hpp"
@@ -132,7 +132,7 @@ void FieldImport::warn_of_misfits(const std::string& id, const std::string& key)
                      misfits.error().message));
   else if (const std::string total = client::text_of(*misfits, "total"); total != "0")
     warn(fmt::format("the field {:?} does not fit {} of the objects; `ipam search {}` lists them",
-                     key, total, shell_word(client::text_of(*misfits, "filter"))));
+                     key, total, base::shell_word(client::text_of(*misfits, "filter"))));
 }
 
 SourceList FieldImport::report() {
@@ -161,7 +161,8 @@ SourceList FieldImport::report() {
       const auto has_key = [&key](const auto& entry) { return entry.second.key == key; };
       const bool needs_id = std::ranges::count_if(stored->by_id, has_key) > 1 || key[0] == '-';
       commands.push_back(
-          fmt::format("`ipam field edit {} --required`", shell_word(needs_id ? held->first : key)));
+          fmt::format("`ipam field edit {} --required`",
+                      base::shell_word(needs_id ? held->first : key)));
     }
   }
   if (!exact.empty())

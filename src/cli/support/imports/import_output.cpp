@@ -9,7 +9,7 @@
 
 #include "api/core/warnings.hpp"
 #include "api/import/account_json.hpp"
-#include "cli/common/shell_quoting.hpp"
+#include "base/shell_quoting.hpp"
 #include "client/released_text.hpp"
 
 namespace cli {
@@ -308,7 +308,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
         : one.parameter == api::ImportAdvice::for_names
             ? fmt::format("To set the names, {} --column {}",
                           is_stored ? "repeat the import with --on-conflict update" : "add",
-                          shell_quoted(one.value))
+                          base::shell_quoted(one.value))
             : fmt::format("To create the subnets, add --create-subnets {}, or your own prefix "
                           "length",
                           one.value);
@@ -319,7 +319,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
     return;
   std::string options;
   for (const api::ImportAdvice& one : api::omission_advice(totals.bad_rows))
-    options += " --omit " + shell_quoted(one.value);
+    options += " --omit " + base::shell_quoted(one.value);
   if (!options.empty())
     context.io.err << "To import only the other rows, add" << printable(options) << "\n";
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/shell_quoting.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 
 namespace ipam {
@@ -33,11 +34,13 @@ class SubnetComparison {
   static constexpr std::size_t compared_subnets_max = 100'000;
   static constexpr std::size_t named_subnets_max = 5;
 
-  // Returns the text as an argument for a shell, or the placeholder if it would need escapes.
-  static std::string argument(std::string_view text, const char* placeholder) {
-    if (text.find_first_of("'\",`\\\r\n\t") != text.npos) return placeholder;
-    const bool is_plain = text.find_first_of(" !#$&()*;<>?[]^{|}~") == text.npos;
-    return is_plain ? std::string(text) : fmt::format("'{}'", text);
+  // --metadata splits its value like a row of CSV. A response header cannot hold a line break.
+  static std::string metadata_argument(std::string_view pair) {
+    if (pair.find_first_of("\r\n\t") != pair.npos) return "KEY=VALUE";
+    if (pair.find(',') == pair.npos) return base::shell_word(pair);
+    std::string cell = "\"";
+    for (const char c : pair) cell.append(c == '"' ? 2 : 1, c);
+    return base::shell_word(cell + '"');
   }
 
   void compare(const CustomField& field, const Network& parent) {
@@ -61,8 +64,8 @@ class SubnetComparison {
         "subnets, run `ipam network edit --where within={4} --where vrf={7} --metadata {8}`.",
         field.key, visits_ < compared_subnets_max ? "" : "at least ", count,
         count == 1 ? "subnet differs" : "subnets differ", to_string(parent.prefix), names,
-        count > named_subnets_max ? " and others" : "", argument(vrf.vrf.name, "VRF"),
-        argument(pair, "KEY=VALUE")));
+        count > named_subnets_max ? " and others" : "", base::shell_word(vrf.vrf.name),
+        metadata_argument(pair)));
   }
 
   Decision& decision_;

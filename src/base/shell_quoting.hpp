@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace cli {
+namespace base {
 
 inline std::string shell_quoted(std::string_view text) {
   std::string quoted = "'";
@@ -21,4 +21,4 @@ inline std::string shell_word(std::string_view text) {
   return is_plain ? std::string(text) : shell_quoted(text);
 }
 
-}  // namespace cli
+}  // namespace base
