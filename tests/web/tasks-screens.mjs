@@ -185,12 +185,14 @@ await flow('task: see who had the prefix of an address', async (page) => {
 }, at(reassigned.cidr, '?sel=10.109.0.9'));
 await api(`networks/${reassigned.id}`, undefined, 'DELETE');
 
-await flow('the history of an address is shown by a node of 1.5.0', async (page) => {
+const former = await api('allocations', {cidr: users, ip: '10.100.20.77'});
+await api(`allocations/${former.id}/release`, undefined, 'POST');
+await flow('the history of a free address is shown by a node of 1.5.0', async (page) => {
   await page.route(/enclosing=/, (route) =>
     route.fulfill({status: 400, json: {reason: 'UNKNOWN_PARAMETER'}}));
   await page.reload();
   await sheet(page).getByText('released it').first().waitFor();
-}, at(users, '?sel=10.100.20.2'));
+}, at(users, `?sel=${former.ip}`));
 
 await flow('task: see what changed in a subnet', async (page) => {
   await press(pane(page), 'Edit');
