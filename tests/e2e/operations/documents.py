@@ -130,7 +130,6 @@ ELSEWHERE = {
     'scripts/package.sh': 'debian_package',
     'meson ': 'meson_installs_what_the_package_has',
     'ipam network add 10.0.0.0/16': 'machine_server, as the service would be started',
-    'cd examples/counter': 'counter_is_a_project_of_its_own',
     'dpkg -i': 'scripts/check-image.sh',
     'systemctl enable': 'none: systemd_units_are_valid_and_confined reads the unit',
     'docker build': 'scripts/check-image.sh',
