@@ -1,6 +1,8 @@
 #include "api/capacity/capacity.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <tuple>
 #include <utility>
 
 #include "ipam/index/usage/shortage.hpp"
@@ -28,6 +30,13 @@ CapacityState state_of_supply(const Supply& supply, std::uint32_t low_percent) {
   return is_low ? CapacityState::low : CapacityState::ok;
 }
 
+// The few addresses of routers are always full, and must not hide the pool beside them.
+auto prominence_of(const Supply& supply) {
+  const bool is_for_routers =
+      supply.kind == SupplyKind::hosts && !supply.can_warn && supply.use.size < static_supply_min;
+  return std::tuple(supply.urgency().shortage, !is_for_routers, supply.share(), supply.kind);
+}
+
 }  // namespace
 
 Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
@@ -48,8 +57,10 @@ Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
   };
   add({SupplyKind::subnets, std::move(use.subnets)}, true);
   // A container allocates no addresses automatically.
-  if (network.status() != ipam::NetworkStatus::container)
+  if (network.status() != ipam::NetworkStatus::container) {
     add({SupplyKind::hosts, std::move(use.hosts)}, are_hosts_meant_to_fill);
+    capacity.ranges = std::move(use.ranges);
+  }
   if (use.pools.size == 0) return capacity;
 
   const auto peak = ipam::recent_pool_peak(use.peaks, use.today);
@@ -115,6 +126,22 @@ std::optional<Urgency> Capacity::urgency() const {
 const Supply* Capacity::find(SupplyKind kind) const {
   const auto found = std::ranges::find(supplies, kind, &Supply::kind);
   return found != supplies.end() ? &*found : nullptr;
+}
+
+std::vector<Supply> Capacity::shown() const {
+  std::vector<Supply> figures;
+  figures.reserve(supplies.size() + 1);
+  for (const Supply& one : supplies)
+    figures.push_back({one.kind, {one.use.size, one.use.used}, one.is_known, one.can_warn,
+                       one.state, one.forecast});
+  if (ranges.size > 0 && find(SupplyKind::hosts) == nullptr) figures.emplace_back();
+  for (Supply& figure : figures) {
+    if (figure.kind != SupplyKind::hosts || figure.state != CapacityState::ok) continue;
+    figure.use.size += ranges.size;
+    figure.use.used += ranges.used;
+  }
+  std::ranges::sort(figures, std::greater(), prominence_of);
+  return figures;
 }
 
 }  // namespace api

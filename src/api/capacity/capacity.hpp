@@ -49,12 +49,17 @@ struct Capacity {
   ipam::Day today = 0;
   std::vector<Supply> supplies = {};  // The one that decides the state comes first.
   bool is_silenced = false;
+  ipam::SupplyUse ranges = {};  // Named ranges affect only shown(), and never a state.
 
   CapacityState state() const { return supplies.empty() ? CapacityState::ok : supplies[0].state; }
   bool is_running_out() const { return state() >= CapacityState::low; }
   // Returns nullopt for a network that is silenced or unused, or neither can warn nor grows.
   std::optional<Urgency> urgency() const;
   const Supply* find(SupplyKind kind) const;
+  // Returns the supplies as people see them, without their history. The first one stands for the
+  // network: it has the worst shortage, and is the fullest among equals. While the static supply is
+  // `ok`, it includes the named ranges and their hosts.
+  std::vector<Supply> shown() const;
 };
 
 Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use);

@@ -13,15 +13,9 @@ void write_capacity_date(JsonWriter& json, std::string_view name, std::int64_t d
   json.text(name, std::string_view(time).substr(0, time.find('T')));
 }
 
-}  // namespace
-
-void write_capacity(JsonWriter& json, const Capacity& capacity) {
-  json.key("capacity");
-  json.begin_object();
-  json.text("state", capacity_name(capacity.state()));
-  json.key("supplies");
+void write_supply_list(JsonWriter& json, const std::vector<Supply>& supplies, ipam::Day today) {
   json.begin_array();
-  for (const Supply& supply : capacity.supplies) {
+  for (const Supply& supply : supplies) {
     json.begin_object();
     json.text("kind", supply_name(supply.kind));
     json.count("size", supply.use.size);
@@ -30,10 +24,22 @@ void write_capacity(JsonWriter& json, const Capacity& capacity) {
     else
       json.null("used");
     json.text("state", capacity_name(supply.state));
-    write_forecast(json, &supply, capacity.today);
+    write_forecast(json, &supply, today);
     json.end_object();
   }
   json.end_array();
+}
+
+}  // namespace
+
+void write_capacity(JsonWriter& json, const Capacity& capacity) {
+  json.key("capacity");
+  json.begin_object();
+  json.text("state", capacity_name(capacity.state()));
+  json.key("supplies");
+  write_supply_list(json, capacity.supplies, capacity.today);
+  json.key("shown");
+  write_supply_list(json, capacity.shown(), capacity.today);
   json.end_object();
 }
 

@@ -165,7 +165,9 @@ const SchemaText schemas[] = {
 "growth_per_day":{"type":["number","null"]},"exhaustion_date":{"type":["string","null"]}}})"},
     {"Capacity", R"({"type":"object","required":["state","supplies"],"properties":{
 "state":{"type":"string","enum":["ok","unknown","low","full"]},
-"supplies":{"type":"array","items":{"$ref":"#/components/schemas/Supply"}}}})"},
+"supplies":{"type":"array","items":{"$ref":"#/components/schemas/Supply"}},
+"shown":{"description":"The figures for people, of which the first stands for the network",
+"type":"array","items":{"$ref":"#/components/schemas/Supply"}}}})"},
     {"Supply", R"({"type":"object","required":["kind","size","used","state","growth_per_day",
 "exhaustion_date"],"properties":{"kind":{"type":"string","enum":["static","dhcp","subnets"]},
 "size":{"$ref":"#/components/schemas/Count"},

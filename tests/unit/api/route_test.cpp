@@ -116,7 +116,9 @@ TEST_CASE("stats have the contract's shape, and big counts are strings") {
         R"("reserved_ips":0,"quarantined_ips":0,"delegated_ips":0,"utilization_percent":17.7,)"
         R"("used_percent":17.7,"first_available":"192.168.1.46",)"
         R"("last_allocated":"192.168.1.45","capacity":{"state":"ok","supplies":[{"kind":"static",)"
-        R"("size":254,"used":45,"state":"ok","growth_per_day":null,"exhaustion_date":null}]}})");
+        R"("size":254,"used":45,"state":"ok","growth_per_day":null,"exhaustion_date":null}],)"
+        R"("shown":[{"kind":"static","size":254,"used":45,"state":"ok","growth_per_day":null,)"
+        R"("exhaustion_date":null}]}})");
   add_network(world, "2001:db8::/64");
   const std::string big =
       R"("total_ips":"18446744073709551615","allocated_ips":0,)"
@@ -124,6 +126,8 @@ TEST_CASE("stats have the contract's shape, and big counts are strings") {
       R"("delegated_ips":0,"utilization_percent":0,"used_percent":0,)"
       R"("first_available":"2001:db8::1","last_allocated":null,"capacity":{"state":"ok",)"
       R"("supplies":[{"kind":"static","size":"18446744073709551615","used":0,"state":"ok",)"
+      R"("growth_per_day":null,"exhaustion_date":null}],)"
+      R"("shown":[{"kind":"static","size":"18446744073709551615","used":0,"state":"ok",)"
       R"("growth_per_day":null,"exhaustion_date":null}]}})";
   CHECK(world.perform(get("networks/net-2/stats")).body == R"({"network_id":"net-2",)" + big);
   const std::string all = world.perform(get("stats")).body;

@@ -36,10 +36,10 @@ struct Planner : World {
     must(post("observations", R"({"trust":true,"hosts":[)" + hosts + "]}"));
   }
 
-  std::string judged(int network) {
+  std::string judged(int network, const char* list = "supplies") {
     const auto stats = parsed(perform(get(fmt::format("networks/net-{}/stats", network))));
     std::string text = stats.at("capacity").at("state").as_string().c_str();
-    for (const auto& supply : stats.at("capacity").at("supplies").as_array())
+    for (const auto& supply : stats.at("capacity").at(list).as_array())
       text += fmt::format(", {} {}/{}", supply.at("kind").as_string().c_str(),
                           boost::json::serialize(supply.at("used")),
                           boost::json::serialize(supply.at("size")));
@@ -104,6 +104,34 @@ TEST_CASE("transit subnets and deprecated networks warn only with a threshold") 
   for (const char* path : {"networks/net-1", "networks/net-2"})
     world.must(patch(path, R"({"threshold_percent":80})"));
   CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-1 net-2");
+}
+
+TEST_CASE("people see named ranges and their hosts while the static supply is ok") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"10.0.1.0/24","gateway":"10.0.1.1"})"));
+  world.allocate(1, 200);
+  world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.1","end":"10.0.1.204"})"));
+  world.report(1, 201, 202, "reply");
+  CHECK(world.judged(1) == "ok, static 0/50");
+  CHECK(world.judged(1, "shown") == "ok, static 201/253");
+  world.allocate(1, 45);
+  CHECK(world.judged(1, "shown") == "low, static 45/50");
+  world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.205","end":"10.0.1.254"})"));
+  CHECK(world.judged(1, "shown") == "ok, static 246/253");
+}
+
+TEST_CASE("neither slow growth nor a few routers hide a busy pool") {
+  Planner world;
+  for (const char* cidr : {"10.0.1.0/24", "10.0.2.0/24"}) add_network(world, cidr);
+  world.add_pool(1, 100, 199);
+  world.add_pool(2, 4, 254);
+  world.allocate(2, 3);
+  for (int month = 0; month < 7; ++month, world.wait(30)) world.allocate(1, 2);
+  CHECK(world.judged(1, "shown") == "unknown, static 14/154, dhcp null/100");
+  for (const int network : {1, 2}) world.report(network, 100, 184, "lease");
+  CHECK(world.judged(1) == "ok, static 14/154, dhcp 85/100");
+  CHECK(world.judged(1, "shown") == "ok, dhcp 85/100, static 14/154");
+  CHECK(world.judged(2, "shown") == "ok, dhcp 85/251, static 3/3");
 }
 
 TEST_CASE("reserved space fills a container") {

@@ -20,10 +20,12 @@ std::string all_usage(const ipam::StateMachine& state) {
   std::string text;
   state.for_each_network([&](const ipam::Network& network) {
     const ipam::MeasuredUse use = state.usage().measure(network.id);
-    for (const ipam::SupplyUse* supply : {&use.hosts, &use.pools, &use.subnets}) {
+    for (const ipam::SupplyUse* supply : {&use.hosts, &use.pools, &use.ranges, &use.subnets}) {
       REQUIRE((supply->used <= supply->size));
       std::map<ipam::Day, double> days;
       for (const auto& change : supply->history.changes) days[change.age] += change.count;
+      // Changes that cancel each other can lie in one sum or in two.
+      std::erase_if(days, [](const auto& day) { return day.second == 0; });
       text += fmt::format("{}: {} of {}, {} {} {}\n", ipam::to_string(network.id),
                           ipam::to_string(supply->used), ipam::to_string(supply->size),
                           supply->history.days, supply->history.began_empty, days);
@@ -66,7 +68,7 @@ http::Request random_write(base::Random& random, const World& world) {
       del(any + "?allocations=to_parent"),
       post(path + "/split", fmt::format(R"({{"prefix_length":{}}})", prefix.length)),
       post(path + "/reservations",
-           fmt::format(R"({{"start":"10.0.0.{}","end":"10.0.0.{}","tags":["dhcp"],"force":true}})",
+           fmt::format(R"({{"start":"10.0.0.{}","end":"10.0.0.{}","tags":["dhcp"]}})",
                        host, host + 12)),
       patch(range, R"({"tags":[]})"),
       del(range),

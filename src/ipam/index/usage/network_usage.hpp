@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "ipam/model/addresses/observation.hpp"
@@ -46,6 +47,7 @@ struct ReservedSums {
   U128 all = 0;
   U128 in_pools = 0;
   U128 held_in_pools = 0;  // These are allocated or quarantined.
+  std::vector<std::pair<U128, U128>> pools;  // the first and last usable address of each pool
 };
 
 // Frequent writes update these sums. The others discard them, and the next read counts again.

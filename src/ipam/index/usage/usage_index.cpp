@@ -83,8 +83,20 @@ ReservedSums sum_reservations(const NetworkState& state) {
     if (size == 0 || !is_dhcp_pool(*reservation)) continue;
     sums.in_pools += size;
     sums.held_in_pools += size - state.withheld_in(first, last);
+    sums.pools.emplace_back(first, last);
   }
   return sums;
+}
+
+// `vacant` has the withheld addresses without a host, which can include pools and the gateway.
+U128 vacant_in_ranges(const NetworkState& state, const AddressSet& vacant) {
+  U128 count = vacant.free_count();
+  std::optional<U128> gateway = state.withheld->gateway;
+  for (const auto& [first, last] : state.usage.reserved->pools) {
+    count -= vacant.free_count(first, last);
+    if (gateway && first <= *gateway && *gateway <= last) gateway.reset();
+  }
+  return gateway ? count - vacant.free_count(*gateway, *gateway) : count;
 }
 
 }  // namespace
@@ -103,11 +115,13 @@ MeasuredUse UsageIndex::measure(NetworkId id) const {
 }
 
 void UsageIndex::measure_addresses(const NetworkState& state, MeasuredUse& use) const {
-  const ReservedSums reserved = state.usage.reserved ? *state.usage.reserved : ReservedSums();
+  const ReservedSums none{};
+  const ReservedSums& reserved = state.usage.reserved ? *state.usage.reserved : none;
   use.hosts.size = state.usable.count - reserved.all;
   if (state.children_count > 0) use.hosts.size -= plan_.stats(state).delegated;
   use.pools.size = reserved.in_pools;
   use.pools.used = reserved.held_in_pools;
+  use.ranges.size = reserved.all - reserved.in_pools;
   if (state.withheld && state.withheld->gateway) {
     const Address gateway{state.network.prefix.base.family, *state.withheld->gateway};
     const Reservation* const around = state.first_reservation_in(gateway.value, gateway.value);
@@ -117,9 +131,13 @@ void UsageIndex::measure_addresses(const NetworkState& state, MeasuredUse& use) 
     } else if (is_dhcp_pool(*around)) {
       --use.pools.size;
       if (state.withheld_in(gateway.value, gateway.value) == 0) --use.pools.used;
+    } else {
+      --use.ranges.size;
     }
   }
   use.hosts.used = use.hosts.size - plan_.allocatable(state).free_count();
+  if (use.ranges.size > 0)
+    use.ranges.used = use.ranges.size - vacant_in_ranges(state, plan_.allocatable_withheld(state));
 }
 
 UsageHistory UsageIndex::history_of_hosts(const NetworkState& state, Day today) const {

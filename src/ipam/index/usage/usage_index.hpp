@@ -41,6 +41,7 @@ struct MeasuredUse {
   Day today = 0;
   SupplyUse hosts;    // the usable addresses outside reservations and subnets
   SupplyUse pools;    // Only allocations and quarantines count as used, and there is no history.
+  SupplyUse ranges;   // the reservations other than pools, also without a history
   SupplyUse subnets;  // This is empty unless the network is a container or has subnets.
   PoolUse peaks;
 };
@@ -51,7 +52,8 @@ class UsageIndex {
   UsageIndex(const UsageIndex&) = delete;
   UsageIndex& operator=(const UsageIndex&) = delete;
 
-  // Takes O(days with changes), unless a write has discarded a sum. REQUIRES: the network exists.
+  // Takes O(days with changes + pools), unless a write has discarded a sum.
+  // REQUIRES: the network exists.
   MeasuredUse measure(NetworkId id) const;
 
   // The replicated time advances only with writes, so the node passes its own clock before a read.
