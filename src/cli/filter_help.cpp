@@ -21,7 +21,8 @@ std::string filter_help(std::size_t width) {
       {"hostname~printer-*", "The complete value fits the pattern, in which * stands for any "
                              "characters and ? for one."},
       {"hostname!~printer-*", "The value does not fit the pattern."},
-      {"used>80", "Numbers and dates also take <, <=, > and >=."},
+      {"capacity=low", "The network is running out of addresses, or is full."},
+      {"lease<=2026-01-31", "Numbers and dates also take <, <=, > and >=."},
       {"ip=10.1.0.50-10.1.0.99", "The object has an address in this range."},
       {"10.1.0.0/16", "The object lies within this prefix."},
       {"invalid=environment", "The object does not fit this custom field."},
@@ -37,7 +38,7 @@ std::string filter_help(std::size_t width) {
       "{}\n{}\n{}\nExamples:\n{}{}", text, help_paragraph(fields, width),
       help_paragraph("Filters ignore letter case. However, a --where option with one unquoted "
                      "KEY=VALUE compares exactly, and everything after = is its value.", width),
-      help_example("ipam network list --where 'site!=London used>80'", width),
+      help_example("ipam network list --where 'site!=London capacity=low'", width),
       help_example("ipam release --where 'hostname~test-*' --dry-run", width));
 }
 

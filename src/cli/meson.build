@@ -16,6 +16,7 @@ cli_sources = files(
   'reference_commands.cpp', 'run.cpp', 'target.cpp', 'write_message.cpp',
   'commands/label_commands.cpp', 'support/place_options.cpp', 'support/records.cpp',
   'commands/site_commands.cpp', 'commands/vlan_commands.cpp', 'support/imports/xls_cells.cpp',
+  'support/supplies.cpp',
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
   'support/where_option.cpp', 'support/dry_run.cpp', 'support/lookup.cpp', 'common/date.cpp',
   'commands/history_commands.cpp', 'support/imports/import_includes.cpp',

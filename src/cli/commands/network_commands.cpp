@@ -77,7 +77,9 @@ std::vector<OptionSpec> attribute_options() {
       {"status", 0, "STATUS",
        "network status: active (in use for hosts), container (only holds subnets), reserved (kept "
        "for later) or deprecated (being phased out)", statuses()},
-      {"gateway", 0, "IP", "gateway address, which is excluded from automatic allocation"},
+      {"gateway", 0, "IP",
+       "gateway address, which is excluded from automatic allocation. The words 'first' and 'last' "
+       "select that usable address"},
       {"strategy", 0, "STRATEGY",
        "which free address ipam allocates next: first (the lowest), last (the highest), random, "
        "sparse (the middle of the largest free range) or sticky (the address that the same --owner "
@@ -481,7 +483,7 @@ std::vector<Command> network_commands() {
          {"limit", 0, "N", "maximum number of networks to list"},
          at_option()},
         {"ipam network list", "ipam network list --contains 10.1.2.3",
-         "ipam network list --sort -utilization --columns cidr,site,utilization",
+         "ipam network list --sort -usage --columns cidr,site,usage -o wide",
          "ipam network list --output csv > networks.csv"}},
        check_limit,
        network_list},

@@ -100,7 +100,7 @@ CommandResult map(Context& context) {
 std::vector<Command> plan_commands() {
   return {
       {{"tree",
-        "Show the network hierarchy and its utilization. Free blocks are shown between the "
+        "Show the network hierarchy and its usage. Free blocks are shown between the "
         "networks.",
         {{.name = "NETWORK",
           .help = "show only this network and its subnets, or the networks inside any CIDR",

@@ -1,10 +1,13 @@
 #include <fmt/format.h>
 
+#include <cmath>
+
 #include "cli/commands.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/supplies.hpp"
 #include "cli/write_message.hpp"
 
 namespace cli {
@@ -21,9 +24,10 @@ std::string utilization(const boost::json::object& stats) {
 std::function<std::string(const boost::json::object&)> address_count(const Context& context,
                                                                      const std::string& key) {
   if (!counts_subnets_64(context)) return field(key);
-  return [key](const boost::json::object& stats) {
+  return [key, is_short = is_for_terminal(context)](const boost::json::object& stats) {
     const std::string all = subnets_64_in(text_of(stats, "cidr"));
-    if (all.empty() || all == "1") return text_of(stats, key);
+    if (all.empty() || all == "1")
+      return is_short ? short_count(text_of(stats, key)) : text_of(stats, key);
     if (key == "total_ips") return all + " /64s";
     ipam::U128 count = 0;
     for (const char digit : text_of(stats, key))
@@ -47,7 +51,8 @@ std::vector<Column> stats_columns(const Context& context) {
       {"Network ID", field("network_id"), Shown::csv_only},
   };
   if (for_terminal || context.arguments.has("columns"))
-    columns.push_back({"Observed", field("observed_ips"), Shown::table_only, false, true, true});
+    columns.push_back(
+        if_it_fits({"Observed", field("observed_ips"), Shown::table_only, false, true, true}));
   return columns;
 }
 
@@ -84,9 +89,27 @@ void note_observed_ips(Context& context, std::uint64_t count, const std::string&
       "there. `ipam observation list {}` shows them.", count, network));
 }
 
+// Returns true if the utilization tells a reader something else than the usage in other views.
+bool contradicts_usage(const boost::json::object& stats) {
+  constexpr double percent_tolerated = 5;  // The gateway alone makes a small difference.
+  const auto supply = main_supply(stats);
+  const boost::json::value& percent = client::member(stats, "used_percent");
+  return supply && percent.is_number() &&
+         std::abs(100 * supply->share_of(supply->used) - percent.to_number<double>()) >
+             percent_tolerated;
+}
+
+// The columns are a promise to users, and leave no room for the usage.
+void note_usage(Context& context) {
+  if (!is_for_terminal(context)) return;
+  print_message(context, "Note: utilization counts every reserved address, even without a host.");
+  print_message(context, "`ipam network list` shows how full each network is.");
+}
+
 CommandResult stats_of_all_networks(Context& context) {
   std::size_t count = 0;
   std::uint64_t observed = 0;
+  bool is_misleading = false;
   boost::json::object first;
   ListLayout layout{stats_columns(context), "No networks found"};
   layout.prepare = [&](const boost::json::object& row) {
@@ -94,9 +117,11 @@ CommandResult stats_of_all_networks(Context& context) {
     if (text_of(row, "network_id") == text_of(first, "network_id")) observed = 0;
     if (++count == 1) first = row;
     observed += observed_ips_of(row);
+    is_misleading = is_misleading || contradicts_usage(row);
   };
   auto printed = print_list(context, {"/stats"}, layout);
   if (printed && count == 1) print_used_share(context, first);
+  if (printed && is_misleading) note_usage(context);
   if (printed) note_observed_ips(context, observed, "NETWORK");
   return printed;
 }
@@ -115,6 +140,7 @@ CommandResult stats(Context& context) {
   rows.emplace_back(*row);
   print_rows(context, stats_columns(context), rows);
   print_used_share(context, *row);
+  if (contradicts_usage(*row)) note_usage(context);
   note_observed_ips(context, observed_ips_of(*row), *id);
   return base::Ok{};
 }

@@ -6,6 +6,7 @@
 #include "base/try.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
@@ -17,7 +18,8 @@ std::string ipv4_used_text(const boost::json::object& totals) {
   return fmt::format("{:.1f}%", percent.to_number<double>());
 }
 
-std::vector<Column> totals_columns(const std::string& title) {
+// A terminal omits the utilization, which would contradict the usage of the networks.
+std::vector<Column> totals_columns(const Context& context, const std::string& title) {
   const auto name = [](const boost::json::object& totals) {
     return text_of(totals, "name").empty() ? "(none)" : text_of(totals, "name");
   };
@@ -28,12 +30,14 @@ std::vector<Column> totals_columns(const std::string& title) {
   return {{title, name, Shown::table_only, true},
           {title, field("name"), Shown::csv_only},
           number("Networks", "networks"),
-          number("VLANs", "vlans"),
-          number("IPv4 total", "ipv4_total"),
+          if_it_fits(number("VLANs", "vlans")),
+          if_it_fits(number("IPv4 total", "ipv4_total")),
           number("IPv4 allocated", "ipv4_allocated"),
           number("IPv4 available", "ipv4_available"),
-          {.title = "IPv4 used", .text = ipv4_used_text, .right_aligned = true},
-          number("IPv6 networks", "ipv6_networks"),
+          {.title = "IPv4 used", .text = ipv4_used_text,
+           .shown = is_for_terminal(context) ? Shown::csv_only : Shown::always,
+           .right_aligned = true},
+          if_it_fits(number("IPv6 networks", "ipv6_networks")),
           number("IPv6 allocated", "ipv6_allocated")};
 }
 
@@ -49,7 +53,8 @@ CommandResult list_totals(Context& context) {
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   TRY_VOID(add_where(context, query));
   key.front() = static_cast<char>(key.front() - 'a' + 'A');
-  return print_list(context, {"/stats/totals", query}, {totals_columns(key), "No networks found"});
+  return print_list(context, {"/stats/totals", query},
+                    {totals_columns(context, key), "No networks found"});
 }
 
 base::Result<boost::json::array, CommandError> get_site_list(Client& client, const char* path,
@@ -101,7 +106,7 @@ CommandResult show_site(Context& context) {
                   client::string_of(entry.value()));
   if (const auto* const totals = site.at("totals").if_object()) {
     context.io.out << '\n';
-    print_rows(context, totals_columns("Site"), boost::json::array(1, *totals));
+    print_rows(context, totals_columns(context, "Site"), boost::json::array(1, *totals));
     context.io.out << '\n';
     TRY_VOID(print_site_networks(context, site));
   }

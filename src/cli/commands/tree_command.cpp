@@ -13,6 +13,7 @@
 #include "cli/support/drawing.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/records.hpp"
+#include "cli/support/supplies.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
@@ -56,12 +57,27 @@ std::optional<Use> use_of(const boost::json::object& network) {
              (number_of(numbers, "reserved_ips") - delegated) / total};
 }
 
+// A terminal shows the same figure as the lists, and a pipe keeps the utilization.
+TreeRow tree_row_of(const boost::json::object& network, const ipam::Prefix& prefix,
+                    bool is_terminal) {
+  TreeRow row{0, ipam::to_string(prefix), use_of(network), text_of(network, "description")};
+  if (!is_terminal) return row;
+  row.text = description_or_name(network);
+  if (const auto supply = main_supply(network)) {
+    const double share = supply->share_of(supply->used);
+    row.use = supply->kind == "subnets" ? Use{.delegated = share} : Use{.allocated = share};
+    row.figure = printable(supply->figure());
+  }
+  return row;
+}
+
 void pack_tree_row(std::string& out, const TreeRow& row) {
   pack_value(out, row.depth);
   pack(out, row.name);
   pack_value(out, row.use.has_value());
   if (row.use) pack_value(out, *row.use);
   pack(out, row.text);
+  pack(out, row.figure);
 }
 
 TreeRow unpack_tree_row(std::string_view packed) {
@@ -70,6 +86,7 @@ TreeRow unpack_tree_row(std::string_view packed) {
   row.name = unpack(packed);
   if (unpack_value<bool>(packed)) row.use = unpack_value<Use>(packed);
   row.text = unpack(packed);
+  row.figure = unpack(packed);
   return row;
 }
 
@@ -89,7 +106,7 @@ struct PlanNetwork {
 class SortedPlan {
  public:
   SortedPlan(const Context& context, std::uint64_t depth)
-      : format_(context.format), shows_names_(context.io.is_terminal), depth_(depth) {}
+      : format_(context.format), is_terminal_(context.io.is_terminal), depth_(depth) {}
 
   CommandResult read(Client& client, const ListRequest& request) {
     const auto discard = [this] {
@@ -135,9 +152,7 @@ class SortedPlan {
     if (format_ == OutputFormat::csv) append_csv_row(value_, columns_, row);
     if (format_ == OutputFormat::table) {
       pack(value_, text_of(row, "id"));
-      pack_tree_row(value_,
-                    {0, ipam::to_string(*prefix), use_of(row),
-                     shows_names_ ? description_or_name(row) : text_of(row, "description")});
+      pack_tree_row(value_, tree_row_of(row, *prefix, is_terminal_));
     }
     sorter_->add(key_, value_);
   }
@@ -159,7 +174,7 @@ class SortedPlan {
   }
 
   const OutputFormat format_;
-  const bool shows_names_;
+  const bool is_terminal_;
   const std::uint64_t depth_;
   const std::vector<Column> columns_ = tree_columns();
   std::unique_ptr<Sorter> sorter_ = std::make_unique<Sorter>();
@@ -229,6 +244,8 @@ class TreePrinter {
     return base::Ok{};
   }
 
+  bool omits_blocks() const { return omits_blocks_; }
+
  private:
   std::string free_text(const ipam::Prefix& block) const {
     const std::string count = subnets_64_in(ipam::to_string(block));
@@ -255,13 +272,11 @@ class TreePrinter {
       TRY_VOID(add_network(depth + 1));
     }
     add_free([](const ipam::Prefix&) { return true; });
-    const Hints piped;
-    const Hints& hints = context_.io.is_terminal ? context_.hints : piped;
-    if (free.others > 0)
-      add_row({depth + 1, "…", std::nullopt,
-               fmt::format("{}{} smaller free blocks: {}", free.others,
-                           free.are_all ? "" : " or more",
-                           hints.command("network free " + id))});
+    if (free.others == 0) return base::Ok{};
+    omits_blocks_ = true;
+    add_row({depth + 1, "…", std::nullopt,
+             fmt::format("{}{} smaller free blocks{}", free.others, free.are_all ? "" : " or more",
+                         context_.io.is_terminal ? "" : ": ipam network free " + id)});
     return base::Ok{};
   }
 
@@ -277,6 +292,7 @@ class TreePrinter {
     rows_.append_record(packed_);
   }
 
+  bool omits_blocks_ = false;
   Context& context_;
   SortedPlan& plan_;
   TreeDrawing drawing_;
@@ -319,7 +335,11 @@ CommandResult print_tree(Context& context) {
   if (context.format != OutputFormat::table) {
     print_plan_records(context, plan);
   } else if (plan.peek() != nullptr) {
-    TRY_VOID(TreePrinter(context, plan).print());
+    TreePrinter printer(context, plan);
+    TRY_VOID(printer.print());
+    // A terminal would cut off a command inside the tree.
+    if (printer.omits_blocks() && context.io.is_terminal)
+      context.io.out << context.hints.in_message("`ipam network free CIDR` lists all blocks.\n");
   } else if (!plan.has_failed()) {
     context.io.out << "No networks found\n";
   }

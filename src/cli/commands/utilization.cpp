@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 
 #include "cli/common/table.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/records.hpp"
+#include "cli/support/supplies.hpp"
 
 namespace cli {
 namespace {
@@ -16,7 +16,15 @@ namespace {
 constexpr std::uint64_t fullest_limit_default = 20;
 
 Column metadata_column(const std::string& title) {
-  return {title, column_named({}, "metadata." + title).text, Shown::always, true};
+  return if_it_fits({title, column_named({}, "metadata." + title).text, Shown::always, true});
+}
+
+Column unusual_vrf_column() {
+  const auto name = [](const boost::json::object& network) {
+    const std::string vrf = text_of(network, "vrf");
+    return vrf == "default" ? "" : vrf;
+  };
+  return {"VRF", name, Shown::table_only, true, false, true};
 }
 
 std::string exhaustion_text(const boost::json::object& network) {
@@ -25,56 +33,23 @@ std::string exhaustion_text(const boost::json::object& network) {
   return is_full ? "now" : text_of(network, "exhaustion_date");
 }
 
-// The API sends a large count as a string.
-double approximate_count(const boost::json::value& count) {
-  if (count.is_number()) return count.to_number<double>();
-  return std::strtod(client::string_of(count).c_str(), nullptr);
-}
-
-double share_of_supply(const boost::json::value& used, const boost::json::object& supply) {
-  const double share = approximate_count(used) / approximate_count(client::member(supply, "size"));
-  return share > 0 ? std::min(share, 1.0) : 0;
-}
-
-std::vector<boost::json::object> supplies_of(const boost::json::object& stats) {
-  std::vector<boost::json::object> supplies;
-  const boost::json::value& capacity = client::member(stats, "capacity");
-  for (const auto& supply : client::elements_of(client::member(capacity, "supplies")))
-    if (supply.is_object()) supplies.push_back(supply.get_object());
-  return supplies;
-}
-
-bool is_supply_known(const boost::json::object& supply) {
-  return !client::member(supply, "used").is_null();
-}
-
-// Returns the supply by which the server has ranked the network.
-boost::json::object ranked_supply(const boost::json::object& network) {
-  const std::vector<boost::json::object> supplies = supplies_of(network);
-  if (supplies.empty()) return {};
-  const auto known = std::ranges::find_if(supplies, is_supply_known);
-  return known != supplies.end() ? *known : supplies.front();
-}
-
-std::string supply_title(const boost::json::object& supply) {
-  const std::string kind = text_of(supply, "kind");
+std::string supply_title(const boost::json::object& network) {
+  const std::string kind = main_supply(network).value_or(ShownSupply()).kind;
   return kind == "dhcp" ? "DHCP" : kind;
 }
 
-std::string supply_usage(const boost::json::object& supply) {
-  constexpr std::size_t readable_digits_max = 10;  // Only IPv6 has longer numbers.
-  if (!is_supply_known(supply)) return "no recent data";
-  const std::string size = text_of(supply, "size");
-  if (size.size() > readable_digits_max)
-    return fmt::format("{:.1f}%", 100 * share_of_supply(supply.at("used"), supply));
-  return fmt::format("{} of {}{}", text_of(supply, "used"), size,
-                     text_of(supply, "kind") == "dhcp" ? " seen" : "");
+std::string supply_full_by(const boost::json::object& network) {
+  const ShownSupply supply = main_supply(network).value_or(ShownSupply());
+  if (supply.state == "full") return "now";
+  return supply.exhaustion_date.empty() ? "-" : supply.exhaustion_date;
 }
 
-std::string supply_full_by(const boost::json::object& supply) {
-  if (text_of(supply, "state") == "full") return "now";
-  const std::string date = text_of(supply, "exhaustion_date");
-  return date.empty() ? "-" : date;
+// Without this hidden column, `--columns capacity` would print the JSON of that field.
+Column capacity_column() {
+  Column column = usage_column();
+  column.title = "Capacity";
+  column.shown = Shown::csv_only;
+  return column;
 }
 
 std::string capacity_state_text(const boost::json::object& stats) {
@@ -87,12 +62,17 @@ std::string capacity_state_text(const boost::json::object& stats) {
 std::string usage_sparkline(const boost::json::object& network) {
   constexpr std::array bars = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   constexpr std::size_t weeks_per_bar = 8;
-  const boost::json::object supply = ranked_supply(network);
+  const auto supply = main_supply(network);
   const boost::json::array& weeks = client::elements_of(client::member(network, "weeks"));
   std::string line;
-  if (weeks.size() <= weeks_per_bar) return line;
+  if (!supply || supply->kind == "dhcp" || weeks.size() <= weeks_per_bar) return line;
+  const auto count = [&weeks](std::size_t i) {
+    return weeks[i].is_string() ? client::string_of(weeks[i]) : boost::json::serialize(weeks[i]);
+  };
+  // The weeks can belong to another supply, or lack the hosts of named ranges.
+  if (count(weeks.size() - 1) != supply->used) return line;
   for (std::size_t i = (weeks.size() - 1) % weeks_per_bar; i < weeks.size(); i += weeks_per_bar) {
-    const double height = share_of_supply(weeks[i], supply) * static_cast<double>(bars.size() - 1);
+    const double height = supply->share_of(count(i)) * static_cast<double>(bars.size() - 1);
     line += bars.at(static_cast<std::size_t>(height));
   }
   return line;
@@ -100,22 +80,16 @@ std::string usage_sparkline(const boost::json::object& network) {
 
 // The hidden columns remain available to --sort and --columns.
 ListLayout capacity_layout() {
-  const auto of_supply = [](auto text) {
-    return [text](const boost::json::object& network) { return text(ranked_supply(network)); };
-  };
-  const auto unusual_vrf = [](const boost::json::object& network) {
-    const std::string vrf = text_of(network, "vrf");
-    return vrf == "default" ? "" : vrf;
-  };
   return {{{"ID", field("network_id"), Shown::csv_only},
            {"CIDR", field("cidr")},
-           {"VRF", unusual_vrf, Shown::table_only, true, false, true},
+           unusual_vrf_column(),
            {"VRF", field("vrf"), Shown::csv_only},
-           {"Supply", of_supply(supply_title)},
-           {"Usage", of_supply(supply_usage)},
-           {"Year", usage_sparkline, Shown::always, false, true, true},
-           {"State", capacity_state_text},
-           {"Full by", of_supply(supply_full_by)},
+           {"Supply", supply_title, Shown::csv_only},
+           usage_column(),
+           capacity_column(),
+           if_it_fits({"Year", usage_sparkline, Shown::always, false, true, true}),
+           {"State", capacity_state_text, Shown::csv_only},
+           {"Full by", supply_full_by},
            {"Available", field("available_ips"), Shown::csv_only, false, true},
            {"Observed", field("observed_ips"), Shown::csv_only, false, true},
            {"Growth per day", field("growth_per_day"), Shown::csv_only, false, true},
@@ -158,15 +132,19 @@ void add_stats_parameter(const Context& context, Query& query) {
 }
 
 void add_usage_fields(boost::json::object& fields, const boost::json::object& stats) {
-  fields["utilization"] = used_share(stats);
+  if (!stats.contains("capacity")) {  // The server is older than 1.5.0.
+    fields["utilization"] = used_share(stats);
+    return;
+  }
+  boost::json::object network = stats;
+  network["cidr"] = text_of(fields, "cidr");
   boost::json::object capacity;
   capacity["state"] = capacity_state_text(stats);
-  for (const boost::json::object& supply : supplies_of(stats)) {
-    std::string text = supply_usage(supply);
-    if (!is_supply_known(supply)) text += "; import the leases with 'ipam observation import'";
-    if (const std::string date = text_of(supply, "exhaustion_date"); !date.empty())
-      text += ", full by " + date;
-    capacity[text_of(supply, "kind")] = text;
+  for (const ShownSupply& supply : shown_supplies(network)) {
+    std::string text = supply.counts();
+    if (supply.used.empty()) text += "; import the leases with 'ipam observation import'";
+    if (!supply.exhaustion_date.empty()) text += ", full by " + supply.exhaustion_date;
+    capacity[supply.kind] = text;
   }
   if (capacity.size() > 1) fields["capacity"] = std::move(capacity);
 }
@@ -193,21 +171,25 @@ ListLayout network_overview(const Context& context) {
     const std::string status = text_of(network, "status");
     return status == "active" ? "" : status;
   };
+  const bool for_terminal = is_for_terminal(context);
   auto description = field("description");
-  if (is_for_terminal(context)) description = description_or_name;
-  const std::vector<Column> columns = {
+  if (for_terminal) description = description_or_name;
+  const Column vrf{"VRF", field("vrf"), for_terminal ? Shown::csv_only : Shown::always, true};
+  const Column utilization{"Utilization", used_share, Shown::always, false, true, true};
+  std::vector<Column> columns = {
       {"ID", field("id")},
       {"CIDR", field("cidr")},
-      {"VRF", field("vrf"), Shown::always, true},
+      for_terminal ? unusual_vrf_column() : vrf,
       metadata_column("VLAN"),
       metadata_column("Site"),
-      {"Utilization", used_share, Shown::always, false, true, true},
-      {"Status", unusual_status, Shown::table_only, false, false, true},
+      for_terminal ? usage_column() : utilization,
+      if_it_fits({"Status", unusual_status, Shown::table_only, false, false, true}),
       {"Status", field("status"), Shown::csv_only},
       {"Description", description, Shown::always, true},
-      {"Tags", field("tags"), Shown::always, true, false, true},
+      if_it_fits({"Tags", field("tags"), Shown::always, true, false, true}),
       {"Created", field("created_at"), Shown::csv_only},
       {"Updated", field("updated_at"), Shown::csv_only}};
+  if (for_terminal) columns.insert(columns.end(), {vrf, capacity_column()});
   return {.columns = columns, .order = {"cidr", "vrf"}};
 }
 

@@ -170,7 +170,8 @@ Column column_named(const std::vector<Column>& columns, const std::string& name)
         (found == nullptr || found->shown == Shown::table_only))
       found = &column;
   if (found != nullptr)
-    return {found->title, found->text, Shown::always, found->shrinks, found->right_aligned};
+    return {.title = found->title, .text = found->text, .shrinks = found->shrinks,
+            .right_aligned = found->right_aligned, .sort_text = found->sort_text};
   return {name, [name](const boost::json::object& row) {
             const boost::json::value* const value = value_named(row, name);
             return value != nullptr ? value_text(*value) : "";
@@ -210,7 +211,7 @@ std::string RowOrder::key_of(const boost::json::object& row) const {
   for (const Term& term : terms_) {
     const std::size_t kind_at = key.size();
     key.push_back(0);
-    std::string text = term.column.text(row);
+    std::string text = term.column.sort_text ? term.column.sort_text(row) : term.column.text(row);
     if (const auto choice = std::ranges::find(term.choices, text); choice != term.choices.end())
       text = std::to_string(choice - term.choices.begin());
     const CellKind kind = append_cell_key(key, text);

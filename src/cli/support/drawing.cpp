@@ -14,7 +14,8 @@ namespace cli {
 
 namespace {
 
-constexpr std::size_t bar_cells = 20;
+constexpr std::size_t long_bar_cells = 20;
+constexpr std::size_t short_bar_cells = 10;  // This leaves room for a figure.
 constexpr std::size_t branch_width = 3;
 constexpr std::size_t map_lines = 16;
 constexpr std::size_t map_row_cells_max = 64;
@@ -53,12 +54,13 @@ std::string repeat(std::string_view mark, std::size_t count) {
 
 // Draws a utilization bar. Each kind of use gets a proportional width, but at least one character
 // if it occurs at all.
-std::string bar_of(const Use& use, const Canvas& canvas) {
+std::string bar_of(const Use& use, std::size_t bar_cells, const Canvas& canvas) {
   const auto parts = parts_of(use);
   std::array<std::size_t, 4> cells{};
   std::size_t total = 0;
   for (std::size_t i = 0; i < parts.size(); ++i) {
-    const auto share = static_cast<std::size_t>(std::lround(parts[i] * bar_cells));
+    const auto share =
+        static_cast<std::size_t>(std::lround(parts[i] * static_cast<double>(bar_cells)));
     cells[i] = parts[i] > 0 ? std::max<std::size_t>(1, share) : 0;
     total += cells[i];
   }
@@ -175,6 +177,7 @@ bool wants_colors(const Environment& environment) {
 
 void TreeDrawing::measure(const TreeRow& row) {
   name_width_ = std::max(name_width_, branch_width * row.depth + row.name.size());
+  figure_width_ = std::max(figure_width_, row.figure.size());
   if (row.depth < path_.size()) has_next_sibling_[path_[row.depth]] = true;
   path_.resize(row.depth);
   path_.push_back(has_next_sibling_.size());
@@ -193,9 +196,14 @@ void TreeDrawing::append_row(std::string& out, const TreeRow& row) {
     out.append(name_width_ - width + 2, ' ');
     width = name_width_ + 2;
   }
-  if (row.use) {
-    out += fmt::format("{} {:>4}  ", bar_of(*row.use, canvas_), percent_of(*row.use));
-    width += bar_cells + 7;
+  if (row.use && figure_width_ > 0) {
+    out += fmt::format("{} {:<{}}  ", bar_of(*row.use, short_bar_cells, canvas_), row.figure,
+                       figure_width_);
+    width += short_bar_cells + figure_width_ + 3;
+  } else if (row.use) {
+    out += fmt::format("{} {:>4}  ", bar_of(*row.use, long_bar_cells, canvas_),
+                       percent_of(*row.use));
+    width += long_bar_cells + 7;
   }
   const std::string text = printable(row.text);
   if (canvas_.width == 0)
@@ -206,7 +214,14 @@ void TreeDrawing::append_row(std::string& out, const TreeRow& row) {
   out.push_back('\n');
 }
 
-void TreeDrawing::append_legend(std::string& out) const { out += "\n" + legend(canvas_); }
+void TreeDrawing::append_legend(std::string& out) const {
+  const auto mark = [this](const Kind& kind) { return paint(kind.mark, kind.color, canvas_); };
+  if (figure_width_ == 0)
+    out += "\n" + legend(canvas_);
+  else
+    out += fmt::format("\n{} hosts  {} subnets  {} free\n", mark(kinds[0]), mark(kinds[1]),
+                       mark(kinds.back()));
+}
 
 std::size_t map_cells(const ipam::Prefix& network, const Canvas& canvas) {
   return map_lines * row_cells(network, canvas);

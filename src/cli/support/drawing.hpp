@@ -34,6 +34,7 @@ struct TreeRow {
   std::optional<Use> use = {};  // If this is empty, the row has no utilization bar.
   // The row's descriptive text. It is truncated if the line is too long.
   std::string text = {};
+  std::string figure = {};  // If any row has one, figures replace the percentages.
 };
 
 // Draws a tree in two passes. Call measure() for every row, then append_row() for the same rows,
@@ -48,6 +49,7 @@ class TreeDrawing {
  private:
   const Canvas canvas_;
   std::size_t name_width_ = 0;
+  std::size_t figure_width_ = 0;
   std::vector<bool> has_next_sibling_;  // One flag for each row.
   std::vector<std::size_t> path_;       // The current row and its ancestors, indexed by depth.
   std::size_t drawn_ = 0;

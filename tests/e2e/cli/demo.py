@@ -41,13 +41,14 @@ def demo_shows_a_realistic_plan_and_leaves_nothing_behind(env):
             # Midnight may have passed since the start, which adds one day's hosts.
             check(count <= found <= count + 3, f'{cidr} had {found} hosts on {date}')
     rows = on_terminal(env, 'network', 'fullest', '--server', f'http://127.0.0.1:{client.port}')
-    check_equal([' '.join(row[:7]) for row in rows[1:4]],
-                ['10.20.40.0/25 static 105 of 125 ▂▂▂▂▂▂▆ low',
-                 '10.10.20.0/24 DHCP 57 of 60 seen low',
-                 '10.10.10.0/24 static 192 of 253 ▂▂▃▄▄▅▆ ok'], 'the most urgent networks')
+    check_equal([' '.join(row[:5]) for row in rows[1:4]],
+                ['10.20.40.0/25 105 of 125 (low)',
+                 '10.10.20.0/24 57 of 60 DHCP',
+                 '10.10.10.0/24 192 of 253 ▂▂▃▄▄▅▆'], 'the most urgent networks')
+    check_equal([rows[1][5], rows[2][5]], ['▂▂▂▂▂▂▆', '(low)'], 'the year and the state')
     shown = on_terminal(env, 'network', 'show', rows[3][0], '--server',
                         f'http://127.0.0.1:{client.port}')
-    check_equal(shown[-1][-3:], ['full', 'by', rows[3][7]], 'the forecast of the servers')
+    check_equal(shown[-1][-3:], ['full', 'by', rows[3][5]], 'the forecast of the servers')
 
     printed = re.findall(r'^  \./ipam (.*)', demo.log(), re.M)
     check(printed, demo.log())

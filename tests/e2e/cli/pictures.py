@@ -70,9 +70,11 @@ def tree_of_the_plan(env):
     # Colors and the width limit apply only on a terminal.
     wide = in_terminal(env, 200, 'tree')
     check('\x1b[' in wide, f'no colours: {wide!r}')
-    check_equal(re.sub('\x1b[^m]*m', '', wide), alone, 'the tree without its colours')
+    plain = env.ipam('tree', '-o', 'wide').stdout
+    check('█········· 2 of 254     Printers' in plain, plain)
+    check_equal(re.sub('\x1b[^m]*m', '', wide), plain, 'the tree without its colours')
     for variables in ({'NO_COLOR': '1'}, {'TERM': 'dumb'}, {'TERM': None}):
-        check_equal(in_terminal(env, 200, 'tree', **variables), alone, f'the tree with {variables}')
+        check_equal(in_terminal(env, 200, 'tree', **variables), plain, f'the tree with {variables}')
     env.ipam('network', 'add', '10.9.0.0/16', '-d', 'long ' * 40)
     narrow = in_terminal(env, 60, 'tree', NO_COLOR='1').split('\n')
     line = next(line for line in narrow if line.startswith('10.9'))

@@ -51,9 +51,10 @@ def add_networks(env):
 def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
     add_networks(env)
     check_equal(on_terminal(env, 'network', 'list'),
-                [['ID', 'CIDR', 'VRF', 'VLAN', 'Site', 'Utilization', 'Description'],
-                 ['net-2', '10.0.9.0/24', 'default', '0.0%'],
-                 ['net-1', '10.0.10.0/28', 'default', '120', 'London', '100.0%']], 'networks')
+                [['ID', 'CIDR', 'VLAN', 'Site', 'Usage', 'Description'],
+                 ['net-2', '10.0.9.0/24', '0', 'of', '254'],
+                 ['net-1', '10.0.10.0/28', '120', 'London', '4', 'of', '14']],
+                'networks')
     piped = in_pipe(env, 'network', 'list')
     check_equal(piped[0], ['ID', 'CIDR', 'Description', 'Tags', 'Created'], 'columns')
     check_equal([row[0] for row in piped[1:]], ['net-1', 'net-2'], 'order')
@@ -61,7 +62,7 @@ def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
     check_equal([row[-1] for row in in_pipe(env, 'stats', '10.0.10.0/28')[1:]],
                 ['28.6%', '100.0%'], 'piped stats')
     shown = on_terminal(env, 'network', 'show', '10.0.10.0/28')
-    for line in (['site:', 'London'], ['Children', 'count:', '0'], ['Utilization:', '100.0%']):
+    for line in (['site:', 'London'], ['Children', 'count:', '0'], ['Static:', '4', 'of', '14']):
         check(line in shown, f'{line} is not in {shown}')
     check(['rack:', '7'] in on_terminal(env, 'allocation', 'show', 'alloc-1'), 'metadata')
     check('1970' not in str(on_terminal(env, 'vrf', 'list')), 'the default VRF has a date')
@@ -87,15 +88,19 @@ def terminal_shows_the_capacity_of_each_supply(env):
     def lines(*arguments):
         return [' '.join(words) for words in on_terminal(env, 'network', *arguments)]
     check_equal(lines('fullest'),
-                ['CIDR Supply Usage State Full by', '10.0.2.0/28 static 13 of 14 low -',
-                 '10.0.1.0/24 static 4 of 244 DHCP unknown -', '2001:db8::/64 static 0.0% ok -'],
+                ['CIDR Usage Full by', '10.0.2.0/28 13 of 14 (low) -', '10.0.1.0/24 4 of 244 -',
+                 '2001:db8::/64 1 of 2^64 -'],
                 'before the leases')
-    check('DHCP: no recent data; import' in lines('show', 'net-1')[-2], 'there is no hint')
+    check('DHCP: no recent data; import' in lines('show', 'net-1')[-1], 'there is no hint')
     client.post('/observations', {'hosts': [{'ip': f'10.0.1.{host}', 'evidence': 'lease'}
                                             for host in range(100, 110)]}, 200)
-    check_equal(lines('fullest')[1], '10.0.1.0/24 DHCP 10 of 10 seen full now', 'the full pool')
+    check_equal(lines('fullest')[1], '10.0.1.0/24 10 of 10 DHCP (full) now', 'the full pool')
+    check_equal(lines('list', '--sort', '-usage', '--columns', 'capacity')[1:],
+                ['10 of 10 DHCP (full)', '13 of 14 (low)', '2 of 2', '1 of 2^64'], 'the order')
+    check('network list' in env.ipam('stats', '-o', 'wide').stderr, 'stats has no note')
+    check_equal(env.ipam('stats').stderr, '', 'the notes of piped stats')
     check_equal(lines('show', 'net-1')[-4:],
-                ['Capacity:', 'State: full', 'DHCP: 10 of 10 seen', 'Static: 4 of 244'], 'show')
+                ['Capacity:', 'State: full', 'DHCP: 10 of 10', 'Static: 4 of 244'], 'show')
     check_equal(lines('fullest', '--sort', 'available', '--columns', 'id,vrf')[1], 'net-2 default',
                 'columns of the piped table')
     check_equal([row[0] for row in in_pipe(env, 'network', 'fullest')[1:]],

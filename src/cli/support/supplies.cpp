@@ -1,0 +1,105 @@
+#include "cli/support/supplies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+
+#include "cli/common/table.hpp"
+#include "ipam/model/address.hpp"
+
+namespace cli {
+namespace {
+
+double approximate_count(const std::string& count) { return std::strtod(count.c_str(), nullptr); }
+
+// Abbreviates a large count as the web UI does, as in "196 k" or "16.8 M".
+std::string figure_count(const std::string& count) {
+  constexpr double abbreviated_min = 100'000;
+  double rest = approximate_count(count);
+  if (rest < abbreviated_min || short_count(count) != count) return short_count(count);
+  std::size_t unit = 0;
+  for (; rest >= 1000; ++unit) rest /= 1000;
+  const char letter = std::string_view(" kMGTP").at(unit);
+  return rest < 100 ? fmt::format("{:.1f} {}", rest, letter)
+                    : fmt::format("{:.0f} {}", std::floor(rest), letter);
+}
+
+const boost::json::value& capacity_in(const boost::json::object& network) {
+  if (const boost::json::value* const own = network.if_contains("capacity")) return *own;
+  return client::member(client::member(network, "stats"), "capacity");
+}
+
+std::string usage_cell(const boost::json::object& network) {
+  if (const auto supply = main_supply(network)) return supply->figure();
+  return capacity_in(network).is_null() ? used_share(network) : "";
+}
+
+std::string usage_sort_text(const boost::json::object& network) {
+  const auto supply = main_supply(network);
+  if (!supply) return usage_cell(network);
+  if (supply->used.empty()) return "";
+  return fmt::format("{:E}", supply->share_of(supply->used) + (supply->is_running_out() ? 1 : 0));
+}
+
+}  // namespace
+
+double ShownSupply::share_of(const std::string& count) const {
+  const double share = approximate_count(count) / approximate_count(size);
+  return share > 0 ? std::min(share, 1.0) : 0;
+}
+
+std::string ShownSupply::counts() const {
+  if (used.empty()) return "no recent data";
+  const auto text = [this](const std::string& count) {
+    const double subnets = std::ceil(std::ldexp(approximate_count(count), -64));
+    return figure_count(is_in_64s ? fmt::format("{:.0f}", subnets) : count);
+  };
+  return fmt::format("{} of {}{}", text(used), text(size), is_in_64s ? " /64s" : "");
+}
+
+std::string ShownSupply::figure() const {
+  if (used.empty()) return "no DHCP data";
+  const std::string text = counts() + (kind == "dhcp" ? " DHCP" : "");
+  return is_running_out() ? fmt::format("{} ({})", text, state) : text;
+}
+
+std::vector<ShownSupply> shown_supplies(const boost::json::object& network) {
+  const boost::json::value& capacity = capacity_in(network);
+  // A server before 1.7.0 has only `supplies`, in which an unknown pool can come first.
+  const bool is_older = client::member(capacity, "shown").is_null();
+  const auto prefix = ipam::parse_prefix(text_of(network, "cidr"));
+  const bool has_64s = prefix && prefix->base.family == ipam::Family::ipv6 && prefix->length < 64;
+  std::vector<ShownSupply> supplies;
+  for (const auto& one :
+       client::elements_of(client::member(capacity, is_older ? "supplies" : "shown"))) {
+    if (!one.is_object()) continue;
+    const auto text = [&one](const char* key) { return text_of(one.get_object(), key); };
+    supplies.push_back({text("kind"), text("state"), text("used"), text("size"),
+                        text("exhaustion_date"), has_64s && text("kind") == "subnets"});
+  }
+  if (is_older)
+    std::ranges::stable_partition(
+        supplies, [](const ShownSupply& one) { return approximate_count(one.used) > 0; });
+  return supplies;
+}
+
+std::optional<ShownSupply> main_supply(const boost::json::object& network) {
+  const std::vector<ShownSupply> supplies = shown_supplies(network);
+  return supplies.empty() ? std::nullopt : std::optional(supplies.front());
+}
+
+Column usage_column() {
+  return {.title = "Usage", .text = usage_cell, .hidden_if_empty = true,
+          .sort_text = usage_sort_text};
+}
+
+std::string short_count(const std::string& count) {
+  constexpr int exponent_min = 50;
+  // The margin makes up for the few addresses that hosts cannot use.
+  const int exponent = std::ilogb(std::max(1.0, approximate_count(count) * 1.001));
+  return exponent < exponent_min ? count : fmt::format("2^{}", exponent);
+}
+
+}  // namespace cli
