@@ -1,8 +1,10 @@
 // The overview, the list, its export, the CLI, the filter and the metrics must report the same
-// capacity for every network of `ipam demo`. Each of them is compared with the export.
+// capacity for every network of `ipam demo` and of seeded plans. Each of them is compared with the
+// export, and the export with an independent count.
 import {execFileSync} from 'node:child_process';
 import {api, check, flow, way} from './browser.mjs';
-import {checkEqual, exported, listedIn, pane, untilEqual, visit} from './steps.mjs';
+import {addSeededPlans} from './seeded-plans.mjs';
+import {checkEqual, exported, listedIn, pane, press, untilEqual, visit} from './steps.mjs';
 
 const states = ['ok', 'unknown', 'low', 'full']; // in the order of the metric's values
 const unitDays = {day: 1, month: 30.4, year: 365};
@@ -10,6 +12,10 @@ const isLow = (one) => ['low', 'full'].includes(one.capacity_state);
 const isSmall = (one) => Number(one.capacity_size) < 100_000; // Larger counts are abbreviated.
 const countsOf = (one) => `${one.capacity_used} of ${one.capacity_size}`;
 const ipam = (...words) => String(execFileSync('./ipam', [...words, '--server', way.api]));
+
+const firstSeed = Number(process.env.IPAM_TEST_SEED ?? 1) % 1_000_000;
+const replay = `IPAM_TEST_SEED=${firstSeed} tests/web/check.py agreement`;
+const counted = await addSeededPlans([0, 1, 2, 3].map((i) => firstSeed + i));
 
 async function readExport(page) {
   const [names, ...rows] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n')
@@ -28,7 +34,9 @@ const readRows = (rows) => rows.evaluateAll((all) => all.map((row) => {
 }));
 
 function checkRow({cidr, usage, percent, warns, date, left}, one) {
-  checkEqual([cidr, warns, date], [one.cidr, isLow(one), one.full_in]);
+  checkEqual([cidr, warns, date],
+      [one.cidr, isLow(one), one.capacity_state === 'full' ? '' : one.full_in]);
+  checkEqual(usage.endsWith(' DHCP'), one.capacity_supply === 'dhcp');
   check(Math.abs(percent - 100 * one.capacity_used / one.capacity_size) < 0.01, `${cidr}: the bar`);
   if (isSmall(one)) checkEqual(/^\d+ of \d+/.exec(usage.replaceAll(',', ''))[0], countsOf(one));
   if (!date) return;
@@ -37,18 +45,30 @@ function checkRow({cidr, usage, percent, warns, date, left}, one) {
       `${cidr} is full in ${left}, but on ${date}`);
 }
 
-function checkCli(networks, ranked) {
-  const lines = ipam('network', 'fullest', '--limit', '100', '--output', 'wide').split('\n');
-  for (const one of networks) {
-    const texts = [ipam('network', 'show', one.id, '--output', 'wide')];
-    if (ranked.includes(one.id)) texts.push(lines.find((line) => line.startsWith(`${one.cidr} `)));
-    for (const text of texts)
-      for (const part of [one.capacity_state, one.full_in, isSmall(one) ? countsOf(one) : ''])
-        check(new RegExp(`\\b${part}\\b`).test(text), `${one.cidr} lacks "${part}": ${text}`);
+function checkCli(networks, list, ranked) {
+  const wide = (...words) => ipam(...words, '--output', 'wide');
+  const [tree, all] = [wide('tree'), wide('network', 'list')];
+  const fullest = wide('network', 'fullest', '--limit', '250');
+  const others = [...new Set(networks.map(({site}) => site))].filter(Boolean)
+      .map((site) => wide('site', 'show', site)).concat(networks
+          .filter((one) => one.capacity_supply === 'subnets')
+          .map(({id}) => wide('network', 'children', id)));
+  for (const [i, one] of networks.entries()) {
+    const lineIn = (text) => text.split('\n').find((line) => ` ${line}`.includes(` ${one.cidr} `));
+    const has = (text, part) => check(`${text} `.replace(/[,\n]/g, ' ').includes(` ${part} `),
+        `${one.cidr} lacks "${part}": ${text}`);
+    const figure = list[i].usage.replaceAll(',', '').replace('2⁶⁴', '2^64');
+    const lines = [tree, all, ...others.filter(lineIn)].map(lineIn);
+    const dated = [wide('network', 'show', one.id)];
+    has(dated[0], one.capacity_state);
+    has(dated[0], figure.replace(' DHCP', ''));
+    if (ranked.includes(one.id)) for (const texts of [lines, dated]) texts.push(lineIn(fullest));
+    for (const line of lines) has(line, isLow(one) ? `${figure} (${one.capacity_state})` : figure);
+    if (list[i].date) for (const text of dated) has(text, one.full_in);
   }
 }
 
-/** Only the ranked networks have a series. */
+/** Only the ranked networks have a series, and it leaves out named ranges. */
 async function checkMetrics(networks, ranked) {
   const text = await (await fetch(`${way.api}/metrics`)).text();
   const valueOf = (series) => new RegExp(`^ipam_${series} (.+)$`, 'm').exec(text)?.[1];
@@ -57,8 +77,11 @@ async function checkMetrics(networks, ranked) {
     const [state, ratio] = ['state', 'used_ratio'].map((name) => valueOf(
         `network_capacity_${name}\\{network="${one.id}",.*supply="${one.capacity_supply}"\\}`));
     checkEqual([one.cidr, states[state ?? 0]], [one.cidr, one.capacity_state]);
-    if (ratio || ranked.includes(one.id))
-      check(Math.abs(ratio - one.capacity_used / one.capacity_size) < 1e-6, `${one.cidr}: ${ratio}`);
+    const {capacity} = await api(`networks/${one.id}/stats`);
+    const supply = capacity.supplies.find(({kind}) => kind === one.capacity_supply);
+    // A seeded parent can be ranked for its pool, while it shows a supply that cannot warn.
+    if (ratio || isLow(one) || (ranked.includes(one.id) && !counted.has(one.cidr)))
+      check(Math.abs(ratio - supply.used / supply.size) < 1e-6, `${one.cidr}: ${ratio}`);
   }
 }
 
@@ -71,9 +94,15 @@ await flow('all views agree on the capacity of every network', async (page) => {
   const [list, networks] = [await readRows(pane(page).locator('.object')), await readExport(page)];
   check(networks.some(isLow) && networks.some((one) => one.full_in), 'nothing runs out');
   checkEqual(networks.length, list.length);
+  for (const [cidr, figure] of counted) {
+    const one = networks.find((network) => network.cidr === cidr);
+    const shown = `${one.capacity_supply} ${countsOf(one)}`;
+    check(shown === figure, `${cidr} shows ${shown}, not ${figure}. Replay with ${replay}`);
+  }
   for (const [i, one] of networks.entries()) checkRow(list[i], one);
   for (const row of overview) checkEqual(row, list.find(({cidr}) => cidr === row.cidr));
-  checkEqual(overview.filter(({warns}) => warns).length, networks.filter(isLow).length);
+  checkEqual(overview.filter(({warns}) => warns).length,
+      Math.min(overview.length, networks.filter(isLow).length));
   const ranked = (await api('stats/fullest?order=capacity&limit=100')).map((one) => one.network_id);
   await checkMetrics(networks, ranked);
   for (const state of states) {
@@ -81,9 +110,14 @@ await flow('all views agree on the capacity of every network', async (page) => {
     await listedIn(pane(page), networks.filter((one) =>
       (state === 'low' ? isLow(one) : one.capacity_state === state)).map(({id}) => id));
   }
+  await page.getByLabel('Filter networks').fill('');
+  await untilEqual(() => pane(page).locator('.object').count(), networks.length);
+  await press(page, 'Full in');
+  await untilEqual(async () => (await readRows(pane(page).locator('.object'))).map((row) =>
+    row.warns), networks.map(isLow).sort().reverse());
   await visit(page, 'Sites');
-  for (const {site} of networks.filter(isLow))
+  for (const {site} of networks.filter((one) => isLow(one) && one.site))
     await untilEqual(() => page.getByRole('row', {name: site}).locator('.warn').first().innerText(),
         String(networks.filter((one) => isLow(one) && one.site === site).length));
-  checkCli(networks, ranked);
-}, {viewport: {width: 1440, height: 1600}});
+  checkCli(networks, list, ranked);
+}, {viewport: {width: 1440, height: 3600}});

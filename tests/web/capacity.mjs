@@ -37,7 +37,8 @@ await flow('an unobserved pool is no alarm, and is called unknown', async (page)
   await region(page, 'Capacity').getByRole('link', {name: '2 networks'}).click();
   await listedIn(pane(page), [busyId, unseenId]);
   await goTo(page, `details/${unseen}`);
-  await factsAre(page, ['Static', '0 of 9', 'DHCP', 'No recent data', 'Forecast', '–']);
+  await factsAre(page, ['Static', '0 of 9', 'DHCP', 'No recent data']);
+  checkEqual(await page.locator('.top .facts').getByText('Forecast').count(), 0);
   await region(page, 'Addresses').getByText('ipam observation import').waitFor();
 }, at(''));
 
@@ -50,20 +51,20 @@ await flow('the overview learns of an exhausted pool, and lists it first', async
   await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
   await problems(page).getByText(`The DHCP pool of ${busy} is full.`).waitFor();
   await untilEqual(() => rows.locator('td').allTextContents(), [
-    busy, '<b>Wi-Fi', 'DHCP', '100 of 100 seen', '', 'Full',
-    growing, '', 'Static', '221 of 254', '', '2 months',
-    unseen, 'Guests', 'DHCP', 'No recent data', '', '–']);
+    busy, '<b>Wi-Fi', '100 of 100 DHCP', '', 'Full',
+    growing, '', '221 of 254', '', '2 months',
+    unseen, 'Guests', 'No DHCP data', '', '–']);
   await checkAccessible(page, '#network');
   await rows.nth(1).getByRole('link', {name: 'Show the chart'}).click();
   await factsAre(page, ['Static', '221 of 254', 'Forecast', 'Full in 2 months']);
-  await row(page, busy).getByTitle('Running out: DHCP, 100 of 100 seen').click();
-  await factsAre(page, ['Static', '0 of 154', 'DHCP', '100 of 100 seen', 'DHCP forecast', 'Full']);
+  await row(page, busy).getByTitle('Running out: DHCP, 100 of 100').click();
+  await factsAre(page, ['Static', '0 of 154', 'DHCP', '100 of 100', 'DHCP forecast', 'Full']);
 }, at(''));
 
 await flow('a list shows the capacity, and sorts by usage and by the time left', async (page) => {
   const [{id}] = await api(`networks?cidr=${growing}`);
-  for (const text of [`${busy} <b>Wi-Fi 100 of 100 seen Full`, `${growing} 221 of 254 2 months`,
-    `${unseen} Guests No recent data –`]) await row(page, text).waitFor();
+  for (const text of [`${busy} <b>Wi-Fi 100 of 100 DHCP Full`, `${growing} 221 of 254 2 months`,
+    `${unseen} Guests No DHCP data –`]) await row(page, text).waitFor();
   checkEqual(await page.getByRole('columnheader').allTextContents(),
       ['Selection', 'Network', 'Description', 'Usage', 'Full in']);
   for (const [column, ids] of [['Full in', [busyId, id]], ['Full in', [id, busyId]],

@@ -95,6 +95,12 @@ def start_grown(env):
     return start_own('capacity', env)
 
 
+def start_second_demo(env):
+    """Starts a demo whose data may change, because no picture shows it."""
+    url = f'http://127.0.0.1:{demo.start_demo(env)[1].port}'
+    return {'agreement': {'url': url, 'api': url}}
+
+
 def start_wordless(env):
     """Starts a standalone server behind a proxy that replaces all errors and warnings."""
     database = ('--db', env.path('wordless'))
@@ -223,6 +229,7 @@ def start_servers(run, parts):
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
                 (start_standalone, env, {'alone', 'migration', 'demo'}),
                 (start_aged, env, {'aged'}), (start_grown, env, {'capacity'}),
+                (start_second_demo, env, {'agreement'}),
                 (functools.partial(start_own, 'filters'), env, {'filters'}),
                 (functools.partial(start_own, 'fields'), env, {'fields'}),
                 (form_relayed, relayed_env, {'relayed'}),

@@ -5,7 +5,7 @@ import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRan
   from '../core/addresses.js';
 import {isPast, read, readNext, screenOf} from '../core/api.js';
 import {inheritedFields} from '../core/custom-fields.js';
-import {hostName, localTime, make, timeLeft, reservationName} from '../core/elements.js';
+import {counted, hostName, localTime, make, reservationName, timeLeft} from '../core/elements.js';
 import {countStates, nameOfState} from '../map/map.js';
 import {prefixOfNetwork} from '../networks/network-columns.js';
 import {go, place} from '../core/place.js';
@@ -198,7 +198,12 @@ export class AddressList {
       columns: columnsOf(this.scope), type: 'allocation', showsFree: true, example: 'owner=ops',
       keyOf: ({ip, vrf}) => (this.scope.vrf ? ip : `${ip} ${vrf}`),
       open: ({ip, vrf = this.scope.vrf}) => go({vrf, sel: ip}), changed: actions.changed,
-      list: () => this.list(), otherNoun: 'unallocated host',
+      list: () => this.list(),
+      countOthers: (hosts) => {
+        // DHCP clients and other hosts in reservations need no allocation.
+        const {length} = hosts.filter(({observation}) => observation?.status !== 'reserved');
+        return length > 0 ? counted(length, 'unallocated host') : '';
+      },
       place: () => ({vrf: this.scope.vrf, cidr: this.scope.network?.cidr ?? ''}),
       adopt: async (hosts) => (await screenOf('addresses/observations')).adopt(this.scope.network,
           hosts.map((one) => one.observation)),

@@ -4,8 +4,9 @@ import {contains, shortNumber} from '../core/addresses.js';
 import {isPast, read, screenOf} from '../core/api.js';
 import {fill, make, networkName} from '../core/elements.js';
 import {mapOfNetwork} from '../map/map.js';
-import {forecastOf, supplyText} from '../networks/capacity.js';
-import {prefixOfNetwork, readVlans, usageOf, vlanOf} from '../networks/network-columns.js';
+import {supplyText} from '../networks/capacity.js';
+import {fullInOf, prefixOfNetwork, readVlans, usageOf,
+  vlanOf} from '../networks/network-columns.js';
 import {go, linkTo} from '../core/place.js';
 import {labelOf} from '../core/custom-fields.js';
 import {card, networkLink, pageHeader, pairs, siteLink, tenantLink, vlanLink, withLinks}
@@ -82,7 +83,7 @@ function networksCard(kind, name, {networks, count, vlans, byNetwork}, vrf) {
     make('span', {}, networkLink(network), network.vrf !== vrf && quiet(` ${network.vrf}`)),
     networkName(network), vlanOf(network, byNetwork.get(network.id)) ?? none(),
     (isTenants ? tenantLink(network.metadata?.tenant) : siteLink(network.metadata?.site)) ?? none(),
-    usageOf(network), network.stats && forecastOf(network.stats.capacity)];
+    usageOf(network), fullInOf(network)];
   const unused = (/** @type {Api.Vlan} */ {id, vid, name: text, description}) =>
     [quiet('No network'), description, vlanLink(id, text ? `${vid} · ${text}` : String(vid)), '',
       '', ''];

@@ -13,22 +13,18 @@ export const supplyNames = {subnets: 'Subnets', static: 'Static', dhcp: 'DHCP'};
 export const isRunningOut = (/** @type {{state: string} | null | undefined} */ judged) =>
   judged?.state === 'low' || judged?.state === 'full';
 
-/** @typedef {{supplies: Api.Supply[]} | null | undefined} Capacity */
+/** @typedef {Api.Capacity | null | undefined} Capacity */
 
-/**
- * Returns the supply that stands for a network in a list, which is the most urgent one in use.
- * @param {Capacity} capacity
- */
-export const mainSupply = (capacity) =>
+/** A node before 1.7.0 sends only `supplies`. @param {Capacity} capacity */
+export const shownSupplies = (capacity) => capacity?.shown ?? capacity?.supplies ?? [];
+
+/** Returns the supply that stands for a network in a list. @param {Capacity} capacity */
+export const mainSupply = (capacity) => capacity?.shown?.[0] ??
   capacity?.supplies.find(({used}) => Number(used) > 0) ?? capacity?.supplies[0];
 
 /** Returns the time at which a supply will be full, or 0 if it is. @param {Api.Supply} supply */
 export const fullAt = ({state, exhaustion_date: date}) =>
   (state === 'full' ? 0 : date ? Date.parse(date) : Infinity);
-
-/** Returns the supply that is full first, if any has a forecast. @param {Capacity} capacity */
-export const endingSupply = (capacity) => capacity?.supplies.filter((one) => fullAt(one) < Infinity)
-    .sort((a, b) => fullAt(a) - fullAt(b))[0];
 
 export const percentOf = (/** @type {Api.Supply} */ {used, size}) =>
   (100 * Number(used)) / Number(size);
@@ -58,23 +54,29 @@ export function unitOf(cidr, kind) {
 }
 
 /**
- * Returns a text such as "98 of 100 seen".
+ * Returns a text such as "98 of 100".
  * @param {string} cidr
  * @param {{kind: string | null, used: Api.Count | null, size: Api.Count}} supply
  */
 export function supplyText(cidr, {kind, used, size}, isBrief = false) {
   if (used === null) return 'No recent data';
   const {format, ...unit} = unitOf(cidr, kind);
-  const suffix = kind === 'dhcp' ? ' seen' : isBrief && unit.size === 1 ? '' : unit.suffix;
+  const suffix = isBrief && unit.size === 1 ? '' : unit.suffix;
   return `${format(used)} of ${format(size)}${suffix}`;
+}
+
+/** Marks a pool in a list, as in "98 of 100 DHCP". @param {Api.Supply} supply */
+export function listedText(/** @type {string} */ cidr, supply) {
+  if (supply.used === null) return 'No DHCP data';
+  return supplyText(cidr, supply, true) + (supply.kind === 'dhcp' ? ' DHCP' : '');
 }
 
 export const leaseImportCommand = (/** @type {string} */ vrf) => commandLine(
     `observation import LEASE-FILE${vrf === 'default' ? '' : ` --vrf ${shellWord(vrf)}`}`);
 
 /** @param {{cidr: string, vrf: string}} network @param {Api.Supply} supply */
-export function supplyBar({cidr, vrf}, supply, label = '') {
-  const text = make('span', {}, label || supplyText(cidr, supply, true));
+export function supplyBar({cidr, vrf}, supply, label = listedText(cidr, supply)) {
+  const text = make('span', {}, label);
   if (supply.used === null)
     return make('span', {class: 'usage quiet',
       title: `To measure the pool, run this regularly: ${leaseImportCommand(vrf)}`},
@@ -94,9 +96,8 @@ export function timeUntil(date) {
     counted(Math.round(days / 365), 'year');
 }
 
-/** @param {Capacity} capacity @param {string} lead the words before the remaining time */
-export function forecastOf(capacity, lead = '') {
-  const supply = endingSupply(capacity);
+/** @param {Api.Supply | undefined} supply @param {string} lead the words before the time left */
+export function forecastOf(supply, lead = '') {
   if (supply?.state === 'full') return stateBadge('bad', 'Full');
   const date = supply?.exhaustion_date;
   if (!date) return make('span', {class: 'quiet', title: 'No estimate'}, '–');
@@ -108,16 +109,19 @@ export function forecastOf(capacity, lead = '') {
 /**
  * Returns the facts for a network's header: a bar for each supply, and the most urgent forecast.
  * @param {Api.Network} network
- * @param {Api.Supply[]} supplies at least one, the most urgent first
+ * @param {Api.Supply[]} supplies
  * @returns {import('../core/widgets.js').Entries}
  */
 export function capacityFacts(network, supplies) {
-  const ending = endingSupply({supplies});
+  const ending = supplies.filter((one) => fullAt(one) < Infinity)
+      .sort((a, b) => fullAt(a) - fullAt(b))[0];
   /** @type {import('../core/widgets.js').Entries} */
   const bars = Object.entries(supplyNames).map(([kind, name]) => {
     const supply = supplies.find((one) => one.kind === kind);
-    return supply && [name, supplyBar(network, supply), 'used'];
+    return supply &&
+      [name, supplyBar(network, supply, supplyText(network.cidr, supply, true)), 'used'];
   });
-  const label = ending && supplies.length > 1 ? `${supplyNames[ending.kind]} forecast` : 'Forecast';
-  return [...bars, [label, forecastOf({supplies}, 'Full in '), ending ? '' : 'desktop']];
+  if (!ending) return bars;
+  const label = supplies.length > 1 ? `${supplyNames[ending.kind]} forecast` : 'Forecast';
+  return [...bars, [label, forecastOf(ending, 'Full in ')]];
 }

@@ -6,7 +6,7 @@ import {linkTo} from '../core/place.js';
 import {metadataColumn, tagsColumn} from '../table/table-layout.js';
 import {phone} from '../table/table.js';
 import {networkLink, vlanLink} from '../core/widgets.js';
-import {endingSupply, forecastOf, fullAt, isRunningOut, mainSupply, percentOf, supplyBar,
+import {forecastOf, fullAt, isRunningOut, listedText, mainSupply, percentOf, supplyBar,
   supplyNames, supplyText, unitOf} from './capacity.js';
 
 // A network of up to this many addresses is a point-to-point link, as in GET /stats/fullest.
@@ -30,8 +30,9 @@ function holdsOf({cidr, status, children_count: subnets}) {
 
 /** Names the supply that is running out, if there is one. @param {Api.Network} network */
 function warningOf({cidr, stats}) {
-  const supply = stats?.capacity?.supplies.find(isRunningOut);
-  return supply && `Running out: ${supplyNames[supply.kind]}, ${supplyText(cidr, supply)}`;
+  const supply = mainSupply(stats?.capacity);
+  return supply && isRunningOut(supply) &&
+    `Running out: ${supplyNames[supply.kind]}, ${supplyText(cidr, supply)}`;
 }
 
 /** The narrow tree has room for only one word. @param {Api.Network} network */
@@ -42,12 +43,12 @@ function warningWord(network) {
 }
 
 /**
- * Returns a getter for networks. Its result is undefined if a network has no such supply.
+ * Returns a getter for networks. Its result is undefined if a network has no supply.
  * @template Result
  * @param {(supply: Api.Supply, network: Api.Network) => Result} get
  */
-const ofSupply = (get, choose = mainSupply) => (/** @type {Api.Network} */ network) => {
-  const supply = choose(network.stats?.capacity);
+const ofSupply = (get) => (/** @type {Api.Network} */ network) => {
+  const supply = mainSupply(network.stats?.capacity);
   return supply && get(supply, network);
 };
 
@@ -66,8 +67,17 @@ const freeText = ofSupply(({kind, used, size}, {cidr}) => {
 });
 
 /** A supply that is already full has today's date, so that a spreadsheet can sort the column. */
-const fullDate = ofSupply((supply) =>
-  new Date(fullAt(supply) || Date.now()).toISOString().slice(0, 10), endingSupply);
+const fullDate = ofSupply(({state, exhaustion_date: date}) =>
+  (state === 'full' ? new Date().toISOString().slice(0, 10) : date));
+
+export const fullInOf = ofSupply((supply) => forecastOf(supply));
+
+/** Sorts by state first, because a pool that is running out has no forecast. */
+const fullOrder = ofSupply((supply) => {
+  const time = fullAt(supply);
+  if (isRunningOut(supply)) return `1 ${Math.min(time, Number.MAX_SAFE_INTEGER)}`;
+  return time < Infinity ? `2 ${time}` : null;
+});
 
 /** The last columns of an export. Its columns `used` and `free` hold the utilization. */
 export const capacityExport = {
@@ -121,15 +131,15 @@ export const networkColumns = (table, inset) => [
   {...metadataColumn('tenant'), isStandard: true, widthMin: 70},
   {key: 'used', label: 'Usage', value: (one) => one.stats?.used_percent, isNumber: true,
     isBar: true, width: 236, isStandard: true, phone: 'end',
-    order: ofSupply((supply) => (supply.used === null ? null : percentOf(supply))),
-    copied: ofSupply((supply, {cidr}) => supplyText(cidr, supply)),
+    order: ofSupply((supply) => (supply.used === null ? null :
+      percentOf(supply) + (isRunningOut(supply) ? 100 : 0))),
+    copied: ofSupply((supply, {cidr}) => listedText(cidr, supply)),
     cell: (one) => (table.isCompact() ? warningWord(one) : usageOf(one)) || ''},
   {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
     width: 80, isStandard: true, isOptional: true, cell: freeText, copied: freeText,
     order: ofSupply(({used, size}) => (used === null ? null : Number(size) - Number(used)))},
-  {key: 'full_in', label: 'Full in', value: fullDate, order: ofSupply(fullAt, endingSupply),
-    width: 92, isStandard: true, isDerived: true,
-    cell: (one) => one.stats && forecastOf(one.stats.capacity)},
+  {key: 'full_in', label: 'Full in', value: fullDate, order: fullOrder,
+    width: 92, isStandard: true, isDerived: true, cell: fullInOf},
   metadataColumn('role'), tagsColumn,
   {key: 'holds', label: 'Holds', value: holdsOf, isOptional: true, isDerived: true, width: 60},
   ...['Status', 'Gateway', 'Strategy', 'Comments'].map((label) => ({key: label.toLowerCase(), label,

@@ -4,7 +4,7 @@ import {shortNumber, subnetUnitOf} from '../core/addresses.js';
 import {Refusal, isPast, read, screenOf} from '../core/api.js';
 import {copy, fill, icon, make, networkName, tagList} from '../core/elements.js';
 import {AddressMap} from '../map/map.js';
-import {capacityFacts} from './capacity.js';
+import {capacityFacts, shownSupplies} from './capacity.js';
 import {nextAddressOf, prefixOfNetwork, readVlans, usageOf, vlanOf} from './network-columns.js';
 import {beginNavigation, go, linkTo, place} from '../core/place.js';
 import {phone} from '../table/table.js';
@@ -363,8 +363,8 @@ async function readVlanOf({id, metadata: {vlan: vid} = {}}) {
 /** @param {Api.Network} network @returns {import('../core/widgets.js').Entries} */
 function usageFacts(network) {
   // The unused static addresses of a parent only repeat what its subnets leave free.
-  const supplies = network.stats?.capacity?.supplies.filter(({kind, used}) =>
+  const supplies = shownSupplies(network.stats?.capacity).filter(({kind, used}) =>
     kind !== 'static' || Number(used) > 0 || !isParent(network));
-  return supplies?.length ? capacityFacts(network, supplies) :
+  return supplies.length ? capacityFacts(network, supplies) :
     [['Usage', usageOf(network), 'used']];
 }

@@ -3,7 +3,7 @@
 import {read, screenOf} from '../core/api.js';
 import {fill, make, makeSvg} from '../core/elements.js';
 import {card, exportButton} from '../core/widgets.js';
-import {dayMs, hasChart, monthDays, supplyText, unitOf} from './capacity.js';
+import {dayMs, hasChart, monthDays, shownSupplies, supplyText, unitOf} from './capacity.js';
 
 const {unlessRefused} = await screenOf('core/cards');
 
@@ -112,9 +112,13 @@ function followInput(chart, {points}, show) {
   choose(Infinity);
 }
 
-/** @param {string} cidr @param {Api.Usage} usage */
-function chartCard(cidr, usage) {
+/** @param {string} cidr @param {Api.Usage} usage @param {Api.Supply[]} shown */
+function chartCard(cidr, usage, shown) {
   const {supply: kind, size, weeks} = usage;
+  // Named ranges have no history, so the chart can cover less than the network's header does.
+  const omitsRanges = shown.some((one) => one.kind === kind && one.size !== size);
+  if (omitsRanges && weeks.every(({used}) => used === 0)) return null;
+  const subject = omitsRanges ? 'Outside reservations ' : 'Static addresses ';
   const [title, layout] = [summaryOf(cidr, usage), layoutOf(usage)];
   const cursor = makeSvg('g', {class: 'cursor'});
   const value = make('p', {class: 'small quiet', role: 'status'});
@@ -124,7 +128,7 @@ function chartCard(cidr, usage) {
     const [{x, y}, {date, used}] = [layout.points[week], weeks[week]];
     fill(cursor, makeSvg('line', {x1: `${x}%`, x2: `${x}%`, y1: plot.top, y2: plot.bottom}),
         makeSvg('circle', {cx: `${x}%`, cy: y, r: 4}));
-    fill(value, kind === 'subnets' ? 'In subnets ' : 'Static addresses ',
+    fill(value, kind === 'subnets' ? 'In subnets ' : subject,
         week === weeks.length - 1 ? 'today: ' : `on ${date}: `,
         make('b', {}, supplyText(cidr, {kind, used, size})));
   });
@@ -141,12 +145,13 @@ const drawn = new WeakMap();
 export async function showUsage(element, {id, cidr, stats}) {
   /** @type {Api.Usage | undefined} */
   const usage = stats && (await unlessRefused(read(`networks/${id}/usage`)))?.data;
-  const key = JSON.stringify([cidr, usage]);
+  const shown = shownSupplies(stats?.capacity);
+  const key = JSON.stringify([cidr, usage, shown.map(({size}) => size)]);
   if (drawn.get(element) === key) return;
   drawn.set(element, key);
   const chart = () => /** @type {SVGElement | null} */ (element.querySelector('.chart'));
   const hadFocus = chart() === document.activeElement;
   fill(element, usage && hasChart({kind: usage.supply, size: usage.size}, usage.weeks) &&
-    chartCard(cidr, usage));
+    chartCard(cidr, usage, shown));
   if (hadFocus) chart()?.focus({preventScroll: true});
 }

@@ -84,7 +84,8 @@ function supplyProblem({network, supply}) {
   const {kind, state, exhaustion_date: date} = supply;
   const outlook = state === 'full' ? ' is full.' :
     date ? ` will be full in about ${timeUntil(date)}.` : ' is running out.';
-  const ending = {static: ' static addresses in use', dhcp: '', subnets: ' in subnets'}[kind];
+  const ending = {static: ' static addresses in use', dhcp: ' in use',
+    subnets: ' in subnets'}[kind];
   const name = [networkName(network), site].filter(Boolean).join(' in ');
   return {tone: state === 'full' ? 'bad' : 'warn', icon: 'rise',
     ...(kind === 'dhcp' ? {action: 'Show pool', to: {vrf, view: 'reservations', cidr}} :

@@ -3,7 +3,7 @@ import {Refusal, read, screenOf} from '../core/api.js';
 import {counted, make, makeSvg, networkName} from '../core/elements.js';
 import {linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink} from '../core/widgets.js';
-import {forecastOf, hasChart, mainSupply, supplyBar, supplyNames} from '../networks/capacity.js';
+import {forecastOf, hasChart, mainSupply, supplyBar} from '../networks/capacity.js';
 
 const {cardLink, quiet, table} = await screenOf('core/cards');
 
@@ -40,7 +40,8 @@ export async function readRanking(vrf) {
 
 /** Draws a year from zero to the supply's size. @param {Api.Supply} supply */
 function sparkline(/** @type {Api.FullNetwork} */ {weeks = []}, supply) {
-  if (!hasChart(supply, weeks)) return null;
+  // The weeks can belong to another supply, or lack the hosts of named ranges.
+  if (!hasChart(supply, weeks) || weeks.at(-1) !== supply.used) return null;
   const left = yearWeeks - weeks.length;
   const line = weeks.map((used, i) =>
     `${i ? 'L' : 'M'}${left + i} ${1 - Number(used) / Number(supply.size)}`).join('');
@@ -58,9 +59,9 @@ function cellsOf({network, supply}) {
   return [networkLink(network),
     make('span', {}, !listedVrf() && quiet(`${vrf} · `), description,
         site && quiet(description && ' · ', site)),
-    supplyNames[supply.kind], supplyBar(network, supply),
+    supplyBar(network, supply),
     year && make('a', {href: linkTo({vrf, view: 'details', cidr}), title: 'Show the chart'}, year),
-    forecastOf(network.capacity)];
+    forecastOf(supply)];
 }
 
 /** @param {Ranking} ranking */
@@ -69,7 +70,7 @@ export const capacityCard = ({rows, unknown, isUnsupported}) => card('Capacity',
     rows.length === 0 ? make('p', {class: 'quiet'}, isUnsupported ?
       'Capacity is unknown, because the node that responded has an older version.' :
       'No subnet that can run out is in use.') :
-      table('Capacity', [['Network', 'key'], ['Name', 'desktop fill'], ['Supply', 'desktop key'],
+      table('Capacity', [['Network', 'key'], ['Name', 'desktop fill'],
         ['Usage', 'bar'], ['Year', 'desktop key'], ['Full in', 'number key']], rows.map(cellsOf)),
     unknown > 0 && make('p', {class: 'card-foot quiet'}, 'The DHCP pools of ',
         make('a', {href: linkTo(networksWithCapacity('unknown'))}, counted(unknown, 'network')),

@@ -2,7 +2,7 @@
 // sorting, multiple selection and export, and it keeps its state in the URL. Only the visible rows
 // are DOM elements, so rendering time does not depend on the number of rows.
 import {screenOf} from '../core/api.js';
-import {counted, fill, icon, make} from '../core/elements.js';
+import {fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {Layout, textOf} from './table-layout.js';
 import {Selection} from './table-selection.js';
@@ -32,7 +32,8 @@ const paper = matchMedia('print');
  *   `others` is read with the same filter, and `join` combines the two results.
  * @typedef {{name: string, label: string, noun: string, type?: string, columns: Column[],
  *   open: (object: any) => unknown, changed: () => Promise<void>, keyOf?: (object: any) => string,
- *   list?: () => List, otherNoun?: string, adopt?: (objects: any[]) => Promise<boolean>,
+ *   list?: () => List, countOthers?: (objects: any[]) => string,
+ *   adopt?: (objects: any[]) => Promise<boolean>,
  *   objects?: (filter: string, hints?: string[]) => Promise<any[]>,
  *   total?: () => number | undefined,
  *   browse?: {load: () => Promise<unknown>, rows: () => Row[]}, isTree?: boolean,
@@ -43,7 +44,7 @@ const paper = matchMedia('print');
  *   `appended` has the last columns of an export.
  *   `list` or `objects` supplies the objects to filter, sort and export. `browse` supplies the rows
  *   page by page while there is no filter and no sort order. Objects without an `id` are counted
- *   separately as `otherNoun`, and their only action is `adopt`. `place` is the rows' network.
+ *   by `countOthers`, and their only action is `adopt`. `place` is the rows' network.
  *   `sample` supplies the objects that decide the columns if `objects` does not. `objects` adds
  *   the server's warnings to `hints`. `filterFields` replaces the server's suggestions.
  */
@@ -248,7 +249,7 @@ export class Table {
 
   /** Rebuilds the rows from the loaded data, and keeps the visible rows at their position. */
   update() {
-    const {browse, noun, otherNoun, total} = this.options;
+    const {browse, noun, countOthers, total} = this.options;
     const first = Math.floor(this.grid.scrollTop / this.rowHeight);
     const [activeKey, firstKey] = [this.active, first].map((at) => this.rows[at]?.key);
     /** @type {Row[]} */
@@ -266,15 +267,16 @@ export class Table {
       rows.push({key: 'none', text: `No ${plural}${this.state.filter && ' match the filter'}.`});
     this.rows = rows;
     const all = total?.() ?? this.found?.total;
-    const others = otherNoun ? rows.filter(({object}) => object && !object.id).length : 0;
+    const others = countOthers ? rows.filter(({object}) => object && !object.id) : [];
+    const othersText = countOthers?.(others.map(({object}) => object));
     const matches = this.state.filter || all === undefined ?
-      rows.filter((row) => row.object).length - others : all;
+      rows.filter((row) => row.object).length - others.length : all;
     const numbers = this.state.filter && all !== undefined ? [matches, all] : [matches];
     const hasMore = all === undefined && rows.some(({kind, load}) => load || kind === 'link');
     fill(this.count, refusal ? 'Invalid filter' :
       make('span', {}, numbers.map((one) => one.toLocaleString('en')).join(' of '),
           `${hasMore ? '+' : ''} ${numbers.at(-1) === 1 ? noun : plural}`,
-          otherNoun && others > 0 ? `, ${counted(others, otherNoun)}` : null));
+          othersText ? `, ${othersText}` : null));
     this.grid.setAttribute('aria-rowcount', String(rows.length + 1));
     this.body.style.setProperty('--rows', String(rows.length));
     const at = rows.findIndex((row) => row.key === activeKey);
