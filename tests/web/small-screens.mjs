@@ -36,6 +36,14 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
       checkEqual(await gatewayOf(cidr), gateway);
     }, at('networks'));
 
+  await flow(`the form proposes no host as a gateway, on a ${vrf}`, async (page) => {
+    await api('allocations', {vrf, cidr: '10.76.0.0/16', ip: '10.76.60.1', hostname: 'db-01'});
+    await press(pane(page), 'Add subnet');
+    await inView(page, 'This creates 1 subnet');
+    await submit(page, 'Create', {'CIDR or size': '10.76.60.0/24'});
+    checkEqual(await gatewayOf('10.76.60.0/24'), null);
+  }, at('net/10.76.0.0/16'));
+
   const {id} = await api('networks', {vrf, cidr: '10.78.0.0/24'});
   await flow(`each way to the router's address stops the form, on a ${vrf}`, async (page) => {
     await press(page, 'Allocate this address');

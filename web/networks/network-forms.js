@@ -102,14 +102,18 @@ function usualLength(cidr) {
 }
 
 /**
- * Proposes a gateway for a subnet that has the size of a LAN. Blocks and links get none.
+ * Proposes a gateway for a subnet that has the size of a LAN. Blocks and links get none, and
+ * neither does a subnet whose first address belongs to a host.
  * @param {Values} values
  * @param {Api.Network} [parent]
  */
-function usualGateway(values, parent) {
+async function usualGateway(values, parent) {
   if (!parent || values.status === 'container') return '';
   const length = Number(sizeIn(values) ?? parsePrefix(values.cidr)?.length);
-  return (parent.cidr.includes(':') ? length === 64 : length >= 23 && length <= 29) ? 'first' : '';
+  if (!(parent.cidr.includes(':') ? length === 64 : length >= 23 && length <= 29)) return '';
+  const first = hasCidr(values) &&
+    await readOptional(`addresses/${gatewayIn('first', values.cidr)}`, {vrf: parent.vrf});
+  return first?.status === 'allocated' ? '' : 'first';
 }
 
 /**
@@ -215,7 +219,7 @@ export async function makeNetwork(vrf, cidr, preset = {}, within) {
   const derive = async (/** @type {Values} */ values) => {
     if (within) values.cidr ||= `/${usualLength(within.cidr)}`;
     const parent = await findParent(values);
-    return {cidr: values.cidr, gateway: usualGateway(values, parent), ...subnetValues(parent),
+    return {cidr: values.cidr, gateway: await usualGateway(values, parent), ...subnetValues(parent),
       ...Object.fromEntries(fixed)};
   };
   const preview = async (/** @type {Values} */ values) => {
