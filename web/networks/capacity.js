@@ -13,6 +13,9 @@ export const supplyNames = {subnets: 'Subnets', static: 'Static', dhcp: 'DHCP'};
 export const isRunningOut = (/** @type {{state: string} | null | undefined} */ judged) =>
   judged?.state === 'low' || judged?.state === 'full';
 
+/** This is false for a pool whose leases are unknown. @param {Api.Supply} supply */
+export const isMeasured = ({used, state}) => used !== null && state !== 'unknown';
+
 /** @typedef {Api.Capacity | null | undefined} Capacity */
 
 /** A node before 1.7.0 sends only `supplies`. @param {Capacity} capacity */
@@ -54,15 +57,15 @@ export function unitOf(cidr, kind) {
 }
 
 /**
- * Returns a text such as "98 of 100".
+ * Returns a text such as "98 of 100", or "30+ of 100" for a pool whose leases are unknown.
  * @param {string} cidr
- * @param {{kind: string | null, used: Api.Count | null, size: Api.Count}} supply
+ * @param {{kind: string | null, used: Api.Count | null, size: Api.Count, state?: string}} supply
  */
-export function supplyText(cidr, {kind, used, size}, isBrief = false) {
+export function supplyText(cidr, {kind, used, size, state}, isBrief = false) {
   if (used === null) return 'No recent data';
   const {format, ...unit} = unitOf(cidr, kind);
   const suffix = isBrief && unit.size === 1 ? '' : unit.suffix;
-  return `${format(used)} of ${format(size)}${suffix}`;
+  return `${format(used)}${state === 'unknown' ? '+' : ''} of ${format(size)}${suffix}`;
 }
 
 /** Marks a pool in a list, as in "98 of 100 DHCP". @param {Api.Supply} supply */
@@ -77,7 +80,7 @@ export const leaseImportCommand = (/** @type {string} */ vrf) => commandLine(
 /** @param {{cidr: string, vrf: string}} network @param {Api.Supply} supply */
 export function supplyBar({cidr, vrf}, supply, label = listedText(cidr, supply)) {
   const text = make('span', {}, label);
-  if (supply.used === null)
+  if (!isMeasured(supply))
     return make('span', {class: 'usage quiet',
       title: `To measure the pool, run this regularly: ${leaseImportCommand(vrf)}`},
     make('span', {class: 'use unmeasured'}), text);

@@ -6,7 +6,7 @@ import {linkTo} from '../core/place.js';
 import {metadataColumn, tagsColumn} from '../table/table-layout.js';
 import {phone} from '../table/table.js';
 import {networkLink, vlanLink} from '../core/widgets.js';
-import {forecastOf, fullAt, isRunningOut, listedText, mainSupply, percentOf, supplyBar,
+import {forecastOf, fullAt, isMeasured, isRunningOut, listedText, mainSupply, percentOf, supplyBar,
   supplyNames, supplyText, unitOf} from './capacity.js';
 
 // A network of up to this many addresses is a point-to-point link, as in GET /stats/fullest.
@@ -57,13 +57,14 @@ export const usageOf = ofSupply((supply, network) => {
   if (!phone.matches) return supplyBar(network, supply);
   const percent = percentOf(supply);
   return supplyBar(network, supply,
-      supply.used === null ? '–' : percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`);
+      !isMeasured(supply) ? '–' : percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`);
 });
 
-const freeText = ofSupply(({kind, used, size}, {cidr}) => {
+const freeText = ofSupply((supply, {cidr}) => {
+  const {kind, used, size} = supply;
   const unit = unitOf(cidr, kind);
-  return used === null ? '' :
-    unit.format(BigInt(size) - BigInt(used)) + (unit.size > 1 ? unit.suffix : '');
+  return !isMeasured(supply) ? '' :
+    unit.format(BigInt(size) - BigInt(used ?? 0)) + (unit.size > 1 ? unit.suffix : '');
 });
 
 /** A supply that is already full has today's date, so that a spreadsheet can sort the column. */
@@ -137,7 +138,7 @@ export const networkColumns = (table, inset) => [
     cell: (one) => (table.isCompact() ? warningWord(one) : usageOf(one)) || ''},
   {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
     width: 80, isStandard: true, isOptional: true, cell: freeText, copied: freeText,
-    order: ofSupply(({used, size}) => (used === null ? null : Number(size) - Number(used)))},
+    order: ofSupply((one) => (isMeasured(one) ? Number(one.size) - Number(one.used) : null))},
   {key: 'full_in', label: 'Full in', value: fullDate, order: fullOrder,
     width: 92, isStandard: true, isDerived: true, cell: fullInOf},
   metadataColumn('role'), tagsColumn,

@@ -91,7 +91,8 @@ double Supply::share() const {
 }
 
 Urgency Supply::urgency() const {
-  return {can_warn || forecast.has_value(), is_known ? state : CapacityState::ok,
+  return {can_warn || forecast.has_value(),
+          state == CapacityState::unknown ? CapacityState::ok : state,
           forecast ? 1 / forecast->days_left : 0, share()};
 }
 
@@ -131,9 +132,11 @@ const Supply* Capacity::find(SupplyKind kind) const {
 std::vector<Supply> Capacity::shown() const {
   std::vector<Supply> figures;
   figures.reserve(supplies.size() + 1);
+  // The allocations in a pool without a report are a lower bound of its use.
   for (const Supply& one : supplies)
-    figures.push_back({one.kind, {one.use.size, one.use.used}, one.is_known, one.can_warn,
-                       one.state, one.forecast});
+    figures.push_back({one.kind, {one.use.size, one.use.used},
+                       one.is_known || (one.state == CapacityState::unknown && one.use.used > 0),
+                       one.can_warn, one.state, one.forecast});
   if (ranges.size > 0 && find(SupplyKind::hosts) == nullptr) figures.emplace_back();
   for (Supply& figure : figures) {
     if (figure.kind != SupplyKind::hosts || figure.state != CapacityState::ok) continue;

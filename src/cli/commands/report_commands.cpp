@@ -159,13 +159,15 @@ CommandResult audit(Context& context) {
   Query query;
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);
+  // On a terminal, the details follow the user, so that they can move below their row uncut.
+  const Column user{"User", field("user")}, details{"Details", field("details")};
   return print_list(context, {"/audit", query, limit_or(context.arguments, audit_limit_default)},
                     {{{"ID", field("id"), Shown::csv_only},
                       {"Time", field("timestamp")},
                       {"Action", field("action")},
                       {"Resource", field("resource")},
-                      {"Details", field("details"), Shown::always, true},
-                      {"User", field("user")},
+                      is_for_terminal(context) ? user : details,
+                      is_for_terminal(context) ? details : user,
                       message_column(Shown::table_only)},
                      "No audit entries found"});
 }

@@ -41,7 +41,9 @@ std::string supply_title(const boost::json::object& network) {
 std::string supply_full_by(const boost::json::object& network) {
   const ShownSupply supply = main_supply(network).value_or(ShownSupply());
   if (supply.state == "full") return "now";
-  return supply.exhaustion_date.empty() ? "-" : supply.exhaustion_date;
+  if (!supply.exhaustion_date.empty()) return supply.exhaustion_date;
+  const auto is_unknown = [](const ShownSupply& one) { return one.state == "unknown"; };
+  return std::ranges::any_of(shown_supplies(network), is_unknown) ? "DHCP unknown" : "-";
 }
 
 // Without this hidden column, `--columns capacity` would print the JSON of that field.
@@ -142,7 +144,8 @@ void add_usage_fields(boost::json::object& fields, const boost::json::object& st
   capacity["state"] = capacity_state_text(stats);
   for (const ShownSupply& supply : shown_supplies(network)) {
     std::string text = supply.counts();
-    if (supply.used.empty()) text += "; import the leases with 'ipam observation import'";
+    if (supply.used.empty() || supply.state == "unknown")
+      text += "; import the leases with 'ipam observation import'";
     if (!supply.exhaustion_date.empty()) text += ", full by " + supply.exhaustion_date;
     capacity[supply.kind] = text;
   }
@@ -183,7 +186,7 @@ ListLayout network_overview(const Context& context) {
       metadata_column("VLAN"),
       metadata_column("Site"),
       for_terminal ? usage_column() : utilization,
-      if_it_fits({"Status", unusual_status, Shown::table_only, false, false, true}),
+      {"Status", unusual_status, Shown::table_only, false, false, true},
       {"Status", field("status"), Shown::csv_only},
       {"Description", description, Shown::always, true},
       if_it_fits({"Tags", field("tags"), Shown::always, true, false, true}),

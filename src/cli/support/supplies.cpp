@@ -33,7 +33,7 @@ const boost::json::value& capacity_in(const boost::json::object& network) {
 
 std::string usage_cell(const boost::json::object& network) {
   if (const auto supply = main_supply(network)) return supply->figure();
-  return capacity_in(network).is_null() ? used_share(network) : "";
+  return used_share(network);
 }
 
 std::string usage_sort_text(const boost::json::object& network) {
@@ -56,7 +56,8 @@ std::string ShownSupply::counts() const {
     const double subnets = std::ceil(std::ldexp(approximate_count(count), -64));
     return figure_count(is_in_64s ? fmt::format("{:.0f}", subnets) : count);
   };
-  return fmt::format("{} of {}{}", text(used), text(size), is_in_64s ? " /64s" : "");
+  return fmt::format("{}{} of {}{}", text(used), state == "unknown" ? "+" : "", text(size),
+                     is_in_64s ? " /64s" : "");
 }
 
 std::string ShownSupply::figure() const {

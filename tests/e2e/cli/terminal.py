@@ -88,10 +88,12 @@ def terminal_shows_the_capacity_of_each_supply(env):
     def lines(*arguments):
         return [' '.join(words) for words in on_terminal(env, 'network', *arguments)]
     check_equal(lines('fullest'),
-                ['CIDR Usage Full by', '10.0.2.0/28 13 of 14 (low) -', '10.0.1.0/24 4 of 244 -',
-                 '2001:db8::/64 1 of 2^64 -'],
+                ['CIDR Usage Full by', '10.0.2.0/28 13 of 14 (low) -',
+                 '10.0.1.0/24 4 of 244 DHCP unknown', '2001:db8::/64 1 of 2^64 -'],
                 'before the leases')
     check('DHCP: no recent data; import' in lines('show', 'net-1')[-1], 'there is no hint')
+    env.ipam('allocate', '--ip', '10.0.1.100', '--count', '3', '--force')
+    check('3+ of 10 DHCP' in lines('list')[1], 'the hosts in the pool are not counted')
     client.post('/observations', {'hosts': [{'ip': f'10.0.1.{host}', 'evidence': 'lease'}
                                             for host in range(100, 110)]}, 200)
     check_equal(lines('fullest')[1], '10.0.1.0/24 10 of 10 DHCP (full) now', 'the full pool')

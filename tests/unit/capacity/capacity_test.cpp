@@ -134,6 +134,17 @@ TEST_CASE("neither slow growth nor a few routers hide a busy pool") {
   CHECK(world.judged(2, "shown") == "ok, dhcp 85/251, static 3/3");
 }
 
+TEST_CASE("people see the allocations in a pool without a report") {
+  Planner world;
+  add_network(world, "10.0.1.0/24");
+  world.allocate(1, 30);
+  world.add_pool(1, 1, 100);
+  CHECK(world.judged(1) == "unknown, dhcp null/100, static 0/154");
+  CHECK(world.judged(1, "shown") == "unknown, dhcp 30/100, static 0/154");
+  world.allocate(1, 100);
+  CHECK(world.judged(1, "shown") == "unknown, static 100/154, dhcp 30/100");
+}
+
 TEST_CASE("reserved space fills a container") {
   Planner world;
   world.must(
