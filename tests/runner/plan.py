@@ -96,13 +96,14 @@ FUZZERS = sorted(path.stem.removeprefix('fuzz_') for path in TREE.glob('tests/fu
 RELEASES = sorted(path.name for path in TREE.glob('tests/e2e/compat/releases/*'))
 
 # The short run compiles only the tests of Raft, the simulators and the engine, because compiling
-# takes most of its time. This table maps Meson's name of each test to its program.
+# takes most of its time. This table maps Meson's name of each test to its programs.
 MAIN_UNIT_TESTS = {
     'raft core': 'tests/unit/raft_core/test_raft_core',
     'raft_storage': 'tests/unit/raft_storage/test_raft_storage',
     'raft transport': 'tests/unit/raft_transport/test_raft_transport',
     'raft node': 'tests/unit/raft_node/test_raft_node',
     'raft replica': 'tests/library/test_replica',
+    'raft counter': 'tests/library/counter tests/library/released_counter',
     'simulation': 'tests/simulation/test_simulation',
     'scenarios': 'tests/simulation/test_scenarios',
     'simulation of nodes': 'tests/simulation/node/test_node_simulation',

@@ -94,10 +94,10 @@ class Runner(unittest.TestCase):
         self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), ONE_FAILURE)
 
     def test_the_short_run_names_unit_tests_with_their_programs(self):
-        for name, program in plan.MAIN_UNIT_TESTS.items():
-            path = pathlib.Path(ROOT, program)
-            self.assertIn(f"test('{name}', executable('{path.name}'",
-                          path.with_name('meson.build').read_text())
+        for name, programs in plan.MAIN_UNIT_TESTS.items():
+            for path in map(pathlib.Path(ROOT).joinpath, programs.split()):
+                for part in f"test('{name}',", f"executable('{path.name}',":
+                    self.assertIn(part, path.with_name('meson.build').read_text())
 
     def test_the_plan_has_unique_names(self):
         self.assertEqual(len({check.name for check in EVERY_CHECK}), len(EVERY_CHECK))
