@@ -663,8 +663,9 @@ TEST_CASE("audit") {
       R"([{"id":"audit-9","timestamp":"2024-01-15T10:30:00Z","action":"network_created",)"
       R"("resource":"net-123","details":"Created network 192.168.1.0/24","user":"system"}])";
   check({{"audit"}, {{200, body}}, {"GET /api/v1/audit?limit=100"},
-         "Time                  Action           Resource  Details                  User\n"
-         "2024-01-15T10:30:00Z  network_created  net-123   Created network 192.16…  system\n"});
+         "Time                  Action           Resource  Details\n"
+         "2024-01-15T10:30:00Z  network_created  net-123   Created network 192.168.1.0/24\n"
+         "  User: system\n"});
   check({{"audit", "--limit", "5", "--output", "json"}, {{200, body}},
          {"GET /api/v1/audit?limit=5"}, body + "\n"});
   check({{"audit", "--resource", "net-1", "--since", "2024-01-15T00:00:00Z"}, {{200, "[]"}},
