@@ -22,6 +22,7 @@ await browse('a user with 30 groups returns to a network and is named in the aud
     await page.locator('.health[data-live]').waitFor(); // The event stream passes nginx.
     await page.getByRole('button', {name: 'Allocate 10.13.0.1'}).click();
     await page.getByRole('dialog').getByRole('button', {name: 'Allocate 10.13.0.1'}).click();
+    await page.getByRole('button', {name: 'Allocate anyway'}).click(); // There is no gateway.
     await page.getByRole('heading', {name: '10.13.0.1', exact: true}).waitFor();
     const {body} = await get(page, 'audit?action=ip_allocated');
     assert.deepEqual(body.map((entry) => entry.user), ['alice@example.com']);
