@@ -31,6 +31,7 @@ struct InFlight {
   raft::Message message;
   std::shared_ptr<const State> snapshot;  // the bytes that go with an InstallSnapshot
   base::SharedBytes frame;                // the message as it is on the wire, for whole nodes
+  bool is_lost = false;
 };
 
 class Network {
@@ -56,6 +57,9 @@ class Network {
     cut(b, a);
   }
   void heal() { cut_.fill(0); }
+  void lose_in_flight(raft::NodeId to) {
+    for (InFlight& one : slots_) one.is_lost = one.is_lost || one.message.to == to;
+  }
 
  private:
   bool lost_by_chance(const raft::Message& message);

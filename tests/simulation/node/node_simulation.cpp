@@ -177,7 +177,7 @@ void NodeSimulation::deliver(const Event& event) {
   const InFlight in_flight = world_.network.take(event.a);
   SimulatedNode& node = cluster_.node(event.node);
   const bool waited_elsewhere = event.b != 0 && event.b != node.generation();
-  if (!node.running() || waited_elsewhere ||
+  if (!node.running() || waited_elsewhere || in_flight.is_lost ||
       !world_.network.connected(in_flight.message.from, event.node) ||
       faults_.snapshot_faults().drops(in_flight) || (drops_ && drops_(in_flight.message))) {
     world_.trace.message(world_.now, TraceKind::lost, in_flight.message);

@@ -62,6 +62,11 @@ TEST_CASE("a power cut does not bring back a loss from which the log has recover
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
 }
 
+TEST_CASE("nodes that are rolled back apart from the others receive no earlier message") {
+  const Outcome outcome = run(40, 120 * second);
+  if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
+}
+
 TEST_CASE("the same seed of whole nodes gives the same trace, another seed another one") {
   const Outcome first = run(7, 60 * second);
   const Outcome again = run(7, 60 * second);

@@ -123,7 +123,12 @@ bool SetBack::begin() {
     else
       node.set_back(copies_.at(id));
   }
-  if (apart) part();
+  if (apart) {
+    part();
+    // A message from before the rollback would tell a node what it has lost, so that it would
+    // rightly refuse to vote. A real connection ends with its process.
+    for (const NodeId id : nodes_) world_.network.lose_in_flight(id);
+  }
   others_forget_ = apart && random_.chance(50);
   for (const NodeId id : others_forget_ ? cluster_.running() : std::vector<NodeId>()) {
     cluster_.node(id).stop(Stop::gracefully);
