@@ -103,8 +103,9 @@ await flow('all views agree on the capacity of every network', async (page) => {
   for (const row of overview) checkEqual(row, list.find(({cidr}) => cidr === row.cidr));
   checkEqual(overview.filter(({warns}) => warns).length,
       Math.min(overview.length, networks.filter(isLow).length));
-  const ranked = (await api('stats/fullest?order=capacity&limit=100')).map((one) => one.network_id);
-  await checkMetrics(networks, ranked);
+  const rankedBy = async (order) =>
+    (await api(`stats/fullest?order=${order}&limit=100`)).map((one) => one.network_id);
+  await checkMetrics(networks, await rankedBy('capacity'));
   for (const state of states) {
     await page.getByLabel('Filter networks').fill(`capacity=${state}`);
     await listedIn(pane(page), networks.filter((one) =>
@@ -119,5 +120,5 @@ await flow('all views agree on the capacity of every network', async (page) => {
   for (const {site} of networks.filter((one) => isLow(one) && one.site))
     await untilEqual(() => page.getByRole('row', {name: site}).locator('.warn').first().innerText(),
         String(networks.filter((one) => isLow(one) && one.site === site).length));
-  checkCli(networks, list, ranked);
+  checkCli(networks, list, await rankedBy('shown'));
 }, {viewport: {width: 1440, height: 3600}});

@@ -2,6 +2,7 @@
 // holds the children of one network, or the top-level networks of a VRF, and is loaded in pages.
 import {blocksOf, contains, formatPrefix, lastOf, parsePrefix} from '../core/addresses.js';
 import {canWrite, isPast, read, readNext} from '../core/api.js';
+import {readFullest} from './capacity.js';
 import {capacityExport, networkColumns, prefixOfNetwork, readVlans} from './network-columns.js';
 import {withVrf} from '../table/table-layout.js';
 import {Table, phone} from '../table/table.js';
@@ -212,13 +213,13 @@ export class NetworkTable {
     const {vrf, network} = this.root;
     const {filter} = this.table.state;
     // The filters `used` and `free` compare the utilization.
+    const isByUtilization = /\b(used|free)\b/i.test(filter);
     const ranking = {vrf, limit: touchedMax,
-      order: /\b(used|free)\b/i.test(filter) ? '' : 'capacity',
       host_networks: /\bholds=hosts\b/i.test(filter) ? 'true' : ''};
     return {path: 'networks', query: {vrf, within: network?.cidr, stats: 'true'},
       keep: (/** @type {Api.Network} */ one) => !network || one.parent_id === network.id,
       fullest: this.dependsOnUsage && !isPast() ? async () =>
-        (await read('stats/fullest', ranking)).data.map(
+        (await (isByUtilization ? read('stats/fullest', ranking) : readFullest(ranking))).data.map(
             (/** @type {Api.FullNetwork} */ one) => one.cidr) : undefined};
   }
 

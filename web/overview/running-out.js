@@ -1,9 +1,9 @@
 // The "Capacity" card of the overview, which lists networks in the server's order of urgency.
-import {Refusal, read, screenOf} from '../core/api.js';
+import {Refusal, screenOf} from '../core/api.js';
 import {counted, make, makeSvg, networkName} from '../core/elements.js';
 import {linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink} from '../core/widgets.js';
-import {forecastOf, hasChart, mainSupply, supplyBar} from '../networks/capacity.js';
+import {forecastOf, hasChart, mainSupply, readFullest, supplyBar} from '../networks/capacity.js';
 
 const {cardLink, quiet, table} = await screenOf('core/cards');
 
@@ -23,8 +23,7 @@ export const networksWithCapacity = (state) =>
 /** @param {string} vrf empty for all VRFs @returns {Promise<Ranking>} */
 export async function readRanking(vrf) {
   try {
-    /** @type {import('../core/api.js').Answer<Api.FullNetwork[]>} */
-    const {data, header} = await read('stats/fullest', {vrf, order: 'capacity', limit: rowsMax});
+    const {data, header} = await readFullest({vrf, limit: rowsMax});
     const rows = data.flatMap((network) => {
       const supply = mainSupply(network.capacity);
       return supply ? [{network, supply}] : [];

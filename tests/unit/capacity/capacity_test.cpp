@@ -114,6 +114,8 @@ TEST_CASE("people see named ranges and their hosts while the static supply is ok
   world.report(1, 201, 202, "reply");
   CHECK(world.judged(1) == "ok, static 0/50");
   CHECK(world.judged(1, "shown") == "ok, static 201/253");
+  CHECK(world.listed("stats/fullest?order=capacity", "network_id").empty());
+  CHECK(world.listed("stats/fullest?order=shown", "network_id") == "net-1");
   world.allocate(1, 45);
   CHECK(world.judged(1, "shown") == "low, static 45/50");
   world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.205","end":"10.0.1.254"})"));

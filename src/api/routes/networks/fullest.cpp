@@ -23,6 +23,7 @@ struct WantedFullest {
   std::size_t limit = 0;
   bool is_of_host_networks = false;
   bool is_by_capacity = false;
+  bool is_as_shown = false;  // The capacity is ranked by the figures that people see.
 };
 
 struct FullNetwork {
@@ -80,10 +81,11 @@ class FullestRanking {
 
   std::optional<Urgency> rank_by_capacity(const ipam::PinnedView& plan,
                                           const ipam::Network& network) {
-    const Capacity capacity = capacity_of(plan.current(), network.id);
+    Capacity capacity = capacity_of(plan.current(), network.id);
     if (is_left_out(network, capacity.find(SupplyKind::subnets) == nullptr)) return std::nullopt;
     if (capacity.is_running_out()) ++running_out_count_;
     if (capacity.state() == CapacityState::unknown) ++unknown_count_;
+    if (wanted_.is_as_shown) capacity.supplies = capacity.shown();
     return capacity.urgency();
   }
 
@@ -171,11 +173,12 @@ Body list_fullest(const Call& call) {
   const auto host_networks = call.query.boolean("host_networks");
   if (!host_networks) return Answer{host_networks.error()};
   const std::string* const order = call.query.find("order");
-  const bool is_by_capacity = order != nullptr && *order == "capacity";
+  const bool is_as_shown = order != nullptr && *order == "shown";
+  const bool is_by_capacity = is_as_shown || (order != nullptr && *order == "capacity");
   if (order != nullptr && !is_by_capacity && *order != "used")
-    return Answer{
-        invalid_parameter("order", "order must be used or capacity, not " + api::quoted(*order))};
-  const WantedFullest wanted{call.caller, vrf, *limit, *host_networks, is_by_capacity};
+    return Answer{invalid_parameter(
+        "order", "order must be used, capacity or shown, not " + api::quoted(*order))};
+  const WantedFullest wanted{call.caller, vrf, *limit, *host_networks, is_by_capacity, is_as_shown};
   return Run{call.consistency, [wanted](Steps& steps) { return read_fullest(steps, wanted); }};
 }
 
