@@ -12,6 +12,7 @@
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/place_options.hpp"
+#include "cli/support/supplies.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
 
@@ -151,6 +152,24 @@ void note_missing_gateway(Context& context, const boost::json::array& hosts) {
       ipam::to_string(*prefix), ip, commands);
 }
 
+// The usage includes named ranges, so it can look low although automatic allocation finds nothing.
+CommandError with_reservation_advice(Context& context, CommandError error) {
+  const Arguments& arguments = context.arguments;
+  const auto name = arguments.get(arguments.has("cidr") ? "cidr" : "network-id");
+  if (error.reason != "NETWORK_FULL" || !name || arguments.has("reservation")) return error;
+  const auto id = find_network(context, *name);
+  if (!id) return error;
+  const auto stats = get_object(context, "/networks/" + *id + "/stats");
+  const auto has_room = [](const ShownSupply& one) {
+    return one.kind == "static" && one.used != one.size;
+  };
+  if (stats && text_of(*stats, "available_ips") == "0" &&
+      std::ranges::any_of(shown_supplies(*stats), has_room))
+    error.message += fmt::format("; the unused addresses are reserved, so add --reservation with "
+                                 "an ID from `ipam reservation list {}`", *id);
+  return error;
+}
+
 CommandResult print_scattered(Context& context, const std::string& answer) {
   auto allocations = context.client.list(answer);
   if (!allocations) return base::fail(allocations.error());
@@ -166,7 +185,7 @@ CommandResult allocate(Context& context) {
   auto body = allocation_body(context);
   if (!body) return base::fail(body.error());
   auto answer = post_allocations(context, "/allocations", with_dry_run(context.arguments, *body));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return base::fail(with_reservation_advice(context, answer.error()));
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
     return base::Ok{};

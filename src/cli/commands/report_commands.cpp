@@ -20,22 +20,31 @@ std::string utilization(const boost::json::object& stats) {
   return fmt::format("{:.1f}%", value->to_number<double>());
 }
 
-// Shows a count of addresses in /64 subnets, rounded down, if the network has more than one.
-std::function<std::string(const boost::json::object&)> address_count(const Context& context,
-                                                                     const std::string& key) {
-  if (!counts_subnets_64(context)) return field(key);
-  return [key, is_short = is_for_terminal(context)](const boost::json::object& stats) {
-    const std::string all = subnets_64_in(text_of(stats, "cidr"));
-    if (all.empty() || all == "1")
-      return is_short ? short_count(text_of(stats, key)) : text_of(stats, key);
-    if (key == "total_ips") return all + " /64s";
-    ipam::U128 count = 0;
-    for (const char digit : text_of(stats, key))
-      count = (count * 10) + static_cast<unsigned>(digit - '0');
-    // The first address of a network is not usable, but its /64 is.
-    const unsigned first = static_cast<std::uint64_t>(count) == UINT64_MAX ? 1 : 0;
-    return ipam::to_string((count >> 64U) + first) + " /64s";
+// Returns a count of addresses in /64 subnets, rounded down, if the network has more than one.
+std::optional<std::string> count_in_64s(const boost::json::object& stats, const std::string& key) {
+  std::string all = subnets_64_in(text_of(stats, "cidr"));
+  if (all.empty() || all == "1") return std::nullopt;
+  if (key == "total_ips") return all;
+  ipam::U128 count = 0;
+  for (const char digit : text_of(stats, key))
+    count = (count * 10) + static_cast<unsigned>(digit - '0');
+  // The first address of a network is not usable, but its /64 is.
+  const unsigned first = static_cast<std::uint64_t>(count) == UINT64_MAX ? 1 : 0;
+  return ipam::to_string((count >> 64U) + first);
+}
+
+// A terminal abbreviates the counts of IPv6 networks, which would not fit otherwise.
+Column address_count(const Context& context, std::string title, const std::string& key) {
+  Column column{.title = std::move(title), .text = field(key), .right_aligned = true};
+  if (!counts_subnets_64(context)) return column;
+  const bool is_short = is_for_terminal(context);
+  if (is_short) column.sort_text = field(key);
+  column.text = [key, is_short](const boost::json::object& stats) {
+    if (const auto subnets = count_in_64s(stats, key))
+      return (is_short ? figure_count(*subnets) : *subnets) + " /64s";
+    return is_short ? short_count(text_of(stats, key)) : text_of(stats, key);
   };
+  return column;
 }
 
 // The contract's columns, in its order. Output to a pipe keeps the allocated share.
@@ -43,16 +52,16 @@ std::vector<Column> stats_columns(const Context& context) {
   const bool for_terminal = is_for_terminal(context);
   std::vector<Column> columns = {
       {"Network", field("cidr")},
-      {"Total IPs", address_count(context, "total_ips"), Shown::always, false, true},
+      address_count(context, "Total IPs", "total_ips"),
       {"Allocated", field("allocated_ips"), Shown::always, false, true},
-      {"Available", address_count(context, "available_ips"), Shown::always, false, true},
-      {"Reserved", address_count(context, "reserved_ips"), Shown::always, false, true},
+      address_count(context, "Available", "available_ips"),
+      address_count(context, "Reserved", "reserved_ips"),
       {"Utilization", for_terminal ? used_share : utilization, Shown::always, false, true},
       {"Network ID", field("network_id"), Shown::csv_only},
   };
   if (for_terminal || context.arguments.has("columns"))
     columns.push_back(
-        if_it_fits({"Observed", field("observed_ips"), Shown::table_only, false, true, true}));
+        secondary({"Observed", field("observed_ips"), Shown::table_only, false, true, true}));
   return columns;
 }
 

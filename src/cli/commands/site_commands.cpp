@@ -30,14 +30,14 @@ std::vector<Column> totals_columns(const Context& context, const std::string& ti
   return {{title, name, Shown::table_only, true},
           {title, field("name"), Shown::csv_only},
           number("Networks", "networks"),
-          if_it_fits(number("VLANs", "vlans")),
-          if_it_fits(number("IPv4 total", "ipv4_total")),
+          secondary(number("VLANs", "vlans")),
+          secondary(number("IPv4 total", "ipv4_total")),
           number("IPv4 allocated", "ipv4_allocated"),
           number("IPv4 available", "ipv4_available"),
           {.title = "IPv4 used", .text = ipv4_used_text,
            .shown = is_for_terminal(context) ? Shown::csv_only : Shown::always,
            .right_aligned = true},
-          if_it_fits(number("IPv6 networks", "ipv6_networks")),
+          secondary(number("IPv6 networks", "ipv6_networks")),
           number("IPv6 allocated", "ipv6_allocated")};
 }
 

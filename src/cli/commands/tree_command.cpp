@@ -63,6 +63,7 @@ TreeRow tree_row_of(const boost::json::object& network, const ipam::Prefix& pref
   TreeRow row{0, ipam::to_string(prefix), use_of(network), text_of(network, "description")};
   if (!is_terminal) return row;
   row.text = description_or_name(network);
+  if (has_capacity(network)) row.use.reset();
   if (const auto supply = main_supply(network)) {
     const double share = supply->share_of(supply->used);
     row.use = supply->kind == "subnets" ? Use{.delegated = share} : Use{.allocated = share};
@@ -274,9 +275,10 @@ class TreePrinter {
     add_free([](const ipam::Prefix&) { return true; });
     if (free.others == 0) return base::Ok{};
     omits_blocks_ = true;
-    add_row({depth + 1, "…", std::nullopt,
+    const bool is_terminal = context_.io.is_terminal;
+    add_row({depth + 1, is_terminal ? "..." : "…", std::nullopt,
              fmt::format("{}{} smaller free blocks{}", free.others, free.are_all ? "" : " or more",
-                         context_.io.is_terminal ? "" : ": ipam network free " + id)});
+                         is_terminal ? "" : ": ipam network free " + id)});
     return base::Ok{};
   }
 

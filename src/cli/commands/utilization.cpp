@@ -16,7 +16,7 @@ namespace {
 constexpr std::uint64_t fullest_limit_default = 20;
 
 Column metadata_column(const std::string& title) {
-  return if_it_fits({title, column_named({}, "metadata." + title).text, Shown::always, true});
+  return secondary({title, column_named({}, "metadata." + title).text, Shown::always, true});
 }
 
 Column unusual_vrf_column() {
@@ -89,7 +89,7 @@ ListLayout capacity_layout() {
            {"Supply", supply_title, Shown::csv_only},
            usage_column(),
            capacity_column(),
-           if_it_fits({"Year", usage_sparkline, Shown::always, false, true, true}),
+           secondary({"Year", usage_sparkline, Shown::always, false, true, true}),
            {"State", capacity_state_text, Shown::csv_only},
            {"Full by", supply_full_by},
            {"Available", field("available_ips"), Shown::csv_only, false, true},
@@ -103,11 +103,12 @@ CommandResult network_fullest(Context& context) {
   Query query;
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   if (context.arguments.has("host-networks")) query.emplace_back("host_networks", "true");
-  if (is_for_terminal(context)) {
+  // A server before 1.7.0 refuses the first order, and one before 1.5.0 refuses both.
+  for (const char* const order : {"shown", "capacity"}) {
+    if (!is_for_terminal(context)) break;
     ListRequest request{"/stats/fullest", query};
-    request.query.emplace_back("order", "capacity");
+    request.query.emplace_back("order", order);
     auto printed = print_unpaged_list(context, request, fullest_limit_default, capacity_layout());
-    // A server before 1.5.0 refuses the parameter.
     if (printed || printed.error().status != 400) return printed;
   }
   return print_unpaged_list(
@@ -134,7 +135,7 @@ void add_stats_parameter(const Context& context, Query& query) {
 }
 
 void add_usage_fields(boost::json::object& fields, const boost::json::object& stats) {
-  if (!stats.contains("capacity")) {  // The server is older than 1.5.0.
+  if (!has_capacity(stats)) {
     fields["utilization"] = used_share(stats);
     return;
   }
@@ -189,7 +190,7 @@ ListLayout network_overview(const Context& context) {
       {"Status", unusual_status, Shown::table_only, false, false, true},
       {"Status", field("status"), Shown::csv_only},
       {"Description", description, Shown::always, true},
-      if_it_fits({"Tags", field("tags"), Shown::always, true, false, true}),
+      secondary({"Tags", field("tags"), Shown::always, true, false, true}),
       {"Created", field("created_at"), Shown::csv_only},
       {"Updated", field("updated_at"), Shown::csv_only}};
   if (for_terminal) columns.insert(columns.end(), {vrf, capacity_column()});

@@ -106,12 +106,13 @@ void TableLayout::fit(std::size_t width) {
       if (!measured.is_hidden) total += width_for(measured) + (total > 0 ? 2 : 0);
     return total;
   };
-  for (auto last = columns_.rbegin(); last != columns_.rend() && sum(minimum_of) > width; ++last)
-    if (last->column.is_optional) last->is_hidden = true;
   constexpr std::size_t columns_kept = 2;  // These identify the row.
-  for (std::size_t end = columns_.size(); end > columns_kept && sum(minimum_of) > width; --end) {
-    MeasuredColumn& last = columns_[end - 1];
-    last.is_below = !std::exchange(last.is_hidden, true);
+  for (const bool only_secondary : {true, false}) {
+    for (std::size_t end = columns_.size(); end > columns_kept && sum(minimum_of) > width; --end) {
+      MeasuredColumn& last = columns_[end - 1];
+      if (!last.is_hidden && (last.column.is_secondary || !only_secondary))
+        last.is_hidden = last.is_below = true;
+    }
   }
   width_ = width;
   for (std::size_t total = sum(std::mem_fn(&MeasuredColumn::width)); total > width; --total) {
@@ -193,8 +194,8 @@ std::function<std::string(const boost::json::object&)> field(std::string key) {
   return [key = std::move(key)](const boost::json::object& object) { return text_of(object, key); };
 }
 
-Column if_it_fits(Column column) {
-  column.is_optional = true;
+Column secondary(Column column) {
+  column.is_secondary = true;
   return column;
 }
 

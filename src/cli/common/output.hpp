@@ -26,13 +26,13 @@ struct Column {
   bool right_aligned = false;
   bool hidden_if_empty = false;  // from a table where no row has it
   bool holds_ids = false;        // A terminal shows the names of these networks or VRFs.
-  bool is_optional = false;
+  bool is_secondary = false;
   // If this is set, --sort compares its result instead of the text.
   std::function<std::string(const boost::json::object&)> sort_text = {};
 };
 
-// Marks a column that a table omits if it cannot fit otherwise. The last such column goes first.
-Column if_it_fits(Column column);
+// Marks a column that moves below its rows before the others do, if the table is too wide.
+Column secondary(Column column);
 
 // Columns aligned under their titles, two blanks between them. Shrinking columns give way until the
 // table fits into `width` characters; 0 is no limit. If that is not enough, the last columns become

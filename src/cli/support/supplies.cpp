@@ -14,18 +14,6 @@ namespace {
 
 double approximate_count(const std::string& count) { return std::strtod(count.c_str(), nullptr); }
 
-// Abbreviates a large count as the web UI does, as in "196 k" or "16.8 M".
-std::string figure_count(const std::string& count) {
-  constexpr double abbreviated_min = 100'000;
-  double rest = approximate_count(count);
-  if (rest < abbreviated_min || short_count(count) != count) return short_count(count);
-  std::size_t unit = 0;
-  for (; rest >= 1000; ++unit) rest /= 1000;
-  const char letter = std::string_view(" kMGTP").at(unit);
-  return rest < 100 ? fmt::format("{:.1f} {}", rest, letter)
-                    : fmt::format("{:.0f} {}", std::floor(rest), letter);
-}
-
 const boost::json::value& capacity_in(const boost::json::object& network) {
   if (const boost::json::value* const own = network.if_contains("capacity")) return *own;
   return client::member(client::member(network, "stats"), "capacity");
@@ -33,7 +21,7 @@ const boost::json::value& capacity_in(const boost::json::object& network) {
 
 std::string usage_cell(const boost::json::object& network) {
   if (const auto supply = main_supply(network)) return supply->figure();
-  return used_share(network);
+  return has_capacity(network) ? "" : used_share(network);
 }
 
 std::string usage_sort_text(const boost::json::object& network) {
@@ -66,6 +54,8 @@ std::string ShownSupply::figure() const {
   return is_running_out() ? fmt::format("{} ({})", text, state) : text;
 }
 
+bool has_capacity(const boost::json::object& network) { return !capacity_in(network).is_null(); }
+
 std::vector<ShownSupply> shown_supplies(const boost::json::object& network) {
   const boost::json::value& capacity = capacity_in(network);
   // A server before 1.7.0 has only `supplies`, in which an unknown pool can come first.
@@ -94,6 +84,17 @@ std::optional<ShownSupply> main_supply(const boost::json::object& network) {
 Column usage_column() {
   return {.title = "Usage", .text = usage_cell, .hidden_if_empty = true,
           .sort_text = usage_sort_text};
+}
+
+std::string figure_count(const std::string& count) {
+  constexpr double abbreviated_min = 100'000;
+  double rest = approximate_count(count);
+  if (rest < abbreviated_min || short_count(count) != count) return short_count(count);
+  std::size_t unit = 0;
+  for (; rest >= 1000; ++unit) rest /= 1000;
+  const char letter = std::string_view(" kMGTP").at(unit);
+  return rest < 100 ? fmt::format("{:.1f} {}", rest, letter)
+                    : fmt::format("{:.0f} {}", std::floor(rest), letter);
 }
 
 std::string short_count(const std::string& count) {

@@ -26,15 +26,18 @@ struct ShownSupply {
   std::string figure() const;
 };
 
-// `network` has the member `cidr`, and either `capacity` or `stats`. The result is empty if the
-// server is older than 1.5.0.
+// In these functions, `network` has the member `cidr`, and either `capacity` or `stats`.
+// A server before 1.5.0 reports no capacity, and so no supplies.
+bool has_capacity(const boost::json::object& network);
 std::vector<ShownSupply> shown_supplies(const boost::json::object& network);
 // Returns the supply that stands for the network.
 std::optional<ShownSupply> main_supply(const boost::json::object& network);
 // Shows the figure of the main supply, and sorts by its shortage and then by its share.
 Column usage_column();
 
-// Abbreviates a huge count of IPv6 addresses, as in "2^64".
+// Abbreviates a large count as the web UI does, as in "196 k" or "16.8 M".
+std::string figure_count(const std::string& count);
+// Abbreviates only a huge count of IPv6 addresses, as in "2^64".
 std::string short_count(const std::string& count);
 
 }  // namespace cli

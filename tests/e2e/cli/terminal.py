@@ -110,6 +110,30 @@ def terminal_shows_the_capacity_of_each_supply(env):
 
 
 @test()
+def terminal_explains_and_ranks_networks_with_named_ranges(env):
+    start_server(env)
+    for cidr in ('10.0.1.0/24', '10.0.2.0/24', '2001:db8::/32'):
+        env.ipam('network', 'add', cidr)
+    env.ipam('network', 'add', '10.0.3.1/32', '--gateway', 'first')
+    env.ipam('allocate', 'net-1', '-k', '151')
+    env.ipam('reservation', 'add', 'net-1', '10.0.1.1', '10.0.1.200')
+    env.ipam('allocate', 'net-2', '-k', '100')
+    check_equal([row[1] for row in on_terminal(env, 'network', 'fullest')[1:]], ['151', '100'],
+                'the order')
+    check_equal(on_terminal(env, 'network', 'list')[3], ['net-4', '10.0.3.1/32'], 'a gateway only')
+    check(['10.0.3.1/32'] in on_terminal(env, 'tree'), 'the tree has a figure for a gateway')
+    check_equal(len(terminal_output(env, ['stats'], 80).splitlines()), 5, 'lines of the statistics')
+
+    check('reserved' not in env.ipam('allocate', 'net-1', '-k', '60', expect=1).stderr, 'advice')
+    env.ipam('reservation', 'add', 'net-2', '10.0.2.101', '10.0.2.254')
+    env.ipam('reservation', 'add', 'net-2', '10.0.2.1', '10.0.2.100')
+    hint = env.ipam('allocate', '10.0.2.0/24', expect=1).stderr.split('`')[1].split()
+    check('res-2' in env.ipam(*hint[1:]).stdout, hint)
+    check('10.0.2.101' in env.ipam('allocate', '10.0.2.0/24', '--reservation', 'res-2').stdout,
+          'the advice has failed')
+
+
+@test()
 def terminal_commands_take_cidrs_columns_durations_and_dates(env):
     add_networks(env)
     check_equal(in_pipe(env, 'network', 'list', '--sort', 'cidr', '--limit', '1', '--columns',

@@ -40,6 +40,12 @@ TEST_CASE("shrinking columns give way until the table fits") {
     CHECK(render_table(columns, rows(wide), 10) ==
           "ID     A\n12345  xxxxxxx…\n  B:\n    " + std::string(40, 'y') + "\n");
   }
+  SUBCASE("a secondary column moves first") {
+    const Column site = cli::secondary({"Site", field("site")});
+    const std::vector<Column> four = {columns[0], {"N", field("n")}, site, {"Use", field("use")}};
+    CHECK(render_table(four, rows(R"([{"id":1,"n":2,"site":"Frankfurt","use":3}])"), 18) ==
+          "ID  N  Use\n1   2  3\n  Site: Frankfurt\n");
+  }
   SUBCASE("a cut falls between characters") {
     const std::string accents = R"([{"id":"1","a":"éééééééééééé","b":""}])";
     CHECK(render_table(columns, rows(accents), 12).find("1   ééééééé…\n") != std::string::npos);
