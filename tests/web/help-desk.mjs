@@ -11,6 +11,7 @@ await api('vrfs', {name: vrf});
 const {id} = await api('networks', {vrf, cidr, quarantine_seconds: 3600});
 const [camera, , former] = await api('transactions', {operations: ['cam-79', 'res-7', 'old'].map(
     (hostname) => ({op: 'allocation.create', network_id: id, hostname}))});
+await api('allocations', {network_id: id, ip: '10.79.0.9', hostname: 'mail.oslo.example.com'});
 await api(`allocations/${former.id}/release`, undefined, 'POST');
 await api(`networks/${id}/reservations`, {start: '10.79.0.50', end: '10.79.0.99', tags: ['dhcp']});
 for (let i = 0; i < 5; ++i) await api(`networks/${id}`, {description: `Floor ${i}`}, 'PATCH');
@@ -18,6 +19,9 @@ for (let i = 0; i < 5; ++i) await api(`networks/${id}`, {description: `Floor ${i
 await flow('a qualified name finds a host, whose panel shows its own history', async (page) => {
   await heading(page, cidr);
   await page.keyboard.press('/');
+  await page.keyboard.type('mail.bergen.example.com');
+  await page.getByText('No results').waitFor();
+  await page.keyboard.press('Control+a');
   await page.keyboard.type('cam-79.example.com');
   await page.getByRole('option', {name: camera.ip}).click();
   await panel(page).getByText('allocated it').waitFor();

@@ -22,7 +22,7 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
     await enter(dialog(page), {'CIDR or size': '10.77.50.0/24'});
     await press(dialog(page), 'Create');
     await inView(page, 'is not inside');
-    await submit(page, 'Create', {'CIDR or size': '10.76.50.0/24', Gateway: 'last'});
+    await submit(page, 'Create', {'CIDR or size': '10.76.50.0/24', Gateway: 'Last'});
     await heading(page, '10.76.50.0/24');
     checkEqual(await gatewayOf('10.76.50.0/24'), '10.76.50.254');
   }, at('net/10.76.0.0/16'));
@@ -44,6 +44,29 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
     checkEqual(await gatewayOf('10.76.60.0/24'), null);
   }, at('net/10.76.0.0/16'));
 
+  await flow(`the form proposes no gateway around a subnet, on a ${vrf}`, async (page) => {
+    await api('networks', {vrf, cidr: '10.76.70.0/24'});
+    await press(pane(page), 'Add subnet');
+    await inView(page, 'This creates 1 subnet');
+    await submit(page, 'Create', {'CIDR or size': '10.76.70.0/23'});
+    checkEqual(await gatewayOf('10.76.70.0/23'), null);
+  }, at('net/10.76.0.0/16'));
+
+  await flow(`the form names a gateway that is in the way, on a ${vrf}`, async (page) => {
+    const divide = async () => {
+      await page.keyboard.press('c');
+      await enter(dialog(page), {'CIDR or size': '/25', 'Number of subnets': '2'});
+    };
+    await heading(page, '10.76.0.0/24');
+    await divide();
+    await inView(page, 'clear its gateway');
+    await discard(page);
+    await page.keyboard.press('e');
+    await submit(page, 'Save', {Gateway: ''});
+    await divide();
+    await inView(page, 'This creates 2 subnets');
+  }, at('net/10.76.0.0/24'));
+
   const {id} = await api('networks', {vrf, cidr: '10.78.0.0/24'});
   await flow(`each way to the router's address stops the form, on a ${vrf}`, async (page) => {
     await press(page, 'Allocate this address');
@@ -60,5 +83,9 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
     await press(dialog(page), 'Record 10.78.0.1 as the gateway');
     await submit(page, 'Allocate 10.78.0.2');
     await heading(page, '10.78.0.2');
+    await page.keyboard.press('a');
+    await enter(dialog(page), {Address: '.1'});
+    await page.keyboard.press('Enter');
+    await inView(page, '10.78.0.1 is the gateway');
   }, at('net/10.78.0.0/24?sel=10.78.0.1'));
 }

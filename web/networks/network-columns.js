@@ -56,8 +56,8 @@ const ofSupply = (get) => (/** @type {Api.Network} */ network) => {
 export const usageOf = ofSupply((supply, network) => {
   if (!phone.matches) return supplyBar(network, supply);
   const percent = percentOf(supply);
-  return supplyBar(network, supply,
-      !isMeasured(supply) ? '–' : percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`);
+  const text = percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`;
+  return supplyBar(network, supply, isMeasured(supply) ? text : percent < 1 ? '–' : `${text}+`);
 });
 
 const freeText = ofSupply((supply, {cidr}) => {

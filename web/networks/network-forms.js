@@ -38,9 +38,9 @@ const gatewayField = textField('gateway', 'Gateway', {isMono: true,
  * @param {string} cidr
  */
 function gatewayIn(typed, cidr) {
-  const prefix = parsePrefix(cidr);
-  if (!prefix || (typed !== 'first' && typed !== 'last')) return fullAddress(typed, cidr);
-  return formatAddress({...prefix, value: usableRange(prefix)[typed === 'last' ? 'end' : 'start']});
+  const [prefix, word] = [parsePrefix(cidr), typed.toLowerCase()];
+  if (!prefix || (word !== 'first' && word !== 'last')) return fullAddress(typed, cidr);
+  return formatAddress({...prefix, value: usableRange(prefix)[word === 'last' ? 'end' : 'start']});
 }
 
 /** Returns the form values that a subnet of this network starts with. @param {Api.Network} [one] */
@@ -103,7 +103,7 @@ function usualLength(cidr) {
 
 /**
  * Proposes a gateway for a subnet that has the size of a LAN. Blocks and links get none, and
- * neither does a subnet whose first address belongs to a host.
+ * neither does one that has subnets or whose first address belongs to a host.
  * @param {Values} values
  * @param {Api.Network} [parent]
  */
@@ -111,9 +111,12 @@ async function usualGateway(values, parent) {
   if (!parent || values.status === 'container') return '';
   const length = Number(sizeIn(values) ?? parsePrefix(values.cidr)?.length);
   if (!(parent.cidr.includes(':') ? length === 64 : length >= 23 && length <= 29)) return '';
-  const first = hasCidr(values) &&
-    await readOptional(`addresses/${gatewayIn('first', values.cidr)}`, {vrf: parent.vrf});
-  return first?.status === 'allocated' ? '' : 'first';
+  if (!hasCidr(values)) return 'first';
+  const [{cidr}, {vrf}] = [values, parent];
+  const [first, subnets] = await Promise.all([
+    readOptional(`addresses/${gatewayIn('first', cidr)}`, {vrf}),
+    readOptional('networks', {vrf, within: cidr, limit: 1})]);
+  return first.status === 'allocated' || subnets.length > 0 ? '' : 'first';
 }
 
 /**
@@ -190,13 +193,27 @@ function cidrRequest(values, within) {
 function sizeRequest(values, parent) {
   if (!parent)
     throw invalid(`There is no network ${values.parent} in this VRF. Choose another parent.`);
-  const body = bodyOf({...values, prefix_length: sizeIn(values) ?? ''}, 'network');
+  const body = bodyOf({...values, prefix_length: sizeIn(values) ?? '',
+    gateway: values.gateway?.toLowerCase() ?? ''}, 'network');
   for (const name of ['cidr', 'vrf', 'parent', 'status', ...attributes.map((one) => one.name)])
     delete body[name];
   // An empty string prevents the subnets from copying the value of their parent.
   for (const key of Object.keys(inheritedFrom(parent)))
     if (values[`metadata.${key}`] === '') body.metadata = {[key]: '', ...body.metadata};
   return {path: `networks/${parent.id}/subnets`, cidr: parent.cidr, body};
+}
+
+/**
+ * Names the parent's gateway if there is no room, because that network may look empty.
+ * @param {unknown} error
+ * @param {Api.Network} [parent]
+ * @returns {never}
+ */
+function explainLackOfRoom(error, parent) {
+  if (error instanceof Refusal && error.reason === 'NETWORK_FULL' && parent?.gateway)
+    error.message += `. The subnets leave out the gateway ${parent.gateway}. To divide all of ` +
+      `${parent.cidr}, first edit it and clear its gateway.`;
+  throw error;
 }
 
 /**
@@ -231,16 +248,20 @@ export async function makeNetwork(vrf, cidr, preset = {}, within) {
       required || inheritedFields().some(({key}) => name === `metadata.${key}`));
     const {path, body} =
       sizeRequest(Object.fromEntries(needed.map(({name}) => [name, values[name]])), parent);
-    const {data: made} = await write('POST', path, {...body, dry_run: true}, {key: ''});
+    const {data: made} = await write('POST', path, {...body, dry_run: true}, {key: ''})
+        .catch((error) => explainLackOfRoom(error, parent));
     return make('p', {}, `This creates ${counted(made.length, 'subnet')}: `, cidrList(made));
   };
   const title = within ? `Add subnets to ${within.cidr}` :
     vrf !== 'default' && listedVrf() ? `New network in VRF ${vrf}` : 'New network';
   return ask(title, 'Create', fields, async (values, once) => {
-    const request = hasCidr(values) ? cidrRequest({vrf, ...values}, within) :
-      sizeRequest(values, await findParent(values));
+    const parent = await findParent(values);
+    const request =
+      hasCidr(values) ? cidrRequest({vrf, ...values}, within) : sizeRequest(values, parent);
     await checkVlan(request.cidr, request.body, once);
-    return [(await write('POST', request.path, request.body, once)).data].flat();
+    const {data} = await write('POST', request.path, request.body, once)
+        .catch((error) => explainLackOfRoom(error, parent));
+    return [data].flat();
   }, {subtitle: within && networkName(within), derive, preview, isPreviewBinding: true,
     isPreviewBrief: true, said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
       `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`)});

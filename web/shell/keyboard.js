@@ -17,7 +17,7 @@ let page;
 
 function isOnNetwork() {
   const {view, cidr} = place();
-  return isNetworkView(view) && cidr !== '';
+  return isNetworkView(view) && cidr !== '' && pane.header.isConnected;
 }
 const canAllocate = () => isOnNetwork() && canWrite('allocator', pane.header);
 const canManage = () => isOnNetwork() && canWrite('editor', pane.header);

@@ -46,7 +46,7 @@ const isInMac = (/** @type {string} */ text, /** @type {string} */ mac) =>
 
 /**
  * Extracts IP addresses, MAC addresses and the host names in URLs from a text such as a log line.
- * A fully qualified name also yields its first label, because many hosts are recorded by that.
+ * A fully qualified name also yields a filter for the hosts that are recorded by its first label.
  */
 function termsIn(/** @type {string} */ text) {
   const hosts = [...text.matchAll(/\w:\/\/(?:[^\s/@]*@)?([\w.-]+)/g)].map(([, host]) => host);
@@ -56,7 +56,7 @@ function termsIn(/** @type {string} */ text) {
   const labels = [text, ...hosts].filter((name) => !macPattern.test(name)).flatMap(
       (name) => /^([\w-]+)\.(?:[\w-]+\.)*[a-z][\w-]+\.?$/i.exec(name)?.[1] ?? []);
   const terms = [...hosts, ...words.filter((word) => parseAddress(word) || macPattern.test(word)),
-    ...labels];
+    ...labels.map((label) => `hostname=${label}`)];
   return [...new Set(terms)].filter((term) => term !== text).slice(0, termsMax);
 }
 
