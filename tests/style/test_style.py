@@ -110,6 +110,8 @@ IMPURE = [
 TEST_SLEEP = re.compile(r'\bsleep_(?:for|until)\b|' + CALL + r'(?:usleep|sleep|nanosleep)\s*\(')
 # After a fork, a lock of the allocator that another thread held stays locked in the child.
 FORK = re.compile(CALL + r'v?fork\s*\(')
+# In libstdc++ 12, these call a deprecated function. Only the builds with clang would report that.
+BUFFERED = re.compile(r'\bstd::(?:ranges::)?(?:stable_sort|stable_partition|inplace_merge)\b')
 
 # Code that sees command versions names a rule of versions.hpp. Only that table and the code for
 # stored formats compare versions.
@@ -256,6 +258,9 @@ def check_cpp(path, text):
     for number, line in enumerate(lines, 1):
         if len(line) > COLUMNS_MAX:
             yield number, f'{len(line)} columns; the limit is {COLUMNS_MAX}'
+    for number, line in enumerate(code, 1):
+        if BUFFERED.search(line):
+            yield number, 'clang rejects this algorithm of libstdc++ 12; use base::stable_sort'
     if path.startswith('tests/'):
         for number, line in enumerate(code, 1):
             if TEST_SLEEP.search(line):
@@ -312,6 +317,8 @@ def violations_of_tree():
 CANARIES = [
     ('src/cli/a.cpp', 'const pid_t child = ::fork();', 1),
     ('src/cli/a.cpp', 'Random other = random.fork();', 0),
+    ('src/cli/a.cpp', 'std::ranges::stable_partition(all, is_used);', 1),
+    ('src/cli/a.cpp', 'base::stable_sort(all, is_before);', 0),
     ('raft/core/a.cpp', '#include "ipam/model/address.hpp"', 1),
     ('raft/core/a.cpp', '#include <sqlite3.h>', 1),
     ('raft/core/a.cpp', '#include "base/bytes.hpp"\n#include "raft/core/types.hpp"\n#include <map>', 0),

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "base/stable_sort.hpp"
 #include "cli/common/table.hpp"
 #include "ipam/model/address.hpp"
 
@@ -71,8 +72,9 @@ std::vector<ShownSupply> shown_supplies(const boost::json::object& network) {
                         text("exhaustion_date"), has_64s && text("kind") == "subnets"});
   }
   if (is_older)
-    std::ranges::stable_partition(
-        supplies, [](const ShownSupply& one) { return approximate_count(one.used) > 0; });
+    base::stable_sort(supplies, [](const ShownSupply& a, const ShownSupply& b) {
+      return approximate_count(a.used) > 0 && approximate_count(b.used) == 0;
+    });
   return supplies;
 }
 
