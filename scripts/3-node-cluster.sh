@@ -66,6 +66,9 @@ running_pid() {
   echo "$pid"
 }
 
+# A redirection to /dev/null would also hide the output of a trap that runs meanwhile.
+is_running() { [ -n "$(running_pid "$1")" ]; }
+
 # Prints "name (pid N)" of whoever listens on TCP port $1; fails if nobody does.
 port_holder() {
   local inode hex link pid
@@ -87,7 +90,7 @@ port_holder() {
 refuse_taken_ports() {
   local node port holder
   for node in "${nodes[@]}"; do
-    running_pid "$node" >/dev/null && continue
+    is_running "$node" && continue
     for port in "$(http_port_of "$node")" "$(raft_port_of "$node")"; do
       if holder=$(port_holder "$port"); then
         die "port $port is in use by $holder; $1"
@@ -175,7 +178,7 @@ wait_until_formed() {
   local deadline=$((SECONDS + start_seconds_max)) node leader
   while ! leader=$(formed); do
     for node in "${started[@]}"; do
-      running_pid "$node" >/dev/null || node_failed "$node" "exited unexpectedly"
+      is_running "$node" || node_failed "$node" "exited unexpectedly"
     done
     if [ $SECONDS -ge $deadline ]; then
       for node in "${nodes[@]}"; do
@@ -215,7 +218,7 @@ TEXT
 start() {
   local detach=$1 node
   started=()
-  for node in "${nodes[@]}"; do running_pid "$node" >/dev/null || started+=("$node"); done
+  for node in "${nodes[@]}"; do is_running "$node" || started+=("$node"); done
   if [ ${#started[@]} -eq 0 ]; then
     say "The cluster is already running on HTTP ports $http_port to $((http_port + 2))." \
       "Stop it with: $self stop"
@@ -249,7 +252,7 @@ stay() {
     sleep 1
     still=' '
     for node in "$@"; do
-      if running_pid "$node" >/dev/null; then
+      if is_running "$node"; then
         still+="$node "
         [[ $alive = *" $node "* ]] || say "Node $node is running again."
       elif [[ $alive = *" $node "* ]]; then
@@ -364,7 +367,7 @@ stop_nodes() {
 
 stop() {
   local node any=0
-  for node in "${nodes[@]}"; do running_pid "$node" >/dev/null && any=1; done
+  for node in "${nodes[@]}"; do is_running "$node" && any=1; done
   stop_nodes "${nodes[@]}"
   [ $any = 1 ] || say "Not running."
 }
