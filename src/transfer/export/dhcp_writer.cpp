@@ -282,12 +282,14 @@ void ExportWriter::check_next(std::string& out) {
     out += fmt::format("{}{}: {}.\n", left_out_comment, addresses, used.problem);
   }
   // A host inside a pool is still written, because omitting it would not protect its address.
+  const bool is_declared = !used.mac.empty();
   if (is_exposed)
     out += fmt::format("{}{}{}: it is in {} inside a pool, so dhcpd could lease it to another "
-                       "client. Change the range in dhcpd's configuration and the pool in ipam to "
-                       "exclude it.\n",
-                       left_out_comment, used.mac.empty() ? "" : "the protection of ", addresses,
-                       id == quarantine_id ? "quarantine" : "use");
+                       "client{}. Change the range in dhcpd's configuration and the pool in ipam "
+                       "to exclude it.\n",
+                       left_out_comment, is_declared ? "the exclusion of " : "", addresses,
+                       id == quarantine_id ? "quarantine" : "use",
+                       is_declared ? ", although its host is exported" : "");
 }
 
 // Writes the next part of a pool. Pools are split so that they exclude all addresses in use.

@@ -118,6 +118,7 @@ def dhcp_ordinary_dhcpd_keeps_the_hosts_inside_a_range(env: Environment) -> None
     done = env.ipam('dhcp', 'sync', 'dhcpd', '--file', lab.file, '--dhcp-config', 'dhcpd.conf',
                     '--reload', 'true', '--once')
     check('10.77.0.150: it is in use inside a pool' in done.stderr, done.stderr)
+    check('although its host is exported' in done.stderr, done.stderr)
     env.start('dhcpd', ['dhcpd', '-d', '--no-pid', '-cf', 'dhcpd.conf', '-lf', 'leases', 'lan'])
     check_equal([lab.lease(mac(number), 10) for number in (1, 2)],
                 ['10.77.0.150 ,,3c,', '10.77.0.151 ,,own,a.efi'], 'the answers')

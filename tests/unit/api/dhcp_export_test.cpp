@@ -107,7 +107,7 @@ TEST_CASE("the dhcpd export warns of everything inside a pool, but keeps the hos
   fill_for_dhcp(world);
   CHECK(dhcp_lines(dhcp_file(world, "dhcpd")) ==
         "# left out: 10.0.0.10\n# left out: 10.0.0.12\n# left out: 10.0.0.12\n"
-        "# left out: the protection of 10.0.0.15\n# left out: 10.0.0.19-10.0.0.21\n"
+        "# left out: the exclusion of 10.0.0.15\n# left out: 10.0.0.19-10.0.0.21\n"
         "host ipam-10-0-0-15 { hardware ethernet 02:00:00:00:00:02; fixed-address 10.0.0.15; }\n"
         "host ipam-10-0-1-5 { hardware ethernet 02:00:00:00:00:01; fixed-address 10.0.1.5; "
         "option host-name \"web.example.com\"; }\n"
