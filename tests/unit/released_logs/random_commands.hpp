@@ -163,6 +163,7 @@ class RandomCommands : RandomValues {
     if (chance(10)) it.is_pool = chance(50);
     if (chance(5)) it.comments = text();
     if (chance(10)) it.vlan = id<Vlan>();
+    if (!it.gateway && chance(10)) it.gateway_position = number<GatewayPosition>(1, 2);
   }
   void fill(CarveNetworks& it) {
     const NetworkId parent = id<Network>();
@@ -428,6 +429,7 @@ class RandomCommands : RandomValues {
       if (chance(1)) terms.netbox_id = NetboxId{number(1, 200), chance(10)};
       if (terms.netbox_id) terms.highest_netbox_id = 200;
       if (chance(5)) terms.encoded_hints.emplace_back("only_prefix");
+      if (chance(15)) terms.encoded_hints.push_back(pick({"revision=reused", "holder=imported"}));
       if (chance(10)) terms.resets.emplace_back("status");
       if (chance(10)) terms.resets.push_back("metadata." + field_key());
       terms.is_status_stated = chance(10);
