@@ -179,6 +179,8 @@ struct Rules {
   bool orders_warn_of_surprises = version >= 9;
   // Former owners block no change of networks, and a network with too many of them forgets some.
   bool former_owners_give_way = version >= 9;
+
+  // Version 10.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
