@@ -144,6 +144,20 @@ await flow('a search for an address lists the objects that mention it last', asy
   checkEqual((await found('10.71.12.9', 'Replaces')).includes('10.71.12.5'), false);
 }, {hash: home});
 
+await flow('the search box lists the addresses that begin with the text first', async (page) => {
+  const middle = await api('networks', {vrf, cidr: '10.172.29.0/24'});
+  await api('allocations', {network_id: middle.id, count: 15, contiguous: false});
+  const start = await api('networks', {vrf, cidr: '172.29.8.0/24'});
+  await api('allocations', {network_id: start.id});
+  const found = async (text, count) => {
+    await searchBox(page).fill(text);
+    await untilEqual(async () => (await options(page).locator('.mono').allTextContents())
+        .slice(0, 3), ['172.29.8.0/24', '172.29.8.1', '10.172.29.0/24'].slice(0, count));
+  };
+  await found('172.29', 3);
+  await found('172.29.', 2);
+}, {hash: home});
+
 await flow('a phone shows one pane, with the pages at the bottom', async (page) => {
   const checkFits = (name) => untilEqual(async () => [name, await page.evaluate(() =>
     [...document.querySelectorAll('html, #bar, main, .page, aside')].filter((one) =>

@@ -147,6 +147,20 @@ async function findAll(text, max, {goesOn, filter, signal}) {
   return {objects, sites, warning, isComplete: !cursor && !hasMore};
 }
 
+/**
+ * Like findAll(). For a text such as `10.20`, the addresses that begin with it come first.
+ * @type {typeof findAll}
+ */
+async function findRanked(text, max, options) {
+  const found = await findAll(text, max, options);
+  if (!/^\d+(\.\d+){1,2}$/.test(text)) return found;
+  const begins = (/** @type {Result} */ one) => one.text.startsWith(`${text}.`);
+  const {objects} = found.isComplete ? found : await findAll(`${text}.`, max, options);
+  return {...found,
+    objects: [...objects.filter(begins), ...found.objects.filter((one) => !begins(one))]
+        .slice(0, Math.max(max, found.objects.length))};
+}
+
 /** Whether the result is a host at the address that was searched for. */
 const isHolder = (/** @type {Result} */ one) =>
   (one.observation ? !isFormer(one.observation) : one.type === 'allocation' && !one.isMention);
@@ -261,7 +275,7 @@ export class Search {
     // For an address, request more results than are shown. The server searches one VRF after
     // another, and a later VRF may have the allocation.
     const [{objects, sites, warning, isComplete}, named] = await Promise.all([
-      findAll(text, addressIn(text) ? resultsMax : suggestionsMax, {signal}),
+      findRanked(text, addressIn(text) ? resultsMax : suggestionsMax, {signal}),
       labelsNamed(text, signal)]);
     if (text === this.input.value.trim()) this.warning = warning;
     const direct = await this.direct(text, objects, signal);
@@ -386,7 +400,7 @@ export async function show(element, {place: {q: text}, actions}) {
       {...column('description', 'Description'), isOptional: true}],
     objects: async (filter, hints) => {
       const {objects, warning} = await (!filter ? finding :
-        findAll(wanted, resultsMax, {goesOn: () => filter === table?.state.filter, filter}));
+        findRanked(wanted, resultsMax, {goesOn: () => filter === table?.state.filter, filter}));
       if (warning) hints?.push(warning);
       return objects;
     },
@@ -402,7 +416,7 @@ export async function show(element, {place: {q: text}, actions}) {
   wanted = text;
   const status = /** @type {Element} */ (element.querySelector('.searched'));
   const {options} = table;
-  finding = findAll(text, resultsMax, {goesOn: () => status.isConnected}).then((found) => {
+  finding = findRanked(text, resultsMax, {goesOn: () => status.isConnected}).then((found) => {
     // On a phone, the VRF column takes space from the name, so it is shown only if it is needed.
     const isMixed = found.objects.some(({vrf}) => vrf && vrf !== actions.vrf());
     options.columns = options.columns.map((one) =>

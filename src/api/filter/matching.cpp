@@ -111,12 +111,36 @@ bool has_whole_number(std::string_view text, std::string_view number) {
   return false;
 }
 
+constexpr std::string_view dotted_decimal_set = "0123456789.";
+
+// Returns true for the start of an IPv4 address up to a dot, such as "10.20.".
+bool is_address_start(std::string_view wanted) {
+  return wanted.ends_with('.') && !wanted.starts_with('.') &&
+         wanted.find_first_not_of(dotted_decimal_set) == std::string_view::npos;
+}
+
+// Returns true if the text contains `start` anywhere except in the middle of an IPv4 address.
+bool has_address_start(std::string_view text, std::string_view start) {
+  for (std::size_t at = text.find(start); at != std::string_view::npos;
+       at = text.find(start, at + 1)) {
+    const std::size_t begin = text.find_last_not_of(dotted_decimal_set, at) + 1;
+    const std::size_t end = std::min(text.find_first_not_of(dotted_decimal_set, at), text.size());
+    std::string_view word = text.substr(begin, end - begin);
+    while (word.ends_with('.')) word.remove_suffix(1);
+    if (begin == at || !ipam::parse_address(word)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 TextMatch::TextMatch(const ipam::Address& address) : address_(address) {}
 
 TextMatch::TextMatch(std::string_view wanted)
-    : wanted_(base::fold_case(wanted)), mac_(mac_of(wanted_)), mac_part_(mac_part_of(wanted_)) {}
+    : wanted_(base::fold_case(wanted)),
+      mac_(mac_of(wanted_)),
+      mac_part_(mac_part_of(wanted_)),
+      is_address_start_(is_address_start(wanted_)) {}
 
 TextMatch TextMatch::word(std::string_view wanted) {
   TextMatch match(wanted);
@@ -148,6 +172,7 @@ bool TextMatch::in(std::string_view text) const {
   if (text.empty()) return wanted_.empty();
   if (!mac_.empty()) return has_mac(text, mac_);
   if (is_number_) return has_whole_number(text, wanted_);
+  if (is_address_start_) return has_address_start(text, wanted_);
   return has_folded(text, wanted_);
 }
 

@@ -29,6 +29,7 @@ struct Subject;
 
 class TextMatch {
  public:
+  // Numbers that end in a dot, such as "10.20.", match an address only from its start.
   explicit TextMatch(std::string_view wanted);
   // Matches only where exactly this address is written, in any notation.
   explicit TextMatch(const ipam::Address& address);
@@ -62,6 +63,7 @@ class TextMatch {
   std::string mac_part_;  // its digits, if it can be a part of a MAC address
   std::optional<ipam::Address> address_;
   bool is_number_ = false;
+  bool is_address_start_ = false;
 };
 
 }  // namespace api

@@ -98,6 +98,19 @@ TEST_CASE("search finds by address, CIDR, id and text") {
           "INVALID_PARAMETER");
 }
 
+TEST_CASE("numbers that end in a dot match an address only from its start") {
+  World world;
+  for (const char* const network :
+       {R"({"cidr":"10.20.1.0/24"})", R"({"cidr":"10.10.20.0/24"})", R"({"cidr":"110.20.1.0/24"})",
+        R"({"cidr":"192.0.2.0/26","description":"Behind 10.10.20.1."})",
+        R"({"cidr":"192.0.2.64/26","description":"Behind 10.10.20.1 and 10.20.1.1"})",
+        R"({"cidr":"192.0.2.128/26","description":"Firmware 3.10.20.b"})"})
+    REQUIRE(world.perform(post("networks", network)).status == 201);
+  CHECK(found(world, "q=10.20.") == "net-1 net-5 net-6 next=null");
+  CHECK(found(world, "q=10.20.&broad=true") == "net-1 net-5 net-6 next=null");
+  CHECK(found(world, "q=.10.20.") == "net-2 net-4 net-5 net-6 next=null");
+}
+
 TEST_CASE("a search in pages finds everything once") {
   World world = filled();
   std::string all, cursor;
