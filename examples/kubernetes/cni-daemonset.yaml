@@ -1,5 +1,5 @@
 # Installs the plugin ipam-cni on every node, and runs `ipam cni gc` there every ten minutes.
-# docs/connect/containers.md explains the setup. Build the image with the repository's Dockerfile. Then store
+# docs/connect/cni.md explains the setup. Build the image with the repository's Dockerfile. Then store
 # a token with the role editor, and apply this file:
 #   kubectl -n kube-system create secret generic ipam-cni --from-file=token=cni.token
 #   kubectl apply -f cni-daemonset.yaml

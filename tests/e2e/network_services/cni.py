@@ -251,9 +251,9 @@ def cni_guide_connects_namespaces_with_bridge_and_macvlan(env):
         raise Skip('containernetworking-plugins is missing: scripts/setup.sh ci installs it')
     _, client = start_server(env)
     with_ipam_in_the_path(env)
-    for command in commands_in('docs/connect/containers.md', 'Prepare ipam'):
+    for command in commands_in('docs/connect/cni.md', 'Prepare ipam'):
         env.run(['bash', '-ec', command])
-    listed = json.loads(re.search(r'```json\n(.*?)```', read_document('docs/connect/containers.md'),
+    listed = json.loads(re.search(r'```json\n(.*?)```', read_document('docs/connect/cni.md'),
                                   re.S)[1])
     multus = read_document('examples/kubernetes/multus-network.yaml').partition('config: |')[2]
     env.run(['sh', '-ec', 'ip link add eth1 up type veth peer name wire; ip link set wire up'])
