@@ -309,6 +309,16 @@ struct RowWarning {
   }
   friend bool operator==(const RowWarning&, const RowWarning&) = default;
 };
+// The sites, tenants or VLANs that an import has created (rules/imports/new_records.hpp).
+struct NewNames {
+  static constexpr std::size_t names_max = 10;  // A summary has one line for them.
+
+  std::uint64_t count = 0;
+  std::vector<std::string> names = {};  // of the first ones
+
+  static void fields(auto& it, auto visit) { visit(it.count, it.names); }
+  friend bool operator==(const NewNames&, const NewNames&) = default;
+};
 struct ImportReport {
   std::uint64_t created = 0;
   std::uint64_t skipped = 0;   // was there already
@@ -318,6 +328,9 @@ struct ImportReport {
   std::uint64_t updated = 0;
   std::uint64_t unchanged = 0;
   std::vector<RowWarning> warnings = {};  // from command version 5 on
+  NewNames new_sites = {};                // These three came with command version 10.
+  NewNames new_tenants = {};
+  NewNames new_vlans = {};
 
   bool is_clean() const {
     return refused.empty() && std::all_of(warnings.begin(), warnings.end(), [](const auto& one) {

@@ -77,6 +77,8 @@ struct Writer {
     out.varint(report.refused.size());
     for (const Error& error : report.refused) (*this)(error);
     put(out, base::since(5, report.warnings));
+    for (const NewNames* names : {&report.new_sites, &report.new_tenants, &report.new_vlans})
+      put(out, base::since(10, *names));
   }
   void operator()(const Outcomes& outcomes) {
     kind(Kind::outcomes);
@@ -114,6 +116,10 @@ ImportReport read_import_report(base::Decoder& in, bool has_updates) {
   }
   auto warnings = base::since(5, report.warnings);
   get(in, warnings);
+  for (NewNames* names : {&report.new_sites, &report.new_tenants, &report.new_vlans}) {
+    auto field = base::since(10, *names);
+    get(in, field);
+  }
   return report;
 }
 

@@ -181,6 +181,7 @@ struct Rules {
   bool former_owners_give_way = version >= 9;
 
   // Version 10.
+  bool imports_name_new_records = version >= 10;  // See rules/imports/new_records.hpp.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
