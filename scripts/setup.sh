@@ -49,9 +49,9 @@ case $profile in
       krb5-user)
     ;&
   ci)
-    packages+=(clang-19 clang-tidy-19 libclang-rt-19-dev llvm-19 shellcheck flake8 mypy git
-      ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev lintian
-      python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
+    packages+=(clang-19 clang-tidy-19 clang-format-19 libclang-rt-19-dev llvm-19 shellcheck flake8
+      mypy git ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev
+      lintian python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
       pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
       snmp snmpd chromium-headless-shell
       containernetworking-plugins podman crun libreoffice-calc valgrind gdb)
