@@ -47,12 +47,12 @@ def mistakes_of(row: str) -> list[str]:
             *missing_in(tests, 'test', defines_test)]
 
 
-FUNCTION = '[`RaftCore::handle(RequestVote)`](core/election.cpp)'
+FUNCTION = '[`RaftCore::handle(RequestVote)`](../raft/core/election.cpp)'
 TEST = '[a restarted node remembers its vote](../tests/unit/raft_core/core_test.cpp)'
 CANARIES = [
     (FUNCTION, TEST, 0),
     (FUNCTION.replace('RequestVote', 'Heartbeat'), TEST, 1),
-    ('[`has_quorum`](core/election.cpp)', TEST, 1),  # That file only calls the function.
+    ('[`has_quorum`](../raft/core/election.cpp)', TEST, 1),  # The file only calls it.
     (FUNCTION, TEST.replace(' its vote', ''), 1),
     ('`RaftCore::step`', TEST, 1),
 ]
