@@ -174,8 +174,9 @@ node_failed() {
   exit 1
 }
 
+# Sets $leader.
 wait_until_formed() {
-  local deadline=$((SECONDS + start_seconds_max)) node leader
+  local deadline=$((SECONDS + start_seconds_max)) node
   while ! leader=$(formed); do
     for node in "${started[@]}"; do
       is_running "$node" || node_failed "$node" "exited unexpectedly"
@@ -188,7 +189,15 @@ wait_until_formed() {
     fi
     sleep 0.1
   done
-  say "Nodes 1, 2 and 3 are healthy. Node $leader is the leader."
+}
+
+# The README tells the reader to watch a failover on node 3, so the first one must not kill it.
+# A failed transfer leaves a working cluster and is therefore no error.
+make_node_1_leader() {
+  [ "$leader" != 1 ] || return 0
+  XDG_CONFIG_HOME=/dev/null ./ipam cluster transfer-leader --node-id 1 --server "$(url_of 1)" \
+    >>"$(log_of 1)" 2>&1 </dev/null || true
+  wait_until_formed
 }
 
 print_use() {
@@ -216,7 +225,7 @@ TEXT
 }
 
 start() {
-  local detach=$1 node
+  local detach=$1 node leader
   started=()
   for node in "${nodes[@]}"; do is_running "$node" || started+=("$node"); done
   if [ ${#started[@]} -eq 0 ]; then
@@ -235,6 +244,8 @@ start() {
   for node in "${started[@]}"; do form_node "$node"; done
   for node in "${started[@]}"; do start_node "$node"; done
   wait_until_formed
+  make_node_1_leader
+  say "Nodes 1, 2 and 3 are healthy. Node $leader is the leader."
   print_use
   if [ "$detach" = 1 ]; then
     say "To stop the cluster: $self stop"
@@ -303,7 +314,7 @@ end_failover() {
 }
 
 failover() {
-  local node pid after
+  local node pid after leader
   for node in "${nodes[@]}"; do
     pid=$(running_pid "$node") ||
       die "failover needs three nodes that this script started, but node $node is not running." \
@@ -332,7 +343,7 @@ failover() {
   trap '' INT TERM HUP # An interruption here could leave a node without its pid file.
   restart_victim
   trap 'exit 130' INT TERM HUP
-  wait_until_formed >/dev/null
+  wait_until_formed
   say
   say "Leader before:        node $victim"
   say "Leader after:         node $after"

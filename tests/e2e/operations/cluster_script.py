@@ -68,13 +68,15 @@ def cluster_script_detached(env):
         with open(f'/proc/{file.read().split()[0]}/cmdline', encoding='utf-8') as command:
             check('--peer-auth\0required' in command.read(), 'node 2 does not require proof')
 
+    env.ipam('cluster', 'transfer-leader', '--node-id', '3', '--server', 'http://127.0.0.1:8083')
     pid = open(env.path('data/node2.pid'), encoding='utf-8').read().split()[0]
     os.kill(int(pid), signal.SIGKILL)
     wait_until('status names the dead node', lambda: 'node 2: not running' in
                script(env, variables, 'status', expect=None).stdout)
     check('node 2 is not running' in script(env, variables, 'failover', expect=1).stderr,
           'failover does not name the missing node')
-    script(env, variables, '--detach')  # starts what is missing
+    started = script(env, variables, '--detach')  # starts what is missing
+    check('Node 1 is the leader' in started.stdout, started.stdout)
 
     script(env, variables, 'stop')
     check('Not running' in script(env, variables, 'stop').stdout, 'a second stop')
@@ -100,6 +102,7 @@ def cluster_script_in_the_foreground(env):
         shown = re.search(r'failover\n```\n```text\n(.*?)```', file.read(), re.DOTALL)[1]
     varying = re.compile(r'node \d|\d+ ms')
     check_equal(varying.sub('', output), varying.sub('', shown), "the README's output")
+    check('killing node 1 ' in output, f'the first failover did not kill node 1: {output}')
     check_equal(len(set(re.findall(r'Leader \w+: +node ([123])', output))), 2, 'different leaders')
     check_equal(networks(8081), [], 'networks after the failover')
     os.killpg(process.popen.pid, signal.SIGINT)  # Ctrl-C reaches the whole group
