@@ -436,6 +436,14 @@ REQUESTS: List[Request] = [
     ask('GET /networks/10.81.0.0/24/observations'), ask('GET /search?q=kiosk'),
     ask('GET /export?format=json&within=10.81.0.0/24'),
 
+    # Omitted rows, previews of tables, positions of gateways and `shown` were added in b43e95d.
+    *(ask(f'POST /import?format=csv&create_subnets=24&omit=3&{options}',
+          'Port,IP,Hostname\n1,10.82.0.5,till-5\n3,10.82.0.999,bad\n#2,10.82.0.7,spare\n',
+          Content_Type=CSV) for options in ('dry_run=true&tables=true', 'on_conflict=skip')),
+    ask('POST /networks', {'cidr': '10.83.0.0/24', 'gateway': 'first'}),
+    ask('PATCH /networks/10.83.0.0/24', {'gateway': 'last'}),
+    ask('GET /stats/fullest?order=shown&limit=3'),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -561,3 +569,9 @@ COMMANDS += [f'./ipam {words} --db seventh' for words in (
     'network add 10.12.0.128/25 --tenant Globex', 'network list -o json', 'vrf list -o wide',
     'import <(printf "IP,Hostname,Gateway\\n10.13.0.5,till,10.13.0.1\\n") --create-subnets 24',
     'network show 10.13.0.0/24 -o json', 'search London -o csv')]
+
+# These commands were added in b43e95d.
+COMMANDS += [f'./ipam {words} --db eighth' for words in (
+    'network add 10.14.0.0/24 --gateway first', 'network edit 10.14.0.0/24 --gateway last',
+    'import <(printf "IP,Hostname\\n10.14.0.5,till\\n10.14.0.999,bad\\n") --omit 3',
+    'list', 'network list', 'network fullest', 'tree', 'address show 10.14.0.5')]
