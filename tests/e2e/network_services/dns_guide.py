@@ -14,8 +14,9 @@ METRICS_FILES = ('/run/ipam-dns-sync/ipam-dns.prom', '/run/ipam-dhcp-sync/ipam-d
 
 @test()
 def dns_guide_leads_to_a_resolving_name(env):
-    # dns_servers.py runs the blocks for the other DNS servers.
-    rules = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '',
+    # reference_examples.py runs the opening example, and dns_servers.py runs the blocks for the
+    # other DNS servers.
+    rules = re.sub(r'(?:\A|\n## Other DNS servers\n).*?(?=\n## )', '',
                    read_document('docs/reference/dns-rules.md'), flags=re.S)
     guide = read_document('docs/connect/dns.md') + rules
     machine = Machine(env)

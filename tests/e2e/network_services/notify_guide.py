@@ -67,8 +67,8 @@ def notify_guide_examples_reach_their_receivers(env):
 
     allocate(client, 204)
     env.ipam('release', '10.1.0.2', '--message', 'CHG-1234')
-    shown_chat, shown_text = re.findall(r'```text\n(.*?)```',
-                                        read_document(GUIDE) + read_document(RULES), re.S)
+    formats = read_document(RULES).partition('\n## Formats\n')[2]
+    shown_chat, shown_text = re.findall(r'```text\n(.*?)```', read_document(GUIDE) + formats, re.S)
     chat.wait_for(2)
     check('This is a test' in chat.events()[0]['text'], chat.events())
     check_equal(without_origin(chat.events()[1]['text']), without_origin(shown_chat), 'chat')

@@ -2,7 +2,8 @@
 
 The shell blocks of a page run in one Bash process, as they do for a reader. A `text` block directly
 after a shell block is the expected standard output. In it, `...` matches any text, and the amount
-of white space within a line does not matter.
+of white space within a line does not matter. If a line begins with `Warning:` or `Error:`, the block
+includes the standard error, and with `Error:` the last command must fail.
 """
 import contextlib
 import json
@@ -25,13 +26,22 @@ def matches(expected, output):
     return re.fullmatch(pattern, squeezed(output), re.S) is not None
 
 
-def follow(env, page):
-    """Runs the commands of a page and checks their output. Returns the number of outputs that were
-    compared."""
+def shell_step(number: int, commands: str, expected: str) -> str:
+    """Returns the commands with their output sent to a file."""
+    step = f'{{\n{commands}}} > "$HOME/step{number}.txt"'
+    if re.search('^Error: ', expected, re.M):
+        return f'if {step} 2>&1; then exit 1; fi\n'
+    return f'{step} 2>&1\n' if re.search('^Warning: ', expected, re.M) else f'{step}\n'
+
+
+def follow(env, page, text=None):
+    """Runs the commands of a page, or of this part of its text, and checks their output. Returns
+    the number of outputs that were compared."""
     with_ipam_in_the_path(env)
-    steps = STEP.findall(read_document(page))
-    script = ''.join(f'{{\n{commands}}} > "$HOME/step{number}.txt"\n'
-                     for number, (commands, _) in enumerate(steps))
+    steps = STEP.findall(read_document(page) if text is None else text)
+    # The trace of the commands stays in the log if a step redirects its standard error.
+    script = 'exec 9>&2; BASH_XTRACEFD=9\n' + ''.join(
+        shell_step(number, *step) for number, step in enumerate(steps))
     shell = env.start('shell', ['bash', '-e', '-x', '-c', script], start_new_session=True)
     try:
         check_equal(shell.wait(100), 0, f'exit code of the commands of {page}')
@@ -84,7 +94,7 @@ def dhcp_guide_describes_a_network(env):
 
 @test()
 def address_plan_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/reference/address-plan.md'), 5, 'outputs that were compared')
+    check_equal(follow(env, 'docs/reference/address-plan.md'), 6, 'outputs that were compared')
 
 
 @test()
