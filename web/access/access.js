@@ -97,7 +97,9 @@ export function addGrant(preset = {}) {
       {name: 'group', label: 'Group', required: true, suggest, hint: 'Use * for every person.'},
       {name: 'role', label: 'Role', hint: ({role}) => roleHints[role] ?? '',
         options: isScoped ? ['allocator', 'editor'] : ['viewer', 'allocator', 'editor', 'admin']},
-      {...labelField('site'), name: 'site'}, {...labelField('tenant'), name: 'tenant'}),
+      // A grant creates no site or tenant, so these fields have no outcome.
+      {...labelField('site'), name: 'site', outcome: undefined},
+      {...labelField('tenant'), name: 'tenant', outcome: undefined}),
   {name: 'within', label: 'Within CIDR', isMono: true, hint: 'Example: 10.1.16.0/20'},
   {name: 'vrfs', label: 'Limit to VRFs', hint: 'Separate names with commas.', isMore: true}];
   return ask('New grant', 'Create', fields.map((field) => ({...field, value: preset[field.name]})),

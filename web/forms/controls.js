@@ -1,17 +1,26 @@
 // The inputs of a form. Each control holds one string, so a form can compare, merge and restore its
 // values without knowing how they are edited.
-import {newKey} from '../core/api.js';
+import {Refusal, newKey} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
+
+export const typingPauseMs = 150; // the pause after which previews and outcomes are updated
 
 /**
  * @typedef {Record<string, string>} Values
  * @typedef {string[][]} Suggestions values, each with an optional note
+ * @typedef {(text: string) => void} Choose enters a value as if the user had typed it
+ *
+ * @typedef {object} Outcome says what saving a field would do, in place of its hint
+ * @property {string[]} inputs the names of the fields that it depends on
+ * @property {(changes: Values, choose: Choose) => Promise<import('../core/elements.js').Child[]>}
+ *   describe gets those values. For an edited object, it gets only the changed ones.
  *
  * @typedef {object} Field
  * @property {string} name
  * @property {string} label
  * @property {string} [value]
  * @property {string | ((values: Values) => string | Node)} [hint] is shown below the input
+ * @property {Outcome} [outcome]
  * @property {string} [type] an input type, `lines`, `pairs` for rows of keys and values, or
  *   `checks` for any number of the `options`
  * @property {number} [rows]
@@ -37,7 +46,8 @@ import {fill, icon, make} from '../core/elements.js';
  * @property {HTMLElement} element the input with its label and its hint
  * @property {() => string} get
  * @property {(text: string) => void} set
- * @property {(values: Values) => void} update adapts the input and its hint to the form's values
+ * @property {(values: Values, changes?: Values) => void} update adapts the input, its hint and its
+ *   outcome to the form's values
  */
 
 /**
@@ -66,8 +76,12 @@ const plainText = {autocomplete: 'off', spellcheck: 'false'};
 function suggestionsFor(input, suggest) {
   const list = make('datalist', {id: newKey()});
   input.setAttribute('list', list.id);
-  const update = async () =>
-    fill(list, ...(await suggest()).map(([value, note]) => make('option', {value}, note)));
+  let runs = 0;
+  const update = async () => {
+    const run = ++runs;
+    const found = await suggest();
+    if (run === runs) fill(list, ...found.map(([value, note]) => make('option', {value}, note)));
+  };
   input.addEventListener('focus', update);
   input.addEventListener('input', update);
   return list;
@@ -162,6 +176,35 @@ function pairInputs({label, suggestPair = async () => []}) {
 }
 
 /**
+ * Returns the live region that shows an outcome, and a function that updates it. The text for
+ * earlier values is hidden at once, and only the newest response is shown.
+ * @param {Outcome} outcome
+ * @param {Choose} choose
+ */
+function liveOutcome({inputs, describe}, choose) {
+  const element = make('div', {class: 'hint lookup', id: newKey(), 'aria-live': 'polite'});
+  let asked = '{}';
+  let runs = 0;
+  const update = async (/** @type {Values} */ changes) => {
+    const question = JSON.stringify(changes, inputs);
+    if (question === asked) return;
+    asked = question;
+    const run = ++runs;
+    element.setAttribute('aria-busy', 'true');
+    await new Promise((done) => setTimeout(done, typingPauseMs));
+    if (run !== runs) return;
+    const parts = await describe(JSON.parse(question), choose).catch((error) => {
+      if (!(error instanceof Refusal)) throw error;
+      return []; // An invalid value is reported when the user saves.
+    });
+    if (run !== runs) return;
+    element.removeAttribute('aria-busy');
+    fill(element, ...parts.filter(Boolean));
+  };
+  return {element, update};
+}
+
+/**
  * @param {Field} field
  * @param {string} text the initial value
  * @param {() => Values} values returns the values of the complete form
@@ -172,14 +215,21 @@ export function controlOf(field, text, values = () => ({})) {
   const {input, parts, get, set} = type === 'pairs' ? pairInputs(field) :
     type === 'checks' ? checkInputs(field) : singleInput(field, values);
   const note = make('p', {class: 'hint', id: newKey()});
-  if (hint) input.setAttribute('aria-describedby', note.id);
+  const outcome = field.outcome && liveOutcome(field.outcome, (chosen) => {
+    set(chosen);
+    input.focus();
+    input.dispatchEvent(new Event('input', {bubbles: true}));
+  });
+  const described = [hint && note.id, outcome?.element.id].filter(Boolean).join(' ');
+  if (described) input.setAttribute('aria-describedby', described);
   set(text);
   const element = make('div',
       {class: `field${type === 'checkbox' ? ' check' : ''}${isHalf ? ' half' : ''}`},
-      ...parts, hint && note);
-  return {field, get, set, element, update: (now) => {
+      ...parts, hint && note, outcome?.element);
+  return {field, get, set, element, update: (now, changes = now) => {
     element.hidden = isShown?.(now) === false;
     if (required) input.toggleAttribute('required', !isExempt?.(now));
     fill(note, typeof hint === 'function' ? hint(now) : hint);
+    void outcome?.update(changes);
   }};
 }

@@ -5,11 +5,10 @@ import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from '../core/
 import {fill, icon, linked, make, say, unbroken} from '../core/elements.js';
 import {linkTo, place} from '../core/place.js';
 
-const [{controlOf, readable}, {errorText}, {guards, unlessKept}] = await Promise.all(
+const [{controlOf, readable, typingPauseMs}, {errorText}, {guards, unlessKept}] = await Promise.all(
     [screenOf('forms/controls'), screenOf('forms/error-text'), screenOf('forms/unsaved')]);
 
 const namedMax = 4; // "More options" names at most this many fields.
-const previewDelayMs = 150; // the pause in typing after which the preview is updated
 
 /**
  * @typedef {import('./controls.js').Values} Values
@@ -167,8 +166,8 @@ class Inputs {
    * under "More options".
    */
   showHints() {
-    const values = this.values();
-    for (const one of this.controls) one.update(values);
+    const [values, changes] = [this.values(), this.changes()];
+    for (const one of this.controls) one.update(values, changes);
     const filled = this.version ? [] : this.folded.filter(
         (one) => one.get() && one.get() !== one.field.options?.[0]);
     const names = this.folded.map(({field: {label}}, i) =>
@@ -217,10 +216,12 @@ class Inputs {
       const take = plain('Use their value', () => {
         set(yielded);
         take.remove();
+        this.showHints();
       }, 'link');
       list.append(make('dt', {}, field.label),
           make('dd', {}, readable(field, theirs) || '(empty)', ' ', isContested && take));
     }
+    this.showHints();
     return list;
   }
 }
@@ -237,7 +238,7 @@ function livePreview(draw, inputs) {
   let shownRun = 0;
   const update = async () => {
     const run = ++runs;
-    await new Promise((done) => setTimeout(done, run > 1 ? previewDelayMs : 0));
+    await new Promise((done) => setTimeout(done, run > 1 ? typingPauseMs : 0));
     if (run !== runs || !element.isConnected) return;
     let node;
     try {

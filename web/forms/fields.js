@@ -4,10 +4,11 @@ import {formatAddress, lastOf, parseAddress, parsePrefix} from '../core/addresse
 import {Refusal, read, screenOf} from '../core/api.js';
 import {customFields, inherits, labelOf, requiredBuiltIns} from '../core/custom-fields.js';
 
-const [{rowsOf, textOfRows}, {customInputs, inRows, requiredInput}] =
-  await Promise.all([screenOf('forms/controls'), screenOf('forms/custom-inputs')]);
+const [{rowsOf, textOfRows}, {customInputs, inRows, requiredInput}, {labelOutcome}] =
+  await Promise.all(
+      [screenOf('forms/controls'), screenOf('forms/custom-inputs'), screenOf('forms/placement')]);
 
-const suggestionsMax = 500;
+export const suggestionsMax = 500;
 // These metadata keys are edited in fields of their own, or are maintained by the server.
 const managedKeys = ['mac', 'vlan', 'vlan_name', 'vlan_group', 'vid_ranges'];
 /**
@@ -79,9 +80,11 @@ export const labelKinds = {site: 'Site', tenant: 'Tenant', role: 'Role', vlan_gr
 /** @param {keyof typeof labelKinds} key @returns {Field} */
 export function labelField(key) {
   const names = namesOf(key);
-  return {name: `metadata.${key}`, label: labelKinds[key],
-    of: (object) => object.metadata?.[key] ?? '',
-    suggest: async () => (await names()).map((name) => [name])};
+  const name = `metadata.${key}`;
+  return {name, label: labelKinds[key], of: (object) => object.metadata?.[key] ?? '',
+    outcome: key === 'site' || key === 'tenant' ? {inputs: [name],
+      describe: (changes, choose) => labelOutcome({[key]: changes[name]}, choose)} : undefined,
+    suggest: async () => (await names()).map((one) => [one])};
 }
 
 /** Splits a string of tags at commas. A tag that contains a comma is written in double quotes. */
@@ -113,40 +116,6 @@ export function tagsField(name = 'tags', label = 'Tags') {
       const typed = tagsOf(values[name].replace(/[^,]*$/, ''));
       return (await names()).filter((tag) => !typed.includes(tag)).map(
           (tag) => [joinTags([...typed, tag])]);
-    }};
-}
-
-/** Returns the group in which a network's VID is unique. @param {Values} [metadata] */
-export const groupOf = (metadata) => metadata?.vlan_group || metadata?.site || '';
-
-/**
- * Returns the VLAN field. It suggests the existing VLANs and the next free VID of the chosen site
- * or group.
- * @returns {Field}
- */
-export function vlanField() {
-  /** @type {Map<string, Promise<string[][]>>} */
-  const known = new Map();
-  const load = async (/** @type {string} */ group) => {
-    const [vlans, groups] = await Promise.all([
-      readOptional('vlans', {group, limit: suggestionsMax}),
-      group ? readOptional('vlan-groups', {group}) : []]);
-    /** @type {Api.VidRange[]} */
-    const ranges = groups[0]?.free ?? [];
-    // VLAN 1 is the default VLAN of most switches, so it is never proposed.
-    const first = ranges.find(({last}) => last > 1)?.first;
-    const free = first && Math.max(first, 2);
-    return [...vlans.filter((/** @type {Api.Vlan} */ vlan) => vlan.group === group).map(
-        (/** @type {Api.Vlan} */ vlan) => [String(vlan.vid), vlan.name]),
-    ...(free ? [[String(free), 'Next free VID']] : [])];
-  };
-  return {name: 'vlan', label: 'VLAN', hint: 'A VID from 1 to 4094.',
-    of: (network) => network.metadata?.vlan ?? '',
-    suggest: (values) => {
-      const group = values['metadata.vlan_group'] || values['metadata.site'] || '';
-      const found = known.get(group) ?? load(group);
-      known.set(group, found);
-      return found;
     }};
 }
 
@@ -199,6 +168,8 @@ export function metadataField(fields, type) {
   return {name: 'metadata', label: 'Metadata', type: 'pairs', merge: mergeMetadata,
     of: (object) =>
       textOfRows(Object.entries(object.metadata ?? {}).filter(([key]) => !hasField(key))),
+    outcome: type && {inputs: ['metadata'],
+      describe: ({metadata}) => labelOutcome(Object.fromEntries(rowsOf(metadata)))},
     suggestPair: type && (async (key) => {
       inUse ??= readOptional('fields', {type});
       const {metadata = []} = /** @type {Partial<Api.FieldsInUse>} */ (await inUse);
@@ -310,7 +281,7 @@ function secondsOf(text) {
 }
 
 /** @param {string} text */
-function vidOf(text) {
+export function vidOf(text) {
   if (!/^\d+$/.test(text) || Number(text) < 1 || Number(text) > 4094)
     throw invalid(`"${text}" is not a VLAN ID. Enter a number from 1 to 4094.`);
   return Number(text);
@@ -318,12 +289,12 @@ function vidOf(text) {
 
 /**
  * The functions that convert a field's text to its JSON value. For these fields, an empty text
- * becomes null.
+ * becomes null. The text of the VLAN field is converted later, by `withVlan()`.
  * @type {Record<string, (text: string) => unknown>}
  */
 const conversions = {
   tags: tagsOf, add_tags: tagsOf, remove_tags: tagsOf, gateway: String, mac: String,
-  vlan: vidOf, vid: vidOf, ttl: secondsOf, quarantine_seconds: (text) => secondsOf(text) || null,
+  vlan: String, vid: vidOf, ttl: secondsOf, quarantine_seconds: (text) => secondsOf(text) || null,
   threshold_percent: Number, prefix_length: Number, count: Number, pool: Boolean,
   expires_at: (text) => new Date(text).toISOString(),
 };

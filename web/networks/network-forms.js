@@ -5,10 +5,11 @@ import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{Objection, ask}, {cidrList, resizePreview}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('networks/resize')]);
-const {bodyOf, fullAddress, groupOf, halves, inheritedFrom, invalid, labelField, more, patchOf,
-  readOptional, tagsField, textField, vlanField, withMetadata} = await screenOf('forms/fields');
+const [{Objection, ask}, {cidrList, resizePreview},
+  {placementOf, staysInVlan, vlanField, vlanTitle, withVlan}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field')]);
+const {bodyOf, fullAddress, halves, inheritedFrom, invalid, labelField, more, patchOf,
+  readOptional, tagsField, textField, withMetadata} = await screenOf('forms/fields');
 
 /** @typedef {import('../forms/dialogs.js').Values} Values */
 
@@ -71,23 +72,21 @@ const statusField = () =>
  * Throws an Objection if the VLAN has another network of the same family. That is allowed, but is
  * usually a typing error.
  * @param {string} cidr
- * @param {{vlan?: number | null, metadata?: Values}} body of the request
+ * @param {import('../forms/vlan-field.js').Body} body of the request
  * @param {import('../forms/dialogs.js').Once} once
- * @param {Partial<Api.Network>} network the network before the change
+ * @param {Api.Network} [stored] the network that is being edited
  */
-async function checkVlan(cidr, body, once, network = {}) {
-  const metadata = {...network.metadata, ...body.metadata};
-  const vid = 'vlan' in body ? body.vlan : metadata.vlan;
-  const group = groupOf(metadata);
-  const isSame = String(vid) === network.metadata?.vlan && group === groupOf(network.metadata);
-  if (!vid || isSame || once.isRepeat || once.accepted.has('vlan')) return;
-  /** @type {Api.Vlan[]} */
-  const vlans = await readOptional('vlans', {group, vid});
-  const other = vlans.find((vlan) => vlan.group === group)?.networks?.find(
-      (one) => one.cidr.includes(':') === cidr.includes(':'));
+async function confirmSharedVlan(cidr, body, once, stored) {
+  if (once.isRepeat || once.accepted.has('vlan')) return;
+  const placement = await placementOf(body, stored);
+  const vlan = placement?.vlan?.existing;
+  if (!vlan || staysInVlan(placement, stored)) return;
+  /** @type {Partial<Api.Vlan>} */
+  const {networks} = await readOptional(`vlans/${vlan.id}`);
+  const other = networks?.find((one) => one.cidr.includes(':') === cidr.includes(':'));
   if (other)
     throw new Objection('vlan',
-        `VLAN ${vid}${group && ` in ${group}`} already has the network ${other.cidr}.`);
+        `${vlanTitle({...vlan, name: ''})} already has the network ${other.cidr}.`);
 }
 
 /** Returns the choices of a VRF field. @param {string} current */
@@ -258,8 +257,9 @@ export async function makeNetwork(vrf, cidr, preset = {}, within) {
     const parent = await findParent(values);
     const request =
       hasCidr(values) ? cidrRequest({vrf, ...values}, within) : sizeRequest(values, parent);
-    await checkVlan(request.cidr, request.body, once);
-    const {data} = await write('POST', request.path, request.body, once)
+    const body = await withVlan(request.body);
+    await confirmSharedVlan(request.cidr, body, once);
+    const {data} = await write('POST', request.path, body, once)
         .catch((error) => explainLackOfRoom(error, parent));
     return [data].flat();
   }, {subtitle: within && networkName(within), derive, preview, isPreviewBinding: true,
@@ -274,7 +274,7 @@ export async function editNetwork(version) {
   const fields = withMetadata([
     textField('description', 'Description'),
     ...halves(textField('cidr', 'CIDR', {required: true, isMono: true}), gatewayField,
-        labelField('site'), vlanField()),
+        labelField('site'), vlanField(version.data)),
     ...more([...halves(labelField('tenant'), labelField('role'), tagsField(), groupField(),
         statusField(),
         textField('vrf', 'VRF', {options: vrfs}),
@@ -288,9 +288,9 @@ export async function editNetwork(version) {
       of: (network) => (network.pool ? 'on' : '')}, ...attributes]),
   ], 'network', version.data);
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
-    const body = patchOf(values, version.data, fields);
+    const body = await withVlan(patchOf(values, version.data, fields), version.data);
     body.gateway &&= gatewayIn(body.gateway, body.cidr ?? version.data.cidr);
-    await checkVlan(version.data.cidr, body, once, version.data);
+    await confirmSharedVlan(version.data.cidr, body, once, version.data);
     return (await write('PATCH', path, body, once)).data;
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`,
     preview: ({cidr, gateway, vrf}) =>

@@ -5,10 +5,11 @@ import {attributeName, metadataValue} from '../core/custom-fields.js';
 import {counted, make} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{ask}, {attributes}, {bulkInputs}] = await Promise.all([screenOf('forms/dialogs'),
-  screenOf('addresses/address-forms'), screenOf('forms/custom-inputs')]);
-const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf, textField,
-  vlanField} = await screenOf('forms/fields');
+const [{ask}, {attributes}, {bulkInputs}, {bulkVlans}, {withVlan}] = await Promise.all([
+  screenOf('forms/dialogs'), screenOf('addresses/address-forms'), screenOf('forms/custom-inputs'),
+  screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
+const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf,
+  textField} = await screenOf('forms/fields');
 
 const listedMax = 500;
 const unchanged = 'Unchanged';
@@ -17,7 +18,8 @@ const unchanged = 'Unchanged';
  * @typedef {import('../forms/fields.js').Type} Type
  * @typedef {import('../core/elements.js').Child} Child
  * @typedef {import('./table.js').Stored} Item
- * @typedef {{set?: Pick<Item, 'metadata'>, add_tags?: string[], remove_tags?: string[]}} Change
+ * @typedef {{set?: Pick<Item, 'metadata'> & {vlan?: string}, add_tags?: string[],
+ *   remove_tags?: string[]}} Change
  */
 
 /** @param {Type} type @param {Item[]} objects */
@@ -53,14 +55,14 @@ export const previewTable = (label, headings, rows) =>
 const headingsOf = (/** @type {Type} */ type) => [{network: 'Network', allocation: 'Address',
   reservation: 'Range', vlan: 'VLAN'}[type], 'Name'];
 
-/** @param {Type} type @param {Item[]} objects */
-function fieldsOf(type, objects) {
+/** @param {Type} type @param {Item[]} objects @param {import('../forms/dialogs.js').Field} vlan */
+function fieldsOf(type, objects, vlan) {
   const description = textField('description', 'Description');
   const [site, tenant, role] = [labelField('site'), labelField('tenant'), labelField('role')];
   const status = (/** @type {string[]} */ ...own) => textField('status', 'Status',
       {options: [unchanged, 'active', ...own, 'reserved', 'deprecated']});
   const [first, further] = {
-    network: [[site, tenant], [description, role, vlanField(), status('container'),
+    network: [[site, tenant], [description, role, vlan, status('container'),
       textField('threshold_percent', 'Warning threshold (%)', {type: 'number'})]],
     allocation: [[description, tenant], [role, ...attributes]],
     reservation: [[textField('reason', 'Reason')], []],
@@ -84,7 +86,7 @@ function changeOf({status, remove_keys: keys, ...values}) {
   for (const [key, value] of Object.entries(set.metadata ?? {}))
     if (!value) throw invalid(`The metadata key "${key}" has no value. Enter one, or list the ` +
       'key under "Remove metadata keys".');
-  for (const key of tagsOf(keys)) set.metadata = {...set.metadata, [key]: null};
+  for (const key of tagsOf(keys ?? '')) set.metadata = {...set.metadata, [key]: null};
   return {add_tags, remove_tags, set: Object.keys(set).length > 0 ? set : undefined};
 }
 
@@ -108,12 +110,12 @@ function effectsOn(type, one,
   ...remove_tags.filter((tag) => one.tags?.includes(tag)).map((tag) => `remove tag ${tag}`)];
 }
 
-/** @param {Type} type @param {Item[]} objects @param {Change} change */
-function outlookOf(type, objects, change) {
+/** @param {Type} type @param {Item[]} objects @param {Change} change @param {Child} warnings */
+function outlookOf(type, objects, change, warnings) {
   const effects = objects.map((one) => effectsOn(type, one, change));
   const count = effects.filter(({length}) => length > 0).length;
   return make('div', {}, make('p', {class: 'small', role: 'status'},
-      `${count.toLocaleString('en')} of ${countOf(type, objects)} will change.`),
+      `${count.toLocaleString('en')} of ${countOf(type, objects)} will change.`), warnings,
   previewTable('Changes', [...headingsOf(type), 'Change'], objects.map((one, i) =>
     [...cellsOf(one), effects[i].join('; ') || make('span', {class: 'quiet'}, 'No change')])));
 }
@@ -122,14 +124,18 @@ function outlookOf(type, objects, change) {
  * @param {Type} type
  * @param {Item[]} objects
  */
-export const bulkEdit = (type, objects) =>
-  ask(`Edit ${countOf(type, objects)}`, 'Save', fieldsOf(type, objects), async (values, once) => {
+export function bulkEdit(type, objects) {
+  const vlans = bulkVlans(objects, (values) => changeOf(values).set);
+  const fields = fieldsOf(type, objects, vlans.field);
+  return ask(`Edit ${countOf(type, objects)}`, 'Save', fields, async (values, once) => {
     const change = changeOf(values);
     if (!Object.values(change).some(Boolean)) throw invalid('Fill in at least one field.');
-    return (await write('POST', 'bulk',
-        {op: `${type}.update`, ids: objects.map(({id}) => id), ...change}, once)).data;
+    return (await write('POST', 'bulk', {op: `${type}.update`, ids: objects.map(({id}) => id),
+      ...change, set: change.set && await withVlan(change.set)}, once)).data;
   }, {subtitle: 'Empty fields stay unchanged.', said: () => `Saved ${countOf(type, objects)}.`,
-    preview: (values) => outlookOf(type, objects, changeOf(values))});
+    preview: (values) =>
+      outlookOf(type, objects, changeOf(values), type === 'network' && vlans.warningsOf(values))});
+}
 
 /**
  * @param {Api.Allocation[]} allocations

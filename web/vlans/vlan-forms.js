@@ -3,11 +3,12 @@ import {read, screenOf, write} from '../core/api.js';
 import {counted, make} from '../core/elements.js';
 
 const [{ask}, {bodyOf, halves, invalid, labelField, more, patchOf, readOptional, tagsField,
-  textField, withMetadata}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields')]);
+  textField, withMetadata}, {placementOf, vlanTitle}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/vlan-field')]);
 
 export const vidMax = 4094;
 const rangesMax = 6; // the maximum number of VID ranges that a message lists
+const namedMax = 2; // the number of other VLANs with the same VID that the form names
 
 /** @typedef {import('../forms/dialogs.js').Values} Values */
 
@@ -50,11 +51,21 @@ async function readGroup(values) {
     {group, vlan_count: 0, free_count: vidMax, ranges: all, used: [], free: all};
 }
 
+/** Names the VLANs of other groups that have the VID of a new VLAN. @param {Values} values */
+async function sameVidOf({vid, group, 'metadata.site': site}) {
+  const found =
+    /^\d+$/.test(vid) ? await placementOf({vlan: vid, metadata: {site, vlan_group: group}}) : null;
+  const others = found?.vlan?.elsewhere.map(vlanTitle) ?? [];
+  return [others.length > 0 && make('p', {}, `Also used by ${new Intl.ListFormat('en-GB').format(
+      others.length > namedMax ? [...others.slice(0, namedMax), 'others'] : others)}.`)];
+}
+
 /** @param {Api.Vlan} [stored] the VLAN that is being edited */
 const fieldsOf = (stored, isNew = !stored) => withMetadata([
   ...halves(textField('name', 'Name',
       {hint: isNew ? 'In a range, {vid} stands for each VID.' : ''}),
   textField('vid', 'VID', {required: !isNew,
+    outcome: isNew ? {inputs: ['vid', 'group', 'metadata.site'], describe: sameVidOf} : undefined,
     hint: isNew ? 'Example: 120, or 3100-3110' : ''})),
   labelField('site'), textField('description', 'Description'),
   ...more([...halves(textField('group', 'VLAN group', {suggest: labelField('vlan_group').suggest,
