@@ -57,9 +57,8 @@ export function bulkVlans(networks, setOf) {
       JSON.stringify({...metadata, ...set.metadata}, ['site', 'vlan_group'])));
     if (places.size === 1 || typeof set.vlan === 'string') return [vlanResult(first), ...choices];
     const {new_vlans: made} = trial.data;
-    return [made ? make('p', {class: 'creates'}, newVlansText(made)) :
-      make('p', {}, `Joins the existing VLAN ${first.vlan.vid} of each site or group.`),
-    ...choices];
+    return made ? [make('p', {class: 'creates'}, newVlansText(made)), ...choices] :
+      [make('p', {}, `Joins the existing VLAN ${first.vlan.vid} of each site or group.`)];
   };
 
   // The table does not wait for the dry run. Each preview has its own element, so a late response
