@@ -44,7 +44,7 @@ await flow('task: import hosts from CSV', async (page) => {
 await flow('the preview names the holder of an address, and lists every update', async (page) => {
   await paste(page, 'ip,hostname\n10.10.10.10,intruder\n10.99.0.1,stray');
   await page.getByText('This address belongs to another host, pc-0').waitFor();
-  await page.getByText('1 row cannot be imported').waitFor();
+  await page.getByText('1 row without a subnet').waitFor();
   await press(page, 'Back');
   check((await page.getByLabel('Rows', {exact: true}).inputValue()).includes('intruder'),
       'the pasted text is gone');
@@ -120,8 +120,9 @@ await flow('task: import a sheet of VLANs, names and subnets', async (page) => {
   await pane(page).locator('.page-head').getByText('Warehouse scanners').waitFor();
 }, {hash: '#/vrf/Named'});
 
+for (const i of [1, 2, 3, 4, 5]) await api('networks', {cidr: `10.79.${i}.0/24`});
 await flow('a hosts file has a list, in which equal errors share a row', async (page) => {
-  await upload(page, 'hosts', [1, 2, 3, 4, 5].map((i) => `10.79.0.${i} pc-${i}\n`).join(''));
+  await upload(page, 'hosts', [1, 2, 3, 4, 5].map((i) => `10.79.${i}.0 pc-${i}\n`).join(''));
   await page.getByText('4 more such errors, in rows 2–5').waitFor();
   checkEqual(await dialog(page).getByRole('checkbox').count(), 0);
   await submit(page, 'Cancel');
@@ -131,8 +132,8 @@ await api('vrfs', {name: 'Devices'});
 await flow('task: import a sheet of devices without subnets, and copy its rows', async (page) => {
   await upload(page, 'devices.csv', ['Device,IP',
     ...Array.from({length: 90}, (_, i) => `Camera ${i},10.72.${i % 3}.${10 + i}`)].join('\n'));
-  await page.getByText('90 rows cannot be imported').waitFor();
-  checkEqual((await alarms(page)).length, 1);
+  await page.getByText('No subnet exists yet for 90 rows.').waitFor();
+  checkEqual([await alarms(page), await page.getByText('as the name').count()], [[], 0]);
   await checkAccessible(page, 'dialog');
   await press(page, 'Add the missing subnets');
   await page.getByText('3 networks and 90 allocations will be created').waitFor();

@@ -16,19 +16,50 @@ const offer = (text, ...controls) =>
   make('div', {class: 'notice toolbar'}, make('span', {}, text), ...controls);
 
 /** @param {Preview} preview @param {string} text @param {() => unknown} act */
-const remedy = (preview, text, act) => make('button', {class: 'do', onclick: () => {
+const remedy = (preview, text, act, look = 'do') => make('button', {class: look, onclick: () => {
   act();
   preview.edited();
 }}, text);
 
+/** Splits a value of the parameter `column` into its heading and its field. */
+function mappingOf(/** @type {string} */ value) {
+  const header = value.slice(0, value.lastIndexOf('='));
+  return [header, value.slice(header.length + 1)];
+}
+
 /** @param {Preview} preview @param {Advice} advice */
 function nameOffer(preview, {count, value}) {
-  const header = value.slice(0, value.lastIndexOf('='));
-  const field = value.slice(header.length + 1);
-  const noun = field === 'name' ? 'host' : 'network';
-  return offer(`No column gives a name to ${counted(count, noun)}.`,
-      remedy(preview, `Use "${header}" as the name`,
-          () => preview.corrections.set(header, field)));
+  const [header, field] = mappingOf(value);
+  const noun = field === 'name' ? 'host' : field === 'reason' ? 'range' : 'network';
+  return make('p', {class: 'line'}, `No column gives a name to ${counted(count, noun)}.`,
+      remedy(preview, `Use "${header}" as the name`, () => preview.columns.choose(header, field),
+          'link'));
+}
+
+/**
+ * Returns the offers of names that concern a table. They wait until the subnets are settled.
+ * @param {Preview} preview
+ * @param {Advice[]} advice
+ * @param {import('./sheet-rows.js').Table} table
+ */
+export function nameOffers(preview, advice, {columns}) {
+  if (advice.some(({parameter}) => parameter === 'create_subnets')) return [];
+  // The names in cells such as "10 (Office)" are offered under the heading vlan_name.
+  const headers = columns.flatMap(({header, field}) => [header, field === 'vlan' && 'vlan_name']);
+  return advice.filter(({parameter, value}) => parameter === 'column' &&
+    headers.includes(mappingOf(value)[0])).map((one) => nameOffer(preview, one));
+}
+
+/**
+ * Returns the button that maps the column of a warning as the server proposes.
+ * @param {Preview} preview
+ * @param {import('./sheet-rows.js').Warning} warning
+ */
+export function warningRemedy(preview, {column, remedy: proposed}) {
+  const [header, field] = proposed?.values.map(mappingOf).find(([one]) => one === column) ?? [];
+  return header !== undefined && remedy(preview,
+      field === 'ignore' ? `Ignore "${header}"` : `Map "${header}" to ${field}`,
+      () => preview.columns.choose(header, field), 'link');
 }
 
 /** @param {Preview} preview @param {Advice} advice */
@@ -39,9 +70,23 @@ function subnetOffer(preview, {count, value}) {
         ...(isIpv4 ? lengths(8, ipv4Bits) : lengths(48, 128)).map((length) =>
           make('option', {value: length, selected: length === proposed}, `/${length}`)));
   });
-  return offer(`No subnet exists yet for ${counted(count, 'row')}. Check the prefix length:`,
+  return make('div', {class: 'notice toolbar next-step'},
+      make('p', {}, make('b', {}, `No subnet exists yet for ${counted(count, 'row')}.`),
+          ' The import can add the subnets with this prefix length:'),
       ...menus, remedy(preview, 'Add the missing subnets',
-          () => (preview.options.subnets = menus.map((menu) => menu.value).join())));
+          () => (preview.options.subnets = menus.map((menu) => menu.value).join()),
+          preview.isReady ? 'do' : 'do first'));
+}
+
+/**
+ * Gives the outcome "waiting" to the rows that only lack the subnets that the import can add.
+ * @param {import('./preview.js').Report} report
+ */
+export function markWaitingRows({rows = [], advice = []}) {
+  const count = advice.find(({parameter}) => parameter === 'create_subnets')?.count ?? 0;
+  const lacking = rows.filter(({reason}) => reason === 'NETWORK_NOT_FOUND');
+  if (lacking.length <= count)
+    for (const row of lacking) Object.assign(row, {outcome: 'waiting', detail: ''});
 }
 
 /** @param {Preview} preview @param {Advice} advice */
@@ -78,9 +123,9 @@ export function selectionRemedy(preview, {rows = [], tables, advice = []}) {
 /** @param {Preview} preview @param {Advice[]} advice */
 export function offersOf(preview, advice) {
   const {subnets} = preview.options;
-  return [...advice.map((one) => (one.parameter === 'column' ? nameOffer(preview, one) :
-    one.parameter === 'clear_empty' ? clearingOffer(preview, one) :
+  return [...advice.map((one) => (one.parameter === 'clear_empty' ? clearingOffer(preview, one) :
     one.parameter === 'create_subnets' && subnetOffer(preview, one))),
-  subnets && offer(`Missing subnets are added as /${subnets.replace(',', ' and /')}.`,
-      remedy(preview, 'Change', () => (preview.options.subnets = '')))];
+  subnets && make('p', {class: 'line'},
+      `Missing subnets are added as /${subnets.replace(',', ' and /')}.`,
+      remedy(preview, 'Change', () => (preview.options.subnets = ''), 'link'))];
 }

@@ -1,17 +1,5 @@
 // The menus of an import's preview, and the focus of its controls while they are redrawn.
-import {builtInKeys, definitions} from '../core/custom-fields.js';
 import {make} from '../core/elements.js';
-
-const namedKeys = ['site', 'tenant', 'role', 'vlan_name', 'vlan_group'].map(
-    (key) => `metadata.${key}`);
-const columnFields = ['cidr', 'mask', 'gateway', 'ip', 'end_ip', 'range', 'start', 'end',
-  'dhcp_range', 'dhcp_start', 'dhcp_end', 'hostname', 'name', 'mac', 'description', 'comments',
-  'owner', 'reason', 'tags', 'status', 'expires_at', 'vrf', 'vlan', ...namedKeys, 'ignore'];
-
-/** Returns the fields to which a column can be mapped. @param {string} header */
-export const fieldsFor = (header) => [...columnFields,
-  ...definitions.filter(({key}) => !builtInKeys.includes(key)).map(({key}) => `metadata.${key}`),
-  `metadata.${header.toLowerCase().replace(/\s+/g, ' ')}`];
 
 /**
  * @param {string} label
@@ -19,13 +7,13 @@ export const fieldsFor = (header) => [...columnFields,
  * @param {string} chosen
  * @param {(value: string) => void} act
  * @param {string} [name] identifies the menu for `keepingFocus()`
+ * @param {(value: string) => string} textOf
  */
-export function menu(label, options, chosen, act, name) {
+export function menu(label, options, chosen, act, name, textOf = String) {
   const select = make('select',
       {'aria-label': label, 'data-focus': name, onchange: () => act(select.value)},
       ...[...new Set([...options, chosen])].map((value) => make('option',
-          {value, selected: value === chosen}, value.replace(/^metadata\./,
-              namedKeys.includes(value) ? '' : 'metadata: ') || '(not read)')));
+          {value, selected: value === chosen}, textOf(value))));
   return make('label', {}, make('span', {}, label), select);
 }
 

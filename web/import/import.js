@@ -6,8 +6,19 @@ import {counted, make} from '../core/elements.js';
 const {ask, refreshForms} = await screenOf('forms/dialogs');
 const {unlessKept} = await screenOf('forms/unsaved');
 const {Preview} = await screenOf('import/preview');
+const {newRecordsOf} = await screenOf('import/summary');
 
 /** @typedef {() => Promise<void>} Changed */
+
+/** Returns the message that follows an import. @param {Api.ImportReport} report */
+function resultOf(report) {
+  const {created, updated, skipped, refused} = report;
+  const totals = `Import complete: ${counted(created, 'record')} created, ` +
+    `${updated.toLocaleString('en')} updated` +
+    `${skipped > 0 ? `, ${skipped.toLocaleString('en')} skipped` : ''}` +
+    `${refused.length > 0 ? `, ${counted(refused.length, 'row')} not imported` : ''}.`;
+  return [totals, ...newRecordsOf(report).flat()].join(' ');
+}
 
 /**
  * Shows the preview and imports the file. Returns true if the user wants to go back.
@@ -23,12 +34,7 @@ async function confirm(title, file, vrf, changed, hasInput = false) {
   let isBack = false;
   const asked = ask(title, 'Import', [], async (_, once) => (await preview.send(once)).data, {
     isWide: true, text: preview.element, back: () => (isBack = true),
-    isReady: () => preview.isReady, holdsInput: () => hasInput,
-    said: ({created, updated, skipped, refused}) =>
-      `Import complete: ${counted(created, 'record')} ` +
-      `created, ${updated.toLocaleString('en')} updated` +
-      `${skipped > 0 ? `, ${skipped.toLocaleString('en')} skipped` : ''}` +
-      `${refused.length > 0 ? `, ${counted(refused.length, 'row')} not imported` : ''}.`});
+    isReady: () => preview.isReady, holdsInput: () => hasInput, said: resultOf});
   void preview.update();
   if (await asked) await changed();
   return isBack;

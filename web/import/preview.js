@@ -3,10 +3,14 @@
 import {Refusal, screenOf, withQuery, write} from '../core/api.js';
 import {counted, fill, icon, make, sentence} from '../core/elements.js';
 
-const [{leaseNotice, offersOf, selectionRemedy}, {fieldsFor, keepingFocus, menu}, {Omissions},
-  {kindsOf, listOf, outcomes, placeOf}, {joinRows}, {Sheets}] = await Promise.all([
-  screenOf('import/advice'), screenOf('import/controls'), screenOf('import/omissions'),
-  screenOf('import/records'), screenOf('import/sheet-rows'), screenOf('import/sheets')]);
+const [{leaseNotice, markWaitingRows, nameOffers, offersOf, selectionRemedy},
+  {Columns, definedFields}, {keepingFocus, menu}, {Omissions}, {listOf, placeOf},
+  {markMaskedColumns, maskSecrets}, {joinRows}, {Sheets},
+  {filtersOf, limitsLine, newRecordsLine, warningList}, {groupList}] =
+  await Promise.all([screenOf('import/advice'), screenOf('import/columns'),
+    screenOf('import/controls'), screenOf('import/omissions'), screenOf('import/records'),
+    screenOf('import/secrets'), screenOf('import/sheet-rows'), screenOf('import/sheets'),
+    screenOf('import/summary'), screenOf('import/unused-groups')]);
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
@@ -33,20 +37,22 @@ async function linesOf(file) {
 }
 
 /**
- * Returns the sentence of each filter that has rows, by the filter's name.
+ * Returns the tables of a report. A node of 1.6.0 reports only the columns of the file.
  * @param {Report} report
- * @param {number} warningCount the number of warnings that are shown at their rows
+ * @returns {import('./sheet-rows.js').Table[]}
  */
-function summaryOf({rows = [], row_counts: counts}, warningCount) {
-  const sentences = new Map();
-  for (const [outcome, [, text]] of Object.entries(outcomes)) {
-    const some = rows.filter((row) => row.outcome === outcome && (row.position || row.object));
-    if (some.length > 0) sentences.set(outcome, `${kindsOf(some)} ${text}`);
+const tablesOf = ({tables, columns = []}) =>
+  tables?.length ? tables : [{position: 0, recognized: true, columns, rows: []}];
+
+/** Gives the outcome "repeated" to each skipped row whose record an earlier row has. */
+function markRepeatedRows(/** @type {Row[]} */ rows) {
+  // A node of 1.7.0 does not mark them.
+  const seen = new Set();
+  for (const row of rows.filter(({outcome}) => outcome !== 'error')) {
+    if (row.outcome === 'skip' && (row.repeated || seen.has(row.object)))
+      Object.assign(row, {outcome: 'repeated', fields: {}});
+    seen.add(row.object);
   }
-  if (counts?.unused) sentences.set('unused', `${counted(counts.unused, 'row')} not used`);
-  if (counts?.omitted) sentences.set('omitted', `${counted(counts.omitted, 'row')} left out`);
-  if (warningCount > 0) sentences.set('warning', counted(warningCount, 'warning'));
-  return sentences;
 }
 
 export class Preview {
@@ -65,11 +71,14 @@ export class Preview {
     this.file = file;
     this.vrf = vrf;
     this.options = {format: 'auto', encoding: 'auto', conflict: 'skip', clears: false, subnets: ''};
-    /** The user's corrections, by column heading. @type {Map<string, string>} */
-    this.corrections = new Map();
+    this.columns = new Columns(() => void this.update());
     this.omissions = new Omissions();
     /** The last report that described the file. @type {Report} */
     this.known = {};
+    /** The last report. @type {Report} */
+    this.report = {};
+    /** The lines of the file, if the report lacks its cells. @type {string[]} */
+    this.lines = [];
     /** The name of the pressed filter, or an empty string. */
     this.filter = '';
     this.runs = 0;
@@ -79,7 +88,7 @@ export class Preview {
         /** @type {'format' | 'encoding' | 'conflict'} */ name) =>
       menu(label, values, this.options[name], (value) => {
         this.options[name] = value;
-        if (name !== 'conflict') this.corrections.clear();
+        if (name !== 'conflict') this.columns = new Columns(this.columns.changed);
         if (name === 'format') this.omissions.clear();
         this.clearsLabel.hidden = this.options.conflict !== 'update';
         void this.update();
@@ -117,7 +126,7 @@ export class Preview {
       on_conflict: conflict === 'stop' ? 'fail' : conflict,
       clear_empty: clears && conflict === 'update' ? 'true' : '',
       omit: this.omissions.values(),
-      column: [...this.corrections].map(([header, field]) => `${header}=${field}`), ...more});
+      column: this.columns.values(), ...more});
   }
 
   /**
@@ -193,6 +202,26 @@ export class Preview {
     }
   }
 
+  /**
+   * Returns the report as it is shown. The dry run is repeated while its columns need mappings,
+   * which ends because each round maps at least one more heading.
+   * @param {() => boolean} isCurrent returns false when a later edit has replaced this run
+   */
+  async describe(isCurrent) {
+    const isDefined = (/** @type {string} */ field) => definedFields().includes(field);
+    let report;
+    do {
+      report = await this.read();
+      if (!isCurrent()) return report;
+      markMaskedColumns(report.tables ?? [], isDefined);
+    } while (this.columns.adjust(tablesOf(report)));
+    markRepeatedRows(report.rows ?? []);
+    markWaitingRows(report);
+    await this.compareSkipped(report.rows ?? []);
+    maskSecrets(report);
+    return report;
+  }
+
   /** Repeats the dry run after an edit, which the dialog then guards as an unsaved change. */
   edited() {
     this.element.dispatchEvent(new Event('change'));
@@ -209,85 +238,73 @@ export class Preview {
     await Promise.allSettled(
         [this.running, run > 1 && new Promise((done) => setTimeout(done, editDelayMs))]);
     if (run !== this.runs) return;
-    const report = await (this.running = this.read());
-    if (run === this.runs) await (this.running = this.compareSkipped(report.rows ?? []));
+    const report = await (this.running = this.describe(() => run === this.runs));
     const lines =
       !report.tables && lineFormats.includes(report.format) ? await linesOf(this.file) : [];
     if (run !== this.runs) return;
     // If an edit has made the file unreadable, keep the controls with which it can be reverted.
-    const isEdited = this.corrections.size > 0 || this.omissions.values().length > 0;
+    const isEdited = this.columns.hasChoices() || this.omissions.values().length > 0;
     if (!report.failure || !isEdited || report.tables?.length || report.columns?.length)
       this.known = report;
+    this.columns.settle(tablesOf(this.known));
     this.omissions.addRows(report.tables ?? []);
     fill(this.status, report.format && `Read as ${report.format}. `,
         'Rows that name no VRF go to ', make('b', {}, `VRF ${this.vrf}`), '.');
-    this.showReport(report, lines);
+    Object.assign(this, {report, lines, isReady: report.created + report.updated > 0});
+    this.showReport();
     this.result.removeAttribute('aria-busy');
-    this.isReady = report.created + report.updated > 0;
     this.changed();
   }
 
-  /** @param {{header?: string, field?: string}} column @param {number} index */
-  columnMenu({header = '', field = ''}, index) {
-    const correction = this.corrections.get(header);
-    return menu(header, [...(correction ? ['auto'] : []), ...fieldsFor(header)],
-        correction ?? field, (value) => {
-          if (['auto', ''].includes(value)) this.corrections.delete(header);
-          else this.corrections.set(header, value);
-          void this.update();
-        }, `column ${index}`);
+  /** @param {string} name */
+  setFilter(name) {
+    this.filter = name;
+    this.showReport();
   }
 
-  /** @param {Report} report @param {string[]} lines */
-  showReport(report, lines) {
-    const {rows = [], failure, format, warnings = [], ignored = [], advice = []} = report;
-    const {sheets, otherRecords, otherWarnings} = joinRows(this.known.tables ?? [], rows, warnings);
+  /** Returns what concerns only this table. @param {import('./sheet-rows.js').Table} table */
+  notesOn = (table) =>
+    [this.columns.guessNotice(table), ...nameOffers(this, this.report.advice ?? [], table)];
+
+  showReport() {
+    const {report} = this;
+    const {rows = [], failure, format, advice = [], unused_groups: groups} = report;
+    const {sheets, otherRecords, otherWarnings} = joinRows(this.known.tables ?? [], report);
     const hasSheets = sheets.length > 0;
-    const summary = summaryOf(report, warnings.length - otherWarnings.length);
-    if (!summary.has(this.filter)) this.filter = '';
-    const filters = [...summary].map(([name, text]) => make('button', {class: `do ${name}`,
+    const sentences = filtersOf(report);
+    if (!sentences.has(this.filter)) this.filter = '';
+    const filters = [...sentences].map(([name, text]) => make('button', {class: `do ${name}`,
       'aria-pressed': String(name === this.filter), 'data-focus': name,
-      title: 'Show only these rows', onclick: () => {
-        this.filter = name === this.filter ? '' : name;
-        this.showReport(report, lines);
-      }}, icon('filter'), text));
+      title: 'Show only these rows',
+      onclick: () => this.setFilter(name === this.filter ? '' : name)}, icon('filter'), text));
     const fileErrors = hasSheets && failure ? otherRecords.filter(({position}) => !position) : [];
-    const kinds = ignored.filter(({kind}) => kind !== 'omitted row')
-        .map(({kind, count}) => `${kind} (${count})`);
-    const notes = [report.row_counts?.complete === false &&
-      'Reading stopped early. Later rows appear when the errors are fixed or left out.',
-    report.tables_truncated &&
-      'The file is too large to show completely. Its later rows are imported too.',
-    ...otherWarnings.map(({detail = '', ...one}) =>
-      (one.position ? `Row ${placeOf(one)}: ${detail}` : sentence(detail))),
-    kinds.length > 0 && `Not imported: ${kinds.join(', ')}`].filter(Boolean);
+    const isOnlyWaiting = sentences.has('waiting') && !rows.some((row) => row.outcome === 'error');
     keepingFocus(this.result, this.result, () => fill(this.result,
-        failure && make('div', {class: 'notice bad toolbar'}, make('span', {role: 'alert'},
-            fileErrors.map(({source, detail = ''}) =>
+        failure && !isOnlyWaiting && make('div', {class: 'notice bad toolbar'},
+            make('span', {role: 'alert'}, fileErrors.map(({source, detail = ''}) =>
               sentence(source ? `Sheet ${source}: ${detail}` : detail)).join(' ') || failure),
-        selectionRemedy(this, report)),
+            selectionRemedy(this, report)),
         !failure && rows.length === 0 && make('p', {}, 'The file contains no records.'),
         ...offersOf(this, advice), leaseNotice(this.vrf, rows, format),
-        notes.length > 0 && make('ul', {class: 'notice', tabindex: 0, 'aria-label': 'Warnings'},
-            ...notes.map((text) => make('li', {}, text))),
-        filters.length > 0 && make('div', {class: 'toolbar'}, ...filters),
-        ...(hasSheets ? [] : this.plainList(rows, lines))));
+        filters.length > Number(isOnlyWaiting) && make('div', {class: 'toolbar'}, ...filters),
+        newRecordsLine(report), warningList(this, otherWarnings), limitsLine(report),
+        ...(hasSheets ? [] : this.plainList(rows))));
     if (!hasSheets) return this.sheets.element.remove();
     if (!this.sheets.element.parentNode) this.element.append(this.sheets.element);
+    const list = this.filter === 'unused' && groups?.length ?
+      groupList(groups, report.row_counts?.unused ?? 0, (row) => this.sheets.reveal(row)) : null;
     return this.sheets.show(sheets, otherRecords.filter((one) => !fileErrors.includes(one)),
-        this.filter);
+        this.filter, list);
   }
 
-  /**
-   * Shows a file without its cells. A node of 1.6.0 reports only the columns of a table.
-   * @param {Row[]} rows
-   * @param {string[]} lines
-   */
-  plainList(rows, lines) {
-    const columns = this.known.columns?.filter(({header}) => header) ?? [];
+  /** Shows a file without its cells. @param {Row[]} rows */
+  plainList(rows) {
+    const [table] = tablesOf({columns: this.known.columns});
+    const menus =
+      table.columns.flatMap(({header}, at) => (header ? [this.columns.menuOf(table, at)] : []));
     const listed = rows.filter(({outcome}) => !this.filter || outcome === this.filter);
-    return [columns.length > 0 && make('div', {class: 'toolbar', role: 'group',
-      'aria-label': 'Columns'}, ...columns.map((one, at) => this.columnMenu(one, at))),
-    listed.length > 0 && listOf(listed, lines)];
+    return [...this.notesOn(table), menus.length > 0 &&
+      make('div', {class: 'toolbar', role: 'group', 'aria-label': 'Columns'}, ...menus),
+    listed.length > 0 && listOf(listed, this.lines)];
   }
 }

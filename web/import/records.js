@@ -15,6 +15,8 @@ const separateErrorsMax = 3; // More errors of one kind share a row.
  * @property {string} [source]
  * @property {string} [object]
  * @property {string} [detail]
+ * @property {string} [reason]
+ * @property {boolean} [repeated] whether an earlier row creates the same record
  * @property {Record<string, unknown[]>} [fields] the old and the new values of an existing record
  * @property {Record<string, unknown>} [values] the values of a new record
  * @property {Row[]} [others] the later rows with the same error
@@ -25,19 +27,23 @@ const separateErrorsMax = 3; // More errors of one kind share a row.
  * @type {Record<string, string[]>}
  */
 export const outcomes = {error: ['Error', 'cannot be imported'],
+  waiting: ['Needs subnet', 'without a subnet'],
   conflict: ['Skip', 'will be skipped because the existing values differ'],
   create: ['Create', 'will be created'], update: ['Update', 'will be updated'],
-  unchanged: ['No change', 'will stay unchanged']};
+  unchanged: ['No change', 'will stay unchanged'],
+  repeated: ['Repeated', 'will be skipped as repeated in the file']};
 
-export const placeOf = (/** @type {Partial<Row>} */ {source, position}) =>
-  [source, position].filter(Boolean).join(', ');
+/** Returns a text such as "Hosts, row 7". @param {{source?: string, position?: number}} row */
+export const placeOf = ({source, position}) =>
+  [source, position && `${source ? 'row' : 'Row'} ${position}`].filter(Boolean).join(', ');
 
 /** Returns a text such as "11 networks and 5 VLANs". @param {Row[]} rows */
 export function kindsOf(rows) {
   /** @type {Map<string, number>} */
   const counts = new Map();
   for (const {object = '', outcome} of rows) {
-    const word = outcome === 'error' ? 'row' : object.replace(/^(VLAN group|\S+).*/is, '$1');
+    const word = ['error', 'waiting', 'repeated'].includes(outcome) ? 'row' :
+      object.replace(/^(VLAN group|\S+).*/is, '$1');
     const kind = word === 'vrf' ? 'VRF' : word;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
   }
@@ -55,7 +61,7 @@ const difference = (/** @type {string} */ label, /** @type {unknown} */ before,
     ...(textOf(before) ? [make('del', {}, textOf(before)), ' → '] : []),
     textOf(after) || '(empty)');
 
-/** Returns the sheet and the text of an error, without its addresses. @param {Row} row */
+/** Returns the sheet and the text of an error, without its addresses. @param {Partial<Row>} row */
 export const errorKindOf = ({source, detail}) =>
   `${source} ${detail?.replace(/([\da-f.:]*[\da-f:])(\/\d+)?/g,
       (word, address) => (parseAddress(address) ? '' : word))}`;
@@ -109,7 +115,7 @@ export function listOf(records, lines) {
     lines[position - 1]?.slice(0, lineLengthMax).replaceAll('\t', '  ');
   const add = () => body.append(...rows.slice(body.children.length,
       body.children.length + rowsPerStep).map((row) => make('tr', {class: row.outcome},
-      make('td', {class: 'quiet figure'}, placeOf(row)),
+      make('td', {class: 'quiet figure'}, row.source ? placeOf(row) : String(row.position || '')),
       make('td', {class: 'outcome'}, outcomes[row.outcome][0]),
       make('td', {class: 'record'}, row.object),
       make('td', {}, make('div', {class: 'values'}, ...detailsOf(row)),

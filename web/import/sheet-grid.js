@@ -1,8 +1,9 @@
 // Draws the rows of a table in an import's preview, each with its result and its cells.
 import {screenOf} from '../core/api.js';
-import {icon, make} from '../core/elements.js';
+import {icon, make, sentence} from '../core/elements.js';
 
-const {detailsOf, errorKindOf, outcomes} = await screenOf('import/records');
+const [{warningRemedy}, {detailsOf, errorKindOf, outcomes}] =
+  await Promise.all([screenOf('import/advice'), screenOf('import/records')]);
 
 /**
  * @typedef {import('./sheet-rows.js').SheetRow} SheetRow
@@ -10,15 +11,15 @@ const {detailsOf, errorKindOf, outcomes} = await screenOf('import/records');
  */
 
 const stateNames = {heading: 'Heading', used: 'Read', unused: 'Not used', refused: 'Error',
-  omitted: 'Left out'};
+  omitted: 'Left out', waiting: 'Needs subnet'};
 const recordsMax = 6; // One row can create many subnets.
 
 /** @param {SheetRow} row */
-function resultOf({state, records}) {
-  if (records.length === 0) return [make('div', {class: state},
+function resultOf({state, records, isAlike}) {
+  if (records.length === 0 || state === 'waiting') return [make('div', {class: !isAlike && state},
       make('span', {class: 'outcome'}, stateNames[state]))];
   return [...records.slice(0, recordsMax).map(({outcome, object = '', detail}) =>
-    make('div', {class: `${outcome} cut`, title: detail ?? object},
+    make('div', {class: `${outcome} cut`, title: detail || object},
         make('span', {class: 'outcome'}, outcomes[outcome][0]), ' ',
         make('span', {class: 'quiet desktop'}, object))),
   records.length > recordsMax &&
@@ -36,25 +37,34 @@ const needsNote = (record, above) => (record.outcome === 'error' ?
   ['update', 'conflict'].includes(record.outcome));
 
 /**
+ * @param {import('./preview.js').Preview} preview
  * @param {SheetRow[]} rows
  * @param {HTMLElement[]} boxes the checkbox of each row
  * @param {boolean[]} isRead whether each column is imported
  */
-export const bodyOf = (rows, boxes, isRead) => make('tbody', {}, ...rows.flatMap((row, at) => {
+export const rowsOf = (preview, rows, boxes, isRead) => rows.flatMap((row, at) => {
+  const state = row.isAlike ? 'alike' : row.state;
   const noted = row.records.filter((record) => needsNote(record, rows[at - 1]));
+  // A warning that repeats the one above goes into the last column, unless warnings are the filter.
+  const echoes = row.warnings.filter((one) => preview.filter !== 'warning' &&
+    rows[at - 1]?.warnings.some((above) => errorKindOf(above) === errorKindOf(one)));
+  const warningOf = (/** @type {import('./sheet-rows.js').Warning} */ one) =>
+    make('div', {class: 'warn line'}, icon('warn'),
+        make('span', {}, sentence(one.detail ?? ''), ' ', warningRemedy(preview, one)));
   const notes = [...noted.map((record) => make('div',
       {class: record.outcome === 'error' ? 'values bad' : 'values'}, ...detailsOf(record))),
-  ...row.warnings.map(({detail}) => make('div', {class: 'warn line'}, icon('warn'), detail))];
-  const others = row.records.slice(0, recordsMax).filter((record) => !noted.includes(record));
-  return [make('tr', {'data-state': row.state},
+  ...row.warnings.filter((one) => !echoes.includes(one)).map(warningOf)];
+  const others = row.records.slice(0, recordsMax).filter(
+      (record) => !noted.includes(record) && record.outcome !== 'repeated');
+  return [make('tr', {'data-state': state},
       make('th', {scope: 'row'}, make('label', {}, boxes[at], String(row.position))),
       make('td', {class: 'row-result'}, ...resultOf(row)),
       ...cellsOf(row, isRead),
-      make('td', {class: 'stored'},
+      make('td', {class: 'stored'}, ...echoes.map(warningOf),
           ...others.map((record) => make('div', {class: 'values'}, ...detailsOf(record))))),
-  notes.length > 0 && make('tr', {class: 'row-notes', 'data-state': row.state}, make('td'),
+  notes.length > 0 && make('tr', {class: 'row-notes', 'data-state': state}, make('td'),
       make('td', {colspan: isRead.length + 2}, ...notes))];
-}));
+});
 
 /** A title spans the empty cells after it. @param {SheetRow} row @param {boolean[]} isRead */
 function cellsOf({cells}, isRead) {

@@ -2,10 +2,20 @@
 
 /**
  * @typedef {import('./records.js').Row} Row
+ * @typedef {import('./unused-groups.js').Group} Group
  * @typedef {NonNullable<Api.ImportReport['tables']>[number]} Table
- * @typedef {{source?: string, position?: number, detail?: string}} Warning
- * @typedef {Table['rows'][number] & {source?: string, records: Row[], warnings: Warning[]}}
- *   SheetRow
+ * @typedef {Partial<NonNullable<Api.ImportReport['warnings']>[number]>} Warning
+ */
+
+/**
+ * @typedef {object} SheetRow
+ * @property {string} [source]
+ * @property {number} position
+ * @property {Table['rows'][number]['state'] | 'waiting'} state
+ * @property {string[]} cells
+ * @property {boolean} isAlike whether the row is one of many similar unused rows
+ * @property {Row[]} records
+ * @property {Warning[]} warnings
  */
 
 /**
@@ -32,25 +42,39 @@ function grouped(items, key) {
   return groups;
 }
 
-/** @param {Table} table @param {Table['rows'][number]} row */
+/** @param {Table} table @param {SheetRow} row */
 const repeatsColumns = (table, {position, state, cells}) => position === table.position &&
   (state === 'heading' || (state === 'omitted' && table.recognized)) &&
   cells.every((text, at) => !text || text.trim() === table.columns[at]?.header);
 
+/** Returns the keys of the rows that share a group. @param {Group[]} groups */
+function keysOfAlike(groups) {
+  const keys = new Set();
+  for (const {source, ranges} of groups.filter(({count}) => count > 1))
+    for (const [first, last] of ranges)
+      for (let position = first; position <= last; ++position) keys.add(keyOf({source, position}));
+  return keys;
+}
+
 /**
  * Returns the sheets, and the records and warnings that belong to none of their rows.
  * @param {Table[]} tables
- * @param {Row[]} records
- * @param {Warning[]} warnings
+ * @param {import('./preview.js').Report} report
  */
-export function joinRows(tables, records, warnings) {
+export function joinRows(tables, {rows: records = [], warnings = [], unused_groups: groups = []}) {
   const [recordsAt, warningsAt] = [grouped(records, keyOf), grouped(warnings, keyOf)];
   const bySource = grouped(tables, ({source = ''}) => source);
+  const alike = keysOfAlike(groups);
+  /** @type {SheetRow[][]} */
   const rowsByTable = tables.map((table) => table.rows.map(({position, state, cells}) => {
     const {source} = table;
     const key = keyOf({source, position});
-    return {source, position, state, cells, warnings: warningsAt.get(key) ?? [],
-      records: recordsAt.get(key) ?? []};
+    const own = recordsAt.get(key) ?? [];
+    const has = (/** @type {string} */ name) => own.some(({outcome}) => outcome === name);
+    return {source, position, cells, warnings: warningsAt.get(key) ?? [], records: own,
+      state: state === 'refused' && has('waiting') && !has('error') ?
+        /** @type {const} */ ('waiting') : state,
+      isAlike: state === 'unused' && alike.has(key)};
   }).filter((row) => row.records.length > 0 || !repeatsColumns(table, row)));
   const rowsAt = grouped(rowsByTable.flat(), keyOf);
   // Tables side by side share positions. An unused row must not show the result of its neighbor.

@@ -3,7 +3,7 @@
 import {screenOf} from '../core/api.js';
 import {counted, fill, icon, make} from '../core/elements.js';
 
-const [{keepingFocus}, {listOf}, {bodyOf}, {keyOf, matches}] = await Promise.all([
+const [{keepingFocus}, {listOf}, {rowsOf}, {keyOf, matches}] = await Promise.all([
   screenOf('import/controls'), screenOf('import/records'), screenOf('import/sheet-grid'),
   screenOf('import/sheet-rows')]);
 
@@ -29,6 +29,8 @@ export class Sheets {
   /** The records without a visible row, which get the last tab. @type {Row[]} */
   others = [];
   filter = '';
+  /** @type {HTMLElement | null} */
+  list = null;
   tab = 0;
   /** The rows of the tab that pass the filter. @type {SheetRow[]} */
   listed = [];
@@ -53,7 +55,8 @@ export class Sheets {
       onkeydown: (/** @type {KeyboardEvent} */ event) => this.moveTab(event)});
     this.panel = make('div', {class: 'sheet-panel', role: 'tabpanel', tabindex: 0});
     this.foot = make('div', {class: 'sheet-foot small'});
-    this.element = make('div', {class: 'sheets'}, this.tabs, this.panel, this.foot);
+    this.notes = make('div', {class: 'sheet-notes'});
+    this.element = make('div', {class: 'sheets'}, this.tabs, this.notes, this.panel, this.foot);
   }
 
   /**
@@ -61,17 +64,38 @@ export class Sheets {
    * @param {Sheet[]} sheets
    * @param {Row[]} others
    * @param {string} filter
+   * @param {HTMLElement | null} [list] replaces the tabs and their rows
    */
-  show(sheets, others, filter) {
+  show(sheets, others, filter, list = null) {
     const [isFirst, isSameFilter] = [this.sheets.length === 0, filter === this.filter];
-    Object.assign(this, {sheets, others, filter});
+    Object.assign(this, {sheets, others, filter, list});
     this.tab = clamped(this.tab, this.tabCount());
     if (!isFirst && isSameFilter) return this.draw();
     this.kept.clear();
     const tabWith = (/** @type {string} */ name) =>
       [this.tab, ...sheets.keys()].find((at) => sheets[at]?.rows.some((row) => matches(row, name)));
-    return this.open(isFirst ? tabWith('error') ?? tabWith('used') ?? 0 :
-      tabWith(filter) ?? sheets.length);
+    if (isFirst) return this.open(tabWith('error') ?? tabWith('waiting') ?? tabWith('used') ?? 0);
+    const isInOthers = others.some(({outcome}) => outcome === filter);
+    return this.open(tabWith(filter) ?? (isInOthers ? sheets.length : this.tab));
+  }
+
+  /** Shows a row among its neighbors. @param {{source?: string, position: number}} wanted */
+  reveal(wanted) {
+    const isWanted = (/** @type {SheetRow} */ row) =>
+      row.state === 'unused' && keyOf(row) === keyOf(wanted);
+    const tab = this.sheets.findIndex(({rows}) => rows.some(isWanted));
+    if (tab < 0) return;
+    this.preview.setFilter('');
+    this.open(tab);
+    this.focusRow(this.listed.findIndex(isWanted), 'center');
+  }
+
+  /** @param {number} index in `listed` @param {ScrollLogicalPosition} block */
+  focusRow(index, block) {
+    this.moveCursor(index);
+    const box = this.boxes[this.cursor - this.pageStart()];
+    box.focus({preventScroll: true});
+    box.scrollIntoView({block});
   }
 
   tabCount = () => this.sheets.length + Math.sign(this.others.length);
@@ -129,8 +153,8 @@ export class Sheets {
   }
 
   draw() {
-    const {filter, others} = this;
-    const sheet = this.sheets.at(this.tab);
+    const {filter, others, list} = this;
+    const sheet = list ? undefined : this.sheets.at(this.tab);
     this.listed = sheet?.rows.filter((row) => matches(row, filter) || this.kept.has(keyOf(row))) ??
       [];
     this.cursor = clamped(this.cursor, this.listed.length);
@@ -138,9 +162,10 @@ export class Sheets {
       const {scrollLeft, scrollTop} = this.panel;
       fill(this.tabs, ...this.sheets.map((one, at) => this.tabOf(at, one.name, this.tagsOf(one))),
           others.length > 0 && this.tabOf(this.sheets.length, 'Other records', []));
-      this.tabs.hidden = this.tabCount() === 1 && !sheet?.table.source;
-      this.panel.setAttribute('aria-label', sheet?.name ?? 'Other records');
-      fill(this.panel, sheet ? this.gridOf(sheet) :
+      this.tabs.hidden = list !== null || (this.tabCount() === 1 && !sheet?.table.source);
+      this.panel.setAttribute('aria-label', list ? 'Unused rows' : sheet?.name ?? 'Other records');
+      fill(this.notes, ...(sheet ? this.preview.notesOn(sheet.table) : []));
+      fill(this.panel, sheet ? this.gridOf(sheet) : list ??
         listOf(others.filter(({outcome}) => !filter || outcome === filter), []));
       fill(this.foot, ...(sheet ? this.footOf(sheet) : []));
       this.panel.scrollTo(scrollLeft, scrollTop);
@@ -160,12 +185,14 @@ export class Sheets {
     if (this.filter) return [tag(count(this.filter).toLocaleString('en'))];
     if (rows.length > 0 && count('omitted') === rows.length) return [tag('left out')];
     if (!table.recognized) return [tag('not recognized', 'warn')];
+    const isUsual = rows.every(({state, isAlike}) => state !== 'unused' || isAlike);
     return [...(count('error') > 0 ? [tag(counted(count('error'), 'error'), 'bad')] : []),
-      ...(count('unused') > 0 ? [tag(`${count('unused')} not used`, 'warn')] : [])];
+      ...(count('unused') > 0 ? [tag(`${count('unused')} not used`, isUsual ? '' : 'warn')] : [])];
   }
 
   /** @param {Sheet} sheet */
-  gridOf({table: {columns}}) {
+  gridOf({table}) {
+    const {columns} = table;
     const start = this.pageStart();
     const rows = this.listed.slice(start, start + rowsPerPage);
     const length = Math.max(columns.length, ...rows.map(({cells}) => cells.length));
@@ -174,11 +201,11 @@ export class Sheets {
     this.boxes = rows.map((row, at) => this.boxOf(row, start + at));
     this.updateBoxes();
     const headings = [make('label', {}, this.allBox, 'Row'), 'Result', ...isRead.map((_, at) =>
-      (columns[at]?.header ? this.preview.columnMenu(columns[at], at) : `column ${at + 1}`)),
+      (columns[at]?.header ? this.preview.columns.menuOf(table, at) : `column ${at + 1}`)),
     'Details'];
     return make('table', {class: 'sheet-grid'}, make('thead', {},
         make('tr', {}, ...headings.map((one) => make('th', {scope: 'col'}, one)))),
-    bodyOf(rows, this.boxes, isRead));
+    make('tbody', {}, ...rowsOf(this.preview, rows, this.boxes, isRead)));
   }
 
   /** @param {SheetRow} row @param {number} index in `listed` */
@@ -194,10 +221,7 @@ export class Sheets {
     onkeydown: (/** @type {KeyboardEvent} */ event) => {
       if (!rowSteps[event.key]) return;
       event.preventDefault();
-      this.moveCursor(index + rowSteps[event.key]);
-      const box = this.boxes[this.cursor - this.pageStart()];
-      box.focus({preventScroll: true});
-      box.scrollIntoView({block: 'nearest'});
+      this.focusRow(index + rowSteps[event.key], 'nearest');
     }});
 
   /** @param {Sheet} sheet */

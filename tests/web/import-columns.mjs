@@ -1,0 +1,195 @@
+// The menus of an import's columns, and what its preview says before anything is stored.
+import {api, check, flow} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, discard, press, submit, untilEqual,
+  upload} from './steps.mjs';
+
+const shown = (page, text) => dialog(page).getByText(text).waitFor();
+const menu = (page, header) => page.getByRole('combobox', {name: header, exact: true});
+const settled = (page) => page.locator('.import .result:not([aria-busy]) > *').first().waitFor();
+const notesOf = (page, header) =>
+  page.locator('.column', {has: menu(page, header)}).locator('.column-notes > *').allTextContents();
+const hostsIn = (vrf) => api(`allocations?vrf=${vrf}`);
+
+/** Returns the field in each menu, by heading. */
+const fieldsOf = async (page) => Object.fromEntries(await page.locator('.column select')
+    .evaluateAll((all) => all.map((one) => [one.ariaLabel, one.value])));
+
+async function choose(page, header, field) {
+  await menu(page, header).selectOption(field);
+  await settled(page);
+}
+
+async function open(page, name, content) {
+  await upload(page, name, content);
+  await settled(page);
+}
+
+async function inNewVrf(name) {
+  await api('vrfs', {name});
+  await api('networks', {vrf: name, cidr: '10.81.0.0/16'});
+  return {hash: `#/vrf/${name}/networks`, isAlone: true};
+}
+
+async function checkHidden(page, secrets) {
+  const markup = await dialog(page).innerHTML();
+  checkEqual(secrets.filter((secret) => markup.includes(secret)), []);
+}
+
+/** Removes the members that a node of 1.7.0 does not send. */
+const imitateOlderNode = (page) => page.route(/\/import\?/, async (route) => {
+  const newer = ['guessed', 'tentative', 'secret', 'secret_keys', 'suggest_ignore', 'column',
+    'remedy', 'unused_groups', 'repeated', 'new'];
+  const response = await route.fetch();
+  await route.fulfill({response, body: JSON.stringify(await response.json(),
+      (name, value) => (newer.includes(name) ? undefined : value))});
+});
+
+const servers = 'Hostname,LAN IP,iLO IP\nweb,10.81.0.5,10.81.1.5\ndb,10.81.0.6,10.81.1.6\n';
+
+await flow('task: import both address columns of a list of servers', async (page) => {
+  await open(page, 'servers.csv', servers);
+  checkEqual(await notesOf(page, 'LAN IP'), ['Guessed']);
+  await press(page, 'Map "iLO IP" to ip');
+  await shown(page, '4 allocations will be created');
+  checkEqual([await notesOf(page, 'LAN IP'), await notesOf(page, 'iLO IP')], [['Guessed'], []]);
+  await checkAccessible(page, 'dialog');
+  await submit(page, 'Import');
+  checkEqual((await hostsIn('servers')).map(({ip, hostname}) => `${ip} ${hostname}`).sort(),
+      ['10.81.0.5 web', '10.81.0.6 db', '10.81.1.5 ', '10.81.1.6 ']);
+}, await inNewVrf('servers'));
+
+// Each table has columns whose fields depend on the other columns.
+const dependentTables = [servers,
+  'Box,Bits,Burned in,Description,Notes\n10.81.2.5,255.255.255.0,02:00:00:00:00:01,Till,Old\n',
+  'Block,Edge,Site,Building\n10.81.3.0/24,10.81.3.1,Leeds,North\n'];
+
+await flow('a choice in any menu changes no other column', async (page) => {
+  for (const table of dependentTables) {
+    await open(page, 'table.csv', table);
+    const before = await fieldsOf(page);
+    checkEqual(Object.keys(before), table.split('\n')[0].split(','));
+    const fields = new Set([...Object.values(before).filter((one) => !/^metadata\.(?!site)/.test(one)),
+      'ip', 'cidr', 'ignore']);
+    for (const header of Object.keys(before))
+      for (const field of [...fields].filter((one) => one !== before[header])) {
+        await choose(page, header, field);
+        const after = await fieldsOf(page);
+        const leaving = ['ip', 'ignore'].includes(field) ? undefined :
+          Object.keys(before).find((other) => before[other] === field);
+        const expected = {...before, [header]: field, ...leaving && {[leaving]: after[leaving]}};
+        checkEqual([header, field, after], [header, field, expected]);
+        check(after[leaving] !== field, `${leaving} and ${header} are both ${field}`);
+        await choose(page, 'Encoding', 'auto'); // This forgets the choices.
+      }
+    await discard(page);
+  }
+}, await inNewVrf('menus'));
+
+await flow('a field with one value moves to the column that was chosen last', async (page) => {
+  await open(page, 'hosts.csv', 'IP,Alias,Label\n10.81.0.5,first,second\n');
+  await choose(page, 'Alias', 'hostname');
+  await choose(page, 'Label', 'hostname');
+  checkEqual(await notesOf(page, 'Alias'), ['Was hostname']);
+  await submit(page, 'Import');
+  checkEqual((await hostsIn('moved')).map(({hostname}) => hostname), ['second']);
+}, await inNewVrf('moved'));
+
+const switches = 'IP,Hostname,root pw,SNMP Community\n10.81.0.5,sw-1,hunter2,c0mmunity\n';
+
+for (const [vrf, node] of [['secrets', 'this version'], ['older-secrets', '1.7.0']])
+  await flow(`a secret column is stored only by choice, with a node of ${node}`, async (page) => {
+    if (node === '1.7.0') await imitateOlderNode(page);
+    await open(page, 'switches.csv', switches);
+    checkEqual(await notesOf(page, 'root pw'), ['Secret, not stored']);
+    await choose(page, 'SNMP Community', 'metadata.snmp community');
+    checkEqual(await notesOf(page, 'SNMP Community'), ['Stored, and visible to all readers']);
+    await shown(page, 'snmp community: •••');
+    await checkHidden(page, ['hunter2', 'c0mmunity']);
+    await checkAccessible(page, 'dialog');
+    await submit(page, 'Import');
+    checkEqual((await hostsIn(vrf))[0].metadata, {'snmp community': 'c0mmunity'});
+
+    await open(page, 'switches.csv', switches.replace('c0mmunity', 'changed-0ne'));
+    await choose(page, 'SNMP Community', 'metadata.snmp community');
+    for (const mode of ['skip', 'update']) {
+      await choose(page, 'If a record exists', mode);
+      await shown(page, 'snmp community: ••• → •••');
+      await checkHidden(page, ['c0mmunity', 'changed-0ne']);
+    }
+    await choose(page, 'root pw', 'mac');
+    await checkHidden(page, ['hunter2']);
+  }, await inNewVrf(vrf));
+
+await flow('a secret column with the heading metadata.KEY starts as stored', async (page) => {
+  await open(page, 'switches.csv', 'ip,metadata.password\n10.81.0.5,hunter2\n');
+  checkEqual(await notesOf(page, 'metadata.password'), ['Stored, and visible to all readers']);
+  await checkHidden(page, ['hunter2']);
+  await press(page, 'Ignore "metadata.password"');
+  await shown(page, 'Secret, not stored');
+  await submit(page, 'Import');
+  checkEqual((await hostsIn('keyed')).map(({metadata}) => metadata ?? {}), [{}]);
+}, await inNewVrf('keyed'));
+
+await flow('the new sites, tenants and VLANs are named before and afterwards', async (page) => {
+  await open(page, 'plan.csv', ['Subnet,Site,Tenant,VLAN', ...Array.from({length: 12},
+      (_, i) => `10.81.${i}.0/24,Shop ${i + 1},Bakery,${i === 0 ? 50 : ''}`)].join('\n'));
+  const texts = [/12 new sites: (Shop \d+, ){9}Shop \d+ and 2 more\./, /1 new tenant: Bakery\./,
+    /1 new VLAN: VLAN 50 in Shop 1\./];
+  for (const text of texts) await shown(page, text);
+  await submit(page, 'Import');
+  for (const text of texts) await page.locator('.toast').getByText(text).waitFor();
+}, await inNewVrf('shops'));
+
+const mostlyFree = ['IP,Hostname,Status', ...Array.from({length: 250}, (_, i) =>
+  `10.81.0.${i + 1},${i % 50 === 0 ? `pc-${i},Used` : `${i === 180 ? 'nas' : ''},Available`}`)];
+
+await flow('a named host comes first among hundreds of unused rows', async (page) => {
+  await open(page, 'all.csv', mostlyFree.join('\n'));
+  await press(page, '245 rows not used, 1 of them unlike the rest');
+  await untilEqual(() => page.locator('.unused-groups td:nth-child(2)').allTextContents(),
+      ['1 row', '244 similar rows']);
+  await checkAccessible(page, 'dialog');
+  await press(page.getByRole('row', {name: 'nas'}), 'Row 182');
+  await page.getByLabel('Include row 182').and(page.locator(':focus')).waitFor();
+}, await inNewVrf('free'));
+
+await flow('a node of 1.7.0 lists unused rows and keeps a guessed column', async (page) => {
+  await imitateOlderNode(page);
+  await open(page, 'servers.csv', `${servers}#old,10.81.0.7,\n`);
+  await press(page, '1 row not used');
+  await untilEqual(() => page.locator('.row-result').allTextContents(), ['Not used']);
+  await choose(page, 'iLO IP', 'ip');
+  await shown(page, '4 allocations will be created');
+}, await inNewVrf('older'));
+
+await flow('a table shows only its own offers, and every warning is counted', async (page) => {
+  await open(page, 'lab.md', '| IP | Device |\n|---|---|\n| 10.81.0.1 | Till |\n' +
+    '| 10.81.0.2 | Scale |\n\n| Subnet | Purpose | metadata.token |\n|---|---|---|\n' +
+    '| 10.81.8.0/24 | Guests | a |\n| 10.81.9.0/24 | Staff | b |\n');
+  const offers = () => page.getByRole('button', {name: 'as the name'}).allTextContents();
+  checkEqual(await offers(), ['Use "Device" as the name']);
+  await page.getByRole('tab', {name: 'Table 2'}).click();
+  checkEqual(await offers(), ['Use "Purpose" as the name']);
+  await press(page, '1 warning');
+  await page.getByRole('list', {name: 'Warnings'}).getByText('all readers').waitFor();
+}, await inNewVrf('offers'));
+
+await flow('a repeated address is not compared with existing values', async (page) => {
+  await open(page, 'hosts.csv', 'IP,Hostname\n10.81.0.5,one\n10.81.0.5,two\n10.81.0.5,three\n');
+  await shown(page, '2 rows will be skipped as repeated in the file');
+  checkEqual(await dialog(page).getByText('with a different hostname').count(), 2);
+  checkEqual(await dialog(page).getByText(/existing values|belongs to another/).count(), 0);
+}, await inNewVrf('repeats'));
+
+await flow('only real errors are red when subnets are missing', async (page) => {
+  await open(page, 'hosts.csv', 'IP,Hostname\n10.82.0.5,one\n10.82.0.6,two\n');
+  for (const mode of ['skip', 'stop']) {
+    await choose(page, 'If a record exists', mode);
+    await shown(page, 'No subnet exists yet for 2 rows.');
+    checkEqual(await dialog(page).locator('.bad, .error, [data-state=refused]').count(), 0);
+  }
+  await discard(page);
+  await open(page, 'hosts.csv', 'IP,Hostname\n10.82.0.5,one\n10.81.0.0,base\n');
+  checkEqual(await page.locator('.row-result .outcome').allTextContents(),
+      ['Needs subnet', 'Error']);
+}, await inNewVrf('lacking'));
