@@ -38,7 +38,7 @@ async function checkHidden(page, secrets) {
 /** Removes the members that a node of 1.7.0 does not send. */
 const imitateOlderNode = (page) => page.route(/\/import\?/, async (route) => {
   const newer = ['guessed', 'tentative', 'secret', 'secret_keys', 'suggest_ignore', 'column',
-    'remedy', 'unused_groups', 'repeated', 'new'];
+    'remedy', 'masked_detail', 'unused_groups', 'repeated', 'new'];
   const response = await route.fetch();
   await route.fulfill({response, body: JSON.stringify(await response.json(),
       (name, value) => (newer.includes(name) ? undefined : value))});
@@ -68,8 +68,8 @@ await flow('a choice in any menu changes no other column', async (page) => {
     await open(page, 'table.csv', table);
     const before = await fieldsOf(page);
     checkEqual(Object.keys(before), table.split('\n')[0].split(','));
-    const fields = new Set([...Object.values(before).filter((one) => !/^metadata\.(?!site)/.test(one)),
-      'ip', 'cidr', 'ignore']);
+    const fields = new Set(['ip', 'cidr', 'ignore',
+      ...Object.values(before).filter((one) => !/^metadata\.(?!site)/.test(one))]);
     for (const header of Object.keys(before))
       for (const field of [...fields].filter((one) => one !== before[header])) {
         await choose(page, header, field);
@@ -189,7 +189,7 @@ await flow('only real errors are red when subnets are missing', async (page) => 
     checkEqual(await dialog(page).locator('.bad, .error, [data-state=refused]').count(), 0);
   }
   await discard(page);
-  await open(page, 'hosts.csv', 'IP,Hostname\n10.82.0.5,one\n10.81.0.0,base\n');
+  await open(page, 'hosts.csv', 'IP,Hostname\n10.82.0.5,one\n10.81.255.250-10.82.0.3,wide\n');
   checkEqual(await page.locator('.row-result .outcome').allTextContents(),
       ['Needs subnet', 'Error']);
 }, await inNewVrf('lacking'));

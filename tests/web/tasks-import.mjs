@@ -120,10 +120,10 @@ await flow('task: import a sheet of VLANs, names and subnets', async (page) => {
   await pane(page).locator('.page-head').getByText('Warehouse scanners').waitFor();
 }, {hash: '#/vrf/Named'});
 
-for (const i of [1, 2, 3, 4, 5]) await api('networks', {cidr: `10.79.${i}.0/24`});
 await flow('a hosts file has a list, in which equal errors share a row', async (page) => {
-  await upload(page, 'hosts', [1, 2, 3, 4, 5].map((i) => `10.79.${i}.0 pc-${i}\n`).join(''));
-  await page.getByText('4 more such errors, in rows 2–5').waitFor();
+  await upload(page, 'hosts', `10.79.0.1 pc\n${'10.79.0.300 typo\n'.repeat(5)}`);
+  await page.getByLabel('Format').selectOption('hosts');
+  await page.getByText('4 more such errors, in rows 3–6').waitFor();
   checkEqual(await dialog(page).getByRole('checkbox').count(), 0);
   await submit(page, 'Cancel');
 });

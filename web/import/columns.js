@@ -166,9 +166,10 @@ export class Columns {
   #fieldOf = ({heading, field}) => this.#mappings.get(heading)?.field ?? field;
 
   /** Returns the field that a column must have after a choice, or "" if any will do. */
-  #wantedField(/** @type {Column} */ {place, header, heading, field}) {
+  #wantedField(/** @type {Column} */ {place, header, heading, field, guessed}) {
     if (this.#edited.size === 0 || this.#edited.has(heading)) return '';
     if (!this.#leaving.has(place)) return this.#fields.get(place) ?? '';
+    if (guessed) return ownKeyOf(header);
     // The server takes a built-in field from its former column, but not a metadata key.
     if (field !== this.#leaving.get(place) || !field.startsWith('metadata.')) return '';
     return field === ownKeyOf(header) ? 'ignore' : ownKeyOf(header);

@@ -167,7 +167,8 @@ export class Preview {
       const {errors} = error.problem;
       return {...error.problem, failure: !errors ? error.message :
         `The file has ${counted(errors.length, 'error')}. Nothing can be imported.`,
-      rows: errors?.map((/** @type {Row} */ one) => ({...one, outcome: 'error'}))};
+      rows: errors?.map((/** @type {Row} */ one) =>
+        ({reason: error.reason, ...one, outcome: 'error'}))};
     }
   }
 
@@ -197,8 +198,9 @@ export class Preview {
     const {rows: updates = []} = await this.dryRun({on_conflict: 'update', tables: ''});
     const byKey = new Map(updates.map((/** @type {Row} */ row) => [keyOf(row), row]));
     for (const row of skipped) {
-      const {outcome, fields, detail} = byKey.get(keyOf(row)) ?? {};
-      Object.assign(row, {fields, detail, outcome: outcome === 'unchanged' ? outcome : 'conflict'});
+      const {outcome, fields, detail, masked_detail: masked} = byKey.get(keyOf(row)) ?? {};
+      Object.assign(row, {fields, detail: masked ?? detail,
+        outcome: outcome === 'unchanged' ? outcome : 'conflict'});
     }
   }
 
@@ -213,7 +215,7 @@ export class Preview {
     do {
       report = await this.read();
       if (!isCurrent()) return report;
-      markMaskedColumns(report.tables ?? [], isDefined);
+      markMaskedColumns(report, isDefined);
     } while (this.columns.adjust(tablesOf(report)));
     markRepeatedRows(report.rows ?? []);
     markWaitingRows(report);

@@ -15,6 +15,7 @@ const separateErrorsMax = 3; // More errors of one kind share a row.
  * @property {string} [source]
  * @property {string} [object]
  * @property {string} [detail]
+ * @property {string} [masked_detail] the detail without the secrets that it quotes
  * @property {string} [reason]
  * @property {boolean} [repeated] whether an earlier row creates the same record
  * @property {Record<string, unknown[]>} [fields] the old and the new values of an existing record
