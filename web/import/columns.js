@@ -1,6 +1,7 @@
 // The fields of a table's columns, and the menus that change them. The server decides all columns
 // together, so one mapping can change its decision about the others. This module then repeats their
 // former fields in the request.
+import {parseAddress} from '../core/addresses.js';
 import {screenOf} from '../core/api.js';
 import {builtInKeys, definitions} from '../core/custom-fields.js';
 import {icon, make} from '../core/elements.js';
@@ -19,9 +20,12 @@ const namedKeys = ['site', 'tenant', 'role', 'vlan_name', 'vlan_group'].map(
 const builtInFields = ['cidr', 'mask', 'gateway', 'ip', 'end_ip', 'range', 'start', 'end',
   'dhcp_range', 'dhcp_start', 'dhcp_end', 'hostname', 'name', 'mac', 'description', 'comments',
   'owner', 'reason', 'tags', 'status', 'expires_at', 'vrf', 'vlan', ...namedKeys, 'ignore'];
+const sampledRowsMax = 200;
 const fieldsWithManyColumns = ['ip', 'dhcp_range', 'ignore'];
 const fieldsPerFamily = ['cidr', 'mask', 'gateway', 'range', 'start'];
-const ipv6Cell = /:.*:|^\/?(48|56|64)$/;
+
+const isIpv6Cell = (text = '') => /^\/?(48|56|64)$/.test(text) ||
+  (text.includes(':') && Boolean(parseAddress(text.split(/[\s/-]/)[0])));
 
 /** Returns the built-in and the custom fields. */
 export const definedFields = () => [...builtInFields,
@@ -39,7 +43,7 @@ const nameOf = (/** @type {string} */ field) =>
 const columnAt = (table, at) => ({...table.columns[at], table,
   place: JSON.stringify([table.source, table.position, at, table.columns[at].header]),
   heading: headingOf(table.columns[at].header),
-  isIpv6: table.rows.some(({cells}) => ipv6Cell.test(cells[at] ?? ''))});
+  isIpv6: table.rows.slice(0, sampledRowsMax).some(({cells}) => isIpv6Cell(cells[at]))});
 
 /** Returns whether `column` must give up `field` if `other` gets it. */
 const competes = (/** @type {Column} */ column, /** @type {Column} */ other, field = '') =>

@@ -39,7 +39,7 @@ export function filtersOf(report) {
 
 /**
  * Returns a pair such as "12 new sites:" and "Leeds, York and 10 more." for each kind.
- * @param {Report} report
+ * @param {Pick<Report, 'new'>} report
  */
 export const newRecordsOf = ({new: added}) =>
   Object.entries({site: added?.sites, tenant: added?.tenants, VLAN: added?.vlans}).flatMap(
@@ -58,7 +58,7 @@ export function newRecordsLine(report) {
 
 /** Returns the notes on what the preview or the import lacks. @param {Report} report */
 export function limitsLine({row_counts: counts, tables, tables_truncated: isCut, ignored = []}) {
-  const kinds = ignored.filter(({kind}) => !tables?.length || partOfRow.test(kind))
+  const kinds = ignored.filter(({kind = ''}) => !tables?.length || partOfRow.test(kind))
       .map(({kind, count}) => `${kind} (${count})`);
   const text = [counts?.complete === false &&
     'Reading stopped early. Later rows appear when the errors are fixed or left out.',
