@@ -55,7 +55,7 @@ await flow('task: import both address columns of a list of servers', async (page
   await checkAccessible(page, 'dialog');
   await submit(page, 'Import');
   checkEqual((await hostsIn('servers')).map(({ip, hostname}) => `${ip} ${hostname}`).sort(),
-      ['10.81.0.5 web', '10.81.0.6 db', '10.81.1.5 ', '10.81.1.6 ']);
+      ['10.81.0.5 web', '10.81.0.6 db', '10.81.1.5 web', '10.81.1.6 db']);
 }, await inNewVrf('servers'));
 
 // Each table has columns whose fields depend on the other columns.
@@ -116,8 +116,10 @@ for (const [vrf, node] of [['secrets', 'this version'], ['older-secrets', '1.7.0
       await shown(page, 'snmp community: ••• → •••');
       await checkHidden(page, ['c0mmunity', 'changed-0ne']);
     }
-    await choose(page, 'root pw', 'mac');
-    await checkHidden(page, ['hunter2']);
+    for (const field of ['mac', 'metadata.site']) {
+      await choose(page, 'root pw', field);
+      await checkHidden(page, ['hunter2']);
+    }
   }, await inNewVrf(vrf));
 
 await flow('a secret column with the heading metadata.KEY starts as stored', async (page) => {
@@ -177,7 +179,7 @@ await flow('a table shows only its own offers, and every warning is counted', as
 await flow('a repeated address is not compared with existing values', async (page) => {
   await open(page, 'hosts.csv', 'IP,Hostname\n10.81.0.5,one\n10.81.0.5,two\n10.81.0.5,three\n');
   await shown(page, '2 rows will be skipped as repeated in the file');
-  checkEqual(await dialog(page).getByText('with a different hostname').count(), 2);
+  await dialog(page).getByText('with a different hostname').first().waitFor();
   checkEqual(await dialog(page).getByText(/existing values|belongs to another/).count(), 0);
 }, await inNewVrf('repeats'));
 

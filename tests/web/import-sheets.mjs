@@ -38,7 +38,7 @@ await flow('task: leave out a bad row and a sheet of a workbook', async (page) =
   await press(page, 'Leave out the rows with errors');
   await listed(page, ['2 Create', '3 Left out', '4 Not used']);
   await page.getByRole('button', {name: 'rows not used'}).click();
-  await listed(page, ['4 Not used']);
+  await page.getByRole('tabpanel', {name: 'Unused rows'}).getByText('#10.80.0.7 | spare').waitFor();
   await page.getByRole('button', {name: 'rows not used'}).click();
   await tab(page, 'Old, 2019').click();
   await page.getByLabel('Include all listed rows').uncheck();

@@ -1,8 +1,8 @@
 // Everyday tasks with the import and the overview. Each result is checked through the API.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, way} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, openImport, pane, press, submit, untilEqual,
-  upload} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, discard, enter, openImport, pane, press, submit,
+  untilEqual, upload} from './steps.mjs';
 
 const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;
 const markup = '<img src=x onerror=alert(1)>';
@@ -125,7 +125,7 @@ await flow('a hosts file has a list, in which equal errors share a row', async (
   await page.getByLabel('Format').selectOption('hosts');
   await page.getByText('4 more such errors, in rows 3–6').waitFor();
   checkEqual(await dialog(page).getByRole('checkbox').count(), 0);
-  await submit(page, 'Cancel');
+  await discard(page);
 });
 
 await api('vrfs', {name: 'Devices'});

@@ -19,7 +19,7 @@ export function markMaskedColumns({tables = [], rows = [], warnings = []}, isDef
       if (secret || values.length === 0 || values.some((text) => text !== mask)) return;
       column.secret = true;
       if (['', 'ignore'].includes(field)) return;
-      column.secret_keys = [field];
+      column.secret_keys = [field, `metadata.${field}`, `metadata.${header.toLowerCase()}`];
       column.suggest_ignore =
         field.startsWith('metadata.') && !header.startsWith('metadata.') && !isDefined(field);
       const names = [header, field.replace(/^metadata\./, '')];
@@ -32,10 +32,14 @@ export function markMaskedColumns({tables = [], rows = [], warnings = []}, isDef
 }
 
 /** Changes the report in place. @param {Report} report */
-export function maskSecrets({tables = [], columns = [], rows = [], warnings = []}) {
+export function maskSecrets({tables = [], columns = [], rows = [], warnings = [], new: added}) {
   const keys = new Set([...columns, ...tables.flatMap((table) => table.columns)].flatMap(
       (column) => column.secret_keys ?? []));
   for (const one of [...rows, ...warnings]) one.detail &&= one.masked_detail ?? one.detail;
+  if (keys.has('metadata.site')) added?.sites.names.fill(mask);
+  if (keys.has('metadata.tenant')) added?.tenants.names.fill(mask);
+  if (['metadata.site', 'metadata.vlan_group'].some((key) => keys.has(key)))
+    added?.vlans.names.fill(mask);
   for (const {values, fields} of rows)
     for (const key of keys) {
       if (values?.[key]) values[key] = mask;

@@ -45,7 +45,7 @@ const needsNote = (record, above) => (record.outcome === 'error' ?
 export const rowsOf = (preview, rows, boxes, isRead) => rows.flatMap((row, at) => {
   const state = row.isAlike ? 'alike' : row.state;
   const noted = row.records.filter((record) => needsNote(record, rows[at - 1]));
-  // A warning that repeats the one above goes into the last column, unless warnings are the filter.
+  // A warning that repeats the one above is only a symbol, unless warnings are the filter.
   const echoes = row.warnings.filter((one) => preview.filter !== 'warning' &&
     rows[at - 1]?.warnings.some((above) => errorKindOf(above) === errorKindOf(one)));
   const warningOf = (/** @type {import('./sheet-rows.js').Warning} */ one) =>
@@ -58,9 +58,11 @@ export const rowsOf = (preview, rows, boxes, isRead) => rows.flatMap((row, at) =
       (record) => !noted.includes(record) && record.outcome !== 'repeated');
   return [make('tr', {'data-state': state},
       make('th', {scope: 'row'}, make('label', {}, boxes[at], String(row.position))),
-      make('td', {class: 'row-result'}, ...resultOf(row)),
+      make('td', {class: 'row-result'}, echoes.length > 0 && make('span', {class: 'warn echo',
+        role: 'img', title: echoes.map(({detail = ''}) => sentence(detail)).join('\n')},
+      icon('warn')), ...resultOf(row)),
       ...cellsOf(row, isRead),
-      make('td', {class: 'stored'}, ...echoes.map(warningOf),
+      make('td', {class: 'stored'},
           ...others.map((record) => make('div', {class: 'values'}, ...detailsOf(record))))),
   notes.length > 0 && make('tr', {class: 'row-notes', 'data-state': state}, make('td'),
       make('td', {colspan: isRead.length + 2}, ...notes))];

@@ -185,8 +185,10 @@ export class Sheets {
     if (this.filter) return [tag(count(this.filter).toLocaleString('en'))];
     if (rows.length > 0 && count('omitted') === rows.length) return [tag('left out')];
     if (!table.recognized) return [tag('not recognized', 'warn')];
+    const warningCount = rows.reduce((sum, {warnings}) => sum + warnings.length, 0);
     const isUsual = rows.every(({state, isAlike}) => state !== 'unused' || isAlike);
     return [...(count('error') > 0 ? [tag(counted(count('error'), 'error'), 'bad')] : []),
+      ...(warningCount > 0 ? [tag(counted(warningCount, 'warning'), 'warn')] : []),
       ...(count('unused') > 0 ? [tag(`${count('unused')} not used`, isUsual ? '' : 'warn')] : [])];
   }
 

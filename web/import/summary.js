@@ -67,6 +67,9 @@ export function limitsLine({row_counts: counts, tables, tables_truncated: isCut,
   return text !== '' && make('p', {class: 'notice'}, text);
 }
 
+const needsPlace = (/** @type {import('./sheet-rows.js').Warning} */ {source, position, detail}) =>
+  position || (source && !detail?.includes(`"${source}"`));
+
 /**
  * Lists the warnings that are not shown at a row. A guess is marked at its column instead.
  * @param {Preview} preview
@@ -81,7 +84,7 @@ export function warningList(preview, warnings) {
   return listed.length > 0 &&
     make('ul', {class: 'notice warn', tabindex: 0, 'aria-label': 'Warnings'},
         ...listed.map((one) => make('li', {}, icon('warn', 'warn'), make('span', {},
-            one.source || one.position ? make('b', {}, `${placeOf(one)}: `) : null,
+            needsPlace(one) ? make('b', {}, `${placeOf(one)}: `) : null,
             sentence(one.detail ?? ''), ' ', warningRemedy(preview, one), ' ',
             moreCount > 0 && one === listed.at(-1) && make('button', {class: 'link',
               'data-focus': 'warning', onclick: () => preview.setFilter('warning')},
