@@ -180,7 +180,7 @@ await flow('a repeated address is not compared with existing values', async (pag
   await open(page, 'hosts.csv', 'IP,Hostname\n10.81.0.5,one\n10.81.0.5,two\n10.81.0.5,three\n');
   await shown(page, '2 rows will be skipped as repeated in the file');
   await dialog(page).getByText('with a different hostname').first().waitFor();
-  checkEqual(await dialog(page).getByText(/existing values|belongs to another/).count(), 0);
+  checkEqual(await dialog(page).getByText(/values differ|belongs to another/).count(), 0);
 }, await inNewVrf('repeats'));
 
 await flow('only real errors are red when subnets are missing', async (page) => {

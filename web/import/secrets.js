@@ -40,6 +40,11 @@ export function maskSecrets({tables = [], columns = [], rows = [], warnings = []
   if (keys.has('metadata.tenant')) added?.tenants.names.fill(mask);
   if (['metadata.site', 'metadata.vlan_group'].some((key) => keys.has(key)))
     added?.vlans.names.fill(mask);
+  // The warnings in the response's headers have no masked form, and name a value as KEY=VALUE.
+  const keyAndValue = /(?<=metadata )([^=]+)=.*(?= cannot be used)/s;
+  for (const one of warnings)
+    one.detail = one.detail?.replace(keyAndValue,
+        (text, key) => (keys.has(`metadata.${key}`) ? `${key}=${mask}` : text));
   for (const {values, fields} of rows)
     for (const key of keys) {
       if (values?.[key]) values[key] = mask;
