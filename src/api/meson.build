@@ -155,6 +155,7 @@ api_sources = files(
   'discovery/finding_sieve.cpp',
   'import/moved_ranges.cpp',
   'import/account_json.cpp',
+  'catalog/placement.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

@@ -21,23 +21,6 @@ constexpr std::size_t similar_label_visits_max = 1000;
 constexpr std::array kinds_in_metadata = {ipam::LabelKind::site, ipam::LabelKind::tenant,
                                           ipam::LabelKind::role, ipam::LabelKind::vlan_group};
 
-std::optional<ipam::Label> find_similar_label(const ipam::LabelTable& labels, ipam::LabelKind kind,
-                                              const std::string& name) {
-  const std::string folded = base::fold_case(name);
-  const auto is_similar = [&](const ipam::Label& other) {
-    return other.name != name && base::fold_case(other.name) == folded;
-  };
-  std::optional<ipam::Label> found = labels.find_slug(kind, ipam::slug_of(name));
-  if (found && is_similar(*found)) return found;
-  found.reset();
-  std::size_t visits = 0;
-  labels.visit(kind, ipam::LabelId(1), [&](const ipam::Label& other) {
-    if (is_similar(other)) found = other;
-    return !found && ++visits < similar_label_visits_max;
-  });
-  return found;
-}
-
 // Adds the warnings for the records in the outcome of one write.
 struct SimilarLabelCheck {
   const ipam::LabelTable& labels;
@@ -88,6 +71,25 @@ Task<http::Response> run_and_check_labels(Steps& steps, Write& write,
 }
 
 }  // namespace
+
+std::optional<ipam::Label> find_similar_label(const ipam::LabelTable& labels, ipam::LabelKind kind,
+                                              const std::string& name,
+                                              const LabelTest& is_visible) {
+  const std::string folded = base::fold_case(name);
+  const auto is_similar = [&](const ipam::Label& other) {
+    return other.name != name && base::fold_case(other.name) == folded &&
+           (!is_visible || is_visible(other));
+  };
+  std::optional<ipam::Label> found = labels.find_slug(kind, ipam::slug_of(name));
+  if (found && is_similar(*found)) return found;
+  found.reset();
+  std::size_t visits = 0;
+  labels.visit(kind, ipam::LabelId(1), [&](const ipam::Label& other) {
+    if (is_similar(other)) found = other;
+    return !found && ++visits < similar_label_visits_max;
+  });
+  return found;
+}
 
 Write warning_of_similar_label(Write write) {
   if (!write.run) write.run = propose_and_render;

@@ -42,6 +42,7 @@ constexpr auto irregular_names = std::to_array<std::pair<std::string_view, std::
     {"GET /export", "exportFile"},
     {"GET /networks/{id}/free", "listFreeBlocks"},
     {"GET /openapi.json", "getOpenApi"},
+    {"GET /placement", "getPlacement"},
     {"GET /search", "search"},
     {"GET /stats/fullest", "listFullestNetworks"},
     {"GET /watch", "watchChanges"},

@@ -23,7 +23,7 @@ ListRoutes address_routes, allocation_change_routes, allocation_creation_routes,
     search_routes, service_routes, subnet_routes, system_routes, token_routes, transaction_routes,
     undo_routes, vlan_group_routes, vlan_routes, vrf_routes, watch_routes;
 ListRoutes address_list_routes, label_merge_routes, sample_plan_routes, table_workbook_routes,
-    totals_routes, custom_field_routes;
+    totals_routes, custom_field_routes, placement_routes;
 
 namespace {
 
@@ -61,6 +61,7 @@ Routes all_native_routes() {
                                  network_stats_routes,
                                  vlan_routes,
                                  vlan_group_routes,
+                                 placement_routes,
                                  label_routes,
                                  label_merge_routes,
                                  fullest_routes,

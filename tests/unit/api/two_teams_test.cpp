@@ -160,6 +160,8 @@ class Teams {
             for (const std::string filter : {"site=London", "tag=t&vlan=7", "metadata.team=red"})
               queries.insert(queries.end(), {filter, filter + "&limit=1",
                                              filter + "&network_id=" + any("net-", 12)});
+          if (parameter == "parent_id")
+            queries.insert(queries.end(), {"vlan=7", "vlan=7&site=London", "site=london"});
           if (parameter == "type")
             queries.insert(queries.end(), {"type=allocation", "type=reservation", "type=vlan"});
           if (parameter == "since") queries.push_back("since=0");
@@ -341,6 +343,20 @@ class Teams {
     };
     if (request.path.ends_with("/openapi.json")) {  // The ids in this document are only examples.
       CHECK(here.body == there.body);
+      return;
+    }
+    if (request.path.ends_with("/placement") && there.status == 200) {
+      // As in read_records(), both teams share the ids of VLANs and labels.
+      const auto text_of = [](const http::Response& response) {
+        std::string text = response.body;
+        for (const std::string_view start : {"vlan-", "label-", "revision\":", "created_in\":"})
+          for (std::size_t at = text.find(start); at != text.npos; at = text.find(start, at)) {
+            at += start.size();
+            text.erase(at, text.find_first_not_of("0123456789", at) - at);
+          }
+        return text;
+      };
+      CHECK(text_of(here) == text_of(there));
       return;
     }
     CHECK(with_ids(body_of(here), to_alone) == with_ids(body_of(there), known));

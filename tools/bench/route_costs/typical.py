@@ -168,6 +168,8 @@ GET /vlans?group=$site&vid=3
 GET /vlans?name=vlan-3-$site
 GET /vlans/$vlan
 GET /vlans/$backbone_vlan
+GET /placement?site=$site&tenant=tenant-$site
+GET /placement?site=$site&vlan=3
 admin: GET /vlan-groups
 admin: GET /vlan-groups?group=$site
 GET /custom-fields?key=$defined_key

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/catalog/inherited_labels.hpp"
 #include "ipam/rules/catalog/vid_ranges.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
@@ -70,11 +71,7 @@ std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id
   const AddressPlan& plan = decision.plan;
   const Vlan* const vlan = plan.catalog().vlan(id);
   if (vlan == nullptr) return record_not_found(id);
-  // Copy the VLAN's site to the network, unless the network already has a site.
-  if (const std::string* const site = find_value(vlan->metadata, site_key))
-    metadata.emplace(site_key, *site);
-  else if (is_grouped_by_site(plan, *vlan))
-    metadata.emplace(site_key, vlan->group);
+  inherit_site(*vlan, is_grouped_by_site(plan, *vlan), metadata);
   join_vlan(decision, vrf, *vlan, metadata);
   return patch_metadata(metadata, {});
 }

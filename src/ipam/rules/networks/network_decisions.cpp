@@ -11,6 +11,7 @@
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/addresses/reuse.hpp"
 #include "ipam/rules/addresses/selection.hpp"
+#include "ipam/rules/catalog/inherited_labels.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/holdings.hpp"
@@ -439,13 +440,7 @@ base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Ne
                                               const CarveNetworks& command) {
   Metadata metadata = command.metadata;
   if (!decision.rules.subnets_inherit_site_and_tenant) return metadata;
-  for (const std::string_view key : {site_key, tenant_key}) {
-    if (const std::string* const value = find_value(metadata_of(parent), key))
-      metadata.emplace(key, *value);
-    // An empty value asks not to copy the parent's.
-    const auto given = metadata.find(std::string(key));
-    if (given != metadata.end() && given->second.empty()) metadata.erase(given);
-  }
+  inherit_site_and_tenant(metadata_of(parent), metadata);
   if (auto error = link_to_vlan(decision, parent.vrf, command.vlan, metadata))
     return base::fail(*std::move(error));
   if (auto error = patch_metadata(metadata, {})) return base::fail(*std::move(error));
