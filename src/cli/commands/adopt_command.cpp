@@ -13,6 +13,7 @@
 #include "cli/commands/observation_commands.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/placement.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
@@ -176,6 +177,7 @@ CommandResult adopt_one(Context& context) {
   TRY(const auto leases, read_pool_leases(context, network_id));
   const auto created = post_allocations(context, "/allocations", body);
   if (created) warn_of_pool_lease(context, leases, body);
+  if (created) name_new_records(context, *created);
   if (!created && created.error().can_force)
     return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
                                          created.error().message, printable(network_id), ip)));
@@ -228,6 +230,7 @@ CommandResult adopt_batch(Context& context, Adoptions operations, const PoolLeas
                                       context.arguments.has("dry-run")));
   for (const boost::json::value& one : accepted)
     warn_of_pool_lease(context, leases, one.as_object());
+  name_new_records(context, body);
   TRY(const auto results, context.client.list(body));
   adopted.insert(adopted.end(), results.begin(), results.end());
   return base::Ok{};

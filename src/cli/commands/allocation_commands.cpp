@@ -12,6 +12,7 @@
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/place_options.hpp"
+#include "cli/support/placement.hpp"
 #include "cli/support/supplies.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
@@ -186,6 +187,7 @@ CommandResult allocate(Context& context) {
   if (!body) return base::fail(body.error());
   auto answer = post_allocations(context, "/allocations", with_dry_run(context.arguments, *body));
   if (!answer) return base::fail(with_reservation_advice(context, answer.error()));
+  name_new_records(context, *answer);
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
     return base::Ok{};

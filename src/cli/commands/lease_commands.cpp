@@ -11,6 +11,7 @@
 #include "cli/support/dry_run.hpp"
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/placement.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
 
@@ -205,6 +206,7 @@ CommandResult edit(Context& context) {
   if (changes_tags(arguments)) return change_tags(context, "allocation.update", *id, body);
   auto answer = context.client.patch("/allocations/" + *id, with_dry_run(arguments, body));
   if (!answer) return base::fail(answer.error());
+  name_new_records(context, *answer);
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, "Allocation changed successfully") << '\n';
   return print_allocation(context, *answer);

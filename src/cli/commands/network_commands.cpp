@@ -10,6 +10,7 @@
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/place_options.hpp"
+#include "cli/support/placement.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
@@ -157,37 +158,6 @@ CommandResult put_named_vlan(Context& context, boost::json::object& body) {
   return base::Ok{};
 }
 
-// Warns if a VID gave the network an unnamed VLAN although the user may have meant an existing one.
-// Sites commonly reuse VIDs, so the VLAN of another site is no reason to warn.
-void warn_about_other_vlan(Context& context, const boost::json::value& network) {
-  const boost::json::value& metadata = client::member(network, "metadata");
-  const std::string vid(client::string_of(client::member(metadata, "vlan")));
-  const std::string site(client::string_of(client::member(metadata, "site")));
-  if (vid.empty() || context.arguments.get("vlan") != vid ||
-      !client::member(metadata, "vlan_group").is_null())
-    return;
-  const auto response = context.client.get("/vlans", {{"vid", vid}});
-  const auto vlans = context.client.list(response ? *response : "[]");
-  if (!vlans) return;
-  std::string other;
-  for (const boost::json::value& value : *vlans) {
-    const boost::json::object& vlan = value.as_object();
-    if (text_of(vlan, "implicit") == "true") continue;
-    if (text_of(vlan, "group") == site) return;
-    const std::string its_site = metadata_field("site")(vlan);
-    if (site.empty() || its_site.empty() || its_site == site) other = text_of(vlan, "id");
-  }
-  if (other.empty()) return;
-  const boost::json::object& own = network.as_object();
-  context.client.warn(fmt::format(
-      "--vlan {0} means an unnamed VLAN {1}, not the VLAN {0} that exists as {2}. To use that one, "
-      "run `ipam network edit {3} --vlan {2}`",
-      vid, site.empty() ? "without a site" : "of the site " + site, other,
-      context.arguments.has("dry-run")
-          ? text_of(own, "cidr") + shell_option("from-vrf", text_of(own, "vrf"))
-          : text_of(own, "id")));
-}
-
 // A VID is unique in the network's own site. Users expect the site of an enclosing network to
 // count.
 void warn_about_inherited_site(Context& context, const std::string& response) {
@@ -225,7 +195,7 @@ CommandResult network_add(Context& context) {
   auto answer = context.client.post("/networks", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
   warn_about_inherited_site(context, *answer);
-  warn_about_other_vlan(context, client::parse_or_null(*answer));
+  report_placement(context, body, *answer);
   return print_network(context, *answer, "Network added successfully");
 }
 
@@ -276,10 +246,11 @@ CommandResult network_edit(Context& context) {
   if (!id) return base::fail(id.error());
   warn_of_missing_keys(context, "/networks/" + *id);
   if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
+  const boost::json::value former_vlan = vlan_at_risk(context, *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
   warn_about_inherited_site(context, *answer);
-  warn_about_other_vlan(context, client::parse_or_null(*answer));
+  report_placement(context, body, *answer, former_vlan);
   return print_network(context, *answer, "Network updated successfully");
 }
 
@@ -343,7 +314,7 @@ CommandResult network_carve(Context& context) {
   if (!answer) return base::fail(answer.error());
   const char* message = "Networks added successfully";
   if (const auto subnets = context.client.list(*answer); subnets && !subnets->empty()) {
-    warn_about_other_vlan(context, subnets->front());
+    report_placement(context, body, *answer);
     if (client::member(subnets->front(), "reused").is_bool()) message = "Existing networks reused";
   }
   if (context.format == OutputFormat::table)

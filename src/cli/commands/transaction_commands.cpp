@@ -7,6 +7,7 @@
 
 #include "base/unicode.hpp"
 #include "cli/commands.hpp"
+#include "cli/support/placement.hpp"
 
 namespace cli {
 
@@ -63,6 +64,7 @@ CommandResult apply_transaction(Context& context) {
   const bool dry_run = flag && flag->is_bool() && flag->as_bool();
   auto answer = context.client.post("/transactions", *body);
   if (!answer) return base::fail(answer.error());
+  name_new_records(context, *answer);
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
     return base::Ok{};

@@ -11,6 +11,7 @@
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/place_options.hpp"
+#include "cli/support/placement.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
@@ -142,6 +143,7 @@ CommandResult add_vlan_ranges(Context& context, const boost::json::object& field
   body["operations"] = std::move(operations);
   TRY(const auto answer,
       context.client.post("/transactions", with_dry_run(context.arguments, body)));
+  name_new_records(context, answer);
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, "VLANs added successfully") << '\n';
   return print_returned_list(context, answer, {vlan_columns()});

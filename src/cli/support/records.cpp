@@ -5,6 +5,7 @@
 #include "cli/lists/id_names.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/placement.hpp"
 
 namespace cli {
 namespace {
@@ -58,8 +59,9 @@ CommandResult add_record(Context& context, const RecordLayout& layout, const Rec
                          boost::json::object body) {
   if (!collection) return base::fail(collection.error());
   body = with_dry_run(context.arguments, std::move(body));
-  return print_record(context, context.client.post(*collection, body), layout,
-                      success_message(layout, "added"));
+  TRY(const auto response, context.client.post(*collection, body));
+  name_new_records(context, response);
+  return print_record(context, response, layout, success_message(layout, "added"));
 }
 
 CommandResult show_record(Context& context, const RecordLayout& layout, const RecordPath& path) {
@@ -74,8 +76,9 @@ CommandResult edit_record(Context& context, const RecordLayout& layout, const Re
   if (!path) return base::fail(path.error());
   body = with_dry_run(context.arguments, std::move(body));
   warn_of_missing_keys(context, *path);
-  return print_record(context, context.client.patch(*path, body), layout,
-                      success_message(layout, "updated"));
+  TRY(const auto response, context.client.patch(*path, body));
+  name_new_records(context, response);
+  return print_record(context, response, layout, success_message(layout, "updated"));
 }
 
 CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path) {

@@ -10,6 +10,7 @@
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/placement.hpp"
 
 namespace cli {
 namespace {
@@ -98,9 +99,18 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
   return base::Ok{};
 }
 
-CommandResult send_bulk(Context& context, const BulkWords& words,
-                        const boost::json::object& body) {
+// `preview` is the response to a dry run of the change, if there was one.
+CommandResult send_bulk(Context& context, const BulkWords& words, const boost::json::object& body,
+                        std::string preview = {}) {
+  const bool is_dry_run = body.contains("dry_run");
+  if (!is_dry_run && preview.empty() && needs_bulk_preview(context, body)) {
+    boost::json::object trial = body;
+    trial["dry_run"] = true;
+    TRY(preview, context.client.post("/bulk", trial));
+  }
   TRY(auto answer, context.client.post("/bulk", body));
+  if (client::whole_number_of(client::member(client::parse_or_null(answer), "count")) != 0U)
+    name_new_bulk_records(context, body, is_dry_run ? answer : preview);
   return print_bulk_report(context, words, answer);
 }
 
@@ -121,6 +131,7 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
         fmt::format("cannot ask for confirmation without a terminal; pass --yes to {} {}",
                     words.verb, words.objects(count))));
   context.io.err << bulk_objects_table(context, words, report, confirmed_objects_shown_max);
+  name_new_bulk_records(context, body, answer);
   for (const std::string& warning : context.client.warnings(false))
     print_message(context, "Warning: " + warning);
   context.io.err << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
@@ -132,7 +143,7 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
     return base::fail(failed("nothing was changed"));
   body.erase("dry_run");
   body["expected_count"] = report["count"];
-  return send_bulk(context, words, body);
+  return send_bulk(context, words, body, std::move(answer));
 }
 
 }  // namespace

@@ -1,0 +1,226 @@
+#include "cli/support/placement.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+#include <vector>
+
+#include "client/json.hpp"
+#include "ipam/model/catalog/vlan.hpp"
+
+namespace cli {
+namespace {
+
+using client::member;
+
+constexpr std::size_t new_records_named_max = 10;
+
+std::string string_at(const boost::json::value& object, std::string_view key) {
+  return object.is_object() ? text_of(object.get_object(), key) : "";
+}
+
+boost::json::value look_up_placement(Context& context, const Query& query) {
+  const auto response = context.client.get("/placement", query);
+  return response ? client::parse_or_null(*response) : boost::json::value();
+}
+
+// Returns the parameters that describe this metadata. Only a network can be in a VLAN.
+Query placement_query(const boost::json::value& metadata, bool is_network) {
+  Query query;
+  const auto add = [&](const char* key) {
+    if (member(metadata, key).is_string())
+      query.emplace_back(key, client::string_of(member(metadata, key)));
+  };
+  add("site");
+  add("tenant");
+  if (is_network && ipam::parse_vid(client::view_of(member(metadata, "vlan")))) {
+    add("vlan");
+    add("vlan_group");
+  }
+  return query;
+}
+
+// Returns a string such as "VLAN 50 in Leeds (guest)".
+std::string vlan_in_words(const boost::json::value& vlan, const std::string& name) {
+  const std::string group = string_at(vlan, "group");
+  return fmt::format("VLAN {} {}{}", string_at(vlan, "vid"),
+                     group.empty() ? "without a group" : "in " + group,
+                     name.empty() ? "" : " (" + name + ")");
+}
+
+// Collects the new records of one write. It asks after the write, so that a record counts only if
+// this write has created it. A dry run has no revision, and its records are still missing.
+class NewRecords {
+ public:
+  explicit NewRecords(Context& context) : context_(context) {}
+
+  void look_up(const Query& query) {
+    if (query.empty() || has_failed_ || !asked_.insert(query).second) return;
+    const boost::json::value placement = look_up_placement(context_, query);
+    has_failed_ = placement.is_null();
+    take(placement);
+  }
+
+  void take(const boost::json::value& placement) {
+    for (const std::string kind : {"site", "tenant"})
+      add_if_new(member(placement, kind),
+                 fmt::format("the {} {}", kind, string_at(member(placement, kind), "name")));
+    add_if_new(member(placement, "vlan"), vlan_in_words(member(placement, "vlan"), ""));
+  }
+
+  void print() const {
+    if (titles_.empty() || !context_.io.is_err_terminal) return;
+    std::vector<std::string> words = titles_;
+    if (words.size() > new_records_named_max) {
+      words.resize(new_records_named_max);
+      words.push_back(fmt::format("{} more", titles_.size() - new_records_named_max));
+    }
+    std::string last = std::move(words.back());
+    words.pop_back();
+    context_.io.err << printable(fmt::format(
+                           "Note: this {} {}{}{}.", is_preview() ? "would create" : "also created",
+                           fmt::join(words, ", "), words.empty() ? "" : " and ", last))
+                    << '\n';
+  }
+
+ private:
+  bool is_preview() const { return context_.client.written_revisions().empty(); }
+
+  void add_if_new(const boost::json::value& match, std::string title) {
+    const bool is_new =
+        is_preview() ? string_at(match, "result") == "creates"
+                     : string_at(match, "created_in") == context_.client.written_revisions().back();
+    if (is_new && std::ranges::count(titles_, title) == 0) titles_.push_back(std::move(title));
+  }
+
+  Context& context_;
+  std::set<Query> asked_;
+  std::vector<std::string> titles_;
+  bool has_failed_ = false;
+};
+
+// A transaction has a list of results, some of which are lists too.
+void look_up_objects(NewRecords& records, const boost::json::value& result) {
+  for (const boost::json::value& one : client::elements_of(result)) look_up_objects(records, one);
+  const auto has = [&result](const char* key) { return !member(result, key).is_null(); };
+  // The metadata of a label or a VRF creates no record.
+  if (has("cidr") || has("network_id") || has("vid"))
+    records.look_up(placement_query(member(result, "metadata"), has("cidr")));
+}
+
+bool sets_metadata_key(const boost::json::object& body, const char* key) {
+  const boost::json::value& metadata = member(body, "metadata");
+  if (metadata.is_object()) return metadata.get_object().contains(key);
+  return body.contains("metadata");  // A null removes all keys.
+}
+
+bool may_change_vlan(const boost::json::object& body) {
+  return body.contains("vlan") || sets_metadata_key(body, "vlan") ||
+         sets_metadata_key(body, "site") || sets_metadata_key(body, "vlan_group");
+}
+
+// Returns the command that puts the network in the VLAN. The network of a dry run may have no id.
+std::string joining_command(const Context& context, const boost::json::value& network,
+                            const boost::json::value& vlan) {
+  return fmt::format(
+      "`ipam network edit {} --vlan {}`",
+      context.arguments.has("dry-run")
+          ? string_at(network, "cidr") + shell_option("from-vrf", string_at(network, "vrf"))
+          : string_at(network, "id"),
+      string_at(vlan, "id"));
+}
+
+// Returns true if the network has left `former`.
+bool warn_of_left_vlan(Context& context, const boost::json::value& network,
+                       const boost::json::value& former, const boost::json::value& vlan) {
+  const auto is_same = [&](const char* key) { return member(former, key) == member(vlan, key); };
+  if (former.is_null() || (is_same("vid") && is_same("group"))) return false;
+  std::string text = fmt::format(
+      "{} leaves {} {}.", string_at(network, "cidr"),
+      vlan_in_words(former, string_at(former, "name")),
+      vlan.is_null() ? "and has no VLAN afterwards"
+                     : "for " + vlan_in_words(vlan, string_at(member(vlan, "existing"), "name")));
+  // An implicit VLAN ends with its last network.
+  if (string_at(former, "implicit") == "false")
+    text += context.arguments.has("dry-run")
+                ? " To keep that VLAN, add --vlan " + string_at(former, "id")
+                : " To put it back, run " + joining_command(context, network, former);
+  context.client.warn(std::move(text));
+  return true;
+}
+
+// Sites commonly reuse VIDs, so the VLAN of another site is no reason to warn.
+void warn_of_missed_vlan(Context& context, const boost::json::value& network,
+                         const boost::json::value& vlan) {
+  const boost::json::value& metadata = member(network, "metadata");
+  if (!member(metadata, "vlan_group").is_null() ||
+      string_at(member(vlan, "existing"), "implicit") == "false")
+    return;
+  const std::string site = string_at(metadata, "site");
+  for (const boost::json::value& other : client::elements_of(member(vlan, "elsewhere"))) {
+    const std::string its_site = string_at(member(other, "metadata"), "site");
+    if (string_at(other, "implicit") == "true") continue;
+    if (!site.empty() && !its_site.empty() && its_site != site) continue;
+    return context.client.warn(fmt::format(
+        "{} is in an unnamed {}, not in the existing {}. To use that one, run {}",
+        string_at(network, "cidr"), vlan_in_words(vlan, ""),
+        vlan_in_words(other, string_at(other, "name")), joining_command(context, network, other)));
+  }
+}
+
+}  // namespace
+
+void name_new_records(Context& context, const std::string& response) {
+  if (!context.io.is_err_terminal) return;
+  NewRecords records(context);
+  look_up_objects(records, client::parse_or_null(response));
+  records.print();
+}
+
+boost::json::value vlan_at_risk(Context& context, const std::string& id,
+                                const boost::json::object& body) {
+  if (body.contains("vlan") || !may_change_vlan(body)) return {};
+  return member(member(look_up_placement(context, {{"network_id", id}}), "vlan"), "existing");
+}
+
+void report_placement(Context& context, const boost::json::object& body,
+                      const std::string& response, const boost::json::value& former_vlan) {
+  const boost::json::value written = client::parse_or_null(response);
+  // All subnets of one request have the same metadata.
+  const boost::json::array& subnets = client::elements_of(written);
+  const boost::json::value& network = subnets.empty() ? written : subnets.front();
+  const boost::json::value& metadata = member(network, "metadata");
+  const bool may_warn =
+      !former_vlan.is_null() || (may_change_vlan(body) && member(metadata, "vlan").is_string());
+  if (!may_warn) return name_new_records(context, response);
+  const boost::json::value placement = look_up_placement(context, placement_query(metadata, true));
+  if (placement.is_null()) return;
+  NewRecords records(context);
+  records.take(placement);
+  records.print();
+  const boost::json::value& vlan = member(placement, "vlan");
+  // A string is the id of a VLAN, which leaves no doubt.
+  if (!warn_of_left_vlan(context, network, former_vlan, vlan) && !member(body, "vlan").is_string())
+    warn_of_missed_vlan(context, network, vlan);
+}
+
+bool needs_bulk_preview(const Context& context, const boost::json::object& body) {
+  const boost::json::value& fields = member(body, "set");
+  return context.io.is_err_terminal && text_of(body, "op") == "network.update" &&
+         fields.is_object() && may_change_vlan(fields.get_object());
+}
+
+void name_new_bulk_records(Context& context, const boost::json::object& body,
+                           const std::string& preview) {
+  if (!context.io.is_err_terminal) return;
+  NewRecords records(context);
+  records.look_up(placement_query(member(member(body, "set"), "metadata"), false));
+  const boost::json::value report = client::parse_or_null(preview);
+  for (const boost::json::value& vlan : client::elements_of(member(report, "new_vlans")))
+    records.look_up({{"vlan", string_at(vlan, "vid")}, {"vlan_group", string_at(vlan, "group")}});
+  records.print();
+}
+
+}  // namespace cli
