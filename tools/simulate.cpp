@@ -177,6 +177,9 @@ std::string replay_command(const Arguments& arguments, std::uint64_t seed) {
   return command;
 }
 
+// A trace can have tens of thousands of lines, so the suggested commands write it to a file.
+constexpr const char* trace_to_file = "--trace >build/trace.txt";
+
 void report(const Arguments& arguments, const SimulationOptions& options, const Failure& failure) {
   std::string text = fmt::format(
       "\nVIOLATION of {} by seed {} at {}.{:06} s: {}\n{}", failure.invariant, options.seed,
@@ -191,14 +194,14 @@ void report(const Arguments& arguments, const SimulationOptions& options, const 
     std::string list;
     for (const std::size_t fault : faults)
       list += fmt::format("{}{}", list.empty() ? "" : ",", fault);
-    text += fmt::format("these faults are enough to cause it:\n{}",
-                        arguments.nodes
-                            ? describe_node_faults(options.seed, options.duration, faults)
-                            : describe_faults(options.seed, options.duration, faults));
-    text += fmt::format("replay with only these: {} --faults {} --trace\n",
-                        replay_command(arguments, options.seed), list);
+    if (!faults.empty())
+      text += fmt::format(
+          "these faults are enough to cause it:\n{}replay with only these: {} --faults {} {}\n",
+          arguments.nodes ? describe_node_faults(options.seed, options.duration, faults)
+                          : describe_faults(options.seed, options.duration, faults),
+          replay_command(arguments, options.seed), list, trace_to_file);
   }
-  text += fmt::format("replay: {} --trace\n", replay_command(arguments, options.seed));
+  text += fmt::format("replay: {} {}\n", replay_command(arguments, options.seed), trace_to_file);
   fmt::print(stderr, "{}", text);
 }
 
@@ -305,8 +308,8 @@ void finish(Worker& worker, const Arguments& arguments, Totals& totals) {
     ++totals.seeds;
     totals.failed_seeds.push_back(worker.seed);
     fmt::print(stderr,
-               "\nVIOLATION of assertion by seed {}: the process ended\nreplay: {} --trace\n",
-               worker.seed, replay_command(arguments, worker.seed));
+               "\nVIOLATION of assertion by seed {}: the process ended\nreplay: {} {}\n",
+               worker.seed, replay_command(arguments, worker.seed), trace_to_file);
     worker.seed = 0;
   }
   worker.input.clear();
@@ -394,9 +397,9 @@ int run_scripts(const Arguments& arguments) {
       const auto failure = run_script(script, options_of(arguments, seed)).failure;
       if (!failure) continue;
       ++violations;
-      fmt::print(stderr, "\nVIOLATION of {}: {}\n{}replay: {} --script {} --trace\n",
+      fmt::print(stderr, "\nVIOLATION of {}: {}\n{}replay: {} --script {} {}\n",
                  failure->invariant, failure->text, failure->trace_tail,
-                 replay_command(arguments, seed), script.name);
+                 replay_command(arguments, seed), script.name, trace_to_file);
     }
   }
   fmt::print("scripts={} violations={}\n", arguments.scripts.size(), violations);

@@ -167,6 +167,7 @@ CI = [
     Check('clang-tidy', f'{HUGE_PAGES} python3 tests/style/lint.py --c++', (SET_UP,),
           in_background=True),
     search('ci', BUILD),
+    Check('simulator commands', 'python3 tests/simulation/test_commands.py', (BUILD,)),
     simulator('simulate scripts', 'simulate --script all'),
     simulator('mutants core', f'mutants --known {KILLING_SEEDS} --seeds 500'),
     simulator('mutants nodes', f'mutants --known {KILLING_SEEDS} --level node --seeds 300'),
