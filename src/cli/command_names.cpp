@@ -36,7 +36,8 @@ constexpr Synonyms suggested_nouns[] = {{"subnet,prefix,net", "network"},
                                         {"ip,host,addr", "address"},
                                         {"range,pool", "reservation"},
                                         {"node,member", "cluster"},
-                                        {"user,permission", "grant"}};
+                                        {"user,account", "token"},
+                                        {"permission", "grant"}};
 
 constexpr Synonyms suggested_commands[] = {
     {"lease add,lease create,lease new", "allocate --ttl"},

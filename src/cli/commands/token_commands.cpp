@@ -182,9 +182,25 @@ CommandResult check_token_revoke(const Arguments& arguments) {
   return base::Ok{};
 }
 
+// A team without an identity provider names ordinary tokens after its people.
+CommandError with_ordinary_token(Context& context, const std::string& user, CommandError error) {
+  if (error.reason != "TOKEN_NOT_FOUND") return error;
+  const auto response = context.client.get("/tokens");
+  if (!response) return error;
+  const auto tokens = context.client.list(*response);
+  if (!tokens) return error;
+  for (const boost::json::value& token : *tokens)
+    if (text_of(token.as_object(), "name") == user)
+      error.message = fmt::format(
+          "nothing was revoked, because {} is the name of an ordinary token, and --user applies "
+          "only to sessions and personal tokens. To revoke it, run `ipam token revoke {}`",
+          user, text_of(token.as_object(), "id"));
+  return error;
+}
+
 CommandResult revoke_tokens_of(Context& context, const std::string& user) {
   auto answer = context.client.remove("/people/tokens", {{"user", user}});
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return base::fail(with_ordinary_token(context, user, answer.error()));
   if (context.format == OutputFormat::table)
     context.io.out << "All sessions and personal tokens of this person were revoked\n";
   return base::Ok{};

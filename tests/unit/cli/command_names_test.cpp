@@ -76,7 +76,8 @@ TEST_CASE("plurals, typing errors and swapped words are suggested and never run"
       {"network tree", "tree"},              {"vrf rename", "vrf edit"},
       {"reserve", "reservation add"},        {"cluster create", "cluster init"},
       {"cluster add", "cluster add-node"},   {"nodes", "cluster status"},
-      {"cluster rm", "cluster remove-node"}, {"find web", "search"}};
+      {"cluster rm", "cluster remove-node"}, {"find web", "search"},
+      {"user add bob", "token create"},      {"permission add", "grant add"}};
   for (const auto& guess : guesses) {
     World world;
     CHECK(world.run(typed_words(guess.first)) == 2);
