@@ -156,6 +156,7 @@ api_sources = files(
   'import/moved_ranges.cpp',
   'import/account_json.cpp',
   'catalog/placement.cpp',
+  'import/host_sites.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

@@ -6,6 +6,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/steps/write.hpp"
 #include "api/import/field_columns.hpp"
+#include "api/import/host_sites.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/import/missing_subnets.hpp"
 #include "api/import/moved_ranges.hpp"
@@ -75,6 +76,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
     return problem_with_file(file.plan.refused.front().problem, errors, file);
   }
   apply_stated_statuses(file.plan, state, caller);
+  drop_derived_sites(file.plan, state, caller, on_conflict);
   add_missing_vrfs(file.plan, state, caller);
   if (file.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,

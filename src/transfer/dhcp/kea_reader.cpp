@@ -238,7 +238,7 @@ class KeaConfiguration {
     level.rank = RouterRank::of_subnet;
     level.subnet = exact ? *exact : loose->network;
     take_settings(node, level);
-    ipam::Metadata metadata = metadata_of_fields(std::move(notes.fields), true, findings_);
+    ipam::Metadata metadata = metadata_of_fields(std::move(notes.fields), nullptr, findings_);
     inventory_.add_network(at(node),
                            {.prefix = *level.subnet,
                             .description = notes.comment,
@@ -309,12 +309,14 @@ class KeaConfiguration {
     // config-get writes 0.0.0.0 for a host without an address.
     std::erase_if(addresses, [](const auto& text) { return text.empty() || text == "0.0.0.0"; });
     if (addresses.empty()) return findings_.ignore("host without a fixed address");
-    ipam::Metadata metadata = metadata_of_fields(std::move(notes.fields), false, findings_);
+    ipam::RowHints hints;
+    ipam::Metadata metadata = metadata_of_fields(std::move(notes.fields), &hints, findings_);
     const Host host{.name = hostname,
                     .identifiers = mac,
                     .description = notes.comment,
                     .kind = Host::Kind::declaration,
-                    .metadata = with_dhcp_settings(std::move(metadata), level.settings)};
+                    .metadata = with_dhcp_settings(std::move(metadata), level.settings),
+                    .is_site_derived = hints.derives(ipam::site_key)};
     for (const std::string& text : addresses) {
       if (findings_.is_over()) return;
       if (const auto range = read_range_ends(at(node), text, text, findings_))

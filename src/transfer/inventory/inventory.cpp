@@ -229,7 +229,8 @@ std::optional<Inventory::HostEntry> Inventory::entry_of(std::uint64_t line, cons
                   .is_named = host.origin == Origin::configured,
                   .is_only_leased = host.origin == Origin::leased,
                   .name_rank = host.name_rank,
-                  .has_only_dynamic_names = host.name_rank == NameRank::dynamic};
+                  .has_only_dynamic_names = host.name_rank == NameRank::dynamic,
+                  .is_site_derived = host.is_site_derived};
   for (const auto& [key, value] : host.metadata)
     if (!value.empty()) entry.metadata.emplace(key, text_from(value));
   for (const std::string_view word : base::split_list(host.identifiers, ", \t\n")) {
@@ -264,6 +265,9 @@ void Inventory::merge(HostEntry& known, HostEntry more, const ipam::Address& at)
   extend_list(known.description, "; ", more.description);
   add_words(known.macs, more.macs);
   add_words(known.other_identifiers, more.other_identifiers);
+  if (more.metadata.contains("site"))
+    known.is_site_derived =
+        more.is_site_derived && (known.is_site_derived || !known.metadata.contains("site"));
   for (const auto& [key, value] : more.metadata) extend_list(known.metadata[key], " ", value);
 
   // The best name that is not a wildcard is the hostname, and all others are aliases.

@@ -108,6 +108,7 @@ class Inventory {
     bool is_only_leased = true;
     NameRank name_rank = NameRank::own;
     bool has_only_dynamic_names = false;
+    bool is_site_derived = false;  // as in Host
   };
 
   // The following functions are defined in inventory.cpp. admit() counts an item toward the memory

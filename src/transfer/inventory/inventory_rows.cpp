@@ -286,6 +286,7 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
   hints.is_permanent = is_fixed && !row.expires_at;
   hints.is_dynamic = host.has_only_dynamic_names;
   if (!host.is_described && !row.description.empty()) hints.derived.emplace_back("description");
+  if (host.is_site_derived) hints.derived.emplace_back(ipam::site_key);
   findings_.add(line, std::move(row), {}, std::move(hints));
 }
 

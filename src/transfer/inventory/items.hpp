@@ -72,6 +72,7 @@ struct Host {
   // The last address, if the host has a block of addresses.
   std::optional<ipam::Address> last = {};
   NameRank name_rank = NameRank::own;
+  bool is_site_derived = false;  // The site in `metadata` is only a copy of the location.
 };
 
 // One record of a lease file. Such a file is a log, so a record replaces earlier records for the

@@ -250,16 +250,28 @@ bool is_end_of_lease(const Field& field) {
          squeezed(field.label).find("lease") != std::string::npos;
 }
 
-std::string site_named_by(const Record& record) {
+// Returns nullopt if the row leaves its site to the column Location.
+std::optional<std::string> stated_site_of(const Record& record) {
   // NetBox 4.2 and later write "dcim.site" or "DCIM | site" as the type of a scope.
   if (word_of(record.column({"scopetype"})).ends_with("site")) return record.column({"scope"});
-  return record.column({"site", "sitename", "location"});
+  std::string site = record.column({"site", "sitename"});
+  if (site.empty()) return std::nullopt;
+  return site;
+}
+
+std::string site_named_by(const Record& record) {
+  return stated_site_of(record).value_or(record.column({"location"}));
 }
 
 // Returns the metadata of a row, with the site and the tenant under their documented keys as well.
-ipam::Metadata take_described_metadata(Record& record) {
+// A host or a range passes its hints, because its Location is its site only if its network has none
+// (api/import/host_sites.hpp).
+ipam::Metadata take_described_metadata(Record& record, ipam::RowHints* hints = nullptr) {
   ipam::Metadata metadata = record.take_metadata();
+  const std::size_t entries = metadata.size();
   record.fill(metadata, ipam::site_key, site_named_by(record));
+  if (hints != nullptr && metadata.size() > entries && !stated_site_of(record))
+    hints->derived.emplace_back(ipam::site_key);
   record.fill(metadata, ipam::tenant_key, record.column({"tenantname", "customer"}));
   return metadata;
 }
@@ -412,11 +424,11 @@ std::optional<Object> allocation_of(Record& record, Reading& reading) {
     record.clear({one.name});
   }
   record.clear({"expires_at"});
-  row.metadata.merge(take_described_metadata(record));
+  row.metadata.merge(take_described_metadata(record, &reading.hints));
   return row;
 }
 
-Object reservation_of(Record& record, std::vector<std::string>& resets) {
+Object reservation_of(Record& record, Reading& reading) {
   ReservationRow row;
   row.vrf = vrf_named_by(record);
   const std::string_view place = record.has("start") ? "start" : record.has("ip") ? "ip" : "range";
@@ -442,8 +454,8 @@ Object reservation_of(Record& record, std::vector<std::string>& resets) {
   row.tags = split_tags(record.take_text("tags"));
   record.clear({"tags"});
   if (row.reason.empty() && (record.is_empty("reason") || record.is_empty("description")))
-    resets.emplace_back("reason");
-  row.metadata = take_described_metadata(record);
+    reading.resets.emplace_back("reason");
+  row.metadata = take_described_metadata(record, &reading.hints);
   return row;
 }
 
@@ -601,7 +613,7 @@ Reading object_of(std::vector<Field> fields) {
     case Type::vrf: reading.object = vrf_of(record); break;
     case Type::network: reading.object = network_of(record); break;
     case Type::allocation: reading.object = allocation_of(record, reading); break;
-    case Type::reservation: reading.object = reservation_of(record, reading.resets); break;
+    case Type::reservation: reading.object = reservation_of(record, reading); break;
     case Type::vlan: reading.object = vlan_of(record, named == Type::vlan); break;
     case Type::label: reading.object = label_of(record); break;
     case Type::unknown:
@@ -622,11 +634,12 @@ Reading object_of(std::vector<Field> fields) {
   return reading;
 }
 
-ipam::Metadata metadata_of_fields(std::vector<Field> fields, bool is_network, Findings& findings) {
+ipam::Metadata metadata_of_fields(std::vector<Field> fields, ipam::RowHints* of_host,
+                                  Findings& findings) {
   Reading reading;
   Record record(std::move(fields), reading);
-  ipam::Metadata metadata = take_described_metadata(record);
-  if (is_network) add_vlan_link(record, metadata);
+  ipam::Metadata metadata = take_described_metadata(record, of_host);
+  if (of_host == nullptr) add_vlan_link(record, metadata);
   for (std::string& kind : reading.ignored) findings.ignore(std::move(kind));
   return metadata;
 }

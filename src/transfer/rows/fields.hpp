@@ -46,8 +46,10 @@ struct Reading {
 Reading object_of(std::vector<Field> fields);
 
 // Returns the metadata that object_of() makes of fields that have only a label. Labels such as
-// "Location" also set the documented keys.
-ipam::Metadata metadata_of_fields(std::vector<Field> fields, bool is_network, Findings& findings);
+// "Location" also set the documented keys. `of_host` gets a host's hints, and is nullptr for a
+// network.
+ipam::Metadata metadata_of_fields(std::vector<Field> fields, ipam::RowHints* of_host,
+                                  Findings& findings);
 
 // Parses a VID, also in the form "120.0" that spreadsheets write.
 std::optional<std::uint32_t> read_vid(std::string_view text);

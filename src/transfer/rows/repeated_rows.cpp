@@ -94,6 +94,19 @@ std::string keep_address_active(Object& first, Object& later) {
   return status;
 }
 
+// A site that one row of a host states replaces the site that the other row takes from its
+// Location. Returns true in that case.
+bool prefer_stated_site(const Row& first, const Row& second, Object& combined, Object& later) {
+  auto* const a = std::get_if<AllocationRow>(&combined);
+  auto* const b = std::get_if<AllocationRow>(&later);
+  const bool is_first_derived = first.hints.derives(ipam::site_key);
+  if (a == nullptr || is_first_derived == second.hints.derives(ipam::site_key)) return false;
+  if (ipam::find_value((is_first_derived ? b : a)->metadata, ipam::site_key) == nullptr)
+    return false;
+  (is_first_derived ? a : b)->metadata.erase(std::string(ipam::site_key));
+  return true;
+}
+
 // Merges the values of a later row into a copy of an earlier row for the same object.
 class RowCombiner {
  public:
@@ -268,6 +281,7 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
   const bool is_shared = is_shared_address(combined) && is_shared_address(later) &&
                          move_shared_texts(std::get<AllocationRow>(combined),
                                            std::get<AllocationRow>(later), findings);
+  const bool has_stated_site = prefer_stated_site(first, row, combined, later);
   RowCombiner combiner(is_from_table);
   std::visit(
       [&](auto& held) {
@@ -332,6 +346,7 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
     return std::ranges::count(row.resets, name) == 0;
   });
   first.hints.merge(row.hints);
+  if (has_stated_site) std::erase(first.hints.derived, ipam::site_key);
   if (!is_implied) findings.ignore("repeated row");
   return std::nullopt;
 }
