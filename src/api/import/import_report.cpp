@@ -278,6 +278,26 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
   return warnings;
 }
 
+void write_new_records(JsonWriter& json, const ipam::ImportReport& report) {
+  if (report.new_sites.count + report.new_tenants.count + report.new_vlans.count == 0) return;
+  const auto write = [&json](std::string_view key, const ipam::NewNames& records) {
+    json.key(key);
+    json.begin_object();
+    json.count("count", records.count);
+    json.key("names");
+    json.begin_array();
+    for (const std::string& name : records.names) json.text(name);
+    json.end_array();
+    json.end_object();
+  };
+  json.key("new");
+  json.begin_object();
+  write("sites", report.new_sites);
+  write("tenants", report.new_tenants);
+  write("vlans", report.new_vlans);
+  json.end_object();
+}
+
 void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
                          const ImportedFile& file) {
   const std::vector<ImportPlan::Refused> refused = all_refused_rows(report, file);
@@ -305,6 +325,7 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
     json.end_object();
   }
   json.end_array();
+  write_new_records(json, report);
   std::vector<transfer::ReadError> warnings = all_row_warnings(report, file);
   std::vector<ImportAdvice> advice = file.plan.advice;
   for (transfer::ReadError& warning : settle_advice(advice, report.created == 0 && refused.empty()))

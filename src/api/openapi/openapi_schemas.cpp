@@ -206,6 +206,9 @@ const SchemaText schemas[] = {
     {"Allocations", R"({"description":"One allocation, or an array if contiguous is false","oneOf":[
 {"$ref":"#/components/schemas/Allocation"},
 {"type":"array","items":{"$ref":"#/components/schemas/Allocation"}}]})"},
+    {"NewNames", R"({"type":"object","required":["count","names"],"properties":{
+"count":{"type":"integer"},
+"names":{"description":"The first ten","type":"array","items":{"type":"string"}}}})"},
     {"ImportReport", R"({"type":"object","required":["created","updated","unchanged",
 "skipped","refused","ignored"],"properties":{"created":{"type":"integer"},
 "updated":{"type":"integer"},"unchanged":{"type":"integer"},"skipped":{"type":"integer"},
@@ -213,6 +216,11 @@ const SchemaText schemas[] = {
 "source":{"type":"string"},"reason":{"type":"string"},"detail":{"type":"string"}}}},
 "ignored":{"type":"array","items":{"type":"object","properties":{"kind":{"type":"string"},
 "count":{"type":"integer"}}}},
+"new":{"description":"The sites, tenants and VLANs that the import creates, if there are any",
+"type":"object","required":["sites","tenants","vlans"],"properties":{
+"sites":{"$ref":"#/components/schemas/NewNames"},
+"tenants":{"$ref":"#/components/schemas/NewNames"},
+"vlans":{"$ref":"#/components/schemas/NewNames"}}},
 "format":{"description":"The format in which the file was read","type":"string"},
 "columns":{"description":"The field that each column of a table was read as","type":"array",
 "items":{"type":"object","properties":{"header":{"type":"string"},"field":{"type":"string"}}}},

@@ -407,6 +407,7 @@ class Importer {
     totals_.updated += number_of(*report, "updated");
     totals_.unchanged += number_of(*report, "unchanged");
     totals_.skipped += number_of(*report, "skipped");
+    totals_.new_records.add(*report);
     if (const auto* ignored = report->if_contains("ignored"); ignored && ignored->is_array())
       for (const boost::json::value& one : ignored->get_array())
         if (const boost::json::object* entry = one.if_object())
@@ -663,10 +664,12 @@ CommandResult check_import(const Arguments& arguments) {
 }
 
 CommandResult report_import(Context& context, const Importer& importer, const CommandResult& done) {
-  if (done || !importer.totals().refused.empty())
+  if (done || !importer.totals().refused.empty()) {
     print_import_report(context, importer.totals(), importer.reader());
-  else if (importer.totals().rows > 0)  // The warnings concern the batches that were imported.
+  } else if (importer.totals().rows > 0) {  // This concerns the batches that were imported.
+    importer.totals().new_records.print(context.io.err);
     print_how_read(context.io.err, context.hints, importer.reader());
+  }
   if (!done && importer.totals().refused.empty())
     print_unused_rows(context.io.err, importer.totals(), importer.reader());
   if (!done || context.format != OutputFormat::json)

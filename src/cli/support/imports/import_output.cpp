@@ -182,6 +182,7 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
                                 {"refused", totals.refused},
                                 {"ignored", totals.ignored},
                                 {"format", std::string(transfer::to_string(reader.format()))}};
+  totals.new_records.write_to(report);
   report["columns"] = std::move(columns);
   report["warnings"] = std::move(warnings);
   boost::json::array advice;
@@ -341,6 +342,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
     return print_json(context.io,
                       boost::json::serialize(import_report_json(totals, reader, dry_run)));
   if (context.format == OutputFormat::csv) {
+    totals.new_records.print(context.io.err);
     print_source_report(context.io.err, totals, dry_run);
     print_how_read(context.io.err, context.hints, reader);
     print_unused_rows(context.io.err, totals, reader);
@@ -372,6 +374,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
     else context.io.out << context.hints.in_message(import_message(error));
   }
   print_import_errors(context.io.out, context.hints, errors);
+  totals.new_records.print(context.io.out);
   print_source_report(context.io.out, totals, dry_run);
   for (const boost::json::value& kind : totals.ignored)
     context.io.out << fmt::format("ignored: {} (count: {})\n",

@@ -11,6 +11,7 @@
 #include "api/import/import_advice.hpp"
 #include "cli/commands.hpp"
 #include "cli/support/imports/import_source.hpp"
+#include "cli/support/imports/new_records.hpp"
 #include "transfer/reader.hpp"
 
 namespace cli {
@@ -25,6 +26,7 @@ struct ImportTotals {
   std::uint64_t skipped = 0;
   boost::json::array refused;
   boost::json::array ignored;
+  NewRecordTotals new_records;
   boost::json::array changes;   // Only a dry run has these.
   boost::json::array outcomes;  // the `rows` of a dry run
   // Only a completed import from a running system has these.

@@ -15,6 +15,7 @@
 #include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/netbox_numbering.hpp"
+#include "ipam/rules/imports/new_records.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
 #include "ipam/rules/imports/rival_holders.hpp"
 #include "ipam/rules/imports/row_review.hpp"
@@ -693,6 +694,7 @@ Outcome Decision::decide(const Import& command) {
   matches_rows = command.on_conflict != OnConflict::fail;
   const std::vector<RowAge> ages = ages_of_rows(*this, command);
   const auto comparisons = compare_holders(*this, command, ages, object_at);
+  const NewRecords new_records(*this, command, object_at);
   Attempt attempt(*this);
   NetboxNumbering numbering(*this, command);
   SharedPools pools(*this);
@@ -734,6 +736,7 @@ Outcome Decision::decide(const Import& command) {
     plan.forget_notes();
   } else {
     attempt.keep();
+    new_records.add_to(report);
   }
   return report;
 }

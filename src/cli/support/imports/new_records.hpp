@@ -1,0 +1,33 @@
+// Sums the sites, tenants and VLANs that the batches of an import create, and prints them.
+#pragma once
+
+#include <array>
+#include <boost/json/object.hpp>
+#include <cstdint>
+#include <ostream>
+#include <string>
+#include <vector>
+
+namespace cli {
+
+class NewRecordTotals {
+ public:
+  // Adds the member `new` of a server's report. Servers before 1.8.0 do not send it.
+  void add(const boost::json::object& report);
+  // Sets the member `new` as the server does.
+  void write_to(boost::json::object& report) const;
+  // Prints a line such as "2 new sites: Leeds, York" for each kind that has any.
+  void print(std::ostream& out) const;
+
+ private:
+  struct Kind {
+    const char* member;
+    const char* noun;
+    std::uint64_t count = 0;
+    std::vector<std::string> names = {};
+  };
+
+  std::array<Kind, 3> kinds_ = {{{"sites", "site"}, {"tenants", "tenant"}, {"vlans", "VLAN"}}};
+};
+
+}  // namespace cli
