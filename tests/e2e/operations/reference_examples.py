@@ -22,9 +22,8 @@ NOT_RUN = {
     'own-ca': 'deployment_tls.py follows the whole page.',
     'tested-software': 'The page is a list.',
     'upgrade-notes': 'The page is a list.',
+    'web-ui-rules': 'The example needs a browser, so it is told in words.',
 }
-LATER = ('cli-rules', 'filters', 'import-formats', 'label-rules', 'repeated-imports',
-         'spreadsheets', 'web-ui-rules')
 # The examples of these pages need a running server with the given options.
 SERVER_OPTIONS = {
     'authentication': '--auth required',
@@ -52,5 +51,5 @@ def register(page: str) -> None:
 
 for file in sorted(pathlib.Path(ROOT, 'docs/reference').glob('*.md')):
     is_generated = 'This page is generated' in file.read_text(encoding='utf-8')
-    if not is_generated and file.stem not in (*NOT_RUN, *LATER):
+    if not is_generated and file.stem not in NOT_RUN:
         register(file.stem)
