@@ -13,16 +13,16 @@ from operations.tutorial import follow
 # These pages have no example that can run here, for the given reasons.
 NOT_RUN = {
     'address-plan': 'tutorial.py runs the whole page.',
-    'clocks': 'The example needs an outage and a changed clock, so it is told in words.',
-    'directory-rules': 'The example needs a directory, so it is told in words.',
+    'clocks': 'The example needs an outage and a changed clock, and has no commands.',
+    'directory-rules': 'The example needs a directory, and has no commands.',
     'glossary': 'The page defines terms.',
     'identity-providers': 'The page lists the settings of products that the tests only imitate.',
-    'import-sources': 'The example needs a NetBox, so it is told in words.',
+    'import-sources': 'The example needs a NetBox, and has no commands.',
     'limits': 'The page is a list.',
     'own-ca': 'deployment_tls.py follows the whole page.',
     'tested-software': 'The page is a list.',
     'upgrade-notes': 'The page is a list.',
-    'web-ui-rules': 'The example needs a browser, so it is told in words.',
+    'web-ui-rules': 'The example needs a browser, and has no commands.',
 }
 # The examples of these pages need a running server with the given options.
 SERVER_OPTIONS = {
