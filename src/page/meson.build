@@ -20,6 +20,7 @@ page_files = files(
   '../../web/core/custom-fields.js',
   '../../web/core/elements.js',
   '../../web/core/menu.js',
+  '../../web/core/panel.js',
   '../../web/core/place.js',
   '../../web/core/widgets.js',
   '../../web/forms/controls.js',

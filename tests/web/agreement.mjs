@@ -27,7 +27,8 @@ async function readExport(page) {
 /** Reads the rows of the overview or the list. */
 const readRows = (rows) => rows.evaluateAll((all) => all.map((row) => {
   const forecast = row.querySelector('[title*="full around"]');
-  return {cidr: row.querySelector('a').textContent, usage: row.querySelector('.usage').textContent,
+  return {cidr: row.querySelector('a').textContent,
+    usage: row.querySelector('.usage').textContent.replace(/ address(es)?$/, ''),
     percent: parseFloat(row.querySelector('.use i').style.width),
     warns: row.querySelector('.usage.warn') !== null, date: forecast?.title.slice(-10) ?? '',
     left: forecast?.textContent};

@@ -1,5 +1,5 @@
 // "All VRFs" in the VRF menu, with two VRFs that use the same addresses.
-import {api, flow, heading} from './browser.mjs';
+import {api, flow, heading, live} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, exported, listedIn, pane, press, submit,
   untilEqual} from './steps.mjs';
 
@@ -26,6 +26,27 @@ await flow('"Needs attention" covers all VRFs, and its links open the right one'
   await pane(page).getByText('gate-west').waitFor();
   await untilEqual(() => menu(page).inputValue(), 'west');
 }, {hash: '#/vrf/default'});
+
+await flow('each VRF has its tree, which folds and follows changes', async (page) => {
+  const rows = pane(page).getByRole('treegrid').getByRole('row');
+  const heads = ['east', 'west'].map((vrf) => rows.filter({hasText: `VRF ${vrf}`}));
+  const isShown = async (id) => await rows.and(page.locator(`[data-key=${id}]`)).count() === 1;
+  await heads[1].waitFor();
+  await live(page);
+  const parent = await api('networks', {vrf: 'west', cidr: '10.66.0.0/16'});
+  await page.locator(`[data-key=${parent.id}][aria-level="2"] .fold`).click();
+  await page.locator(`[data-key=${networkIds[1]}][aria-level="3"]`).waitFor();
+  await heads[0].click();
+  await untilEqual(() => Promise.all(networkIds.map(isShown)), [false, true]);
+  await checkAccessible(page, 'main');
+  // A large address plan is read level by level.
+  await api('transactions', {operations: Array.from({length: 1000}, (_, i) =>
+    ({op: 'network.create', vrf: 'west', cidr: `fd66:${i}::/64`}))});
+  await page.reload();
+  await untilEqual(() => Promise.all(networkIds.map(isShown)), [true, true]);
+  const added = await api('networks?vrf=west&within=fd66::/16');
+  await api('bulk', {op: 'network.delete', ids: [...added, parent].map(({id}) => id)});
+}, {hash: '#/vrf/default/networks?vrfs=all'});
 
 await flow("a tenant's list covers its VRFs, and a new network asks for one", async (page) => {
   await page.getByRole('link', {name: 'Filter and export'}).click();

@@ -37,7 +37,7 @@ await flow('an unobserved pool is no alarm, and is called unknown', async (page)
   await region(page, 'Capacity').getByRole('link', {name: '2 networks'}).click();
   await listedIn(pane(page), [busyId, unseenId]);
   await goTo(page, `details/${unseen}`);
-  await factsAre(page, ['Static', '0 of 9', 'DHCP', 'No recent data']);
+  await factsAre(page, ['Static', '0 of 9 addresses', 'DHCP', 'No recent data']);
   checkEqual(await page.locator('.top .facts').getByText('Forecast').count(), 0);
   await region(page, 'Addresses').getByText('ipam observation import').waitFor();
 }, at(''));
@@ -51,19 +51,21 @@ await flow('the overview learns of an exhausted pool, and lists it first', async
   await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
   await problems(page).getByText(`The DHCP pool of ${busy} is full.`).waitFor();
   await untilEqual(() => rows.locator('td').allTextContents(), [
-    busy, '<b>Wi-Fi', '100 of 100 DHCP', '', 'Full',
-    growing, '', '221 of 254', '', '2 months',
+    busy, '<b>Wi-Fi', '100 of 100 DHCP addresses', '', 'Full',
+    growing, '', '221 of 254 addresses', '', '2 months',
     unseen, 'Guests', 'No DHCP data', '', '–']);
   await checkAccessible(page, '#network');
   await rows.nth(1).getByRole('link', {name: 'Show the chart'}).click();
-  await factsAre(page, ['Static', '221 of 254', 'Forecast', 'Full in 2 months']);
+  await factsAre(page, ['Static', '221 of 254 addresses', 'Forecast', 'Full in 2 months']);
   await row(page, busy).getByTitle('Running out: DHCP, 100 of 100').click();
-  await factsAre(page, ['Static', '0 of 154', 'DHCP', '100 of 100', 'DHCP forecast', 'Full']);
+  await factsAre(page, ['Static', '0 of 154 addresses', 'DHCP', '100 of 100 addresses',
+    'DHCP forecast', 'Full']);
 }, at(''));
 
 await flow('a list shows the capacity, and sorts by usage and by the time left', async (page) => {
   const [{id}] = await api(`networks?cidr=${growing}`);
-  for (const text of [`${busy} <b>Wi-Fi 100 of 100 DHCP Full`, `${growing} 221 of 254 2 months`,
+  for (const text of [`${busy} <b>Wi-Fi 100 of 100 DHCP addresses Full`,
+    `${growing} 221 of 254 addresses 2 months`,
     `${unseen} Guests No DHCP data –`]) await row(page, text).waitFor();
   checkEqual(await page.getByRole('columnheader').allTextContents(),
       ['Selection', 'Network', 'Description', 'Usage', 'Full in']);
@@ -91,7 +93,7 @@ await flow('the chart shows each week, exports them, and follows changes', async
   const {weeks, exhaustion_date: date} = await api(`networks/${id}/usage`);
   const month =
     new Date(date).toLocaleDateString('en', {month: 'long', year: 'numeric', timeZone: 'UTC'});
-  const name = `17 more each month. Full around ${month}.`;
+  const name = `17 more addresses each month. Full around ${month}.`;
   const chart = page.getByRole('img', {name});
   const shows = (text) => page.locator('.growth').getByRole('status').getByText(text).waitFor();
   const showsWeek = (week) => shows(`${week.date}: ${week.used} of 254`);
@@ -119,11 +121,12 @@ await flow('the chart shows each week, exports them, and follows changes', async
 }, at(`details/${growing}`));
 
 /** Returns the RGBA colors in the middle of cells in the first row of a map. */
-const colorsOf = (page, cells) => page.locator('canvas').evaluate((canvas, columns) => {
-  const {data} = canvas.getContext('2d').getImageData(0, 14, canvas.width, 1);
+const colorsOf = (page, cells, y = 14) => page.locator('canvas').evaluate((canvas, at) => {
+  const [columns, top] = at;
+  const {data} = canvas.getContext('2d').getImageData(0, top, canvas.width, 1);
   return columns.map((column) => Math.floor(2 + ((canvas.width - 3) * (column + 0.5)) / 64))
       .map((x) => [...data.subarray(4 * x, 4 * x + 4)]);
-}, cells);
+}, [cells, y]);
 
 await flow('the map of a /8 shades and marks what is inside its subnets', async (page) => {
   await page.locator('.legend').getByText('Running out').waitFor();
@@ -133,9 +136,26 @@ await flow('the map of a /8 shades and marks what is inside its subnets', async 
   for (let cell = 0; cell < 7; ++cell) await page.locator('canvas').press('ArrowRight');
   await page.getByRole('status').getByText('of 10.7.0.0/16 in subnets, 1 subnet running out')
       .waitFor();
-  await page.getByRole('row', {name: '10.128.0.0/9 Free, plus 10.64.0.0/10'}).waitFor();
+  await page.getByRole('row', {name: '10.64.0.0 – 10.255.255.255 Free, largest block 10.128.0.0/9'})
+      .waitFor();
   await checkAccessible(page, '#network');
 }, at('net/10.0.0.0/8'));
+
+await flow('the map tells a DHCP pool from other reservations', async (page) => {
+  const {id} = await api('networks', {cidr: '10.9.0.0/24'});
+  for (const [first, tags] of [[10, ['dhcp']], [20, []]])
+    await api(`networks/${id}/reservations`,
+        {start: `10.9.0.${first}`, end: `10.9.0.${first + 5}`, tags});
+  await page.evaluate(() => localStorage.setItem('ipam-map-style', 'compact'));
+  await goTo(page, 'net/10.9.0.0/24');
+  await page.locator('.legend').getByText('DHCP pool').waitFor();
+  const [pool, other, free] = (await colorsOf(page, [12, 22, 40], 8)).map(String);
+  checkEqual(new Set([pool, other, free]).size, 3);
+  for (const text of ['10.9.0.10: reserved, DHCP pool', '10.9.0.20: reserved']) {
+    for (let i = 0; i < 10; ++i) await page.locator('canvas').press('ArrowRight');
+    await page.getByRole('status').getByText(text, {exact: true}).waitFor();
+  }
+}, at(''));
 
 await flow('a phone shows the supplies, the forecast and the chart completely', async (page) => {
   for (const [path, last] of [['', 'td:has-text("2 months")'], [`details/${growing}`, '.chart'],

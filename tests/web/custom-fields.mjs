@@ -84,7 +84,7 @@ await flow('a form stores or refuses each value of the table', async (page, nois
   for (const {key, given, stored} of table.values) {
     if (await dialog(page).count() === 0) {
       await api(`vlans/${id}`, {metadata: {[key]: null}}, 'PATCH');
-      await press(pane(page), 'Edit');
+      await press(page.getByRole('complementary'), 'Edit');
     }
     // A menu or a date input cannot hold every text, so the others go into a metadata row.
     const isHeld = await dialog(page).locator('form').evaluate((form, [name, text]) => {

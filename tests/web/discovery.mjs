@@ -61,7 +61,10 @@ await flow('the map, the table and the panel mark what differs from the plan', a
   await page.getByText('4 allocations, 4 unallocated hosts').waitFor();
   await page.getByRole('button', {name: '3 unknown'}).waitFor();
   for (const key of ['ArrowRight', 'ArrowRight']) await page.locator('canvas').press(key);
-  await page.getByText(`${ip(2)}: free, unknown, printer, ${mac(2)}, last seen`).waitFor();
+  await page.getByText(`${ip(2)}: not allocated, unknown, printer, ${mac(2)}, last seen`)
+      .waitFor();
+  await line(page, ip(2)).click();
+  await sheet(page).locator('.status', {hasText: 'not allocated'}).waitFor();
   await line(page, ip(20)).click();
   for (const number of [21, 22]) await sheet(page).getByText(mac(number)).waitFor();
   await select(page, 2);

@@ -63,7 +63,7 @@ await flow('c 26 Enter carves the next free /26, and the map says it', async (pa
   await page.keyboard.press('ArrowLeft'); // to the parent network
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/24');
-  await page.getByRole('row', {name: '10.0.0.128/25 Free, plus 10.0.0.64/26'}).waitFor();
+  await page.getByRole('row', {name: '10.0.0.64–255 Free, largest block 10.0.0.128/25'}).waitFor();
   await page.locator('.legend').getByText('In subnets').waitFor();
   await page.locator('canvas').press('Home');
   await page.getByRole('status').getByText('10.0.0.0: in a subnet').waitFor();

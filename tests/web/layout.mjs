@@ -25,7 +25,8 @@ const screens = {'': '.overview .entry', 'networks': '[data-table=networks] .obj
   [`reservations/${office}`]: '.reservations td', 'plan/10.10.0.0/16': '.planner td',
   [`history/${office}`]: '.history .entry', 'details/10.10.0.0/16': '.details .pairs',
   'sites': '[data-table=sites] .object', 'sites/London': '.site .entry',
-  'labels/tag': '[data-table=tags] .object', 'vlans/vlan-2': '.chosen-vlan',
+  'labels/tag': '[data-table=tags] .object', 'vlans': '[data-table=vlans] .object',
+  'vlans/vlan-2': 'aside .pairs',
   'activity': '.activity .entry', 'system': '.files',
   'search?q=printer': '[data-table=results] .object', 'tokens': 'h1:text-is("Personal tokens")'};
 
@@ -48,12 +49,71 @@ await flow('the bar has the mark, a labelled VRF menu and no actions as links', 
 }, at(''));
 
 await flow('the VLAN screen has its groups to the left of one table', async (page) => {
-  await page.locator('.chosen-vlan').waitFor();
+  await heading(page, 'VLAN 20 in London');
   await page.getByRole('link', {name: office}).first().waitFor();
   const groups = await boxOf(page.getByRole('navigation', {name: 'VLAN groups'}));
   check(groups.x + groups.width <= (await boxOf(page.getByRole('grid'))).x, 'not beside it');
   await checkAccessible(page, '#network');
 }, at('vlans/vlan-2'));
+
+await flow('a VLAN opens in the side panel of an address', async (page) => {
+  const panel = page.getByRole('complementary');
+  await heading(page, '10.10.20.10');
+  const box = await boxOf(panel);
+  await pane(page).getByRole('link', {name: '20 · office'}).click();
+  await heading(page, 'VLAN 20 in London');
+  checkEqual(await boxOf(panel), box);
+  await page.keyboard.press('Escape');
+  await page.locator('body:not(.aside) .grid:focus').waitFor();
+  await page.keyboard.press('Enter');
+  await panel.getByRole('link', {name: office}).click();
+  await heading(page, office);
+  checkEqual([await panel.count(), await page.locator('.aside').count()], [0, 0]);
+}, {...at(`net/${office}?sel=10.10.20.10`), viewport: {width: 1600, height: 900}});
+
+await flow('a block names its units, and shows each gap as one range', async (page) => {
+  for (const [cidr, figure, gap] of [['10.20.0.0/16', '1,152 of 65,536 addresses',
+    '10.20.40.128 – 10.20.98.255 Free, largest block 10.20.64.0/19'],
+  ['2001:db8:10::/48', '4 of 65,536 /64s',
+    '2001:db8:10:11::/64 – 2001:db8:10:1f::/64 Free, largest block 2001:db8:10:18::/61']]) {
+    await open(page, `net/${cidr}`, `.facts :text("${figure}")`);
+    checkEqual(await page.locator('.facts dt').first().textContent(), 'In subnets');
+    await page.getByRole('row', {name: gap, exact: true}).waitFor();
+  }
+}, at(''));
+
+await flow('all tables have the same headings and rows', async (page) => {
+  const styles = new Set();
+  for (const [path, head, row] of [['networks', '.names', '.object'],
+    ...['', 'sites/London', `reservations/${office}`, 'plan/10.10.0.0/16', 'system'].map(
+        (one) => [one, 'thead th', 'tbody tr'])]) {
+    await page.goto('about:blank');
+    await open(page, path, `#network ${row}`);
+    styles.add(await pane(page).evaluate((element, selectors) => {
+      const [names, line] = selectors.map((one) => element.querySelector(one));
+      const {backgroundColor, color, font, borderBottom} = getComputedStyle(names);
+      return [backgroundColor, color, font, borderBottom, names.offsetHeight, line.offsetHeight]
+          .join();
+    }, [head, row]));
+  }
+  checkEqual([...styles].slice(1), []);
+}, at(''));
+
+await flow('a long user name leaves the VRF readable from 1,024 pixels', async (page) => {
+  await page.route('**/whoami', async (route) => route.fulfill({json: {
+    ...await (await route.fetch()).json(), user: 'network.operations.team@example.com'}}));
+  await page.reload();
+  await page.locator('.who', {hasText: 'example.com'}).waitFor();
+  await page.locator('#bar option', {hasText: 'lab'}).waitFor({state: 'attached'});
+  const [brand, menu] = [page.locator('.brand'), page.locator('#bar select')];
+  const boxes = async () => [(await boxOf(brand)).width, (await boxOf(menu)).width];
+  const wide = await boxes();
+  for (const width of [1024, 1100, 1200]) {
+    await page.setViewportSize({width, height: 700});
+    await untilEqual(boxes, wide);
+    checkEqual(await page.locator('#bar').evaluate((bar) => bar.scrollWidth), width);
+  }
+}, at(''));
 
 await flow('the buttons of the panel and the planner stay in a low window', async (page) => {
   const panel = page.getByRole('complementary');

@@ -51,10 +51,10 @@ await flow('the map of a /16 opens down to one address, and leads out again', as
 await flow('free space between networks becomes one', async (page) => {
   await page.getByRole('button', {name: 'Columns'}).click();
   await page.getByLabel('Show free space').check();
-  await row(page, '10.128.0.0/9 Free').getByText('plus 10.3.0.0/16').waitFor(); // without a parent
+  // This gap has no parent.
+  await row(page, '10.3.0.0 – 10.255.255.255 Free, largest block 10.128.0.0/9').waitFor();
   await page.keyboard.press('Escape');
-  await row(page, '10.2.128.0/17')
-      .getByText('Free, plus 10.2.5.0/24, 10.2.6.0/23, 10.2.8.0/21 and 3 more').click();
+  await row(page, '10.2.5.0 – 10.2.255.255').getByText('Free, largest block 10.2.128.0/17').click();
   await page.getByRole('button', {name: 'Create', exact: true}).click();
   await heading(page, '10.2.128.0/17');
 }, {hash: '#/vrf/default/networks'});

@@ -1,6 +1,7 @@
 // Moves, bulk changes and imports show what they will do before they do it.
 import {api, check, flow, heading} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit,
+  untilEqual} from './steps.mjs';
 
 const vrf = 'previews';
 const at = (cidr, more = '') => ({hash: `#/vrf/${vrf}/net/${cidr}${more}`});
@@ -76,6 +77,21 @@ await flow('a pasted CIDR means the next free address in it', async (page) => {
   for (const [name, last] of Object.entries(expected))
     checkEqual((await holder(`10.61.4.${last}`)).hostname, name);
 }, at((await api('networks', {vrf, cidr: '10.61.4.0/24'})).cidr));
+
+await flow('a pasted host continues after the previous line', async (page) => {
+  const [{id}] = await api(`networks?vrf=${vrf}&cidr=10.61.5.0/24`);
+  await api('allocations', {network_id: id, ip: '10.61.5.52'});
+  await pick(pane(page), 'Paste hosts');
+  await enter(dialog(page), {Hosts: 'top\n.50 db-1\ndb-2\ndb-3\n.53 fixed\n.253 x\ny\nz'});
+  await press(dialog(page), 'Preview');
+  // Nothing is free after y, so z gets the lowest free address.
+  const expected = {top: 2, 'db-1': 50, 'db-2': 51, 'db-3': 54, fixed: 53, x: 253, y: 254, z: 3};
+  await untilEqual(() => dialog(page).locator('td:first-child').allTextContents(),
+      Object.values(expected).map((last) => `10.61.5.${last}`));
+  await submit(page, 'Allocate');
+  for (const [name, last] of Object.entries(expected))
+    checkEqual((await holder(`10.61.5.${last}`)).hostname, name);
+}, at((await api('networks', {vrf, cidr: '10.61.5.0/24', gateway: '10.61.5.1'})).cidr));
 
 await flow('a bulk edit shows each change, and leaves other tags and keys alone', async (page) => {
   await select(page, 'Edit selected', '10.61.1.74', '10.61.1.75');

@@ -1,6 +1,6 @@
 // The forms that add a network and allocate an address, on a small laptop and on a phone.
-import {api, flow, heading, until} from './browser.mjs';
-import {checkEqual, dialog, discard, enter, pane, press, submit} from './steps.mjs';
+import {api, check, flow, heading, until} from './browser.mjs';
+import {boxOf, checkEqual, dialog, discard, enter, pane, press, submit} from './steps.mjs';
 
 /** Waits until a text of the dialog can be seen without scrolling. */
 const inView = (page, text) => until(`"${text}" is in view`, () =>
@@ -88,4 +88,16 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
     await page.keyboard.press('Enter');
     await inView(page, '10.78.0.1 is the gateway');
   }, at('net/10.78.0.0/24?sel=10.78.0.1'));
+
+  await flow(`a success message covers no button of a selection, on a ${vrf}`, async (page) => {
+    await pane(page).locator('.page-head .first').click();
+    await submit(page, 'Allocate');
+    await page.locator('.toast .undo').waitFor();
+    await page.getByRole('complementary').waitFor();
+    await page.keyboard.press('Escape');
+    await pane(page).getByLabel('Select all').click();
+    const bulk = pane(page).locator('.bulk');
+    const [toast, bar] = [await boxOf(page.locator('.toast')), await boxOf(bulk)];
+    check(toast.height > 0 && toast.y + toast.height < bar.y, `the message is at ${toast.y}`);
+  }, at('net/10.78.0.0/24'));
 }

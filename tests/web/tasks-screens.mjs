@@ -249,11 +249,11 @@ await flow('task: get the next free VLAN ID', async (page) => {
   await heading(page, 'VLAN 101 in Lyon');
   await press(page, 'Add network');
   await submit(page, 'Create', {'CIDR or size': '10.102.0.0/24'});
-  await page.getByRole('region', {name: 'Selected VLAN'}).getByText('10.102.0.0/24').waitFor();
+  await sheet(page).getByText('10.102.0.0/24').waitFor();
   const [{vid, networks}] = await api('vlans?site=Lyon&name=guests');
   checkEqual([vid, networks[0].cidr], [101, '10.102.0.0/24']);
   await page.getByRole('grid', {name: 'VLANs'}).getByText(markup).waitFor();
-  await checkAccessible(page, '#network');
+  await checkAccessible(page, '#network, aside');
 });
 
 await flow('renaming a site changes its networks', async (page) => {

@@ -95,7 +95,7 @@ function columnsOf(scope) {
   ];
 }
 
-/** @typedef {{first: bigint, last: bigint, text: string}} Reserved */
+/** @typedef {{first: bigint, last: bigint, text: string, isPool: boolean}} Reserved */
 
 /**
  * Returns the gateway and the reservations. The reservations are not read if the network's
@@ -110,10 +110,10 @@ export async function readReserved(network) {
     BigInt(stats.delegated_ips ?? 0) + BigInt(stats.quarantined_ips ?? 0);
   /** @type {Api.Reservation[]} */
   const reservations = hasReservations ? (await read(`networks/${id}/reservations`)).data : [];
-  return [...(gateway ? [{start: gateway, end: gateway, text: 'Gateway'}] : []),
-    ...reservations.map((one) =>
-      ({...one, text: ['Reserved', reservationName(one)].filter(Boolean).join(': ')}))]
-      .map(({start, end, text}) => ({first: valueOf(start), last: valueOf(end), text}))
+  return [...(gateway ? [{start: gateway, end: gateway, text: 'Gateway', isPool: false}] : []),
+    ...reservations.map((one) => ({...one, isPool: one.tags.includes('dhcp'),
+      text: ['Reserved', reservationName(one)].filter(Boolean).join(': ')}))]
+      .map(({start, end, ...one}) => ({...one, first: valueOf(start), last: valueOf(end)}))
       .sort((a, b) => Number(a.first - b.first));
 }
 

@@ -1,5 +1,6 @@
 // The dialog for pasting a list of hosts into one network. Each value is recognized by its form, so
-// the columns can be in any order. A host without an address gets the next free one.
+// the columns can be in any order. A host without an address gets the next free one after the
+// previous line's.
 import {parseAddress} from '../core/addresses.js';
 import {Refusal, screenOf, write} from '../core/api.js';
 import {counted, hostName, make} from '../core/elements.js';
@@ -14,7 +15,10 @@ const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{
 const addressForm = /^(\d+(\.\d+){2,}|(\.\d+)+|[0-9a-f.]*(:[0-9a-f.]*){2,})$/i;
 const heading = /^(ip|(ip|mac)?[ _]?address|host[ _]?name|host|name|mac|description|comments?)$/i;
 
-/** @typedef {{line: number, values: Record<string, string>}} Host */
+/**
+ * @typedef {{line: number, values: Record<string, string>, after?: string}} Host
+ *   `after` is the address at which the search for a free one starts.
+ */
 
 /**
  * Converts the cells of one line to a host. The first value that is neither an IP address nor a MAC
@@ -52,7 +56,15 @@ function hostsIn(text, cidr) {
   }).filter(({cells}) => cells.length > 0 && !cells[0].startsWith('#'));
   if (lines[0]?.cells.every((cell) => heading.test(cell))) lines.shift();
   if (lines.length === 0) throw invalid('The list contains no hosts.');
-  return lines.map(({cells, line}) => hostIn(cells, line, cidr));
+  const hosts = lines.map(({cells, line}) => hostIn(cells, line, cidr));
+  // The hosts below an address take the lowest free ones after it, so each follows the previous.
+  let after = '';
+  for (const host of hosts) {
+    const own = host.values.ip ?? host.values.range_start;
+    if (own) after = own;
+    else host.after = after;
+  }
+  return hosts;
 }
 
 /** @param {Api.Allocation[]} allocations */
@@ -64,26 +76,35 @@ const tableOf = (allocations) =>
 
 /**
  * Performs a dry run. Returns the resulting allocations, and the operations that create exactly
- * these allocations.
- * @param {{id: string, cidr: string}} network
- * @param {Record<string, string>} values of the form
+ * these allocations. `listed` has the allocations in the order of their lines.
+ * @param {string} id of the network
+ * @param {Host[]} lines
+ * @param {Record<string, string>} shared the values that all hosts get
  * @param {Set<string>} accepted
+ * @returns {Promise<{made: Api.Allocation[], listed: Api.Allocation[], operations: object[]}>}
  */
-async function preview({id, cidr}, {rows, ...shared}, accepted) {
+async function preview(id, lines, shared, accepted) {
   // Hosts with an address come first, so that no other host is given one of their addresses.
-  const hosts = hostsIn(rows, cidr).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
-  const operations = hosts.map(({values}) => {
+  const hosts = lines.toSorted((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
+  const operations = hosts.map(({values, after}) => {
     const body = bodyOf({...values, ...shared, network_id: id}, 'allocation');
-    return {op: 'allocation.create', ...body, ...overridesOf(body, accepted)};
+    return {op: 'allocation.create', ...body, ...overridesOf(body, accepted),
+      ...(after && {range_start: after, strategy: 'first'})};
   });
   try {
     /** @type {{data: Api.Allocation[]}} */
     const {data: made} =
       await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
-    return {made, operations: operations.map((one, i) =>
-      ('ip' in one ? one : {...one, ...proposedRange(made[i].ip)}))};
+    return {made, listed: lines.map((one) => made[hosts.indexOf(one)]),
+      operations: operations.map((one, i) =>
+        ('ip' in one ? one : {...one, ...proposedRange(made[i].ip)}))};
   } catch (error) {
     const host = error instanceof Refusal && hosts[error.problem.operation];
+    if (host && host.after && error.reason === 'NETWORK_FULL') {
+      // Nothing is free after that address, so the rest of its followers get any free one.
+      return preview(id, lines.map((one) => (one.after === host.after && one.line >= host.line ?
+        {...one, after: ''} : one)), shared, accepted);
+    }
     if (!host || error.problem.field in shared) throw error;
     return explain(error, 'ip' in host.values, `Line ${host.line}: `).catch((explained) => {
       if (explained instanceof Objection) explained.button = 'Continue anyway';
@@ -103,10 +124,13 @@ export async function pasteHosts(network) {
       ...halves(tagsField(), {name: 'owner', label: 'Owner'}),
     ], 'allocation', {supplied: ['hostname', 'mac', 'description']})
         .map((field) => ({...field, value: typed[field.name] ?? field.value})),
-    (values, once) => preview(network, typed = values, once.accepted),
+    async (values, once) => {
+      const {rows, ...shared} = (typed = values);
+      return preview(network.id, hostsIn(rows, network.cidr), shared, once.accepted);
+    },
     {isWide: true, writes: true, subtitle: networkLine(network), holdsInput: () => 'rows' in typed,
       text: 'Enter one host per line. A line can have a name, an address, a MAC address and a ' +
-        'description. A host without an address gets the next free one.'});
+        'description. A host without an address gets the next free one after the host above.'});
     if (!plan) return null;
     let isBack = false;
     const hosts = counted(plan.made.length, 'host');
@@ -115,7 +139,7 @@ export async function pasteHosts(network) {
       [network, isBack] = [changed, true]; // The hosts need a new preview.
       text.closest('dialog')?.close();
     });
-    const text = make('div', {}, offer, tableOf(plan.made));
+    const text = make('div', {}, offer, tableOf(plan.listed));
     const done = await ask(`Add ${hosts} to ${network.cidr}`, 'Allocate', [], (_, once) =>
       write('POST', 'transactions', {operations: plan.operations}, once).catch((error) => {
         if (error instanceof Refusal && error.reason === 'NETWORK_FULL')

@@ -10,8 +10,8 @@ import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tena
   withLinks} from '../core/widgets.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
-const [forms, {Related, holderName}, {unlessKept}] = await Promise.all([
-  screenOf('addresses/address-forms'), screenOf('addresses/sheet-related'),
+const [{Panel}, forms, {Related, holderName}, {unlessKept}] = await Promise.all([
+  screenOf('core/panel'), screenOf('addresses/address-forms'), screenOf('addresses/sheet-related'),
   screenOf('forms/unsaved'), screenOf('networks/network-forms'), screenOf('networks/resize'),
   screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('map/map-input'),
   screenOf('core/menu')]);
@@ -44,11 +44,17 @@ const networkEntries = (network) => [
   ['Network description',
     network?.description && network.cidr !== place().cidr && withLinks(network.description)]];
 
-export class Sheet {
+/** An address on which a host was seen is not called free. @param {Api.AddressInfo} data */
+const statusText = ({status, observation}) =>
+  (status === 'free' && observation && !['unseen', 'stale'].includes(observation.status) ?
+    'not allocated' : status);
+
+export class Sheet extends Panel {
   /**
    * @param {{close: () => void, changed: () => Promise<void>}} actions
    */
   constructor(actions) {
+    super('Address', actions.close);
     this.actions = actions;
     /** @type {Api.Allocation | null} */
     this.allocation = null;
@@ -60,15 +66,12 @@ export class Sheet {
     this.related = new Related();
     /** The section that the form replaces while the address is edited. */
     this.body = make('section');
-    this.element = make('aside', {class: 'sheet', 'aria-label': 'Address', hidden: true,
-      tabindex: -1,
-      onkeydown: (/** @type {KeyboardEvent} */ event) => {
-        if (event.key !== 'Escape' || !this.isEdited) return;
-        event.stopPropagation();
-        event.preventDefault(); // The same Escape must not close the question.
-        void unlessKept(this.element, () => this.stopEditing());
-      }});
-    document.body.append(this.element);
+    this.element.addEventListener('keydown', (event) => {
+      if (event.key !== 'Escape' || !this.isEdited) return;
+      event.stopPropagation();
+      event.preventDefault(); // The same Escape must not close the question.
+      void unlessKept(this.element, () => this.stopEditing());
+    });
   }
 
   /**
@@ -82,8 +85,7 @@ export class Sheet {
     if (!ip) this.setOpen(false);
     if (isNew) {
       this.isEdited = false;
-      // The actions of an open menu belong to the previous address.
-      this.element.querySelector('[role=menu]')?.remove();
+      this.closeMenu();
     }
     if (!ip || this.isEdited) return; // A live update must not replace what the user is typing.
     /** @type {{data: Api.AddressInfo}} */
@@ -107,38 +109,24 @@ export class Sheet {
     this.body = data.allocation ? this.holder(data.allocation, data) : this.nobody(data);
     if (observed?.querySelector('.first'))
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
-    const controls = () => /** @type {HTMLElement[]} */ (
-      [...this.element.querySelectorAll('a, button:not([role=menuitem])')]);
-    const focused = controls().findIndex((one) => one === document.activeElement);
-    fill(this.element, this.head(data, discovery?.noteOf(data, this.needs, changed)),
+    this.draw(isNew, this.head(data, discovery?.noteOf(data, this.needs, changed)),
         ...(data.allocation ? [this.body, observed] : [observed, this.body]), this.related.element);
     void this.related.show(vrf, data);
-    // Open the panel only after it is filled, so that the page is not laid out twice.
-    this.setOpen(true);
-    (isNew ? this.element : controls()[focused])?.focus();
-  }
-
-  /** @param {boolean} isOpen */
-  setOpen(isOpen) {
-    this.element.hidden = !isOpen;
-    document.body.classList.toggle('aside', isOpen);
   }
 
   /** @param {Api.AddressInfo} data @param {import('../core/elements.js').Child} note */
-  head({ip, status, allocation, network}, note) {
-    const {close} = this.actions;
-    const back = iconButton('left', 'Back', close, 'plain phone');
+  head(data, note) {
+    const {ip, allocation, network} = data;
     const hasActions = allocation && !isPast() && !missingRole('allocator');
     const copyButton = iconButton('copy', 'Copy', () => copy(ip), hasActions ? 'do' : 'plain');
     copyButton.title = 'Copy the address (shortcut: y)';
     const {needs} = this;
     const imported = importedStatus(allocation)?.value;
     return make('div', {class: 'sheet-head'},
-        make('div', {class: 'line'}, back, make('h2', {class: 'mono'}, ip),
+        this.titleLine(make('h2', {class: 'mono'}, ip),
             imported ? make('span', {class: 'tag cut', title: `Allocated: ${imported}`}, imported) :
-              make('span', {class: 'tag status'}, status),
-            make('span', {class: 'push'}),
-            !hasActions && copyButton, iconButton('close', 'Close', close, 'plain desktop')),
+              make('span', {class: 'tag status'}, statusText(data)),
+            make('span', {class: 'push'}), !hasActions && copyButton),
         allocation && hostName(allocation) !== '' && make('p', {}, hostName(allocation)),
         hasActions && make('div', {class: 'line sheet-actions'},
             actionButton({text: 'Edit', needs, key: 'e', act: () => this.edit()}),

@@ -1,5 +1,6 @@
 // The page of a site, with its address space, networks, VLANs, details, grants and recent changes.
 // Tenants, roles, VLAN groups and tags use the same page, with only the parts that apply to them.
+import {readReserved} from '../addresses/address-list.js';
 import {contains, shortNumber} from '../core/addresses.js';
 import {isPast, read, screenOf} from '../core/api.js';
 import {fill, make, networkName} from '../core/elements.js';
@@ -96,7 +97,7 @@ function networksCard(kind, name, {networks, count, vlans, byNetwork}, vrf) {
         make('p', {class: 'quiet'}, `No network or VLAN has this ${labels.nounOf(kind)} yet.`) :
         table('Networks and VLANs', [['Network', 'key'], ['Description', 'desktop fill'],
           ['VLAN', 'name'], [isTenants ? 'Tenant' : 'Site', 'desktop name'], ['Usage', 'bar'],
-          ['Full in', 'desktop number key']], rows),
+          ['Full in', 'desktop key']], rows),
       count > rowsMax && make('div', {class: 'card-foot'},
           make('a', {href: linkTo(all)}, `Show all ${numberText(count)} networks`)));
 }
@@ -183,7 +184,8 @@ class LabelPage {
     fill(this.space, card('Address space', [networkLink(block),
       make('span', {class: `quiet small desktop${blocks.length > 1 ? '' : ' push'}`},
           supply && `${supplyText(block.cidr, supply)} in use`),
-      blocks.length > 1 && menu], make('div', {class: 'site-map'}, mapOfNetwork(block))));
+      blocks.length > 1 && menu],
+    make('div', {class: 'site-map'}, mapOfNetwork(block, readReserved(block)))));
   }
 
   /** @param {Api.Label | undefined} label */
@@ -209,7 +211,7 @@ class LabelPage {
     redraw(this.networks, networksCard(kind, name, data, context.place.vrf));
     redraw(this.facts, totals && figures([['Networks', totals.networks],
       ['Addresses', totals.ipv4_allocated + Number(totals.ipv6_allocated)],
-      ['IPv4 free', shortNumber(totals.ipv4_available)],
+      ['Free IPv4 addresses', shortNumber(totals.ipv4_available)],
       ['Running out', data.runningOut]]),
     label && detailsCard(label));
     const showGrants = async () => {

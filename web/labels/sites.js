@@ -47,7 +47,7 @@ function columnsOf(kind) {
       isStandard: true, phone: 'below'},
     ...(totaledKinds.includes(kind) ? [count('networks', 'Networks'),
       count('vlans', 'VLANs', {width: 72}), count('ipv4_allocated', 'IPv4 hosts'),
-      count('ipv4_available', 'IPv4 free'),
+      count('ipv4_available', 'Free IPv4 addresses'),
       count('ipv4_used_percent', 'IPv4 utilization (%)', {isOptional: true}),
       count('ipv6_allocated', 'IPv6 hosts'),
       count('running_out', 'Running out', {isDerived: true, phone: 'end',

@@ -55,6 +55,22 @@ export function blocksIn({first, size, count, data}, subnets) {
 }
 
 /**
+ * Returns the cells that have reserved addresses of a DHCP pool.
+ * @param {Shown} shown
+ * @param {import('./map.js').Reserved[]} reserved
+ */
+export function poolCellsIn({first, size, count, data}, reserved) {
+  /** @type {Set<number>} */
+  const cells = new Set();
+  for (const pool of reserved.filter((one) => one.isPool && one.last >= first.value)) {
+    const [from, to] = [pool.first, pool.last].map((value) => Number((value - first.value) / size));
+    for (let cell = Math.max(from, 0); cell <= Math.min(to, count - 1); ++cell)
+      if (data.states ? data.states[cell] === 'r' : data.reserved?.[cell]) cells.add(cell);
+  }
+  return cells;
+}
+
+/**
  * Computes the positions of the cells. If the address panel takes up space, the cells get narrower
  * and the number of rows stays the same.
  */
@@ -133,6 +149,7 @@ export class Paint {
     const colour = (/** @type {string} */ name) => style.getPropertyValue(`--${name}`).trim();
     this.colours = {free: colour('free'), taken: colour('taken'), child: colour('child'),
       kept: colour('kept'), keptGround: colour('kept-ground'), rest: colour('rest'),
+      pool: colour('pool'), poolGround: colour('pool-ground'),
       text: colour('text'), quiet: colour('quiet'), onTaken: colour('on-taken'),
       sheet: colour('sheet'), warning: colour('warn-fill')};
     Object.assign(context,
@@ -182,15 +199,20 @@ export class Paint {
     Object.assign(context, {fillStyle: colours.warning}).fill();
   }
 
-  /** @param {string} state @param {string} text @param {Box} box */
+  /**
+   * @param {string} state a letter of the API's map, or `p` for a DHCP pool
+   * @param {string} text
+   * @param {Box} box
+   */
   address(state, text, box) {
     const {colours, context} = this;
     const [x, y, width, height] = box;
     const isKept = 'rg-'.includes(state);
     const bar = height > 6 ? 3 : 2;
     this.box(isKept ? colours.keptGround :
-      {a: colours.taken, d: colours.child}[state] ?? colours.free, box);
+      {a: colours.taken, d: colours.child, p: colours.poolGround}[state] ?? colours.free, box);
     if (isKept) this.box(colours.kept, [x, y + height - bar, width, bar]);
+    if (state === 'p') this.box(colours.pool, [x, y, width, bar]);
     if (state === 'q') {
       context.fillStyle = colours.rest;
       for (let at = x + 1; at < x + width - 2; at += 4)
@@ -207,13 +229,14 @@ export class Paint {
    * @param {Api.NetworkMap} data
    * @param {number} cell
    * @param {Box} box
+   * @param {boolean} isPool whether the cell has a part of a DHCP pool
    */
-  share(data, cell, box) {
+  share(data, cell, box, isPool) {
     const {colours, context} = this;
     this.box(colours.free, box);
     if (data.delegated?.[cell]) this.subnets(data.covered?.[cell], box);
-    for (const [parts, colour] of /** @type {const} */ ([[data.reserved, colours.kept],
-      [data.allocated, colours.taken]])) {
+    for (const [parts, colour] of /** @type {const} */ ([
+      [data.reserved, isPool ? colours.pool : colours.kept], [data.allocated, colours.taken]])) {
       if (!parts?.[cell]) continue;
       const least = 0.35;
       context.globalAlpha = least + ((1 - least) * parts[cell]) / 1000;

@@ -5,7 +5,7 @@ import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix, prefixOf
   sizeOf} from '../core/addresses.js';
 import {isPast, read, screenOf} from '../core/api.js';
 import {counted, fill, make, networkName} from '../core/elements.js';
-import {Grid, Paint, blocksIn} from './map-drawing.js';
+import {Grid, Paint, blocksIn, poolCellsIn} from './map-drawing.js';
 import {go} from '../core/place.js';
 
 const singleMax = 1024; // A range of up to this many addresses gets one cell for each address.
@@ -39,6 +39,7 @@ export function countStates(letters) {
 /**
  * @typedef {{first: import('../core/addresses.js').Address, size: bigint, count: number,
  *   data: Api.NetworkMap}} Shown
+ * @typedef {import('../addresses/address-list.js').Reserved} Reserved
  */
 
 /**
@@ -77,6 +78,8 @@ export class AddressMap {
     this.changed = new Set();
     /** @type {import('../addresses/observations.js').Marks | null} */
     this.marks = null;
+    /** The cells that have reserved addresses of a DHCP pool. @type {Set<number>} */
+    this.poolCells = new Set();
     this.findings = make('div', {class: 'findings', hidden: true});
     /** The map's legend. The network page places it beside the table's filter. */
     this.legend = make('div', {class: 'legend'}, make('div', {class: 'keys'}), this.findings);
@@ -134,8 +137,9 @@ export class AddressMap {
   /**
    * @param {Api.Network} network
    * @param {string} zoom the opened ranges, as `FIRST-LAST,FIRST-LAST`
+   * @param {Promise<Reserved[]>} reserved the network's reservations
    */
-  async show(network, zoom) {
+  async show(network, zoom, reserved) {
     if (this.network?.id !== network.id || zoom !== zoomOf(this.path)) {
       this.active = 0;
       if (this.marks) this.setMarks(null);
@@ -146,7 +150,7 @@ export class AddressMap {
     this.path = /** @type {[string, string][]} */ (zoom.split(',').map((one) => one.split('-'))
         .filter((range) => range.length === 2 && range.every(isInside)));
     this.network = network;
-    await this.load();
+    await this.load(reserved);
   }
 
   /**
@@ -217,16 +221,17 @@ export class AddressMap {
       (await read(`networks/${id}/children`, {limit: subnetsMax, from})).data};
   }
 
-  async load() {
+  /** @param {Promise<Reserved[]>} reserved */
+  async load(reserved) {
     const [first, last] = this.path.at(-1) ?? [];
     const network = /** @type {Api.Network} */ (this.network);
     const size = first && last ? valueOf(last) - valueOf(first) + 1n :
       sizeOf(/** @type {import('../core/addresses.js').Prefix} */ (parsePrefix(network.cidr)));
     const cells = size <= singleMax ? singleMax : rangeCells;
-    const [data, {key, subnets}] = await Promise.all([isPast() ?
+    const [data, {key, subnets}, ranges] = await Promise.all([isPast() ?
       screenOf('map/past').then(({mapOf}) => mapOf(network, first, last, cells)) :
       read(`networks/${network.id}/map`, {first, last, cells}).then((answer) => answer.data),
-    this.readSubnets(network, isPast() ? undefined : first)]);
+    this.readSubnets(network, isPast() ? undefined : first), reserved]);
     if (network !== this.network) return;
     [this.subnetsKey, this.subnets] = [key, subnets];
     this.element.hidden = this.legend.hidden = !data;
@@ -240,6 +245,7 @@ export class AddressMap {
       this.flash(before.data);
     this.active = Math.min(this.active, this.shown.count - 1);
     this.blocks = blocksIn(this.shown, subnets);
+    this.poolCells = poolCellsIn(this.shown, ranges);
     this.drawCrumbs();
     this.drawLegend(data);
     this.draw();
@@ -273,7 +279,8 @@ export class AddressMap {
       ['low', 'Running out', runningOut?.some(Boolean)],
       // A point-in-time view says "Not allocated" instead of "Free", because reservations have no
       // history.
-      ['kept', 'Reserved', !isPast()], ['free', isPast() ? 'Not allocated' : 'Free', true],
+      ['kept', 'Reserved', !isPast()], ['pool', 'DHCP pool', this.poolCells.size > 0],
+      ['free', isPast() ? 'Not allocated' : 'Free', true],
       ['rest', 'In quarantine', letters?.includes('q')]].filter(([, , isShown]) => isShown);
     const [holder] = this.legend.children;
     if (holder.textContent === keys.map(([, text]) => text).join('')) return;
@@ -333,8 +340,9 @@ export class AddressMap {
       const box = grid.boxOf(cell);
       const number = grid.hasNumbers ? this.lastNumber(cell) : '';
       const block = blockOfCell[cell];
-      if (!block && data.states) paint.address(data.states[cell], number, box);
-      else if (!block) paint.share(data, cell, box);
+      const isPool = this.poolCells.has(cell);
+      if (!block && data.states) paint.address(isPool ? 'p' : data.states[cell], number, box);
+      else if (!block) paint.share(data, cell, box, isPool);
       else if (!block.isLeaf && data.covered?.[cell]) paint.subnets(data.covered[cell], box);
       if (data.observed?.[cell]) paint.mark('unknown', '?', box);
       this.marks?.draw(paint, cell, number, box);
@@ -404,14 +412,17 @@ export class AddressMap {
     const {first, last} = this.rangeOf(cell);
     const ip = formatAddress(first);
     const low = data.running_out?.[cell];
-    const marked = (low ? `, ${counted(low, 'subnet')} running out` : '') +
+    const marked = (this.poolCells.has(cell) ? ', DHCP pool' : '') +
+      (low ? `, ${counted(low, 'subnet')} running out` : '') +
       (this.marks?.describe(cell) || (data.observed?.[cell] ? ', observed host' : ''));
     const subnet = this.subnetAt(cell);
     const title = subnet && [subnet.cidr, networkName(subnet)].filter(Boolean).join(', ');
     if (data.states) {
       const name = this.names.get(ip);
-      return `${ip}: ${name ? `${name}, ` : ''}${nameOfState(data.states[cell])}` +
-        `${title ? ` (${title})` : ''}${marked}`;
+      const isUsed = data.states[cell] === '.' &&
+        (data.observed?.[cell] || this.marks?.cells.has(cell));
+      const state = isUsed ? 'not allocated' : nameOfState(data.states[cell]);
+      return `${ip}: ${name ? `${name}, ` : ''}${state}${title ? ` (${title})` : ''}${marked}`;
     }
     const part = (/** @type {number[]} */ of = []) =>
       `${(of[cell] / 10).toFixed(of[cell] % 10 ? 1 : 0)} %`;
@@ -443,12 +454,13 @@ function nameOf(first, last) {
  * Returns a map element for use outside the network page. The map loads its own data, and a click
  * on it opens a network's page.
  * @param {Api.Network} network
+ * @param {Promise<Reserved[]>} reserved
  */
-export function mapOfNetwork(network) {
+export function mapOfNetwork(network, reserved) {
   const {cidr, vrf} = network;
   const map = new AddressMap({openAddress: (sel) => go({vrf, view: 'addresses', cidr, sel}),
     openNetwork: (inner) => go({vrf, view: 'net', cidr: inner}),
     zoom: (zoom) => go({vrf, view: 'net', cidr, zoom})});
-  void map.show(network, '');
+  void map.show(network, '', reserved);
   return map.element;
 }

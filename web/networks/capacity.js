@@ -2,13 +2,14 @@
 import {parsePrefix, shortNumber, subnetUnitOf} from '../core/addresses.js';
 import {Refusal, commandLine, read, shellWord} from '../core/api.js';
 import {counted, icon, make} from '../core/elements.js';
+import {phone} from '../table/table.js';
 import {stateBadge} from '../core/widgets.js';
 
 export const dayMs = 86_400_000;
 export const monthDays = 30.4;
 
 /** The supplies, in the order of a network's header. */
-export const supplyNames = {subnets: 'Subnets', static: 'Static', dhcp: 'DHCP'};
+export const supplyNames = {subnets: 'In subnets', static: 'Static', dhcp: 'DHCP'};
 
 export const isRunningOut = (/** @type {{state: string} | null | undefined} */ judged) =>
   judged?.state === 'low' || judged?.state === 'full';
@@ -63,33 +64,44 @@ export function unitOf(cidr, kind) {
     const count = (BigInt(addresses) + size - 1n) / size;
     return count < 100_000n ? count.toLocaleString('en') : shortNumber(count);
   };
-  const suffix = size > 1n ? ' /64s' : kind === 'subnets' ? ' addresses' : '';
-  return {size: Number(size), suffix, format};
+  const [one, name] = size > 1n ? ['/64', '/64s'] : ['address', 'addresses'];
+  /** Returns a count with its unit. @param {Api.Count | bigint} addresses */
+  const amount = (addresses, adjective = '') => [format(addresses), adjective,
+    format(addresses) === '1' ? one : name].filter(Boolean).join(' ');
+  return {size: Number(size), format, amount};
 }
 
 /**
- * Returns a text such as "98 of 100", or "30+ of 100" for a pool whose leases are unknown.
+ * Returns a text such as "98 of 100 addresses". A pool whose leases are unknown has "30+ of 100".
  * @param {string} cidr
  * @param {{kind: string | null, used: Api.Count | null, size: Api.Count, state?: string}} supply
+ * @param {string} adjective precedes the unit
  */
-export function supplyText(cidr, {kind, used, size, state}, isBrief = false) {
+export function supplyText(cidr, {kind, used, size, state}, adjective = '') {
   if (used === null) return 'No recent data';
-  const {format, ...unit} = unitOf(cidr, kind);
-  const suffix = isBrief && unit.size === 1 ? '' : unit.suffix;
-  return `${format(used)}${state === 'unknown' ? '+' : ''} of ${format(size)}${suffix}`;
+  const {format, amount} = unitOf(cidr, kind);
+  return `${format(used)}${state === 'unknown' ? '+' : ''} of ${amount(size, adjective)}`;
 }
 
-/** Marks a pool in a list, as in "98 of 100 DHCP". @param {Api.Supply} supply */
+/** Marks a pool in a list, as in "98 of 100 DHCP addresses". @param {Api.Supply} supply */
 export function listedText(/** @type {string} */ cidr, supply) {
   if (supply.used === null) return 'No DHCP data';
-  return supplyText(cidr, supply, true) + (supply.kind === 'dhcp' ? ' DHCP' : '');
+  return supplyText(cidr, supply, supply.kind === 'dhcp' ? 'DHCP' : '');
+}
+
+/** A list on a phone has room for only a percentage. @param {Api.Supply} supply */
+function percentText(supply) {
+  const percent = percentOf(supply);
+  const text = percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`;
+  return isMeasured(supply) ? text : percent < 1 ? '–' : `${text}+`;
 }
 
 export const leaseImportCommand = (/** @type {string} */ vrf) => commandLine(
     `observation import LEASE-FILE${vrf === 'default' ? '' : ` --vrf ${shellWord(vrf)}`}`);
 
 /** @param {{cidr: string, vrf: string}} network @param {Api.Supply} supply */
-export function supplyBar({cidr, vrf}, supply, label = listedText(cidr, supply)) {
+export function supplyBar({cidr, vrf}, supply,
+    label = phone.matches ? percentText(supply) : listedText(cidr, supply)) {
   const text = make('span', {}, label);
   if (!isMeasured(supply))
     return make('span', {class: 'usage quiet',
@@ -132,10 +144,10 @@ export function capacityFacts(network, supplies) {
   /** @type {import('../core/widgets.js').Entries} */
   const bars = Object.entries(supplyNames).map(([kind, name]) => {
     const supply = supplies.find((one) => one.kind === kind);
-    return supply &&
-      [name, supplyBar(network, supply, supplyText(network.cidr, supply, true)), 'used'];
+    return supply && [name, supplyBar(network, supply, supplyText(network.cidr, supply)), 'used'];
   });
   if (!ending) return bars;
-  const label = supplies.length > 1 ? `${supplyNames[ending.kind]} forecast` : 'Forecast';
+  const name = ending.kind === 'subnets' ? 'Subnet' : supplyNames[ending.kind];
+  const label = supplies.length > 1 ? `${name} forecast` : 'Forecast';
   return [...bars, [label, forecastOf(ending, 'Full in ')]];
 }

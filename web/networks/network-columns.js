@@ -4,7 +4,6 @@ import {Refusal, read} from '../core/api.js';
 import {make, networkName} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {metadataColumn, tagsColumn} from '../table/table-layout.js';
-import {phone} from '../table/table.js';
 import {networkLink, vlanLink} from '../core/widgets.js';
 import {forecastOf, fullAt, isMeasured, isRunningOut, listedText, mainSupply, percentOf, supplyBar,
   supplyNames, supplyText, unitOf} from './capacity.js';
@@ -52,19 +51,12 @@ const ofSupply = (get) => (/** @type {Api.Network} */ network) => {
   return supply && get(supply, network);
 };
 
-/** The bar of a network's main supply. A phone has room for only a percentage. */
-export const usageOf = ofSupply((supply, network) => {
-  if (!phone.matches) return supplyBar(network, supply);
-  const percent = percentOf(supply);
-  const text = percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`;
-  return supplyBar(network, supply, isMeasured(supply) ? text : percent < 1 ? '–' : `${text}+`);
-});
+/** The bar of a network's main supply. */
+export const usageOf = ofSupply((supply, network) => supplyBar(network, supply));
 
 const freeText = ofSupply((supply, {cidr}) => {
   const {kind, used, size} = supply;
-  const unit = unitOf(cidr, kind);
-  return !isMeasured(supply) ? '' :
-    unit.format(BigInt(size) - BigInt(used ?? 0)) + (unit.size > 1 ? unit.suffix : '');
+  return isMeasured(supply) ? unitOf(cidr, kind).amount(BigInt(size) - BigInt(used ?? 0)) : '';
 });
 
 /** A supply that is already full has today's date, so that a spreadsheet can sort the column. */
@@ -131,13 +123,13 @@ export const networkColumns = (table, inset) => [
     cell: (one) => vlanOf(one, table.vlanOf(one.id))},
   {...metadataColumn('tenant'), isStandard: true, widthMin: 70},
   {key: 'used', label: 'Usage', value: (one) => one.stats?.used_percent, isNumber: true,
-    isBar: true, width: 236, isStandard: true, phone: 'end',
+    isBar: true, width: 260, isStandard: true, phone: 'end',
     order: ofSupply((supply) => (supply.used === null ? null :
       percentOf(supply) + (isRunningOut(supply) ? 100 : 0))),
     copied: ofSupply((supply, {cidr}) => listedText(cidr, supply)),
     cell: (one) => (table.isCompact() ? warningWord(one) : usageOf(one)) || ''},
   {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
-    width: 80, isStandard: true, isOptional: true, cell: freeText, copied: freeText,
+    width: 124, isStandard: true, isOptional: true, cell: freeText, copied: freeText,
     order: ofSupply((one) => (isMeasured(one) ? Number(one.size) - Number(one.used) : null))},
   {key: 'full_in', label: 'Full in', value: fullDate, order: fullOrder,
     width: 92, isStandard: true, isDerived: true, cell: fullInOf},

@@ -143,7 +143,8 @@ export class NetworkPane {
     if (part) return void await Promise.all([part(holder), completed]);
     if (this.map.legend.parentElement !== table.tools) table.presets.after(this.map.legend);
     // The map and the table are drawn in separate tasks, so that neither delays input for long.
-    const mapped = this.map.show(network, zoom).then(() => new Promise((done) => setTimeout(done)));
+    const mapped =
+      this.map.show(network, zoom, reserved).then(() => new Promise((done) => setTimeout(done)));
     if (isMoved) this.observed = null;
     const observed = this.observe(scope);
     const marked = Promise.all([observed, mapped]).then(([found]) => this.map.mark(network, found));

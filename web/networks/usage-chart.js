@@ -24,7 +24,7 @@ function summaryOf(cidr, {supply, size, weeks, growth_per_day: growth, exhaustio
   const unit = unitOf(cidr, supply);
   const isSlow = growth * monthDays < unit.size;
   const count = Math.max(1, Math.round((growth * (isSlow ? 365 : monthDays)) / unit.size));
-  return `${unit.format(count * unit.size)} more${count > 1 ? unit.suffix : ''} each ` +
+  return `${unit.amount(count * unit.size, 'more')} each ` +
     `${isSlow ? 'year' : 'month'}. ` +
     `Full around ${dateText(date, {month: 'long', year: 'numeric'})}.`;
 }

@@ -84,14 +84,13 @@ function supplyProblem({network, supply}) {
   const {kind, state, exhaustion_date: date} = supply;
   const outlook = state === 'full' ? ' is full.' :
     date ? ` will be full in about ${timeUntil(date)}.` : ' is running out.';
-  const ending = {static: ' static addresses in use', dhcp: ' in use',
-    subnets: ' in subnets'}[kind];
+  const figure = supplyText(cidr, supply, kind === 'static' ? kind : '');
   const name = [networkName(network), site].filter(Boolean).join(' in ');
   return {tone: state === 'full' ? 'bad' : 'warn', icon: 'rise',
     ...(kind === 'dhcp' ? {action: 'Show pool', to: {vrf, view: 'reservations', cidr}} :
       {action: 'Find space', to: () => findSpace(network)}),
     what: [kind === 'dhcp' && 'The DHCP pool of ', networkLink(network), inVrf(vrf), outlook],
-    why: `${name && `${name}: `}${supplyText(cidr, supply)}${ending}.`};
+    why: `${name && `${name}: `}${figure} in ${kind === 'subnets' ? kind : 'use'}.`};
 }
 
 /** @param {Ranking} ranking @returns {Problem[]} */

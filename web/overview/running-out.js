@@ -70,7 +70,7 @@ export const capacityCard = ({rows, unknown, isUnsupported}) => card('Capacity',
       'Capacity is unknown, because the node that responded has an older version.' :
       'No subnet that can run out is in use.') :
       table('Capacity', [['Network', 'key'], ['Name', 'desktop fill'],
-        ['Usage', 'bar'], ['Year', 'desktop key'], ['Full in', 'number key']], rows.map(cellsOf)),
+        ['Usage', 'bar'], ['Year', 'desktop key'], ['Full in', 'key']], rows.map(cellsOf)),
     unknown > 0 && make('p', {class: 'card-foot quiet'}, 'The DHCP pools of ',
         make('a', {href: linkTo(networksWithCapacity('unknown'))}, counted(unknown, 'network')),
         ' have no recent data. Import their leases with ',

@@ -19,8 +19,8 @@ async function openAddress(/** @type {string} */ ip, vrf = place().vrf) {
     zoom: isHere ? now.zoom : ''});
 }
 
-async function makeNetwork(/** @type {string} */ cidr) {
-  const made = await (await screenOf('networks/network-forms')).makeNetwork(place().vrf, cidr);
+async function makeNetwork(/** @type {string} */ cidr, vrf = place().vrf) {
+  const made = await (await screenOf('networks/network-forms')).makeNetwork(vrf, cidr);
   if (!made) return;
   choose(made[0].cidr, made[0].vrf);
   await reload();

@@ -9,7 +9,7 @@ import {isNetworkView} from '../core/place.js';
  * @property {() => Promise<void>} changed reloads the screen after a write
  * @property {(cidr: string, vrf?: string) => void} choose opens a network
  * @property {(ip: string, vrf?: string) => Promise<void>} openAddress
- * @property {(cidr: string) => Promise<void>} makeNetwork
+ * @property {(cidr: string, vrf?: string) => Promise<void>} makeNetwork
  * @property {() => string} vrf
  *
  * @typedef {object} Context

@@ -220,12 +220,13 @@ export class Table {
     // The user may have started typing before the first refresh.
     if (filter !== this.filter.value.trim() && (isOther || (ticket === 1 && filter)))
       this.filter.value = filter;
-    const {browse, sample} = this.options;
+    const {browse, sample, isTree} = this.options;
     this.grid.setAttribute('aria-busy', 'true');
     let found = null;
     try {
-      // Pages start at an address, which is ambiguous in a list of all VRFs.
-      if (browse && !filter && !sort && this.options.place?.().vrf) await browse.load();
+      // Pages start at an address, which is ambiguous in a flat list of all VRFs.
+      if (browse && !filter && !sort && (isTree || this.options.place?.().vrf))
+        await browse.load();
       else found = await (await screenOf('table/filter')).find(this, () => ticket !== this.ticket);
       const objects = sample ? !this.isCompact && await sample() : found?.all;
       if (objects && ticket === this.ticket) this.layout.sample = objects;

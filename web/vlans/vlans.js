@@ -1,16 +1,16 @@
 // The VLAN screen: the groups on the left, and a table of VLANs on the right. Choosing a group
-// filters the table and shows its used and free VIDs. The selected VLAN appears below the table.
+// filters the table and shows its used and free VIDs. A VLAN opens in the side panel.
 import {isPast, read, screenOf} from '../core/api.js';
 import {customFields, fieldEntries} from '../core/custom-fields.js';
-import {counted, fill, icon, make} from '../core/elements.js';
+import {fill, icon, make, tagList} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {Table, metadataColumn, tagsColumn} from '../table/table.js';
-import {actionButton, facts, iconButton, menuButton, networkLink, pageHeader, siteLink, tenantLink,
+import {actionButton, facts, menuButton, networkLink, pageHeader, pairs, siteLink, tenantLink,
   withLinks} from '../core/widgets.js';
 
-const [{filterTerm, numberText, quiet, readAll, redraw, unlessRefused},
-  {deleteVlan, editVlan, makeVlans, proposable, rangesText, titleOf, vidMax}] =
-  await Promise.all([screenOf('core/cards'), screenOf('vlans/vlan-forms')]);
+const [{filterTerm, numberText, quiet, readAll, redraw, unlessRefused}, {Panel},
+  {deleteVlan, editVlan, makeVlans, proposable, rangesText, titleOf, vidMax}] = await Promise.all(
+    [screenOf('core/cards'), screenOf('core/panel'), screenOf('vlans/vlan-forms')]);
 
 const unfilteredMax = 12; // With more groups than this, a filter box appears above the list.
 
@@ -48,6 +48,12 @@ const readVlans = async (/** @type {string} */ filter, /** @type {string[]} */ h
   /** @type {Api.Vlan[]} */ (await readAll('vlans', {filter}, hints))
       .sort((a, b) => a.group.localeCompare(b.group) || a.vid - b.vid);
 
+/** Returns the ID of the VLAN that the URL opens, or an empty string. */
+function chosenId() {
+  const {view, cidr, sel, at} = place();
+  return view === 'vlans' && !sel && !at && /^vlan-\d+$/.test(cidr) ? cidr : '';
+}
+
 class VlanScreen {
   /** @param {() => Promise<void>} changed */
   constructor(changed) {
@@ -57,7 +63,9 @@ class VlanScreen {
     this.head = make('div');
     this.menu = make('div');
     this.ranges = make('div');
-    this.chosen = make('div');
+    /** The ID of the VLAN in the panel. */
+    this.id = '';
+    this.panel = new Panel('VLAN', () => go({cidr: ''}));
     this.list = make('div', {class: 'group-list'});
     this.search = make('input', {type: 'search', 'aria-label': 'Filter groups',
       placeholder: 'Filter groups', oninput: () => this.drawGroups()});
@@ -69,8 +77,14 @@ class VlanScreen {
         make('nav', {class: 'sections desktop', 'aria-label': 'VLAN groups'}, this.searchBox,
             this.list),
         make('div', {class: 'vlan-parts'}, this.menu,
-            make('div', {class: 'card holder'}, this.ranges, this.table.element), this.chosen));
-    window.addEventListener('hashchange', () => this.element.isConnected && this.drawGroups());
+            make('div', {class: 'card holder'}, this.ranges, this.table.element)));
+    window.addEventListener('hashchange', () => {
+      if (!chosenId()) void this.showChosen();
+      if (this.element.isConnected) this.drawGroups();
+    });
+    document.addEventListener('keydown', ({key}) => {
+      if (key === 'Escape' && this.id && !document.querySelector('dialog')) this.panel.close();
+    });
   }
 
   /** @param {string} group */
@@ -112,7 +126,7 @@ class VlanScreen {
     redraw(this.menu, select);
     redraw(this.ranges, chosen && make('div', {class: 'ranges'}, facts([
       ['Used VIDs', rangesText(chosen.used) || 'None'],
-      [`${numberText(chosen.free_count)} free`, rangesText(chosen.free) || 'None']]),
+      [`${numberText(chosen.free_count)} free VIDs`, rangesText(chosen.free) || 'None']]),
         strip(chosen)));
   }
 
@@ -132,31 +146,38 @@ class VlanScreen {
           'metadata.vlan_group': vlan.group === site ? '' : vlan.group});
     const count = vlan.network_count ?? 0;
     const others = count - (vlan.networks?.length ?? 0);
-    return make('section', {class: 'card chosen-vlan', 'aria-label': 'Selected VLAN',
-      'data-version': `${vlan.id} ${vlan.revision}`},
-    make('header', {}, make('h2', {class: 'cut'}, titleOf(vlan)),
-        make('span', {class: 'quiet cut desktop'}, vlan.name),
-        make('div', {class: 'line push'},
-            actionButton({text: 'Add network', needs: 'editor', act: after(addNetwork)},
-                'do desktop'),
+    return [make('div', {class: 'sheet-head'},
+        this.panel.titleLine(make('h2', {}, titleOf(vlan)),
+            make('span', {class: 'tag status'}, vlan.status), make('span', {class: 'push'})),
+        vlan.name && make('p', {}, vlan.name),
+        make('div', {class: 'line sheet-actions'},
             actionButton({text: 'Edit', needs: 'catalog', act: after(() => editVlan(vlan.id))}),
-            menuButton([{text: 'Add network', needs: 'editor', act: after(addNetwork)},
-              {text: 'Show changes', act: () => go({view: 'activity', cidr: vlan.id})},
+            actionButton({text: 'Add network', needs: 'editor', act: after(addNetwork)}),
+            menuButton([{text: 'Show changes', act: () => go({view: 'activity', cidr: vlan.id})},
               {text: 'Delete', needs: 'catalog', isDanger: true,
-                act: after(() => deleteVlan(vlan))}]),
-            iconButton('close', 'Close', () => go({cidr: ''})))),
-    facts([[counted(count, 'network'), count === 0 ? quiet('None') :
-      make('span', {}, networkLinks(vlan), others > 0 && `and ${others} more`)],
-    ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)], ['Role', role],
-    ['Status', vlan.status], ['Description', vlan.description && withLinks(vlan.description)],
-    ...fieldEntries(customFields('vlan'), vlan)]));
+                act: after(() => deleteVlan(vlan))}]))),
+    make('section', {}, pairs([
+      ['Networks', count === 0 ? quiet('None') :
+        make('span', {}, networkLinks(vlan), others > 0 && `and ${others} more`)],
+      ['Description', vlan.description && withLinks(vlan.description)],
+      ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)], ['Role', role],
+      ['Tags', vlan.tags.length > 0 && tagList(vlan.tags)],
+      ...fieldEntries(customFields('vlan'), vlan)]))];
   }
 
-  /** @param {string} id is empty if no VLAN is selected */
-  async showChosen(id) {
-    this.id = id;
-    const answer = /^vlan-\d+$/.test(id) ? await unlessRefused(read(`vlans/${id}`)) : null;
-    if (this.id === id) redraw(this.chosen, answer && this.detailsOf(answer.data));
+  /** Opens, updates or closes the panel, as the URL requires. */
+  async showChosen() {
+    const {panel} = this;
+    const id = chosenId();
+    const answer = id ? await unlessRefused(read(`vlans/${id}`)) : null;
+    if (id !== chosenId()) return;
+    const isNew = id !== this.id;
+    this.id = answer ? id : '';
+    if (isNew) panel.closeMenu();
+    if (answer) return panel.draw(isNew, ...this.detailsOf(answer.data));
+    const hadFocus = panel.element.contains(document.activeElement);
+    panel.setOpen(false);
+    if (hadFocus) this.table.grid.focus({preventScroll: true});
   }
 }
 
@@ -171,6 +192,6 @@ export async function show(element, {place: {cidr: id}, actions, isCurrent}) {
   screen ??= new VlanScreen(actions.changed);
   if (!element.contains(screen.element)) fill(element, screen.head, screen.element);
   screen.drawGroups();
-  await Promise.all([screen.showGroups(), screen.table.refresh(), screen.showChosen(id)]);
+  await Promise.all([screen.showGroups(), screen.table.refresh(), screen.showChosen()]);
   if (isCurrent()) screen.table.choose(id);
 }
