@@ -103,6 +103,8 @@ transfer_sources = files(
   'rows/omitted_rows.cpp',
   'rows/row_ledger.cpp',
   'tables/row_account.cpp',
+  'tables/secret_columns.cpp',
+  'tables/column_remedies.cpp',
 )
 transfer_lib = static_library('transfer', transfer_sources,
   dependencies: [usual, base, ipam, boost_json, file_libraries])

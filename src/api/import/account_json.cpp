@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "transfer/tables/secret_columns.hpp"
+
 namespace api {
 namespace {
 
@@ -22,6 +24,32 @@ void write_unused_run(JsonWriter& json, const transfer::RowAccount::Run& run) {
     json.text("last_text", run.last_text);
   }
   json.end_object();
+}
+
+void write_unused_group(JsonWriter& json, const transfer::RowAccount::Group& group) {
+  json.begin_object();
+  if (!group.source.empty()) json.text("source", group.source);
+  json.count("count", group.count);
+  json.text("text", group.text);
+  if (group.count > 1) json.text("last_text", group.last_text);
+  json.key("ranges");
+  json.begin_array();
+  for (const auto& [first, last] : group.ranges) {
+    json.begin_array();
+    json.count(first);
+    json.count(last);
+    json.end_array();
+  }
+  json.end_array();
+  json.end_object();
+}
+
+void write_import_strings(JsonWriter& json, std::string_view key,
+                          const std::vector<std::string>& strings) {
+  json.key(key);
+  json.begin_array();
+  for (const std::string& one : strings) json.text(one);
+  json.end_array();
 }
 
 void write_previewed_table(JsonWriter& json, const transfer::RowAccount::Table& table) {
@@ -55,9 +83,27 @@ void write_import_columns(JsonWriter& json, const std::vector<transfer::ColumnUs
     json.begin_object();
     json.text("header", column.header);
     json.text("field", column.field);
+    if (column.is_guessed) json.boolean("guessed", true);
+    if (column.is_secret) json.boolean("secret", true);
+    if (const auto keys = transfer::secret_keys_of(column); !keys.empty())
+      write_import_strings(json, "secret_keys", keys);
+    if (column.suggests_ignore) json.boolean("suggest_ignore", true);
     json.end_object();
   }
   json.end_array();
+}
+
+void write_column_remedy(JsonWriter& json, const transfer::ReadError& warning,
+                         const transfer::ColumnRemedies& remedies) {
+  if (!warning.column.empty()) json.text("column", warning.column);
+  const auto remedy = remedies.remedy_for(warning);
+  if (!remedy) return;
+  json.key("remedy");
+  json.begin_object();
+  json.text("detail", remedy->detail);
+  json.text("parameter", "column");
+  write_import_strings(json, "values", remedy->values);
+  json.end_object();
 }
 
 void write_row_account(JsonWriter& json, const transfer::RowAccount& account, bool has_tables) {
@@ -73,6 +119,10 @@ void write_row_account(JsonWriter& json, const transfer::RowAccount& account, bo
   json.key("unused");
   json.begin_array();
   for (const transfer::RowAccount::Run& run : account.unused) write_unused_run(json, run);
+  json.end_array();
+  json.key("unused_groups");
+  json.begin_array();
+  for (const transfer::RowAccount::Group& group : account.groups) write_unused_group(json, group);
   json.end_array();
   if (!has_tables) return;
   json.boolean("tables_truncated", account.is_truncated);

@@ -119,6 +119,7 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
     piece.format = transfer::to_string(reader.format());
   piece.columns = findings.columns();
   piece.warnings = findings.warnings();
+  piece.secrets = transfer::SecretMask(findings);
   piece.order = findings.source_order();
   piece.plan.ignored = findings.ignored();
   piece.can_omit_errors = reader.has_read_table() && !findings.has_file_error();

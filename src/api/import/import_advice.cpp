@@ -10,6 +10,7 @@
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 
 namespace api {
@@ -47,7 +48,7 @@ NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t row
 // Returns whether the key has a purpose that another mapping would end, or must not be displayed.
 bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
   return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group"}) ||
-         key.substr(0, key.find('/')).ends_with("interface") || transfer::is_secret_name(key) ||
+         key.substr(0, key.find('/')).ends_with("interface") || transfer::has_secret_word(key) ||
          (options.custom_fields &&
           std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0);
 }
@@ -109,6 +110,11 @@ transfer::RowsBySheet rows_with(const std::vector<transfer::ReadError>& errors) 
     if (error.position != 0 && error.reason != "ADDRESS_UNPROTECTED")
       rows[error.source].insert(error.position);
   return rows;
+}
+
+bool lacks_subnets(const std::vector<ImportAdvice>& advice) {
+  return std::ranges::any_of(
+      advice, [](const ImportAdvice& one) { return one.parameter == ImportAdvice::for_subnets; });
 }
 
 std::vector<ImportAdvice> omission_advice(const transfer::RowsBySheet& rows) {

@@ -35,6 +35,8 @@ std::vector<transfer::ReadError> settle_advice(std::vector<ImportAdvice>& advice
 
 // Returns the rows with these errors. An unprotected address is no fault of its row.
 transfer::RowsBySheet rows_with(const std::vector<transfer::ReadError>& errors);
+// Returns whether the advice is to create subnets. Omitting their hosts would leave those free.
+bool lacks_subnets(const std::vector<ImportAdvice>& advice);
 // Proposes to omit the rows, with one entry for each sheet.
 std::vector<ImportAdvice> omission_advice(const transfer::RowsBySheet& rows);
 

@@ -19,8 +19,17 @@ void write_file_position(JsonWriter& json, const auto& item) {
   if (!item.source.empty()) json.text("source", item.source);
 }
 
-void write_file_messages(JsonWriter& json, std::string_view key,
+// The released `detail` keeps the secrets that it quotes.
+void write_import_detail(JsonWriter& json, const std::string& text, const ImportedFile& file) {
+  json.text("detail", text);
+  if (file.secrets.is_empty()) return;
+  if (const std::string masked = file.secrets.masked(text); masked != text)
+    json.text("masked_detail", masked);
+}
+
+void write_file_messages(JsonWriter& json, std::string_view key, const ImportedFile& file,
                          const std::vector<transfer::ReadError>& messages) {
+  const transfer::ColumnRemedies remedies(file.columns);
   json.key(key);
   json.begin_array();
   for (const transfer::ReadError& message : messages) {
@@ -29,7 +38,8 @@ void write_file_messages(JsonWriter& json, std::string_view key,
     if (!message.reason.empty()) json.text("reason", message.reason);
     if (message.kind != ipam::WarningKind::other)
       json.text("kind", ipam::warning_kind_name(message.kind));
-    json.text("detail", message.text);
+    write_import_detail(json, message.text, file);
+    write_column_remedy(json, message, remedies);
     json.end_object();
   }
   json.end_array();
@@ -39,7 +49,7 @@ void write_how_read(JsonWriter& json, const ImportedFile& file,
                     const std::vector<transfer::ReadError>& warnings) {
   if (!file.format.empty()) json.text("format", file.format);
   write_import_columns(json, file.columns);
-  write_file_messages(json, "warnings", warnings);
+  write_file_messages(json, "warnings", file, warnings);
 }
 
 void write_file_account(JsonWriter& json, const ImportedFile& file,
@@ -112,6 +122,7 @@ struct PreviewedRow {
   std::string source;
   const ImportChange* change = nullptr;
   const ImportPlan::Refused* refused = nullptr;
+  bool is_repeated = false;  // An earlier row creates the object.
 };
 
 void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
@@ -123,9 +134,14 @@ void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
     if (error.operation && *error.operation < is_refused.size())
       is_refused[*error.operation] = true;
   std::vector<PreviewedRow> rows;
+  std::set<std::string_view> created;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const ImportChange& change = changes[i];
-    if (!is_refused[i]) rows.push_back({change.position, change.source, &change, nullptr});
+    if (is_refused[i]) continue;
+    const bool is_new = change.action == "create";
+    if (is_new) created.insert(change.object);
+    rows.push_back({change.position, change.source, &change, nullptr,
+                    !is_new && created.contains(change.object)});
   }
   for (const ImportPlan::Refused& row : refused)
     rows.push_back({row.position, row.source, nullptr, &row});
@@ -140,13 +156,14 @@ void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
       json.text("object", row.change->object);
       const std::string_view action = row.change->action;
       json.text("outcome", action == "keep" ? kept : action);
+      if (row.is_repeated) json.boolean("repeated", true);
       if (action == "create") write_new_values(json, row.change->fields);
       else if (!row.change->fields.empty()) write_changed_fields(json, row.change->fields);
     } else {
       json.text("object", row.refused->object);
       json.text("outcome", "error");
       json.text("reason", row_of(row.refused->problem).reason);
-      json.text("detail", row.refused->detail);
+      write_import_detail(json, row.refused->detail, file);
     }
     json.end_object();
   }
@@ -312,7 +329,7 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
     json.begin_object();
     write_file_position(json, row);
     json.text("reason", row_of(row.problem).reason);
-    json.text("detail", row.detail);
+    write_import_detail(json, row.detail, file);
     json.end_object();
   }
   json.end_array();
@@ -357,12 +374,12 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
   const Refusal refusal{.problem = problem, .detail = detail, .summary = first.text};
   transfer::RowsBySheet refused = rows_with(errors);
   std::vector<ImportAdvice> advice = file.plan.advice;
-  if (file.can_omit_errors)
+  if (file.can_omit_errors && !lacks_subnets(advice))
     std::ranges::move(omission_advice(refused), std::back_inserter(advice));
   for (const ImportPlan::Refused& row : file.plan.refused) refused[row.source].insert(row.position);
   return api::problem(refusal, [&](JsonWriter& json) {
     write_file_position(json, first);
-    write_file_messages(json, "errors", errors);
+    write_file_messages(json, "errors", file, errors);
     write_how_read(json, file, file.warnings);
     write_import_advice(json, advice);
     write_file_account(json, file, refused);

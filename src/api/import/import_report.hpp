@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/import/import_plan.hpp"
+#include "transfer/tables/secret_columns.hpp"
 
 namespace api {
 
@@ -21,6 +22,7 @@ struct ImportedFile {
   std::string_view format;  // empty if it was not detected
   std::vector<transfer::ColumnUse> columns;
   std::vector<transfer::ReadError> warnings;
+  transfer::SecretMask secrets;
   transfer::SourceOrder order;
   ImportPlan plan;
   ipam::OnConflict on_conflict = ipam::OnConflict::fail;

@@ -156,6 +156,7 @@ class Importer {
       options.subnet_lengths = *api::parse_subnet_lengths(*lengths);
     options.omitted = *transfer::OmittedRows::parse(context_.arguments.all("omit"));
     if (is_dry_run_) reader_.findings().ledger().enable_preview(transfer::local_preview_bytes_max);
+    else reader_.findings().ledger().enable_unused_count();
     options.now = std::chrono::duration_cast<std::chrono::milliseconds>(
                       std::chrono::system_clock::now().time_since_epoch()).count();
     options.read_include = [this](std::string_view path) {
@@ -225,7 +226,8 @@ class Importer {
     if (errors_.empty()) return base::Ok{};
     base::stable_sort(errors_, std::cref(findings.source_order()));
     print_how_read(context_.io.err, context_.hints, reader_);
-    print_import_errors(context_.io.err, context_.hints, errors_);
+    totals_.has_printed_warnings = true;
+    print_import_errors(context_.io.err, context_.hints, reader_, errors_);
     totals_.bad_rows = api::rows_with(errors_);
     return base::fail(failed(fmt::format("nothing was imported: the {} has {}{} error{}",
                                          is_file_ ? "file" : "source",
@@ -512,9 +514,9 @@ class Importer {
       return error;
     }
     std::vector<transfer::ReadError> rows;
-    bool has_existing_object = false;
+    std::size_t existing_count = 0;
     const auto add = [&](const Place& place, std::string_view text, bool exists = false) {
-      if (exists) has_existing_object = true;
+      if (exists) ++existing_count;
       rows.push_back({place.position, with_file_row(text), place.source});
     };
     const bool is_unclean = text_of(*problem, "reason") == "IMPORT_NOT_CLEAN";
@@ -528,9 +530,11 @@ class Importer {
     } else if (!find_all_refused(body, add)) {
       add(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     }
-    print_import_errors(context_.io.err, context_.hints, rows, transfer::Findings::errors_max);
+    print_import_errors(context_.io.err, context_.hints, reader_, rows,
+                        transfer::Findings::errors_max);
     totals_.bad_rows = api::rows_with(rows);
     const std::size_t count = rows.size();
+    totals_.are_bad_rows_stored = existing_count == count && on_conflict_ == "fail";
     if (is_unclean) {
       error.message = fmt::format("--strict found {}{} problem{}{}",
                                   count >= transfer::Findings::errors_max ? "at least " : "", count,
@@ -539,7 +543,7 @@ class Importer {
     }
     error.message =
         fmt::format("{} row{} cannot be imported{}", count, count == 1 ? "" : "s", so_far());
-    if (has_existing_object && on_conflict_ == "fail")
+    if (existing_count > 0 && on_conflict_ == "fail")
       error.message += ". To skip or update existing objects, use --on-conflict skip or update";
     return error;
   }
@@ -664,14 +668,10 @@ CommandResult check_import(const Arguments& arguments) {
 }
 
 CommandResult report_import(Context& context, const Importer& importer, const CommandResult& done) {
-  if (done || !importer.totals().refused.empty()) {
+  if (done || !importer.totals().refused.empty())
     print_import_report(context, importer.totals(), importer.reader());
-  } else if (importer.totals().rows > 0) {  // This concerns the batches that were imported.
-    importer.totals().new_records.print(context.io.err);
-    print_how_read(context.io.err, context.hints, importer.reader());
-  }
-  if (!done && importer.totals().refused.empty())
-    print_unused_rows(context.io.err, importer.totals(), importer.reader());
+  else
+    print_import_failure(context, importer.totals(), importer.reader());
   if (!done || context.format != OutputFormat::json)
     print_import_advice(context, importer.totals(), importer.reader());
   if (!done) return done;

@@ -116,12 +116,24 @@ void Findings::ignore(std::string kind, std::uint64_t count) {
 
 void Findings::warn(std::uint64_t position, std::string text) {
   if (omits(position)) return;
-  if (warnings_.size() > errors_max || std::ranges::count(warnings_, text, &ReadError::text) > 0)
-    return;
-  if (warnings_.size() == errors_max)
+  const std::size_t count = warnings_.size() - secret_warnings_.size();
+  if (count > errors_max || std::ranges::count(warnings_, text, &ReadError::text) > 0) return;
+  if (count == errors_max)
     text = fmt::format("there are more than {} warnings, and those from here on are not shown",
                        errors_max);
   warnings_.push_back({position, std::move(text), source_});
+}
+
+void Findings::warn_about_column(std::uint64_t position, std::string text, std::string header,
+                                 ColumnConcern concern) {
+  const std::size_t count = warnings_.size();
+  if (concern != ColumnConcern::secret)
+    warn(position, text);
+  else if (secret_warnings_.size() < columns_max && secret_warnings_.insert(text).second)
+    warnings_.push_back({position, text, source_});
+  if (warnings_.size() == count || warnings_.back().text != text) return;
+  warnings_.back().column = std::move(header);
+  warnings_.back().concern = concern;
 }
 
 void Findings::note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
@@ -192,8 +204,17 @@ void Findings::note_column(ColumnUse use) {
   for (std::size_t i = 0; i < options_.columns.size(); ++i)
     if (word_of(on_one_line(options_.columns[i].header)) == word_of(on_one_line(use.header)))
       used_corrections_.insert(i);
-  if (columns_.size() < columns_max && std::ranges::count(columns_, use) == 0)
-    columns_.push_back(std::move(use));
+  const auto known = std::ranges::find(columns_, use);
+  if (known == columns_.end()) {
+    // Other columns must not use up the limit, because only a recorded secret is masked.
+    if (columns_.size() < (use.is_secret ? 2 : 1) * columns_max) columns_.push_back(std::move(use));
+    return;
+  }
+  known->is_guessed = known->is_guessed || use.is_guessed;
+  known->is_tentative = known->is_tentative || use.is_tentative;
+  known->may_list_hosts = known->may_list_hosts && use.may_list_hosts;
+  known->is_secret = known->is_secret || use.is_secret;
+  known->suggests_ignore = known->suggests_ignore || use.suggests_ignore;
 }
 
 void Findings::note_neighbor(ColumnUse use) {

@@ -22,6 +22,9 @@
 
 namespace transfer {
 
+// What a warning reports about one column. tables/column_remedies.hpp gives the mappings for it.
+enum class ColumnConcern : std::uint8_t { none, guess, secret, addresses };
+
 // An error that prevents the import, with its position in the file.
 struct ReadError {
   // The position of the error, as in Row::position. The value 0 refers to the entire file.
@@ -32,6 +35,8 @@ struct ReadError {
   // A warning that stops a strict import has a reason, such as "ADDRESS_UNPROTECTED".
   std::string reason = {};
   ipam::WarningKind kind = ipam::WarningKind::other;
+  std::string column = {};  // The heading of the column that a warning is about.
+  ColumnConcern concern = ColumnConcern::none;
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
@@ -123,6 +128,9 @@ class Findings {
   // repeated warning is reported only once. After errors_max warnings, a final warning says that
   // there are more.
   void warn(std::uint64_t position, std::string text);
+  // Like warn(), but that limit never drops the warning about a secret.
+  void warn_about_column(std::uint64_t position, std::string text, std::string header,
+                         ColumnConcern concern);
   // Adds a warning of the server about a row. It does not count toward that limit.
   void add_warning(ReadError warning) { warnings_.push_back(std::move(warning)); }
   // Records the addresses in `text`, which is a statement or a cell that is not imported.
@@ -193,6 +201,7 @@ class Findings {
   std::size_t column_name_bytes_ = 0;
   std::vector<Row> rows_;
   std::vector<ReadError> errors_, warnings_;
+  std::set<std::string> secret_warnings_;  // These are also in warnings_.
   SkippedAddresses skipped_;
   RowLedger ledger_;
   std::vector<ColumnUse> columns_;

@@ -10,6 +10,8 @@ namespace {
 // These count toward the size limit in addition to the text, so that it also limits their number.
 constexpr std::size_t ledger_row_bytes = 128;
 constexpr std::size_t ledger_cell_bytes = 8;
+// A count needs cells only to find the unused part of a row whose tables stand side by side.
+constexpr std::size_t counted_cells_bytes_max = 2u << 20;
 
 void append_preview_cell(std::string& text, std::string_view cell) {
   std::size_t end = std::min({cell.size(), cell.find('\0'), preview_cell_bytes_max});
@@ -19,10 +21,22 @@ void append_preview_cell(std::string& text, std::string_view cell) {
 
 }  // namespace
 
+void RowLedger::enable_unused_count() {
+  bytes_max_ = counted_cells_bytes_max;
+  forgets_used_rows_ = true;
+}
+
 void RowLedger::add_row(Entry entry, const std::vector<std::string>& cells) {
   Sheet& sheet = sheets_.back();
   sheet.last_position = entry.position;
   if (!is_preview()) return;
+  if (forgets_used_rows_ && sheet.rows.size() == sheet.rows.capacity()) {
+    const auto is_used = [](const Entry& row) { return row.state == RowState::used; };
+    sheet.rows.erase(
+        std::remove_if(sheet.rows.begin() + std::ssize(sheet.cells), sheet.rows.end(), is_used),
+        sheet.rows.end());
+    sheet.rows.reserve(2 * sheet.rows.size());
+  }
   sheet.rows.push_back(entry);
   if (bytes_ > bytes_max_) return;
   std::size_t count = std::min(cells.size(), columns_max);

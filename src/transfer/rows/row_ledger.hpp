@@ -22,8 +22,15 @@ struct ColumnUse {
   std::string header;
   // The field name as --column accepts it, such as "ip", "metadata.rack" or "ignore".
   std::string field;
+  bool is_guessed = false;      // The field was chosen by the column's values.
+  bool is_tentative = false;    // A mapping of another column could take the field away.
+  bool may_list_hosts = false;  // The sampled values suit the field `ip`.
+  bool is_secret = false;
+  bool suggests_ignore = false;  // The column is secret, and nobody has chosen a field for it.
 
-  friend bool operator==(const ColumnUse&, const ColumnUse&) = default;
+  friend bool operator==(const ColumnUse& a, const ColumnUse& b) {
+    return a.header == b.header && a.field == b.field;
+  }
 };
 
 // A later state takes precedence over an earlier one.
@@ -59,6 +66,8 @@ class RowLedger {
 
   // Without this call, the ledger keeps only the names and the lengths of the sheets.
   void enable_preview(std::size_t bytes_max) { bytes_max_ = bytes_max; }
+  // Keeps only enough to count the unused rows, so that a file of any size needs little memory.
+  void enable_unused_count();
   bool is_preview() const { return bytes_max_ > 0; }
 
   // The calls below refer to the latest sheet. The first sheet has no name.
@@ -83,6 +92,7 @@ class RowLedger {
   std::size_t first_column_ = 0;
   std::size_t end_column_ = columns_max;
   bool is_complete_ = false;
+  bool forgets_used_rows_ = false;
 };
 
 }  // namespace transfer

@@ -11,6 +11,7 @@
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/incomplete_exports.hpp"
+#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -118,7 +119,8 @@ void AddressTable::start(Findings& findings) {
         return names_network(title.text);
       }))
     setting_.title.insert(setting_.title.begin(), {header_.line, name});
-  const TableSample sample{header_.cells, sample_, setting_.dialect, has_titled_network()};
+  const TableSample sample{header_.cells, sample_, setting_.dialect, has_titled_network(),
+                           setting_.groups};
   columns_ = judge_columns(sample, header_.line, findings);
   has_addresses_ = has_column_for(columns_, {"cidr", "ip", "start", "range", "dhcp_range"});
   has_hosts_ = has_addresses_ && !has_column_for(columns_, {"cidr"});
@@ -148,13 +150,15 @@ void AddressTable::start(Findings& findings) {
   if (!cells.has_ambiguous_cells()) read_held_rows(findings);
 }
 
-void AddressTable::report(const TableSample& sample, Findings& findings) const {
+void AddressTable::report(const TableSample& sample, Findings& findings) {
   RowLedger::Table table{.start = header_.line,
                          .heading = header_.is_empty() ? 0 : header_.line,
                          .is_recognized = !is_skipped_};
   for (const TitleLine& title : setting_.title) table.start = std::min(table.start, title.line);
   if (!is_skipped_) {
     table.columns = report_columns(columns_, sample, findings);
+    for (std::size_t i = 0; i < table.columns.size(); ++i)
+      if (table.columns[i].is_secret) unannounced_secrets_.emplace(i, table.columns[i]);
     table.has_known_headings = match_header(header_.cells, findings.options()).is_clear;
     warn_if_incomplete(setting_.sheet_name, header_, findings);
   } else {
@@ -384,6 +388,11 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
     const Field* const vrf = filled_field(fields, "vrf");
     note_mentions(row.line, cidr->value, findings, vrf != nullptr ? vrf->value : "");
   }
+  std::erase_if(unannounced_secrets_, [&](const auto& secret) {
+    const bool is_filled = secret.first < row.cells.size() && !row.cells[secret.first].empty();
+    if (is_filled) announce_secret(secret.second, findings);
+    return is_filled;
+  });
   interpreter_.add(std::move(fields), row.line, findings);
 }
 

@@ -27,6 +27,7 @@ struct TableSetting {
   std::vector<ipam::Prefix> networks = {};
   // The ranges that have been reserved so far. The object must outlive the table.
   KnownRanges* ranges = nullptr;
+  std::vector<std::string> groups = {};  // The upper row of a header with two rows.
 };
 
 class AddressTable {
@@ -41,7 +42,7 @@ class AddressTable {
 
  private:
   void start(Findings& findings);
-  void report(const TableSample& sample, Findings& findings) const;
+  void report(const TableSample& sample, Findings& findings);
   bool has_titled_network() const;
   bool has_other_subject() const;
   void read_title(Findings& findings);
@@ -61,6 +62,7 @@ class AddressTable {
   bool is_started_ = false;
   bool is_skipped_ = false;
   TableColumns columns_;
+  std::map<std::size_t, ColumnUse> unannounced_secrets_;  // by the index of the column
   bool has_addresses_ = false;  // True if the table has a column for networks, addresses or ranges.
   // True if the table has addresses or ranges, and no column for their networks.
   bool has_hosts_ = false;

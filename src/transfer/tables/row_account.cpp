@@ -6,14 +6,13 @@
 
 #include "base/stable_sort.hpp"
 #include "base/text.hpp"
-#include "transfer/rows/skipped_addresses.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_columns.hpp"
 
 namespace transfer {
 namespace {
 
-constexpr std::string_view hidden_cell = "•••";
 constexpr std::size_t folded_rows_min = 4;
 constexpr std::size_t unused_text_bytes_max = 300;  // The cells after this size are dropped.
 
@@ -28,17 +27,6 @@ CellViews views_of_cells(const RowLedger::Cells& cells) {
 
 bool has_several_cells(const CellViews& cells) {
   return std::ssize(cells) - std::ranges::count(cells, std::string_view()) > 1;
-}
-
-// Also matches "SNMP community", "PSK (guests)" and "Key: abc". Most cells pass through this test
-// and the next one on the I/O thread, so neither examines each word.
-bool has_secret_word(std::string_view text) {
-  if (text.size() < 2) return false;
-  if (is_secret_name(text)) return true;
-  const std::string_view label =
-      base::trim(text.substr(0, std::min({text.find(':'), text.find('='), text.find('(')})));
-  const std::string_view word = label.substr(std::max(label.rfind(' ') + 1, label.rfind('_') + 1));
-  return word.size() < text.size() && is_secret_name(word);
 }
 
 bool begins_with_full_address(std::string_view cell) {
@@ -98,19 +86,47 @@ class SheetAccount {
     else
       account_.is_truncated = true;
     ++account_.counts[row.state == RowState::heading ? RowState::used : row.state];
-    if (row.state == RowState::unused)
-      list_unused(row.position, std::move(text));
-    else
+    if (row.state == RowState::used) account_.has_used_rows = true;
+    if (row.state == RowState::unused) {
+      std::string shape = without_numbers(text);
+      by_shape_[shape].push_back({index, text});
+      list_unused(row.position, std::move(text), std::move(shape));
+    } else {
       alike_count_ = 0;
+    }
     previous_ = row;
   }
 
   void finish() {
     for (RowAccount::Table& table : tables_)
       if (!table.rows.empty()) account_.tables.push_back(std::move(table));
+    add_groups();
   }
 
  private:
+  struct UnusedRow {
+    std::size_t index = 0;
+    std::string text;
+  };
+
+  // Adds the groups in the order of their first rows.
+  void add_groups() {
+    std::map<std::size_t, RowAccount::Group> groups;
+    for (auto& [shape, rows] : by_shape_) {
+      const bool is_folded = shape.empty() || rows.size() >= folded_rows_min;
+      for (std::size_t i = 0; i < rows.size(); ++i) {
+        RowAccount::Group& group = groups[rows[is_folded ? 0 : i].index];
+        const std::uint64_t position = sheet_.rows[rows[i].index].position;
+        group.source = sheet_.name;
+        (++group.count == 1 ? group.text : group.last_text) = std::move(rows[i].text);
+        if (group.count == 1 || rows[i].index != rows[i - 1].index + 1)
+          group.ranges.emplace_back(position, position);
+        group.ranges.back().second = position;
+      }
+    }
+    for (auto& [index, group] : groups) account_.groups.push_back(std::move(group));
+  }
+
   void enter_tables(std::uint64_t position) {
     for (; entered_ < tables_.size() && tables_[entered_].layout.start <= position; ++entered_) {
       const RowLedger::Table& table = tables_[entered_].layout;
@@ -133,13 +149,15 @@ class SheetAccount {
 
   // A row that gave no object and has no address may hold headings that were not recognized, or
   // labels with their values. A word such as "Password" in it hides the cells below and beside it.
-  void hide_secrets(const RowLedger::Entry& row, bool may_have_labels, CellViews& cells) {
+  // A stored cell is hidden only in a secret column, because the import warns only about those.
+  void hide_secrets(const RowLedger::Entry& row, const RowLedger::Cells& stored,
+                    bool may_have_labels, CellViews& cells) {
     const bool may_be_heading = has_several_cells(cells);
     bool follows_label = false;
     for (std::size_t i = 0; i < cells.size(); ++i) {
       const ColumnUse* const use = use_at(i, row);
       if (use != nullptr && row.position == table_at(i).heading) {
-        secrets_[i] = has_secret_word(use->header) ||
+        secrets_[i] = use->is_secret || has_secret_word(use->header) ||
                       (secrets_[i] && previous_.state == RowState::heading);
         continue;
       }
@@ -148,8 +166,11 @@ class SheetAccount {
       if (is_label && may_have_labels && may_be_heading) secrets_.set(i);
       const bool is_place = use != nullptr && is_address_field(use->field) && !may_have_labels;
       const bool is_secret = secrets_[i] && !is_place && !row.is_prose;
-      if (row.state != RowState::heading && (is_label || follows_label || is_secret))
-        cells[i] = hidden_cell;
+      const bool is_stored = row.state == RowState::used && stored.marked[i] && use != nullptr &&
+                             !use->field.empty() && use->field != "ignore";
+      if (is_stored ? use->is_secret
+                    : row.state != RowState::heading && (is_label || follows_label || is_secret))
+        cells[i] = masked_value;
       follows_label = is_label;
     }
   }
@@ -167,7 +188,7 @@ class SheetAccount {
       is_below_headings_ = true;
     else if (may_have_labels && has_several_cells(cells) && row.position > previous_.position + 1)
       is_below_headings_ = false;
-    hide_secrets(row, may_have_labels, cells);
+    hide_secrets(row, stored, may_have_labels, cells);
     const RowState marked = row.state;
     std::string text;
     for (std::size_t first = 0, end = 0; first < cells.size(); first = end) {
@@ -204,9 +225,8 @@ class SheetAccount {
   }
 
   // Only similar rows are folded, so that a host stands out among free addresses.
-  void list_unused(std::uint64_t position, std::string text) {
+  void list_unused(std::uint64_t position, std::string text, std::string shape) {
     std::vector<RowAccount::Run>& runs = account_.unused;
-    std::string shape = without_numbers(text);
     alike_count_ = shape == shape_ ? alike_count_ + 1 : 1;
     shape_ = std::move(shape);
     if (alike_count_ < (text.empty() ? 2 : folded_rows_min)) {
@@ -236,6 +256,7 @@ class SheetAccount {
   std::string shape_;
   std::size_t alike_count_ = 0;
   std::size_t run_ = 0;
+  std::map<std::string, std::vector<UnusedRow>> by_shape_;
 };
 
 }  // namespace
@@ -256,6 +277,10 @@ RowAccount account_for_rows(const RowLedger& ledger, const RowsBySheet& refused,
       rows.add(i, found != refused.end() && found->second.contains(sheet.rows[i].position));
     rows.finish();
   }
+  base::stable_sort(account.groups, [](const RowAccount::Group& a, const RowAccount::Group& b) {
+    return a.count < b.count;
+  });
+  account.groups.resize(std::min(account.groups.size(), unused_runs_max));
   return account;
 }
 

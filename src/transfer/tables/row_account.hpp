@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "transfer/rows/omitted_rows.hpp"
@@ -26,6 +27,15 @@ struct RowAccount {
     std::uint64_t last_position = 0;
     std::string last_text = {};
   };
+  // The unused rows of a sheet that differ only in their numbers, or one row that has few alike.
+  struct Group {
+    std::string_view source;
+    std::string text;
+    std::uint64_t count = 0;
+    // The first and the last position of each range. No other row lies within a range.
+    std::vector<std::pair<std::uint64_t, std::uint64_t>> ranges = {};
+    std::string last_text = {};
+  };
   struct Line {
     std::uint64_t position = 0;
     RowState state = RowState::unused;
@@ -43,8 +53,10 @@ struct RowAccount {
 
   // Headings count as used. A row of several tables is unused if one of them did not use its part.
   std::map<RowState, std::uint64_t> counts;
-  std::vector<Run> unused;
+  std::vector<Run> unused;    // In the order of the file, as the API has released it.
+  std::vector<Group> groups;  // The same rows for people, with the smallest groups first.
   std::vector<Table> tables;
+  bool has_used_rows = false;  // Headings do not count here.
   bool is_complete = false;   // False if errors ended the reading before the end of the file.
   bool is_truncated = false;  // True if `tables` lacks the rows beyond the ledger's size limit.
 };

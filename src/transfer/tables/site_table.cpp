@@ -8,6 +8,7 @@
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
@@ -51,6 +52,7 @@ std::optional<SiteTable> SiteTable::with_header(const CsvRecord& header,
       field = "metadata." + metadata_key(name);
     if (*field == "name") table.name_column_ = table.columns_.size();
     table.columns_.push_back({name, *std::move(field)});
+    judge_secrecy(table.columns_.back(), options);
   }
   return fields.contains("name") ? std::optional(std::move(table)) : std::nullopt;
 }
@@ -86,6 +88,7 @@ void SiteTable::take(const CsvRecord& row, bool is_implied, Findings& findings) 
       findings.ignore("value without a column name");
     } else if (columns_[i].field != "ignore") {
       findings.count_column_name(row.line, columns_[i].header.size());
+      if (!findings.omits(row.line)) announce_secret(columns_[i], findings);
       fields.push_back(
           {columns_[i].field, std::string(without_text_mark(row.cells[i])), columns_[i].header});
     }

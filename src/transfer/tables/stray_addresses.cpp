@@ -6,6 +6,7 @@
 
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 
 namespace transfer {
@@ -91,7 +92,7 @@ bool StrayAddresses::is_imported(const ipam::Address& address) const {
 
 void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_t line,
                            Findings& findings) {
-  if (is_secret_name(cell.label) || says_broadcast(cell.label)) return;
+  if (has_secret_word(cell.label) || says_broadcast(cell.label)) return;
   const std::optional<ipam::Prefix> network = network_of_object(object);
   const bool may_warn = cell.name != shown_field && !std::holds_alternative<NetworkRow>(object);
   const std::string place = fmt::format("the column {:?}", cell.label);
@@ -122,11 +123,13 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
     constexpr std::string_view mappings =
         ", or map the column to ip (for a host's own addresses, where the first column gets the "
         "DNS name) or gateway. If each row is a range, map its two columns to start and end";
-    findings.warn(line, fmt::format("the {} in {}, such as {}, are stored only as text, so they "
-                                    "can still be allocated: if they are in use, give each one a "
-                                    "row of its own{}",
-                                    is_subnet ? "subnets" : "addresses", place, text,
-                                    can_be_mapped ? mappings : ""));
+    findings.warn_about_column(
+        line,
+        fmt::format("the {} in {}, such as {}, are stored only as text, so they can still be "
+                    "allocated: if they are in use, give each one a row of its own{}",
+                    is_subnet ? "subnets" : "addresses", place, text,
+                    can_be_mapped ? mappings : ""),
+        cell.label, can_be_mapped ? ColumnConcern::addresses : ColumnConcern::none);
   }
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -15,6 +16,7 @@
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_dialects.hpp"
 #include "transfer/tables/table_words.hpp"
 
@@ -125,11 +127,16 @@ class ColumnJudge {
     for (std::size_t i = 0; i < columns_.size(); ++i)
       if (is_loose(i) && columns_[i].field == "comments" && !has({"description"}))
         columns_[i].field = "description";
-    for (const std::size_t i : guessed_)
-      if (!columns_[i].field.empty())
-        findings_.warn(line_, fmt::format("the column {:?} was read as {} because of its values: "
-                                          "if that is wrong, map the column to another field",
-                                          columns_[i].header, columns_[i].field));
+    for (const std::size_t i : guessed_) {
+      if (columns_[i].field.empty()) continue;
+      columns_[i].is_guessed = true;
+      findings_.warn_about_column(
+          line_,
+          fmt::format("the column {:?} was read as {} because of its values: if that is wrong, "
+                      "map the column to another field",
+                      columns_[i].header, columns_[i].field),
+          columns_[i].header, ColumnConcern::guess);
+    }
     return std::move(columns_);
   }
 
@@ -401,6 +408,34 @@ class ColumnJudge {
   std::vector<std::size_t> guessed_;  // The columns whose fields were guessed from their values.
 };
 
+// Returns whether the import would still succeed with this column as a further `ip` column. Each
+// value must be an address that no other row has.
+bool may_list_hosts(const TableColumns& columns, const TableSample& sample, std::size_t column) {
+  if (columns[column].field == "ip") return true;
+  std::set<std::string_view> seen;
+  const auto address_in = [](const CsvRecord& row, std::size_t i) {
+    return sampled_cell(row, i).substr(0, sampled_cell(row, i).find('/'));
+  };
+  for (const CsvRecord& row : sample.rows) {
+    const std::string_view cell = sampled_cell(row, column);
+    const CellKind kind = kind_of_cell(cell);
+    if (kind == CellKind::empty || says_no_address(cell)) continue;
+    if ((kind != CellKind::address && kind != CellKind::interface) || !read_interface(cell, "") ||
+        !seen.insert(address_in(row, column)).second)
+      return false;
+  }
+  if (seen.empty()) return true;
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (columns[i].field != "ip") continue;
+    // A row's subnet describes its first address.
+    if (i > column && has_column_for(columns, {"cidr"})) return false;
+    for (const CsvRecord& row : sample.rows)
+      if (address_in(row, i) != address_in(row, column) && seen.contains(address_in(row, i)))
+        return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findings& findings) {
@@ -428,13 +463,15 @@ std::vector<ColumnUse> report_columns(const TableColumns& columns, const TableSa
          is_one_of(field, {"name", "hostname", "owner"}));
     if (is_one_of(field, {"", "setting"}) || (fits_no_row && !has_types))
       field = std::string(metadata_column_prefix) + metadata_key(columns[i].label);
-    if (sample.dialect == TableDialect::general && columns[i].field.empty() &&
-        is_secret_name(columns[i].header) && !std::ranges::all_of(sample.rows, is_empty))
-      findings.warn(0, fmt::format("the column {:?} is stored as metadata, which all readers can "
-                                   "see: if it holds secrets, map it to ignore",
-                                   columns[i].header));
-    uses.back().field = std::move(field);
-    findings.note_column(uses.back());
+    ColumnUse& use = uses.back();
+    use.field = std::move(field);
+    use.is_guessed = columns[i].is_guessed;
+    // A mapped `ip` column displaces one whose heading is only a hint, such as "Mgmt IP".
+    use.is_tentative = use.is_guessed ||
+                       (use.field == "ip" && !columns[i].is_fixed && field_of(use.header).empty());
+    use.may_list_hosts = has_hosts && may_list_hosts(columns, sample, i);
+    judge_secrecy(use, findings.options(), i < sample.groups.size() ? sample.groups[i] : "");
+    findings.note_column(use);
     for (const char* const name : {"name", "description", "reason"})
       if (has_column_for(columns, {name})) findings.note_neighbor({columns[i].header, name});
     // The empty field stands for a handwritten table without any column for names.

@@ -31,6 +31,7 @@ struct TableColumn {
   // The field that the column fills. It is a Field::name, or dhcp_range, dhcp_start or dhcp_end.
   std::string field;
   bool is_fixed = false;  // True if the user or the dialect has chosen the field.
+  bool is_guessed = false;  // True if the field was chosen by the column's values.
 };
 using TableColumns = std::vector<TableColumn>;
 
@@ -39,6 +40,7 @@ struct TableSample {
   const std::vector<CsvRecord>& rows;
   TableDialect dialect;
   bool has_network;  // True if a title names the network, so the rows may have only last octets.
+  const std::vector<std::string>& groups;  // The upper row of a header with two rows.
 };
 
 // Decides which field each column fills. Warns if it has to guess which column has the addresses.

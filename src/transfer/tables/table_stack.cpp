@@ -101,7 +101,7 @@ void TableStack::take_first(Findings& findings) {
   } else if (has_second_header_row()) {
     if (row.shape != Shape::header) findings.ignore("line above the header");
     else findings.ledger().mark(row.record.line, RowState::heading);
-    open(joined_header(row.record, std::move(waiting_[1].record)), findings);
+    open(joined_header(row.record, std::move(waiting_[1].record)), findings, row.record.cells);
     waiting_.pop_front();
   } else if ((is_new_header(0) && (row.filled > 1 || !is_header_ahead())) || is_unknown_header()) {
     open(std::move(row.record), findings);
@@ -225,7 +225,7 @@ bool TableStack::continues_table(const GridRow& row, bool follows_gap) const {
   return !follows_gap || begins_like_number(grid_cell(row.record, key_));
 }
 
-void TableStack::open(CsvRecord header, Findings& findings) {
+void TableStack::open(CsvRecord header, Findings& findings, std::vector<std::string> groups) {
   close(findings);
   header_ = header.cells;
   key_ = match_header(header_, findings.options()).key;
@@ -236,6 +236,7 @@ void TableStack::open(CsvRecord header, Findings& findings) {
   follows_gap_ = false;
   TableSetting setting = setting_;
   setting.title = std::exchange(title_, {});
+  setting.groups = std::move(groups);
   table_.emplace(std::move(header), std::move(setting));
 }
 

@@ -53,7 +53,7 @@ class TableStack {
   bool starts_headerless_table() const;
   bool continues_table(const GridRow& row, bool follows_gap) const;
   std::size_t data_rows_from(std::size_t index) const;
-  void open(CsvRecord header, Findings& findings);
+  void open(CsvRecord header, Findings& findings, std::vector<std::string> groups = {});
   void close(Findings& findings);
   void add_to_title(Findings& findings);
   void add_to_table(Findings& findings);

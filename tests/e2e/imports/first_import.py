@@ -87,6 +87,9 @@ def preview_creates_a_repeated_address_once(env):
     for mode, later in (('skip', ['skip', 'skip']), ('update', ['unchanged', 'update'])):
         report = preview(plan, rows, '--on-conflict', mode)
         check_equal([row['outcome'] for row in report['rows']], ['create', *later], mode)
+        served = plan.client.request('POST', f'/import?format=csv&dry_run=true&on_conflict={mode}',
+                                     rows.encode(), {'Content-Type': 'text/csv'}).json()
+        check_equal([row.get('repeated') for row in served['rows']], [None, True, True], mode)
 
 
 @test()

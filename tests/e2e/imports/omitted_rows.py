@@ -34,8 +34,8 @@ def preview_lists_unused_rows(env):
     free = ''.join(f'10.1.0.{n},,free,\n' for n in range(11, 31))
     for content, expected in (
             (HOSTS + free + '10.1.0.77,lost,Available,hunter2\n',
-             'unused: 21 rows gave no object\n  rows 3-22: 10.1.0.11 | free … 10.1.0.30 | free\n'
-             '  row 23: 10.1.0.77 | lost | Available | •••\n'),
+             'unused: 21 rows gave no object\n  row 23: 10.1.0.77 | lost | Available | •••\n'
+             '  rows 3-22: 10.1.0.11 | free … 10.1.0.30 | free\n'),
             ('Port,IP,Hostname\nup,10.1.0.5,a\n#2,10.1.0.7,lost\n',
              'row 3: #2 | 10.1.0.7 | lost\n'),
             ('## Lab 10.1.0.0/24\n| 10.1.0.# | Name |\n|---|---|\n| 77 | lost |\n', ' rows 2-4\n'),
@@ -48,9 +48,51 @@ def preview_lists_unused_rows(env):
         for form in ('table', 'json'):
             output = run(env, clean, '--dry-run', '--output', form)
             check('unused' not in output, output)
-    many = HOSTS + '# one\n# other\n' * 600
+    many = HOSTS + ''.join(f'# {"a" * (n % 40)} {"b" * (n // 40)}.\n' for n in range(1200))
     check('  and 200 more\n' in run(env, many, '--dry-run'), 'the limit')
-    check('unused' not in run(env, many), 'a real import')
+
+
+@test()
+def free_addresses_do_not_bury_a_named_host(env):
+    def row(n):
+        return (f'10.1.0.{n},h{n},Active,' if n % 3 == 0 else
+                '10.1.0.100,nas,Available,' if n == 100 else f'10.1.0.{n},,Available,')
+
+    content = HOSTS + ''.join(row(n) + '\n' for n in range(11, 200))
+    output = run(env, content, '--dry-run')
+    check(output.endswith('126 rows gave no object\n  row 92: 10.1.0.100 | nas | Available\n'
+                          '  rows 3, 5-6, 8-9, 11-12, 14-15 and others (125 rows): '
+                          '10.1.0.11 | Available … 10.1.0.199 | Available\n'), output)
+    named, free = preview(start_server(env)[1], content)['unused_groups']
+    check_equal((named['ranges'], sum(last - first + 1 for first, last in free['ranges'])),
+                ([[92, 92]], 125), 'the groups')
+
+
+@test()
+def a_real_import_counts_its_unused_rows(env):
+    content = 'Port,IP,Hostname\nup,10.1.0.5,a\n#2,10.1.0.7,lost\n'
+    advice = run(env, content).split('unused: 1 row gave no object. ')[1].splitlines()[0]
+    output = run(env, content, *advice.split(' with ')[1].split())
+    check('row 3: #2 | 10.1.0.7 | lost' in output, output)
+    report = json.loads(run(env, content, '--on-conflict', 'skip', '--output', 'json'))
+    check_equal(report['unused_count'], 1, 'the count')
+    hosts = ''.join(f'10.2.{n // 200}.{n % 200 + 1},h\n' + '#\n' * (n % 1000 == 0)
+                    for n in range(35_000))
+    check('unused: 35 rows' in run(env, 'IP,Name\n' + hosts), 'the count in a large file')
+
+
+@test()
+def omitting_rows_is_the_last_advice(env):
+    _, client = start_server(env)
+    env.ipam('network', 'add', '10.1.0.0/24')
+    for content, other_advice in ((HOSTS + '10.2.0.5,b\n', '--create-subnets 24'),
+                                  ('IP,Hostname\n10.1.0.300,a\n', 'row 2'),
+                                  ('Subnet\n10.1.0.0/24\n10.3.0.0/24\n', '--on-conflict skip')):
+        pathlib.Path(env.path('file')).write_text(content)
+        output = env.ipam('import', 'file', '--dry-run', expect=1).stderr
+        check(other_advice in output and '--omit' not in output, output)
+    check_equal([one['parameter'] for one in preview(client, HOSTS)['advice']], ['create_subnets'],
+                'the advice of the API')
 
 
 @test()

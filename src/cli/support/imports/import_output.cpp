@@ -11,6 +11,7 @@
 #include "api/import/account_json.hpp"
 #include "base/shell_quoting.hpp"
 #include "client/released_text.hpp"
+#include "transfer/tables/secret_columns.hpp"
 
 namespace cli {
 namespace {
@@ -81,6 +82,43 @@ std::string row_ranges_text(const std::set<std::uint64_t>& rows) {
     text += fmt::format("{}{}", text.empty() ? "" : ", ", row);
   }
   return text;
+}
+
+// Masks the secrets in the rows, the changes or the refused rows of a report.
+void mask_import_rows(boost::json::array& rows, const transfer::SecretMask& secrets) {
+  const auto mask = [](boost::json::value& value) {
+    if (!client::view_of(value).empty()) value = std::string(transfer::masked_value);
+  };
+  for (boost::json::value& value : rows) {
+    boost::json::object& row = value.as_object();
+    if (row.contains("detail")) row["detail"] = secrets.masked(client::view_of(row["detail"]));
+    for (const char* const name : {"values", "fields"}) {
+      if (!client::member(value, name).is_object()) continue;
+      for (auto& one : row[name].get_object()) {
+        if (!secrets.hides(one.key())) continue;
+        if (boost::json::array* const pair = one.value().if_array())
+          std::for_each(pair->begin(), pair->end(), mask);
+        else
+          mask(one.value());
+      }
+    }
+  }
+}
+
+// Returns the reader's warnings without their secrets, and with the options that they propose.
+std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings& findings) {
+  const transfer::SecretMask secrets(findings);
+  const transfer::ColumnRemedies remedies(findings.columns());
+  std::vector<transfer::ReadError> warnings = findings.warnings();
+  for (transfer::ReadError& warning : warnings) {
+    warning.text = secrets.masked(warning.text);
+    const auto remedy = remedies.remedy_for(warning);
+    if (!remedy) continue;
+    warning.text += ". " + remedy->detail + (remedy->values.empty() ? "" : ", use");
+    for (const std::string& value : remedy->values)
+      warning.text += " --column " + base::shell_quoted(value);
+  }
+  return warnings;
 }
 
 // Repeated warnings become one line, unless each names an address that needs attention.
@@ -167,7 +205,7 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
   for (const transfer::ColumnUse& column : reader.findings().columns())
     columns.push_back({{"header", column.header}, {"field", column.field}});
   boost::json::array warnings;
-  for (const transfer::ReadError& warning : reader.findings().warnings()) {
+  for (const transfer::ReadError& warning : shown_import_warnings(reader.findings())) {
     boost::json::object entry = {{"position", warning.position}, {"detail", warning.text}};
     if (!warning.source.empty()) entry["source"] = warning.source;
     if (!warning.reason.empty()) entry["reason"] = warning.reason;
@@ -200,6 +238,9 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
     report["changes"] = totals.changes;
     report["rows"] = totals.outcomes;
     add_account_members(report, account_of_import(totals, reader));
+  } else {
+    const std::uint64_t count = account_of_import(totals, reader).count(transfer::RowState::unused);
+    if (count > 0) report["unused_count"] = count;
   }
   return report;
 }
@@ -213,6 +254,54 @@ void print_refused_as_csv(Context& context, const boost::json::array& refused) {
   if (std::any_of(refused.begin(), refused.end(), has_source))
     columns.push_back({"Source", field("source")});
   print_rows(context, columns, refused);
+}
+
+// Returns a text such as "rows 3-7, 9".
+std::string group_rows_text(const transfer::RowAccount::Group& group) {
+  constexpr std::size_t shown_ranges_max = 5;
+  std::string text = group.count == 1 ? "row" : "rows";
+  for (std::size_t i = 0; i < group.ranges.size(); ++i) {
+    if (i == shown_ranges_max) return text + fmt::format(" and others ({} rows)", group.count);
+    const auto& [first, last] = group.ranges[i];
+    text += fmt::format("{} {}", i == 0 ? "" : ",", first);
+    if (last != first) text += fmt::format("-{}", last);
+  }
+  return text;
+}
+
+// Counts the rows of a table that gave no object. Only a dry run has recorded enough to list them.
+void print_unused_rows(std::ostream& out, const ImportTotals& totals,
+                       const transfer::Reader& reader, bool is_dry_run) {
+  const transfer::RowAccount account = account_of_import(totals, reader);
+  const std::uint64_t count = account.count(transfer::RowState::unused);
+  if (count == 0) return;
+  out << fmt::format("unused: {} row{} gave no object{}", count, count == 1 ? "" : "s",
+                     account.is_complete ? "" : " before the errors ended the reading");
+  if (!is_dry_run) {
+    out << fmt::format(". To list {}, repeat the import with --dry-run --on-conflict skip\n",
+                       count == 1 ? "it" : "them");
+    return;
+  }
+  out << "\n";
+  std::uint64_t listed = 0;
+  for (const transfer::RowAccount::Group& group : account.groups) {
+    std::string line = group.source.empty() ? "" : fmt::format("{}, ", group.source);
+    line += group_rows_text(group);
+    if (!group.text.empty()) line += ": " + group.text;
+    if (!group.last_text.empty()) line += " … " + group.last_text;
+    out << "  " << printable(line) << "\n";
+    listed += group.count;
+  }
+  if (listed < count) out << fmt::format("  and {} more\n", count - listed);
+}
+
+// Omitting rows is the last resort, and is useless if no other row would remain.
+bool is_omission_useful(const ImportTotals& totals, const transfer::Reader& reader) {
+  if (totals.bad_rows.empty() || totals.are_bad_rows_stored || api::lacks_subnets(totals.advice) ||
+      !reader.has_read_table() || reader.findings().has_file_error())
+    return false;
+  const transfer::RowAccount account = account_of_import(totals, reader);
+  return account.has_used_rows || account.is_truncated || !account.is_complete;
 }
 
 }  // namespace
@@ -252,9 +341,10 @@ std::string import_message(const transfer::ReadError& message) {
                      with_import_advice(message.text));
 }
 
-void print_import_errors(std::ostream& out, const Hints& hints,
-                         const std::vector<transfer::ReadError>& errors,
-                         std::size_t lines_max) {
+void print_import_errors(std::ostream& out, const Hints& hints, const transfer::Reader& reader,
+                         std::vector<transfer::ReadError> errors, std::size_t lines_max) {
+  const transfer::SecretMask secrets(reader.findings());
+  for (transfer::ReadError& error : errors) error.text = secrets.masked(error.text);
   // Each sheet has its own groups, so that their row numbers are unambiguous.
   std::map<std::string, std::size_t> sheets;
   std::vector<std::string> texts;
@@ -277,24 +367,21 @@ void print_import_errors(std::ostream& out, const Hints& hints,
   }
 }
 
-void print_unused_rows(std::ostream& out, const ImportTotals& totals,
-                       const transfer::Reader& reader) {
-  const transfer::RowAccount account = account_of_import(totals, reader);
-  const std::uint64_t count = account.count(transfer::RowState::unused);
-  if (count == 0) return;
-  out << fmt::format("unused: {} row{} gave no object{}\n", count, count == 1 ? "" : "s",
-                     account.is_complete ? "" : " before the errors ended the reading");
-  std::uint64_t listed = 0;
-  for (const transfer::RowAccount::Run& run : account.unused) {
-    std::string line = run.source.empty() ? "" : fmt::format("{}, ", run.source);
-    line += run.count == 1 ? fmt::format("row {}", run.position)
-                           : fmt::format("rows {}-{}", run.position, run.last_position);
-    if (!run.text.empty()) line += ": " + run.text;
-    if (!run.last_text.empty()) line += " … " + run.last_text;
-    out << "  " << printable(line) << "\n";
-    listed += run.count;
+void print_import_failure(Context& context, const ImportTotals& totals,
+                          const transfer::Reader& reader) {
+  const bool is_dry_run = context.arguments.has("dry-run");
+  if (totals.rows > 0) {  // This concerns the batches that were imported.
+    totals.new_records.print(context.io.err);
+    print_how_read(context.io.err, context.hints, reader);
+  } else if (!totals.has_printed_warnings) {
+    // The next attempt may store the secrets.
+    std::vector<transfer::ReadError> warnings = shown_import_warnings(reader.findings());
+    std::erase_if(warnings, [](const transfer::ReadError& one) {
+      return one.concern != transfer::ColumnConcern::secret;
+    });
+    print_import_warnings(context.io.err, context.hints, warnings);
   }
-  if (listed < count) out << fmt::format("  and {} more\n", count - listed);
+  if (is_dry_run || totals.rows > 0) print_unused_rows(context.io.err, totals, reader, is_dry_run);
 }
 
 void print_import_advice(Context& context, const ImportTotals& totals,
@@ -315,9 +402,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
                           one.value);
     context.io.err << fmt::format("advice: {}. {}\n", one.detail(), printable(remedy));
   }
-  if (!reader.has_read_table() || reader.findings().has_file_error() ||
-      context.arguments.positionals().empty())
-    return;
+  if (context.arguments.positionals().empty() || !is_omission_useful(totals, reader)) return;
   std::string options;
   for (const api::ImportAdvice& one : api::omission_advice(totals.bad_rows))
     options += " --omit " + base::shell_quoted(one.value);
@@ -332,11 +417,13 @@ void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reade
   for (const transfer::ColumnUse& column : reader.findings().columns())
     columns += fmt::format("{}{}={}", columns.empty() ? "" : ", ", column.header, column.field);
   if (!columns.empty()) out << "columns: " << printable(columns) << "\n";
-  print_import_warnings(out, hints, reader.findings().warnings());
+  print_import_warnings(out, hints, shown_import_warnings(reader.findings()));
 }
 
-void print_import_report(Context& context, const ImportTotals& totals,
-                         const transfer::Reader& reader) {
+void print_import_report(Context& context, ImportTotals totals, const transfer::Reader& reader) {
+  if (const transfer::SecretMask secrets(reader.findings()); !secrets.is_empty())
+    for (boost::json::array* const rows : {&totals.refused, &totals.changes, &totals.outcomes})
+      mask_import_rows(*rows, secrets);
   const bool dry_run = context.arguments.has("dry-run");
   if (context.format == OutputFormat::json)
     return print_json(context.io,
@@ -345,7 +432,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
     totals.new_records.print(context.io.err);
     print_source_report(context.io.err, totals, dry_run);
     print_how_read(context.io.err, context.hints, reader);
-    print_unused_rows(context.io.err, totals, reader);
+    print_unused_rows(context.io.err, totals, reader, dry_run);
     return print_refused_as_csv(context, totals.refused);
   }
   if (!totals.changes.empty() || !totals.outcomes.empty())
@@ -373,7 +460,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
     if (context.io.is_terminal) errors.push_back(std::move(error));
     else context.io.out << context.hints.in_message(import_message(error));
   }
-  print_import_errors(context.io.out, context.hints, errors);
+  print_import_errors(context.io.out, context.hints, reader, errors);
   totals.new_records.print(context.io.out);
   print_source_report(context.io.out, totals, dry_run);
   for (const boost::json::value& kind : totals.ignored)
@@ -381,7 +468,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
                                   printable(text_of(kind.as_object(), "kind")),
                                   text_of(kind.as_object(), "count"));
   print_how_read(context.io.out, context.hints, reader);
-  print_unused_rows(context.io.out, totals, reader);
+  print_unused_rows(context.io.out, totals, reader, dry_run);
 }
 
 }  // namespace cli

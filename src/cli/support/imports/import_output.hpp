@@ -1,4 +1,4 @@
-// Prints the report and the errors of `ipam import`.
+// Prints the report and the errors of `ipam import`, without the values of secret columns.
 #pragma once
 
 #include <boost/json/array.hpp>
@@ -33,7 +33,9 @@ struct ImportTotals {
   std::vector<SourceList> source_lists;
   boost::json::array only_in_ipam;
   std::vector<api::ImportAdvice> advice;
+  bool has_printed_warnings = false;
   transfer::RowsBySheet bad_rows;  // the rows whose errors have stopped the import
+  bool are_bad_rows_stored = false;  // True if each of them only repeats an existing object.
 
   // Adds the server's advice about the subnets and the emptied cells of one batch.
   void add_advice(const boost::json::object& response);
@@ -45,18 +47,16 @@ std::string import_conflict_mode(const Arguments& arguments);
 // Returns a line such as "Berlin, row 3: the text".
 std::string import_message(const transfer::ReadError& message);
 // Prints one line for each error, or for many errors that differ only in their addresses.
-void print_import_errors(std::ostream& out, const Hints& hints,
-                         const std::vector<transfer::ReadError>& errors,
-                         std::size_t lines_max = SIZE_MAX);
+void print_import_errors(std::ostream& out, const Hints& hints, const transfer::Reader& reader,
+                         std::vector<transfer::ReadError> errors, std::size_t lines_max = SIZE_MAX);
+// Prints what a user should know about a failed import before following its advice.
+void print_import_failure(Context& context, const ImportTotals& totals,
+                          const transfer::Reader& reader);
 void print_import_advice(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader);
-// Prints the rows of a table that gave no object. Only a dry run has recorded them.
-void print_unused_rows(std::ostream& out, const ImportTotals& totals,
-                       const transfer::Reader& reader);
 // Prints how the file was interpreted: its format, its columns, and the reader's warnings.
 void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reader& reader);
-void print_import_report(Context& context, const ImportTotals& totals,
-                         const transfer::Reader& reader);
+void print_import_report(Context& context, ImportTotals totals, const transfer::Reader& reader);
 
 // Returns the kind of a warning in a server's report.
 ipam::WarningKind kind_of_import_warning(const boost::json::value& warning);

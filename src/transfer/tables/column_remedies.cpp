@@ -1,0 +1,52 @@
+#include "transfer/tables/column_remedies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "transfer/rows/columns.hpp"
+#include "transfer/tables/table_words.hpp"
+
+namespace transfer {
+
+ColumnRemedies::ColumnRemedies(std::vector<ColumnUse> columns) : columns_(std::move(columns)) {
+  for (const ColumnUse& column : columns_) {
+    if (!column.is_tentative) continue;
+    const bool is_ambiguous = std::ranges::any_of(columns_, [&column](const ColumnUse& other) {
+      return other.field != column.field && is_same_heading(other.header, column.header);
+    });
+    if (is_ambiguous)
+      ambiguous_.push_back(column.header);
+    else
+      tentative_.push_back(column);
+  }
+}
+
+std::optional<ColumnRemedy> ColumnRemedies::remedy_for(const ReadError& warning) const {
+  if (warning.concern == ColumnConcern::none) return std::nullopt;
+  const std::string name = on_one_line(warning.column);
+  if (warning.concern == ColumnConcern::secret)
+    return ColumnRemedy{"To leave it out", {name + "=ignore"}};
+  const bool is_guess = warning.concern == ColumnConcern::guess;
+  if (!ambiguous_.empty() && (!is_guess || ambiguous_.size() + tentative_.size() > 1))
+    return ColumnRemedy{
+        fmt::format("Different columns are called {:?}, so give each its own "
+                    "heading before you map a column",
+                    ambiguous_.front())};
+  ColumnRemedy remedy{is_guess ? "To keep the other columns if you do"
+                               : "To keep the other columns if you map it to ip"};
+  for (const ColumnUse& column : tentative_)
+    if (!is_same_heading(column.header, name))
+      remedy.values.push_back(on_one_line(column.header) + "=" + column.field);
+  const auto is_named = [&name](const ColumnUse& one) { return is_same_heading(one.header, name); };
+  const auto fits = [&](const ColumnUse& one) { return one.may_list_hosts || !is_named(one); };
+  if (!is_guess && std::ranges::any_of(columns_, is_named) && std::ranges::all_of(columns_, fits)) {
+    remedy.detail = "To map it to ip";
+    remedy.values.push_back(name + "=ip");
+  }
+  if (remedy.values.empty()) return std::nullopt;
+  return remedy;
+}
+
+}  // namespace transfer

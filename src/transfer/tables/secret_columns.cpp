@@ -1,0 +1,116 @@
+#include "transfer/tables/secret_columns.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/tables/table_columns.hpp"
+#include "transfer/tables/table_words.hpp"
+
+namespace transfer {
+namespace {
+
+constexpr std::string_view secret_key_prefix = "metadata.";
+
+bool has_whole_word(std::string_view text, std::string_view word) {
+  const auto is_letter = [text](std::size_t at) {
+    return at < text.size() && text[at] >= 'a' && text[at] <= 'z';
+  };
+  for (std::size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1))
+    if ((at == 0 || !is_letter(at - 1)) && !is_letter(at + word.size())) return true;
+  return false;
+}
+
+// Returns the index after the closing quote. Some messages do not escape the quotes in a value.
+std::size_t end_of_quotation(std::string_view text, std::size_t begin) {
+  for (std::size_t at = begin + 1; at + 1 < text.size(); ++at) {
+    if (text[at] == '\\')
+      ++at;
+    else if (text[at] == '"' && std::string_view(" ,.:;)").find(text[at + 1]) != text.npos)
+      return at + 1;
+  }
+  return text.size();
+}
+
+}  // namespace
+
+// Most cells of a preview pass through this test on the I/O thread, so it does not examine each
+// word.
+bool has_secret_word(std::string_view text) {
+  if (text.size() < 2) return false;
+  if (is_secret_name(text)) return true;
+  const std::string_view label =
+      base::trim(text.substr(0, std::min({text.find(':'), text.find('='), text.find('(')})));
+  const std::string_view word = label.substr(std::max(label.rfind(' ') + 1, label.rfind('_') + 1));
+  return word.size() < text.size() && is_secret_name(word);
+}
+
+void judge_secrecy(ColumnUse& column, const ReadOptions& options, std::string_view group) {
+  const bool names_key = column.header.starts_with(secret_key_prefix);
+  const std::string_view name =
+      std::string_view(column.header).substr(names_key ? secret_key_prefix.size() : 0);
+  column.is_secret =
+      !is_address_field(column.field) && (has_secret_word(name) || has_secret_word(group));
+  if (!column.is_secret || names_key || !column.field.starts_with(secret_key_prefix)) return;
+  const bool is_mapped = std::ranges::any_of(options.columns, [&column](const ColumnUse& use) {
+    return is_same_heading(use.header, column.header);
+  });
+  const bool is_custom = options.custom_fields &&
+                         std::ranges::count(options.custom_fields(), metadata_key(column.field),
+                                            &ipam::CustomField::key) > 0;
+  column.suggests_ignore = !is_mapped && !is_custom;
+}
+
+void announce_secret(const ColumnUse& column, Findings& findings) {
+  if (!column.is_secret || column.field == "ignore") return;
+  findings.warn_about_column(
+      0,
+      fmt::format("the column {:?} is stored as {}, which all readers can see: if it holds "
+                  "secrets, map it to ignore",
+                  column.header, column.field.substr(0, column.field.find('.'))),
+      column.header, ColumnConcern::secret);
+}
+
+std::vector<std::string> secret_keys_of(const ColumnUse& column) {
+  if (!column.is_secret || column.field.empty() || column.field == "ignore") return {};
+  if (column.field.starts_with(secret_key_prefix)) return {column.field};
+  // A value becomes metadata if its row lacks the field, and `mac` and `vlan` always do.
+  const std::string prefix(secret_key_prefix);
+  return {column.field, prefix + column.field, prefix + metadata_key(column.header)};
+}
+
+SecretMask::SecretMask(const Findings& findings) {
+  const auto add_name = [this](const std::string& name) {
+    quoted_names_.insert(fmt::format("{:?}", name));
+  };
+  for (const ColumnUse& column : findings.columns()) {
+    add_name(column.header);
+    for (const std::string& key : secret_keys_of(column)) {
+      keys_.insert(key);
+      words_.insert({column.header, metadata_key(key)});
+    }
+  }
+  for (const std::string& word : words_) add_name(word);
+  for (const RowLedger::Sheet& sheet : findings.ledger().sheets()) add_name(sheet.name);
+}
+
+std::string SecretMask::masked(std::string_view message) const {
+  const auto is_named = [message](const std::string& word) {
+    return has_whole_word(message, word);
+  };
+  if (message.find('"') == message.npos || std::ranges::none_of(words_, is_named))
+    return std::string(message);
+  std::string text;
+  for (std::size_t begin = 0; (begin = message.find('"')) != message.npos;) {
+    const std::size_t end = end_of_quotation(message, begin);
+    const std::string_view quotation = message.substr(begin, end - begin);
+    text.append(message.substr(0, begin))
+        .append(quoted_names_.contains(quotation) ? quotation : masked_value);
+    message.remove_prefix(end);
+  }
+  return text.append(message);
+}
+
+}  // namespace transfer
