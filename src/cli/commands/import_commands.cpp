@@ -265,8 +265,7 @@ class Importer {
     const auto count = [](std::uint64_t number, std::string_view what) {
       return number == 0 ? "" : fmt::format(", {} {}", number, what);
     };
-    if ((is_whole_ && !is_dry_run_) || (is_strict_ && totals_.rows == 0))
-      return ": nothing was imported";
+    if (totals_.rows == 0 && (is_whole_ || is_strict_)) return ": nothing was imported";
     const bool is_one = totals_.created == 1;
     const char* const was = is_one ? "was" : "were";
     return fmt::format(" ({} earlier {} {} created{}, {} skipped{})", totals_.created,
