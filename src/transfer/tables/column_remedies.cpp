@@ -29,16 +29,17 @@ std::optional<ColumnRemedy> ColumnRemedies::remedy_for(const ReadError& warning)
   if (warning.concern == ColumnConcern::secret)
     return ColumnRemedy{"To leave it out", {name + "=ignore"}};
   const bool is_guess = warning.concern == ColumnConcern::guess;
-  if (!ambiguous_.empty() && (!is_guess || ambiguous_.size() + tentative_.size() > 1))
+  if (is_guess && ambiguous_.size() + tentative_.size() < 2) return std::nullopt;
+  if (!ambiguous_.empty())
     return ColumnRemedy{
-        fmt::format("Different columns are called {:?}, so give each its own "
-                    "heading before you map a column",
+        fmt::format("Different columns are called {:?}, so give each its own heading before you "
+                    "map a column",
                     ambiguous_.front())};
-  ColumnRemedy remedy{is_guess ? "To keep the other columns if you do"
+  // The warning's own guess is listed too, so that the unedited values change nothing.
+  ColumnRemedy remedy{is_guess ? "To keep the other columns, edit only its field in these mappings"
                                : "To keep the other columns if you map it to ip"};
   for (const ColumnUse& column : tentative_)
-    if (!is_same_heading(column.header, name))
-      remedy.values.push_back(on_one_line(column.header) + "=" + column.field);
+    remedy.values.push_back(on_one_line(column.header) + "=" + column.field);
   const auto is_named = [&name](const ColumnUse& one) { return is_same_heading(one.header, name); };
   const auto fits = [&](const ColumnUse& one) { return one.may_list_hosts || !is_named(one); };
   if (!is_guess && std::ranges::any_of(columns_, is_named) && std::ranges::all_of(columns_, fits)) {

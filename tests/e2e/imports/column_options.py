@@ -104,7 +104,8 @@ def the_options_for_a_second_address_column_allocate_both(env: Environment) -> N
         options = options_for(plan.load(rows, *SUBNETS, '--dry-run'), 'stored only as text')
         check('only as text' not in plan.load(rows, *SUBNETS, '--strict', *options), second)
         check_has(plan.export(), f'"ip":"10.{site}.0.1"', f'"ip":"10.{site}.9.1"')
-    report = upload(plan.client, 'format=csv&dry_run=true', as_csv(servers('Inside', 'iLO', 9)))
+    report = upload(plan.client, 'format=csv&dry_run=true&create_subnets=24',
+                    as_csv(servers('Inside', 'iLO', 9)))
     check_equal([one['header'] for one in report['columns'] if one.get('guessed')],
                 ['Inside', 'Burned in'], 'the guesses')
     warning, = (one for one in report['warnings'] if one.get('column') == 'iLO')
@@ -116,7 +117,8 @@ def correcting_a_guess_keeps_the_guessed_mask(env: Environment) -> None:
     plan = Plan(env)
     rows = 'Base,Size,Description\n10.1.0.0,/25,Lab\n10.2.0.0,/26,Office\n'
     options = options_for(plan.load(rows, '--dry-run'), 'column "Base" was read')
-    plan.load(rows, '--column', 'Base=cidr', *options)
+    check_equal(options[1::2], ['Base=cidr', 'Size=mask'], 'the mappings')
+    plan.load(rows, *options)
     check_has(plan.export(), '"cidr":"10.1.0.0/25"', '"cidr":"10.2.0.0/26"')
 
 
@@ -127,7 +129,7 @@ def no_option_is_proposed_for_a_heading_with_two_meanings(env: Environment) -> N
     pathlib.Path(env.path('table')).write_bytes(xlsx(book))
     output = run(plan, *SUBNETS).stdout
     check('=ip\'' not in output and 'Different columns are called "Inside"' in output, output)
-    book['B'][0][2] = 'Backup'
+    book['B'] = servers('Outside', 'Backup', 2)
     pathlib.Path(env.path('table')).write_bytes(xlsx(book))
     objects, _ = outcome(plan, *SUBNETS, *options_for(run(plan, *SUBNETS).stdout, '"iLO"'))
     check({'allocation 10.1.0.1', 'allocation 10.1.9.1', 'allocation 10.2.0.1'} <= objects, objects)

@@ -91,8 +91,8 @@ def omitting_rows_is_the_last_advice(env):
         pathlib.Path(env.path('file')).write_text(content)
         output = env.ipam('import', 'file', '--dry-run', expect=1).stderr
         check(other_advice in output and '--omit' not in output, output)
-    check_equal([one['parameter'] for one in preview(client, HOSTS)['advice']], ['create_subnets'],
-                'the advice of the API')
+    advice = preview(client, HOSTS + '10.2.0.5,b\n')['advice']
+    check_equal([one['parameter'] for one in advice], ['create_subnets'], 'the advice of the API')
 
 
 @test()

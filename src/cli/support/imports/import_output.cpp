@@ -114,7 +114,7 @@ std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings&
     warning.text = secrets.masked(warning.text);
     const auto remedy = remedies.remedy_for(warning);
     if (!remedy) continue;
-    warning.text += ". " + remedy->detail + (remedy->values.empty() ? "" : ", use");
+    warning.text += ". " + remedy->detail + (remedy->values.empty() ? "" : ":");
     for (const std::string& value : remedy->values)
       warning.text += " --column " + base::shell_quoted(value);
   }
