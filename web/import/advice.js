@@ -57,7 +57,9 @@ export function nameOffers(preview, advice, {columns}) {
  */
 export function warningRemedy(preview, {column, remedy: proposed}) {
   const [header, field] = proposed?.values.map(mappingOf).find(([one]) => one === column) ?? [];
-  return header !== undefined && remedy(preview,
+  // The mappings for a guess only repeat it.
+  const isNew = !preview.known.columns?.some((one) => one.header === header && one.field === field);
+  return header !== undefined && isNew && remedy(preview,
       field === 'ignore' ? `Ignore "${header}"` : `Map "${header}" to ${field}`,
       () => preview.columns.choose(header, field), 'link');
 }
