@@ -91,6 +91,7 @@ await flow('all views agree on the capacity of every network', async (page) => {
   await card.first().waitFor();
   const overview = await readRows(card);
   await visit(page, 'Networks');
+  await press(page, 'Network'); // A sorted list is flat, so it shows every network.
   await untilEqual(() => pane(page).locator('.object').count(), (await api('networks')).length);
   const [list, networks] = [await readRows(pane(page).locator('.object')), await readExport(page)];
   check(networks.some(isLow) && networks.some((one) => one.full_in), 'nothing runs out');
