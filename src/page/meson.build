@@ -56,6 +56,7 @@ page_files = files(
   '../../web/map/past.js',
   '../../web/networks/capacity.js',
   '../../web/networks/draft.js',
+  '../../web/networks/levels.js',
   '../../web/networks/network-columns.js',
   '../../web/networks/network-details.js',
   '../../web/networks/network-forms.js',
