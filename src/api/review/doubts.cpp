@@ -134,6 +134,8 @@ std::string FilterDoubt::corrected(const FilterTerms& replacement) const {
   return filter_text_of(terms);
 }
 
+bool compares_usage(const FilterTerm& term) { return base::fold_case(term.key) == "usage"; }
+
 std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs, const IsField& is_field) {
   std::vector<FilterDoubt> doubts;
   for (const auto& [name, text] : pairs) {
@@ -143,7 +145,9 @@ std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs, const IsField& 
       const FilterTerms terms = with_spoken_terms(*split);
       for (std::size_t i = 0; i < terms.size(); ++i) {
         const FilterTerm& term = terms[i];
-        if (has_any_of(term.operation, "<>") && find_filter_key(term.key) != nullptr) continue;
+        if (has_any_of(term.operation, "<>") && find_filter_key(term.key) != nullptr &&
+            !compares_usage(term))
+          continue;
         if (!term.is_word() || !term.is_quoted) doubts.push_back({terms, i});
       }
     } else if (is_filter_name(name) && !text.empty()) {

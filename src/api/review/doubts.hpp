@@ -31,6 +31,9 @@ struct FilterDoubt {
   std::string corrected(const FilterTerms& replacement) const;
 };
 
+// The key `usage` is an alias of `used`, whereas the column of that name shows the capacity.
+bool compares_usage(const FilterTerm& term);
+
 std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs, const IsField& is_field = {});
 
 // Returns true if adding, removing, replacing or swapping a character makes the names equal.

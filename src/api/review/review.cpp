@@ -109,6 +109,11 @@ class TermReview {
     if (const std::string hint = hint_at_network_field(scope(), term_.key);
         !hint.empty() && may_expect_inheritance())
       co_return hint + '.';
+    if (compares_usage(term_) && !doubt_.is_field && !doubt_.is_exact &&
+        (review_.scope.types & listed::networks) != 0)
+      co_return std::string(
+          "The filter usage compares the utilization, which can differ from the column Usage. To "
+          "find the networks that are running out, use 'capacity=low'.");
     if (term_.operation.find_first_of("<>") != std::string::npos) co_return std::string();
     if (!review_.has_matches && names_unknown_field())
       co_return fmt::format("No custom field has the key '{}'.", term_.value);
