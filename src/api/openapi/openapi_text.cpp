@@ -400,7 +400,7 @@ const FieldText parameters[] = {
     {"/placement vlan_group", R"({"type":"string"})", "The write's metadata.vlan_group", ""},
     {"/placement network_id", R"({"type":"string"})",
      "The ID or CIDR of the network that the write edits", ""},
-    {"/placement parent_id", R"({"type":"string"})",
+    {"parent_id", R"({"type":"string"})",
      "The ID of the network in which the write creates subnets by their size", ""},
     {"/vlans status", R"({"type":"string","enum":["active","reserved","deprecated"]})",
      "Return only VLANs with this status", ""},
