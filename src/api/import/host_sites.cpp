@@ -37,6 +37,16 @@ class NetworkSites {
     return stored != nullptr && has_site(*stored);
   }
 
+  // Such a host must keep following its Location, or it would stay in its former one.
+  bool is_stored_at_its_location(const std::string& vrf_name, const ipam::Address& address) const {
+    const ipam::Vrf* const vrf = readable_vrf(vrf_name);
+    const auto host = vrf ? state_.allocation_of(address, vrf->id) : std::nullopt;
+    if (!host || !host->extras) return false;
+    const std::string* const site = ipam::find_value(host->extras->metadata, ipam::site_key);
+    const std::string* const location = ipam::find_value(host->extras->metadata, "location");
+    return site != nullptr && location != nullptr && *site == *location;
+  }
+
  private:
   static bool has_site(const ipam::Network& network) {
     const std::string* const site = ipam::find_value(ipam::metadata_of(network), ipam::site_key);
@@ -77,7 +87,8 @@ void drop_derived_sites(ImportPlan& plan, const ipam::StateMachine& state, const
   if (std::ranges::none_of(plan.rows, is_marked)) return;
   const NetworkSites sites(plan, state, caller, on_conflict);
   const auto drop = [&sites](auto* object) {
-    if (object != nullptr && sites.has_site_around(object->vrf, object->first))
+    if (object != nullptr && sites.has_site_around(object->vrf, object->first) &&
+        !sites.is_stored_at_its_location(object->vrf, object->first))
       object->metadata.erase(std::string(ipam::site_key));
   };
   for (transfer::Row& row : plan.rows) {
