@@ -101,7 +101,7 @@ std::string explain_config(const ServerOptions& options, cli::OutputFormat forma
       {"SETTING", cli::field("setting")}, {"VALUE", cli::field("value")},
       {"FROM", cli::field("from")}};
   return format == cli::OutputFormat::csv ? cli::render_csv(columns, rows)
-                                          : cli::render_table(columns, rows, 0);
+                                          : cli::render_table(columns, rows);
 }
 
 }  // namespace server

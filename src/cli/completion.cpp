@@ -1,3 +1,4 @@
+#include "cli/common/card.hpp"
 #include "cli/completion.hpp"
 
 #include <fmt/format.h>
@@ -20,14 +21,8 @@ constexpr std::string_view file_mark = ":file";
 constexpr std::string_view directory_mark = ":directory";
 constexpr std::string_view nothing_mark = ":nothing";
 
-std::string joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : " ") + word;
-  return text;
-}
-
 std::string values_of(const std::string& value_name, const std::vector<std::string>& choices) {
-  if (!choices.empty()) return joined(choices);
+  if (!choices.empty()) return joined(choices, " ");
   if (value_name == "FILE") return std::string(file_mark);
   if (value_name == "DIR") return std::string(directory_mark);
   return std::string(nothing_mark);
@@ -102,7 +97,8 @@ std::string tables(const std::vector<CommandSpec>& commands) {
   for (const auto& [words, next] : next_words(commands)) {
     std::vector<std::string> names;
     for (const Word& word : next) names.push_back(word.word);
-    text += fmt::format("    {}) echo {} ;;\n", shell_quoted(words), shell_quoted(joined(names)));
+    text += fmt::format("    {}) echo {} ;;\n", shell_quoted(words),
+                        shell_quoted(joined(names, " ")));
   }
   text += "  esac\n}\n__ipam_options() {\n  case $1 in\n";
   for (const CommandSpec& command : commands)

@@ -69,7 +69,7 @@ base::Result<std::string, CommandError> read_login_token(const std::string& save
                                                          const Environment& environment, Io& io) {
   if (arguments.has("token")) return choose_token(arguments, environment);
   if (environment.get("IPAM_TOKEN")) {
-    io.err << "Note: using the token in IPAM_TOKEN. To enter another one, unset that variable\n";
+    io.print_note("Note: using the token in IPAM_TOKEN. To enter another one, unset that variable");
     return choose_token(arguments, environment);
   }
   const std::string_view hint = saved.empty() ? "" : "; press Enter to keep the saved one";
@@ -158,10 +158,10 @@ void report_other_logins(const Environment& environment, const SavedLogin& login
                          const SavedLogin& former, Io& io) {
   for (const SavedLogin& other : read_logins(environment))
     if (other.file != login.file && other.problem.empty())
-      io.err << fmt::format("Note: your login to {} remains, and --server selects it\n",
-                            other.url_list());
+      io.print_note(fmt::format("Note: your login to {} remains, and --server selects it",
+                                other.url_list()));
   if (!login.has_urls(former.urls))
-    io.err << fmt::format("Note: this replaces your login to {}\n", former.url_list());
+    io.print_note("Note: this replaces your login to " + former.url_list());
 }
 
 void report_other_targets(const Environment& environment, const Hooks& hooks,
@@ -172,8 +172,8 @@ void report_other_targets(const Environment& environment, const Hooks& hooks,
   // Other commands do not repeat this, because a saved URL is often another name of that service.
   const std::vector<RunningServer> servers = hooks.machine_servers();
   if (!servers.empty() && !is_saved_server(login, servers.front()))
-    io.err << fmt::format("Note: your commands no longer default to this machine's service at {}\n",
-                          printable(servers.front().url));
+    io.print_note("Note: your commands no longer default to this machine's service at " +
+                  printable(servers.front().url));
 }
 
 CommandResult log_in(const Arguments& arguments, const Environment& environment, const Hooks& hooks,
@@ -197,17 +197,18 @@ CommandResult log_in(const Arguments& arguments, const Environment& environment,
   }
   for (const client::ServerUrl& url : login.urls)
     if (!url.tls && !net::is_loopback(url.endpoint.host))
-      io.err << fmt::format("Warning: a token is sent to {} without encryption\n", to_string(url));
+      io.print_note("Warning: a token is sent to " + to_string(url) + " without encryption");
   const bool has_explicit_urls = !arguments.positionals().empty();
   if (!has_explicit_urls) io.err << fmt::format("Logging in to {}\n", login.url_list());
   const std::string saved_token = former.has_urls(login.urls) ? former.token : "";
   TRY(login.token, read_login_token(saved_token, arguments, environment, io));
   TRY(const auto user, check_renewal(hooks, tls, former, has_explicit_urls, login, io));
   TRY_VOID(renews ? renew_login(login, environment) : write_login(login, environment));
-  io.out << fmt::format("Logged in to {} as {}\nThe login is saved in {}\n", login.url_list(),
-                        printable(user.name), printable(login.file));
+  io.print_steps(fmt::format("Logged in to {} as {}\nThe login is saved in {}\n", login.url_list(),
+                             printable(user.name), printable(login.file)));
   if (!user.expires_at.empty())
-    io.out << fmt::format("The token expires at {}\n", printable(user.expires_at));
+    io.out << "The token expires at "
+           << printable(io.is_terminal ? shown_time(user.expires_at) : user.expires_at) << '\n';
   if (renews) {
     report_default_login(environment, io);
     return base::Ok{};

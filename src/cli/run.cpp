@@ -28,7 +28,7 @@ namespace cli {
 constexpr std::uint64_t list_limit_max = 1'000'000'000;
 
 void print_message(Context& context, const std::string& message) {
-  context.io.err << printable(context.hints.in_message(message)) << '\n';
+  context.io.print_note(printable(context.hints.in_message(message)));
 }
 
 void print_json(Io& io, const std::string& body) {
@@ -178,7 +178,7 @@ std::string join(const std::vector<std::string>& words) {
 }
 
 int fail_with(Io& io, const CommandError& error, const Hints& hints) {
-  io.err << "Error: " << hints.in_message(error.message) << '\n';
+  io.print_note("Error: " + hints.in_message(error.message));
   return static_cast<int>(error.code);
 }
 
@@ -222,17 +222,17 @@ DataUse use_of_data(const CommandSpec& spec, const Arguments& arguments) {
 // The note precedes the write, so that the user sees it before any question.
 void print_target_note(Io& io, const Target& target, DataUse use) {
   if (!target.note.empty())
-    io.err << "Note: " << printable(target.note) << '\n';
+    io.print_note("Note: " + printable(target.note));
   else if (io.is_err_terminal && use == DataUse::write &&
            target.login_use == LoginUse::urls_and_credentials)
-    io.err << "Note: using your login at " << printable(target.name) << '\n';
+    io.print_note("Note: using your login at " + printable(target.name));
 }
 
 void print_undo_hint(Context& context) {
   const std::vector<std::string>& revisions = context.client.written_revisions();
-  if (revisions.size() == 1)
-    print_message(context,
-                  "To reverse this change, run: " + context.hints.command("undo " + revisions[0]));
+  if (revisions.size() == 1)  // print_message() would wrap the command.
+    context.io.err << "To reverse this change, run: "
+                   << printable(context.hints.command("undo " + revisions[0])) << '\n';
   else if (!revisions.empty())
     print_message(context, fmt::format("This took {} writes, from revision {} to {}. To reverse "
                                        "them, run `ipam undo REVISION` for each one, newest first.",
@@ -271,7 +271,7 @@ CommandError with_login_advice(CommandError error, const Target& target, bool ha
 int finish_command(const CommandSpec& spec, const Arguments& arguments, const CommandResult& done,
                    Io& io) {
   if (!done) return fail_with(io, done.error());
-  warn_of_unread_options(spec, arguments, io.err_hints(), io.err);
+  warn_of_unread_options(spec, arguments, io.err_hints(), io);
   return 0;
 }
 
@@ -298,8 +298,8 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
     if (const auto checked = command.check(*arguments); !checked)
       return fail_with(io, checked.error());
   }
-  warn_of_missing_format(command.spec, *arguments, io.err);
-  warn_of_empty_vrf(*arguments, io.err);
+  warn_of_missing_format(command.spec, *arguments, io);
+  warn_of_empty_vrf(*arguments, io);
   if (arguments->get("output") == "wide") io.is_terminal = true;
   Hints hints = io.err_hints();
   hints.vrf = arguments->get("vrf").value_or("");
@@ -344,7 +344,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   }
   io.out.flush();
   forget_unused_tls_options(*arguments, *target);
-  warn_of_unread_options(command.spec, *arguments, context.hints, io.err);
+  warn_of_unread_options(command.spec, *arguments, context.hints, io);
   if (io.has_user && *format == OutputFormat::table) print_undo_hint(context);
   // A full disk behind a redirection must not look like success.
   return io.out.good() ? 0 : fail_with(io, failed("cannot write the output"));
@@ -377,7 +377,7 @@ int run_help(const CommandTable& table, const CommandNames& names,
              const std::vector<std::string>& args, Io& io) {
   const auto arguments = parse_arguments(help_spec(), args);
   if (!arguments) return fail_with(io, usage(arguments.error()));
-  warn_of_missing_format(help_spec(), *arguments, io.err);
+  warn_of_missing_format(help_spec(), *arguments, io);
   const std::string words = join(arguments->positionals());
   if (!words.empty()) return show_help(table, names, words, io);
   if (!arguments->has("all"))
@@ -451,7 +451,7 @@ int run_foreign(const CommandSpec& spec, const std::vector<std::string>& args, I
     return 0;
   }
   if (const auto format = choose_format(*arguments); !format) return fail_with(io, format.error());
-  warn_of_missing_format(spec, *arguments, io.err);
+  warn_of_missing_format(spec, *arguments, io);
   arguments->forget_reads();
   return finish_command(spec, *arguments, perform(*arguments), io);
 }

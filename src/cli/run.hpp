@@ -17,6 +17,7 @@
 
 #include "base/result.hpp"
 #include "cli/common/arguments.hpp"
+#include "cli/common/canvas.hpp"
 #include "cli/common/hints.hpp"
 #include "cli/common/running_server.hpp"
 #include "client/connection.hpp"
@@ -45,11 +46,19 @@ struct Io {
   bool is_err_terminal = false;
   Hints invocation = {};  // It says how the user started this process, and has no target.
 
+  Canvas canvas() const { return {width, has_colors}; }
   // Hints repeat the invocation only on a terminal, because scripts may search a pipe for "ipam".
   Hints out_hints() const { return is_terminal ? invocation : Hints(); }
   Hints err_hints() const { return is_err_terminal ? invocation : Hints(); }
+  // Prints an error, a warning or a note on `err`. On a terminal, its lines are wrapped.
+  void print_note(std::string_view text) const {
+    if (is_err_terminal) err << wrapped("", text, 0, canvas());
+    else err << text << '\n';
+  }
   // Prints text that suggests commands which already name their target.
-  void print_steps(std::string_view text) const { out << out_hints().in_steps(text); }
+  void print_steps(std::string_view text) const {
+    out << reflowed(out_hints().in_steps(text), is_terminal ? canvas() : Canvas());
+  }
 };
 
 // What the CLI wants to know of a cluster.json.

@@ -5,8 +5,6 @@
 #include <algorithm>
 
 #include "base/try.hpp"
-#include "cli/common/table.hpp"
-#include "cli/lists/id_names.hpp"
 #include "cli/write_message.hpp"
 
 namespace cli {
@@ -102,11 +100,6 @@ CommandResult print_json_object(Context& context, const std::string& response) {
     return base::fail(usage("the JSON output of this command is not a list, so --sort and "
                             "--columns need --output table or --output csv"));
   print_json(context.io, response);
-  return base::Ok{};
-}
-
-CommandResult print_all_fields(Context& context, const boost::json::object& object) {
-  context.io.out << render_fields(IdNames(context).with_names(object));
   return base::Ok{};
 }
 

@@ -33,7 +33,4 @@ std::vector<std::string> names_in(const Arguments& arguments, const std::string&
 // fails if --sort or --columns is given.
 CommandResult print_json_object(Context& context, const std::string& response);
 
-// Prints every field of the object in a response.
-CommandResult print_all_fields(Context& context, const boost::json::object& object);
-
 }  // namespace cli

@@ -23,27 +23,27 @@ constexpr std::string_view options_that_may_stay_unread[] = {"force", "output", 
 
 }  // namespace
 
-void warn_of_missing_format(const CommandSpec& spec, const Arguments& arguments,
-                            std::ostream& err) {
+void warn_of_missing_format(const CommandSpec& spec, const Arguments& arguments, const Io& io) {
   const std::string format = arguments.get("output").value_or("table");
   const bool has_only_text = std::ranges::count(commands_with_only_text, spec.words) > 0;
   const bool lacks_csv = std::ranges::count(commands_without_csv, spec.words) > 0;
   if ((has_only_text && format != "table" && format != "wide") || (lacks_csv && format == "csv"))
-    err << fmt::format("Warning: --output {} is not available, because 'ipam {}' prints only {}\n",
-                       format, spec.words, has_only_text ? "text" : "text or JSON");
+    io.print_note(
+        fmt::format("Warning: --output {} is not available, because 'ipam {}' prints only {}",
+                    format, spec.words, has_only_text ? "text" : "text or JSON"));
 }
 
-void warn_of_empty_vrf(const Arguments& arguments, std::ostream& err) {
+void warn_of_empty_vrf(const Arguments& arguments, const Io& io) {
   if (arguments.get("vrf") == "")
-    err << "Warning: --vrf is empty; name a VRF or leave the option out\n";
+    io.print_note("Warning: --vrf is empty; name a VRF or leave the option out");
 }
 
 void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments, const Hints& hints,
-                            std::ostream& err) {
+                            const Io& io) {
   for (const std::string& option : arguments.unread_options())
     if (std::ranges::count(options_that_may_stay_unread, option) == 0)
-      err << fmt::format("Warning: --{} had no effect here (see '{}')\n", option,
-                         hints.command(spec.words + " --help"));
+      io.err << fmt::format("Warning: --{} had no effect here (see '{}')\n", option,
+                            hints.command(spec.words + " --help"));
 }
 
 }  // namespace cli

@@ -78,13 +78,22 @@ void print_report(const json::array& rows, cli::OutputFormat format, cli::Io& io
                                             {"IP", cli::field("ip")},
                                             {"Hostname", cli::field("hostname")},
                                             {"Owner", cli::field("owner")}};
+  const std::vector<cli::Column> for_people = {
+      {"IP", cli::field("ip")},
+      {"Action", cli::field("action")},
+      {"Hostname", cli::field("hostname"), cli::Shown::always, true},
+      {"Network", cli::field("network"), cli::Shown::always, true},
+      cli::secondary({"Owner", cli::field("owner")})};
   if (format == cli::OutputFormat::json)
     io.out << json::serialize(rows) << '\n';
   else if (format == cli::OutputFormat::csv)
     io.out << cli::render_csv(columns, rows);
+  else if (rows.empty())
+    io.out << "No addresses were released.\n";
+  else if (io.is_terminal)
+    io.out << cli::render_table(cli::without_empty_columns(for_people), rows, io.canvas());
   else
-    io.out << (rows.empty() ? "No addresses were released.\n"
-                            : cli::render_table(columns, rows, 0));
+    io.out << cli::render_table(columns, rows);
 }
 
 cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat format,
@@ -102,10 +111,10 @@ cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat
   const auto report = collect(*sections, options_of(arguments, *min_age));
   if (!report) return base::fail(cli::failed(report.error().message + ". Nothing was released"));
   for (const std::string& warning : report->warnings)
-    io.err << "Warning: " << cli::printable(warning) << '\n';
+    io.print_note("Warning: " + cli::printable(warning));
   std::optional<cli::CommandError> failure;
   for (const Error& error : report->errors) {
-    if (failure) io.err << "Error: " << failure->message << '\n';
+    if (failure) io.print_note("Error: " + failure->message);
     failure = {error.code == Code::try_again_later ? cli::ExitCode::not_reachable
                                                    : cli::ExitCode::failed,
                cli::printable(fmt::format("{}. {}", error.message, error.details))};

@@ -61,7 +61,8 @@ function checkCli(networks, list, ranked) {
     const figure = list[i].usage.replaceAll(',', '').replace('2⁶⁴', '2^64');
     const lines = [tree, all, ...others.filter(lineIn)].map(lineIn);
     const dated = [wide('network', 'show', one.id)];
-    has(dated[0], one.capacity_state);
+    if (one.capacity_state === 'ok') check(!/is (low|full|unknown)/.test(dated[0]), dated[0]);
+    else has(dated[0], `is ${one.capacity_state}`);
     has(dated[0], figure.replace(' DHCP', ''));
     if (ranked.includes(one.id)) for (const texts of [lines, dated]) texts.push(lineIn(fullest));
     for (const line of lines) has(line, isLow(one) ? `${figure} (${one.capacity_state})` : figure);

@@ -148,7 +148,7 @@ std::string_view next_step(const MemberSurvey& survey) {
 void print_table(const Opened& node, const raft::Recovery& plan, const std::string& file,
                  const state::GapOptions& gap, const std::optional<state::WrittenGap>& done,
                  cli::Io& io) {
-  io.out << fmt::format(
+  io.print_steps(fmt::format(
       "Node {} of cluster {} {} its only member, in epoch {} (previous epoch: {}).\n"
       "Kept:  this node's complete log, up to entry {} of term {}. The entries up to {} were\n"
       "       known to be committed. The time of its last write is {}.\n"
@@ -160,18 +160,17 @@ void print_table(const Opened& node, const raft::Recovery& plan, const std::stri
       node.config.node_id, node.config.cluster_id, done ? "is now" : "would become",
       plan.after.epoch, plan.before.epoch, plan.log_end.index.value(), plan.log_end.term.value(),
       plan.known_committed.value(), node.last_write ? raft::time_text(*node.last_write) : "unknown",
-      node.applied.value(), node.digest);
-  io.out << describe_gap(gap.size) << describe_grace(gap, done);
-  io.out << "The cluster refuses connections from removed members. Save any data that only those\n"
-            "nodes have, and then add them again with empty data directories.\n"
-            "Removed members:"
-         << describe_members(node, plan) << '\n'
-         << describe_effect(node, plan);
+      node.applied.value(), node.digest));
+  io.print_steps(describe_gap(gap.size) + describe_grace(gap, done));
+  io.print_steps(
+      "The cluster refuses connections from removed members. Save any data that only those\n"
+      "nodes have, and then add them again with empty data directories.\n"
+      "Removed members:" + describe_members(node, plan) + '\n' + describe_effect(node, plan));
   if (done)
     io.print_steps(
         start_advice(node.config, file, node.is_secured ? EarlierUse::secured : EarlierUse::open));
   else
-    io.out << "\nNothing was changed. " << next_step(node.survey) << '\n';
+    io.print_steps(fmt::format("\nNothing was changed. {}\n", next_step(node.survey)));
 }
 
 void print_json(const Opened& node, const raft::Recovery& plan, const state::GapOptions& gap,

@@ -94,18 +94,18 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
       "Holds: {} VRFs, {} networks, {} active allocations, {} audit entries\n",
       directory, facts.revision, facts.digest, facts.vrfs, facts.networks, facts.allocations,
       facts.audit_entries));
-  io.out << describe_gap(gap.size);
+  io.print_steps(describe_gap(gap.size));
   if (gap.size > 0)
     io.out << "       If you restore this backup again later, use a larger --gap.\n";
-  io.out << describe_grace(gap, done.gap);
+  io.print_steps(describe_grace(gap, done.gap));
   if (cluster)
-    io.out << fmt::format(
+    io.print_steps(fmt::format(
         "Node {} of cluster {} is its only member, in epoch {}. This node refuses connections\n"
         "from the nodes of the original cluster. If those nodes still run, they have the writes\n"
         "made after the backup. Save that data, and then add those nodes again with empty data\n"
         "directories.\n",
-        cluster->node_id, cluster->cluster_id, done.founding.after.epoch);
-  io.out << io.out_hints().in_message(describe_restored_access(done));
+        cluster->node_id, cluster->cluster_id, done.founding.after.epoch));
+  io.print_steps(describe_restored_access(done, io));
   const std::string config = (std::filesystem::path(directory) / cluster_config_name).string();
   const bool is_secured = was_secured(done.backup.loaded.state_machine);
   io.print_steps(start_advice(cluster, cluster ? config : directory,
@@ -252,7 +252,7 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
     print_json(done->restoration, cluster, directory, *gap, io);
   else
     print_table(done->restoration, cluster, directory, *gap, io);
-  io.err << done->notes;
+  io.err << cli::reflowed(done->notes, io.is_err_terminal ? io.canvas() : cli::Canvas());
   if (const auto& source = done->provenance; source && node && is_invited)
     io.err << compare_authorities(*source, node->config, directory);
   return base::Ok();

@@ -53,7 +53,13 @@ void add_restored_access(boost::json::object& report, const Restoration& done) {
   report["grants"] = restored_grants(done);
 }
 
-std::string describe_restored_access(const Restoration& done) {
+std::string describe_restored_access(const Restoration& done, const cli::Io& io) {
+  const auto table = [&io](const std::vector<cli::Column>& columns,
+                           const std::vector<cli::Column>& for_people,
+                           const boost::json::array& rows) {
+    if (!io.is_terminal) return cli::render_table(columns, rows);
+    return cli::render_table(cli::without_empty_columns(for_people), rows, io.canvas());
+  };
   std::string text;
   const std::ptrdiff_t sessions = count_ended_sessions(done);
   if (sessions > 0) text += fmt::format("Sessions ended: {}\n", sessions);
@@ -61,10 +67,10 @@ std::string describe_restored_access(const Restoration& done) {
     text += fmt::format("Personal tokens revoked: {}\n", personal);
   if (const boost::json::array tokens = restored_tokens(done); !tokens.empty())
     text += "\nThese tokens were restored. Repeat any `ipam token revoke` since the backup.\n" +
-            cli::render_table(cli::access_columns(), tokens, 0);
+            table(cli::access_columns(), cli::access_columns_for_people(), tokens);
   if (const boost::json::array grants = restored_grants(done); !grants.empty())
     text += "\nThese grants were restored. Repeat any `ipam grant delete` since the backup.\n" +
-            cli::render_table(cli::grant_columns(), grants, 0);
+            table(cli::grant_columns(), cli::grant_columns_for_people(), grants);
   return text;
 }
 

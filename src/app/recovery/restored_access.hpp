@@ -5,6 +5,7 @@
 #include <boost/json/object.hpp>
 #include <string>
 
+#include "cli/run.hpp"
 #include "server/replica/restoration.hpp"
 
 namespace server {
@@ -13,6 +14,6 @@ namespace server {
 void add_restored_access(boost::json::object& report, const Restoration& done);
 
 // Returns the same facts as text, which is empty if the backup has no tokens or grants.
-std::string describe_restored_access(const Restoration& done);
+std::string describe_restored_access(const Restoration& done, const cli::Io& io);
 
 }  // namespace server

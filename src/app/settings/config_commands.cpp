@@ -234,7 +234,7 @@ cli::CommandResult change_config(const cli::Arguments& arguments, const cli::Env
   std::ostringstream steps;
   print_remaining_steps(edits, *before, change.config, unit, steps);
   io.print_steps(steps.str());
-  for (const std::string& text : warnings) io.err << "Warning: " << cli::printable(text) << '\n';
+  for (const std::string& text : warnings) io.print_note("Warning: " + cli::printable(text));
   return base::Ok();
 }
 

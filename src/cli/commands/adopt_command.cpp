@@ -12,6 +12,7 @@
 #include "base/try.hpp"
 #include "cli/commands/observation_commands.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/records.hpp"
@@ -39,11 +40,6 @@ CommandResult check_adopt(const Arguments& arguments) {
   if (const auto pairs = arguments.get("metadata"))
     TRY_VOID(read_metadata(*pairs, false));
   return base::Ok{};
-}
-
-boost::json::object member_object(const boost::json::object& parent, std::string_view key) {
-  const boost::json::value* const value = parent.if_contains(key);
-  return value != nullptr && value->is_object() ? value->as_object() : boost::json::object();
 }
 
 boost::json::object adoption_of(const boost::json::object& seen, const std::string& network_id,
@@ -182,9 +178,10 @@ CommandResult adopt_one(Context& context) {
     return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
                                          created.error().message, printable(network_id), ip)));
   if (created && text_of(seen, "status") == "conflict")
-    context.io.err << printable(fmt::format("Warning: {} also used {}. Check both hosts.",
-                                            text_of(seen, "other_mac"), ip)) << '\n';
-  return print_record(context, created, {"host", adoption_columns()}, "Host adopted successfully");
+    context.io.print_note(printable(fmt::format("Warning: {} also used {}. Check both hosts.",
+                                                text_of(seen, "other_mac"), ip)));
+  return print_record(context, created, {"host", adoption_columns(), {}, host_card},
+                      "Host adopted successfully");
 }
 
 ResponseBody post_adoptions(Context& context, Adoptions operations, bool is_dry_run) {
@@ -262,9 +259,9 @@ CommandResult adopt_all(Context& context) {
       operation["op"] = "allocation.create";
       operations.emplace_back(std::move(operation));
     } else if (text_of(seen, "allocation_id").empty()) {
-      context.io.err << printable(fmt::format("Note: {} was skipped, because {} and {} use it.",
-                                              text_of(seen, "ip"), text_of(seen, "mac"),
-                                              text_of(seen, "other_mac"))) << '\n';
+      context.io.print_note(printable(
+          fmt::format("Note: {} was skipped, because {} and {} use it.", text_of(seen, "ip"),
+                      text_of(seen, "mac"), text_of(seen, "other_mac"))));
     }
   }
   for (Adoptions rest(operations.data(), operations.size()); !rest.empty();) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/capacity/host_network.hpp"
+#include "base/ascii.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
@@ -10,7 +11,9 @@
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/field_display.hpp"
+#include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/supplies.hpp"
@@ -128,8 +131,7 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
 // Adds a note if ipam has chosen the address that a router usually has.
 void note_missing_gateway(Context& context, const boost::json::array& hosts) {
   const Arguments& arguments = context.arguments;
-  if (!is_for_terminal(context) || hosts.empty() || arguments.has("ip") ||
-      has_address_argument(arguments) || arguments.has("reservation"))
+  if (arguments.has("ip") || has_address_argument(arguments) || arguments.has("reservation"))
     return;
   const std::string id = text_of(hosts.front().as_object(), "network_id");
   const auto network = get_object(context, "/networks/" + id);
@@ -143,14 +145,21 @@ void note_missing_gateway(Context& context, const boost::json::array& hosts) {
   });
   if (holder == hosts.end()) return;
   const auto line = [&context](const std::string& words) {
-    return "  " + printable(context.hints.command(words)) + "\n";
+    return "\n  " + printable(context.hints.command(words));
   };
   std::string commands = line(fmt::format("network edit {} --gateway {}", id, ip));
   if (!arguments.has("dry-run")) commands += line("release " + text_of(holder->as_object(), "id"));
-  context.io.err << fmt::format(
+  context.io.print_note(fmt::format(
       "Note: {} has no gateway, and a router often has the first address.\n"
-      "If yours has {}, run this and allocate again:\n{}",
-      ipam::to_string(*prefix), ip, commands);
+      "If yours has {}, run this and allocate again:{}",
+      ipam::to_string(*prefix), ip, commands));
+}
+
+CommandResult print_allocated_hosts(Context& context, const boost::json::array& hosts,
+                                    std::string_view message) {
+  print_card(context, hosts_card(context, hosts), result_heading(context.arguments, message));
+  note_missing_gateway(context, hosts);
+  return base::Ok{};
 }
 
 // The usage includes named ranges, so it can look low although automatic allocation finds nothing.
@@ -175,10 +184,11 @@ CommandResult print_scattered(Context& context, const std::string& answer) {
   auto allocations = context.client.list(answer);
   if (!allocations) return base::fail(allocations.error());
   const std::string message = std::to_string(allocations->size()) + " IPs allocated successfully";
+  if (is_for_terminal(context) && !allocations->empty())
+    return print_allocated_hosts(context, *allocations, message);
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, message) << '\n';
   print_rows(context, allocation_columns(), *allocations);
-  note_missing_gateway(context, *allocations);
   return base::Ok{};
 }
 
@@ -202,14 +212,16 @@ CommandResult allocate(Context& context) {
   const bool block = !text_of(*allocation, "end_ip").empty();
   const char* message = block ? "IP range allocated successfully" : "IP allocated successfully";
   if (allocation->contains("reused")) message = "Existing allocation reused";
+  if (is_for_terminal(context))
+    return print_allocated_hosts(context, boost::json::array(1, boost::json::value(*allocation)),
+                                 message);
   context.io.out << result_heading(context.arguments, message) << '\n';
   print_field(context.io, block ? "IP range" : "IP", address_text(*allocation));
   print_field(context.io, "ID", text_of(*allocation, "id"));
-  print_field(context.io, "Network", IdNames(context).names_of(text_of(*allocation, "network_id")));
+  print_field(context.io, "Network", text_of(*allocation, "network_id"));
   print_field(context.io, "Hostname", text_of(*allocation, "hostname"));
   print_field(context.io, "Name", text_of(*allocation, "name"));
   print_field(context.io, "Expires", text_of(*allocation, "expires_at"));
-  note_missing_gateway(context, boost::json::array(1, boost::json::value(*allocation)));
   return base::Ok{};
 }
 
@@ -247,6 +259,55 @@ std::vector<Column> address_list_columns() {
   return columns;
 }
 
+// Returns true if the list may have released or expired allocations. Only GET /allocations has
+// those, and any filter on the status can select them.
+bool may_list_ended_hosts(const Arguments& arguments) {
+  return arguments.has("all") || arguments.has("status") ||
+         std::ranges::any_of(arguments.all("where"), [](const std::string& filter) {
+           return base::lower_case(filter).find("status") != std::string::npos;
+         });
+}
+
+std::vector<Column> host_columns_for_people(const Arguments& arguments, bool is_one_network) {
+  const bool has_ended = may_list_ended_hosts(arguments);
+  std::vector<Column> columns = {{"IP", field("ip")},
+                                 secondary({"End IP", field("end_ip")}),
+                                 {"Hostname", host_text, Shown::always, true}};
+  if (has_ended) columns.push_back({.title = "Status", .text = field("status"), .is_state = true});
+  if (arguments.has("subnets") || !is_arranged(arguments))  // Otherwise, `vrf` names metadata.
+    columns.push_back(required({"VRF", text_unless("vrf", "default"), Shown::always, true}));
+  if (arguments.has("subnets")) {
+    const Column discovery = column_named(address_list_columns(), "Discovery");
+    columns.push_back(secondary({"Network", field("network")}));
+    columns.push_back({.title = discovery.title, .text = discovery.text, .is_state = true});
+    columns.push_back(secondary(column_named(address_list_columns(), "Last seen")));
+  } else if (!is_one_network) {
+    columns.push_back(secondary(network_id_column()));
+  }
+  columns.push_back(secondary({"Description", field("description"), Shown::always, true}));
+  columns.push_back(secondary(time_column("Expires", "expires_at")));
+  // An allocation that has ended can be named only by its ID.
+  columns.push_back({.title = "ID", .text = field("id"), .is_secondary = !has_ended});
+  return columns;
+}
+
+// GET /addresses has the same rows in address order. It refuses some filters, and an older server
+// lacks it. A table is printed only once it is complete, so the other route can still take over.
+CommandResult print_hosts_by_address(Context& context, const ListRequest& request,
+                                     const ListLayout& layout) {
+  ListLayout plain = layout;
+  for (Column& column : plain.for_people)
+    if (column.holds_ids) column = secondary({"Network", field("network")});
+  if (context.arguments.has("columns"))  // These members would hide metadata of the same names.
+    plain.prepare = [](boost::json::object& host) {
+      for (const char* const key : {"network", "vrf", "observation"}) host.erase(key);
+    };
+  auto printed = print_list(context, {"/addresses", request.query, request.paged_limit}, plain);
+  const auto status = printed ? 0 : printed.error().status;
+  const bool is_refused = status == 400 || status == 403 || status == 404;
+  return is_refused ? print_list(context, request, layout) : printed;
+}
+
 CommandResult list_allocations(Context& context) {
   Query query;
   const bool has_subnets = context.arguments.has("subnets");
@@ -276,7 +337,12 @@ CommandResult list_allocations(Context& context) {
       limited_list(context.arguments, has_subnets ? "/addresses" : "/allocations", query);
   ListLayout layout{allocation_columns(), "No allocations found"};
   if (has_subnets) layout.columns = address_list_columns();
+  layout.for_people = host_columns_for_people(context.arguments, !network_id.empty());
   layout = with_field_columns(context, "allocation", std::move(layout));
+  if (is_for_terminal(context) && !has_subnets && network_id.empty() &&
+      !context.arguments.has("at") && !context.arguments.has("sort") &&
+      !may_list_ended_hosts(context.arguments))
+    return print_hosts_by_address(context, request, layout);
   if (has_subnets || network_id.empty()) return print_list(context, request, layout);
   return print_own_list(context, network_id, request, std::move(layout));
 }

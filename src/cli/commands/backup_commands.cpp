@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/card.hpp"
 #include "cli/common/draft_file.hpp"
 #include "cli/support/backup_series.hpp"
 #include "cli/support/backup_stream.hpp"
@@ -56,15 +57,24 @@ void print_facts(const std::string& file, const BackupFacts& facts, OutputFormat
     print_json(io, boost::json::serialize(object));
     return;
   }
+  const std::string contents =
+      fmt::format("{} VRFs, {} networks, {} active allocations, {} audit entries", facts.vrfs,
+                  facts.networks, facts.allocations, facts.audit_entries);
+  if (io.is_terminal && format == OutputFormat::table) {
+    Card card({.subject = file == "-" ? "Backup" : "Backup " + file, .state = "intact"});
+    card.fact("Holds", contents);
+    card.fact("Revision", std::to_string(facts.revision));
+    card.fact("Size", fmt::format("{} bytes, {} rows checked", facts.bytes, facts.rows));
+    card.fact("Digest", facts.digest);
+    card.fact("Audit hash", facts.audit_hash);
+    io.out << card.render(io.canvas());
+    return;
+  }
   print_field(io, "File", file);
   print_field(io, "Revision", fmt::format_int(facts.revision).str());
   print_field(io, "Digest", facts.digest);
   print_field(io, "Size", fmt::format("{} bytes", facts.bytes));
-  print_field(io, "Holds",
-              fmt::format("{} VRFs, {} networks, {} active allocations, {} audit entries; {} rows "
-                          "checked",
-                          facts.vrfs, facts.networks, facts.allocations, facts.audit_entries,
-                          facts.rows));
+  print_field(io, "Holds", fmt::format("{}; {} rows checked", contents, facts.rows));
   print_field(io, "Audit hash", facts.audit_hash);
 }
 

@@ -5,7 +5,10 @@
 #include "base/try.hpp"
 #include "cli/common/quoted_list.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/lookup.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
 
@@ -31,6 +34,26 @@ std::string choices_as_option(const boost::json::object& definition) {
   return text;
 }
 
+std::string definition_rules(const boost::json::object& definition) {
+  const auto flag = [&definition](const char* key) {
+    return text_of(definition, key) == "true" ? key : "";
+  };
+  return joined({flag("required"), flag("inherited")});
+}
+
+Card definition_card(Context& /*context*/, const boost::json::object& definition) {
+  Card card({"Field " + text_of(definition, "key"), text_of(definition, "label"), "",
+             text_of(definition, "id")});
+  card.fact("For", joined(split_list(text_of(definition, "kinds"))));
+  card.fact("Type", joined({text_of(definition, "type"), definition_rules(definition)}));
+  card.fact("Choices", choices_as_option(definition));
+  card.fact("Default", text_of(definition, "default"));
+  card.fact("Column", text_of(definition, "column") == "true" ? "shown in lists" : "");
+  card.fact("Description", text_of(definition, "description"));
+  card.fact("Revision", text_of(definition, "revision"));
+  return card;
+}
+
 RecordLayout definition_layout() {
   return {"field",
           {{"ID", field("id")},
@@ -44,7 +67,9 @@ RecordLayout definition_layout() {
            {"Column", field("column"), Shown::csv_only},
            {"Description", field("description"), Shown::csv_only},
            {"Revision", field("revision"), Shown::csv_only},
-           {"Inherited", inherited_or_empty, Shown::always, false, false, true}}};
+           {"Inherited", inherited_or_empty, Shown::always, false, false, true}},
+          {},
+          definition_card};
 }
 
 RecordPath definition_path(Context& context) {
@@ -96,14 +121,37 @@ CommandResult field_list(Context& context) {
   Query query;
   if (const auto kind = context.arguments.get("for")) query.emplace_back("for", *kind);
   add_at(context.arguments, query);
-  return print_list(context, {"/custom-fields", query},
-                    {definition_layout().columns, "No custom fields found"});
+  ListLayout layout{definition_layout().columns, "No custom fields found"};
+  layout.for_people = {{"Key", field("key")},
+                       {"Label", field("label"), Shown::always, true},
+                       {"For", field("kinds")},
+                       {"Type", field("type")},
+                       {"Rules", definition_rules},
+                       {"Choices", choices_as_option, Shown::always, true},
+                       {"Default", field("default"), Shown::always, true},
+                       secondary({"ID", field("id")})};
+  return print_list(context, {"/custom-fields", query}, layout);
+}
+
+CommandResult print_definition_card(Context& context, const std::string& path) {
+  TRY(const auto definition, get_object(context, path));
+  TRY(const auto body, context.client.get_after_work(path + "/invalid"));
+  TRY(const auto misfits, context.client.object(body));
+  Card card = definition_card(context, definition);
+  if (const std::string total = text_of(misfits, "total"); total != "0")
+    card.alert(fmt::format("{} {} not fit this field. The filter is `{}`.", total,
+                           total == "1" ? "object does" : "objects do",
+                           text_of(misfits, "filter")));
+  print_card(context, card);
+  return base::Ok{};
 }
 
 CommandResult field_show(Context& context) {
   TRY(const auto path, definition_path(context));
+  if (context.format != OutputFormat::table || context.arguments.has("at"))
+    return show_record(context, definition_layout(), path);
+  if (is_for_terminal(context)) return print_definition_card(context, path);
   TRY_VOID(show_record(context, definition_layout(), path));
-  if (context.format != OutputFormat::table || context.arguments.has("at")) return base::Ok{};
   TRY(const auto body, context.client.get_after_work(path + "/invalid"));
   TRY(const auto misfits, context.client.object(body));
   std::string text = text_of(misfits, "total");

@@ -9,8 +9,10 @@
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/access_columns.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/object_facts.hpp"
 #include "client/json.hpp"
 
 namespace cli {
@@ -42,6 +44,16 @@ std::string group_note(const boost::json::object& grant) {
   return spelling.empty() ? "unknown group" : "unknown group: the directory has " + spelling;
 }
 
+// Returns a text such as "site London, VRF default".
+std::string grant_scope(const boost::json::object& grant, const VrfNames& names) {
+  const bool has_vrfs = !text_of(grant, "vrfs").empty();
+  const std::string scope =
+      joined({text_of(grant, "within"), prefixed("site", text_of(grant, "site")),
+              prefixed("tenant", text_of(grant, "tenant")),
+              has_vrfs ? "VRF " + named_vrfs(grant, names) : ""});
+  return scope.empty() ? "all networks" : scope;
+}
+
 std::vector<Column> grant_columns(const VrfNames& names) {
   return {
       {"ID", field("id")},
@@ -54,6 +66,38 @@ std::vector<Column> grant_columns(const VrfNames& names) {
       {"Created", field("created_at"), Shown::csv_only},
       {.title = "Note", .text = group_note, .shown = Shown::table_only, .hidden_if_empty = true},
   };
+}
+
+// Leaving out a grant's scope would make it look wider, and `ipam grant delete` needs its ID.
+std::vector<Column> grant_columns_for_people(const VrfNames& names) {
+  const auto scope = [names](const boost::json::object& one) { return grant_scope(one, names); };
+  return {{.title = "Group", .text = field("group"), .shrinks = true},
+          {"Role", field("role")},
+          required({.title = "Applies to", .text = scope}),
+          {.title = "Note", .text = group_note, .shrinks = true},
+          required({"ID", field("id")})};
+}
+
+Card grant_card(const boost::json::object& grant, const VrfNames& names) {
+  Card card({.subject = "Grant for " + text_of(grant, "group"), .id = text_of(grant, "id")});
+  card.alert(prefixed("Warning:", group_note(grant)));
+  card.fact("Role", text_of(grant, "role"));
+  card.fact("Applies to", grant_scope(grant, names));
+  return card;
+}
+
+Card caller_card(const Context& context, const boost::json::object& caller, const VrfNames& names) {
+  Card card({.subject = "User " + text_of(caller, "user")});
+  card.fact("Role", text_of(caller, "role"));
+  card.fact("VRFs", named_vrfs(caller, names));
+  card.fact("Groups", text_of(caller, "groups"));
+  if (const auto network = context.arguments.get("network"))
+    card.fact("Network", *network + " as " + text_of(caller, "permission"));
+  card.fact("Target", context.target);
+  card.fact("Expires", shown_time(text_of(caller, "expires_at")));
+  card.table("", grant_columns_for_people(names),
+             client::elements_of(client::member(caller, "grants")));
+  return card;
 }
 
 // The server looks up a CIDR itself, but accepts no VRF beside an ID.
@@ -94,6 +138,10 @@ CommandResult grant_add(Context& context) {
     return base::Ok{};
   }
   TRY(const auto grant, context.client.object(response));
+  if (is_for_terminal(context)) {
+    print_card(context, grant_card(grant, names), "Grant added successfully");
+    return base::Ok{};
+  }
   if (context.format == OutputFormat::table) context.io.out << "Grant added successfully\n";
   print_rows(context, grant_columns(names), {grant});
   return base::Ok{};
@@ -103,7 +151,9 @@ CommandResult grant_list(Context& context) {
   TRY(const auto names, read_vrf_names(context));
   TRY(const auto query, network_query(context));
   return print_list(context, {"/grants", query},
-                    {grant_columns(names)});
+                    {.columns = grant_columns(names),
+                     .if_empty = is_for_terminal(context) ? "No grants found" : "",
+                     .for_people = grant_columns_for_people(names)});
 }
 
 CommandResult grant_delete(Context& context) {
@@ -121,6 +171,10 @@ CommandResult show_whoami(Context& context) {
   }
   TRY(const auto caller, context.client.object(response));
   TRY(const auto names, read_vrf_names(context));
+  if (is_for_terminal(context)) {
+    print_card(context, caller_card(context, caller, names));
+    return base::Ok{};
+  }
   const boost::json::array& rows = client::elements_of(client::member(caller, "grants"));
   if (context.format == OutputFormat::table) {
     print_field(context.io, "User", text_of(caller, "user"));
@@ -143,6 +197,8 @@ CommandResult show_whoami(Context& context) {
 }  // namespace
 
 std::vector<Column> grant_columns() { return grant_columns(VrfNames()); }
+
+std::vector<Column> grant_columns_for_people() { return grant_columns_for_people(VrfNames()); }
 
 std::vector<Command> grant_commands() {
   const OptionSpec vrf{"vrf", 0, "VRF",

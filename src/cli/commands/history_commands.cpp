@@ -2,9 +2,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/card.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/lookup.hpp"
@@ -21,8 +24,6 @@ constexpr std::uint64_t history_limit_default = 50;
 // write can also produce entries that cannot be undone, such as a crossed utilization threshold.
 constexpr std::uint64_t entries_searched_for_last_write = 1000;
 constexpr std::size_t undo_rows_on_terminal_max = 20;
-// A narrower terminal omits the seconds and the ID, to leave room for the changes.
-constexpr std::size_t full_history_width_min = 160;
 
 // Describes the changed fields, such as "hostname: web-1 -> web-2; tags: (none) -> prod".
 std::string changes_text(const boost::json::object& item) {
@@ -66,11 +67,59 @@ std::string address_changes_text(const boost::json::object& item) {
   return is_described && !description.empty() ? description : changes_text(item);
 }
 
-// Turns 2026-01-15T10:30:00.000Z into 2026-01-15 10:30.
-std::string minute_of_change(const boost::json::object& item) {
-  std::string time = text_of(item, "timestamp");
-  std::ranges::replace(time, 'T', ' ');
-  return time.substr(0, time.rfind(':'));
+// Returns true if the row of a created or deleted object makes this field needless.
+bool is_evident(const boost::json::object& item, const std::string& key, const std::string& value) {
+  constexpr auto keys = std::to_array<std::string_view>(
+      {"ip", "end_ip", "cidr", "start", "end", "vid", "name", "key", "group"});
+  constexpr auto defaults = std::to_array<std::string_view>(
+      {"status=allocated", "status=active", "strategy=first", "vrf_id=vrf-1"});
+  if (value.empty() || key == "network_id" || std::ranges::count(defaults, key + "=" + value) > 0)
+    return true;
+  const std::string name = text_of(item, "name");
+  return std::ranges::count(keys, key) > 0 && (name == value || std::ranges::count(
+      base::split(name, " -"), std::string_view(value)) > 0);
+}
+
+// Returns one line for each changed field. The fields of a created or deleted object share a line.
+std::string change_lines(const boost::json::object& item) {
+  const std::string action = text_of(item, "action");
+  const bool is_new = action.ends_with("_created") || action == "ip_allocated";
+  const bool is_deleted = action.ends_with("_deleted");
+  const boost::json::array& changes = client::elements_of(client::member(item, "changes"));
+  if (changes.empty()) return printable(text_of(item, "details"));
+  std::vector<std::string> parts;
+  for (const boost::json::value& value : changes) {
+    if (!value.is_object()) continue;
+    const std::string key = text_of(value.get_object(), "field");
+    const std::string before = text_of(value.get_object(), "old");
+    const std::string after = text_of(value.get_object(), "new");
+    const std::string name = key.starts_with("metadata.") ? key.substr(key.find('.') + 1) : key;
+    if (!is_new && !is_deleted)
+      parts.push_back(fmt::format("{}: {} -> {}", name, before.empty() ? "(none)" : before,
+                                  after.empty() ? "(none)" : after));
+    else if (!is_evident(item, key, is_new ? after : before))
+      parts.push_back(fmt::format("{}: {}", name, is_new ? after : before));
+  }
+  for (std::string& part : parts) part = printable(part);
+  return is_deleted ? prefixed("had", joined(parts, "; ")) : joined(parts, is_new ? "; " : "\n");
+}
+
+// With `with_networks`, it also names the tenant, which may be that of the object's network.
+std::vector<Column> history_columns_for_people(bool with_networks) {
+  const auto changes = [with_networks](const boost::json::object& item) {
+    const std::string lines = change_lines(item);
+    const std::string tenant = prefixed("tenant:", printable(changed_tenant(item)));
+    const bool adds_tenant = with_networks && lines.find(tenant) == std::string::npos;
+    return joined({lines, adds_tenant ? tenant : "",
+                   prefixed("Message:", printable(text_of(item, "message")))}, "\n");
+  };
+  return {{"Revision", field("revision")},
+          {"Time", field("timestamp")},
+          {.title = "User", .text = field("user"), .shrinks = true},
+          {"Action", field("action")},
+          required({.title = "Object", .text = field("name"), .shrinks = true}),
+          secondary({"ID", field("resource")}),
+          {.title = "Changes", .text = changes, .is_below = true}};
 }
 
 // With `with_networks`, the history of an address includes the networks around it.
@@ -81,11 +130,6 @@ CommandResult print_history(Context& context, Query query, bool with_networks) {
                                  {"Action", field("action")},
                                  {"ID", field("resource")},
                                  {"Object", field("name")}};
-  if (is_for_terminal(context) && context.io.width != 0 &&
-      context.io.width < full_history_width_min && !is_arranged(context.arguments)) {
-    columns[1] = {"Time (UTC)", minute_of_change};
-    std::erase_if(columns, [](const Column& column) { return column.title == "ID"; });
-  }
   if (with_networks) {
     query.emplace_back("enclosing", "true");
     query.emplace_back("objects", "true");
@@ -94,7 +138,10 @@ CommandResult print_history(Context& context, Query query, bool with_networks) {
   columns.push_back({"Changes", with_networks ? address_changes_text : changes_text});
   columns.push_back(message_column(Shown::always));
   const std::uint64_t limit = limit_or(context.arguments, history_limit_default);
-  return print_list(context, {"/history", query, limit}, {columns, "No changes found"});
+  return print_list(context, {"/history", query, limit},
+                    {.columns = columns,
+                     .if_empty = "No changes found",
+                     .for_people = history_columns_for_people(with_networks)});
 }
 
 CommandResult list_changes(Context& context) {
@@ -162,7 +209,7 @@ CommandResult send_undo(Context& context, const std::string& revision, bool dry_
   print_rows(context,
              {{"Action", field("action")},
               {"Kind", field("kind")},
-              {"Object", field("name")},
+              required({"Object", field("name"), Shown::always, true}),
               {"ID", field("id")},
               {"Former ID", field("former_id"), Shown::always, false, false, true}},
              rows);

@@ -27,6 +27,7 @@
 #include "cli/support/imports/import_spool.hpp"
 #include "cli/support/imports/source_comparison.hpp"
 #include "cli/support/imports/xls_cells.hpp"
+#include "cli/support/imports/wrapped_output.hpp"
 #include "client/problem.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/repeated_rows.hpp"
@@ -225,6 +226,8 @@ class Importer {
       if (is_strict_ && !warning.reason.empty()) errors_.push_back(warning);
     if (errors_.empty()) return base::Ok{};
     base::stable_sort(errors_, std::cref(findings.source_order()));
+    const WrappedOutput wrapping(context_.io.err, context_.io.is_err_terminal,
+                                 context_.io.canvas());
     print_how_read(context_.io.err, context_.hints, reader_);
     totals_.has_printed_warnings = true;
     print_import_errors(context_.io.err, context_.hints, reader_, errors_);
@@ -529,6 +532,8 @@ class Importer {
     } else if (!find_all_refused(body, add)) {
       add(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     }
+    const WrappedOutput wrapping(context_.io.err, context_.io.is_err_terminal,
+                                 context_.io.canvas());
     print_import_errors(context_.io.err, context_.hints, reader_, rows,
                         transfer::Findings::errors_max);
     totals_.bad_rows = api::rows_with(rows);

@@ -1,9 +1,12 @@
 // ipam label add, list, show, edit, rename, merge and delete.
 #include <fmt/format.h>
 
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
@@ -28,7 +31,41 @@ std::vector<Column> label_columns() {
   };
 }
 
-RecordLayout label_layout() { return {"label", label_columns()}; }
+// Returns a text such as "Site London".
+std::string label_subject(const boost::json::object& label) {
+  std::string kind = text_of(label, "kind");
+  if (kind == "vlan_group") kind = "VLAN group";
+  if (kind[0] >= 'a') kind[0] = static_cast<char>(kind[0] - 'a' + 'A');
+  return kind + " " + text_of(label, "name");
+}
+
+// A slug that is only the name in lower case tells a reader nothing.
+std::string own_slug(const boost::json::object& label) {
+  return text_unless("slug", base::lower_case(text_of(label, "name")))(label);
+}
+
+Card label_card(Context& context, const boost::json::object& label) {
+  Card card({label_subject(label), text_of(label, "description"), "", text_of(label, "id")});
+  card.fact("Slug", own_slug(label));
+  card.fact("Objects", text_of(label, "use_count"));
+  card.fact("Revision", text_of(label, "revision"));
+  add_place_facts(context, card, label);
+  add_entered_facts(context, card, "label", label);
+  return card;
+}
+
+Card label_merge_card(Context& /*context*/, const boost::json::object& merge) {
+  const boost::json::object& label = merge.at("label").as_object();
+  Card card({label_subject(label), "", "", text_of(label, "id")});
+  for (const auto& [title, key] : {std::pair{"Networks", "networks"}, {"VLANs", "vlans"},
+                                   {"Allocations", "allocations"},
+                                   {"Reservations", "reservations"}})
+    if (const std::string count = text_unless(key, "0")(merge); !count.empty())
+      card.fact(title, count + " changed");
+  return card;
+}
+
+RecordLayout label_layout() { return {"label", label_columns(), {}, label_card}; }
 
 CommandResult check_label_kind(const Arguments& arguments) {
   if (arguments.positionals().empty() || ipam::parse_label_kind(arguments.positional(0)))
@@ -93,8 +130,15 @@ CommandResult check_label_list(const Arguments& arguments) {
 CommandResult label_list(Context& context) {
   Query query;
   for (const std::string& kind : context.arguments.positionals()) query.emplace_back("kind", kind);
-  return print_list(context, limited_list(context.arguments, "/labels", std::move(query)),
-                    {label_columns(), "No labels found"});
+  ListLayout layout{label_columns(), "No labels found"};
+  if (is_for_terminal(context)) layout.order = {"kind", "name"};
+  layout.for_people = {{"Name", field("name")},
+                       {"Objects", field("use_count"), Shown::always, false, true},
+                       {"Description", field("description"), Shown::always, true},
+                       secondary({"Slug", own_slug}),
+                       secondary({"ID", field("id")})};
+  if (query.empty()) layout.for_people.insert(layout.for_people.begin(), {"Kind", field("kind")});
+  return print_list(context, limited_list(context.arguments, "/labels", std::move(query)), layout);
 }
 
 CommandResult label_show(Context& context) {
@@ -136,7 +180,9 @@ CommandResult label_merge(Context& context) {
                         {"Networks", field("networks")},
                         {"Allocations", field("allocations")},
                         {"Reservations", field("reservations")},
-                        {"VLANs", field("vlans")}}},
+                        {"VLANs", field("vlans")}},
+                       {},
+                       label_merge_card},
                       "Labels merged successfully");
 }
 

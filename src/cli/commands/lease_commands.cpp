@@ -9,8 +9,9 @@
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
-#include "cli/support/field_display.hpp"
+#include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
@@ -87,10 +88,21 @@ CommandResult release(Context& context) {
                           with_dry_run(context.arguments, fence_body(context.arguments)));
   if (!released) return base::fail(released.error());
   if (context.format != OutputFormat::table) return base::Ok{};
+  const bool is_dry_run = context.arguments.has("dry-run");
+  const char* const message = is_dry_run ? "Nothing was changed; this allocation would be released:"
+                                         : "IP released successfully";
+  if (is_for_terminal(context)) {
+    boost::json::object host = holder;
+    if (!is_dry_run) {
+      const auto ended = get_object(context, "/allocations/" + id);
+      if (ended) host = *ended;
+      host["status"] = "released";
+    }
+    print_card(context, host_card(context, host), message);
+    return base::Ok{};
+  }
   const bool block = !text_of(holder, "end_ip").empty();
-  context.io.out << (context.arguments.has("dry-run")
-                         ? "Nothing was changed; this allocation would be released:\n"
-                         : "IP released successfully\n");
+  context.io.out << message << '\n';
   print_field(context.io, block ? "IP range" : "IP", address_text(holder));
   print_field(context.io, "ID", id);
   return base::Ok{};
@@ -165,10 +177,6 @@ CommandResult show(Context& context) {
   add_at(context.arguments, query);
   auto answer = context.client.get("/allocations/" + *id, query);
   if (!answer) return base::fail(answer.error());
-  if (is_for_terminal(context)) {
-    TRY(const auto host, context.client.object(*answer));
-    return print_all_fields(context, with_field_labels(context, "allocation", host));
-  }
   return print_allocation(context, *answer);
 }
 
@@ -207,9 +215,8 @@ CommandResult edit(Context& context) {
   auto answer = context.client.patch("/allocations/" + *id, with_dry_run(arguments, body));
   if (!answer) return base::fail(answer.error());
   name_new_records(context, *answer);
-  if (context.format == OutputFormat::table)
-    context.io.out << result_heading(context.arguments, "Allocation changed successfully") << '\n';
-  return print_allocation(context, *answer);
+  return print_allocation(context, *answer,
+                          result_heading(arguments, "Allocation changed successfully"));
 }
 
 bool names_network(const std::string& word) {
@@ -383,9 +390,8 @@ CommandResult renew(Context& context) {
   auto answer =
       context.client.post("/allocations/" + *id + "/renew", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table)
-    context.io.out << result_heading(context.arguments, "Lease renewed successfully") << '\n';
-  return print_allocation(context, *answer);
+  return print_allocation(context, *answer,
+                          result_heading(context.arguments, "Lease renewed successfully"));
 }
 
 }  // namespace

@@ -2,33 +2,22 @@
 
 #include "cli/commands.hpp"
 #include "cli/commands/utilization.hpp"
-#include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/network_card.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
-#include "ipam/model/address.hpp"
 
 namespace cli {
 
 namespace {
-
-// Empty for the default one, so that who has no others sees nothing of it.
-std::string vrf_unless_default(const boost::json::object& network) {
-  const std::string vrf = text_of(network, "vrf");
-  return vrf == "default" ? "" : vrf;
-}
-
-std::string status_unless_active(const boost::json::object& network) {
-  const std::string status = text_of(network, "status");
-  return status == "active" ? "" : status;
-}
 
 std::vector<Column> network_columns() {
   return {
@@ -37,9 +26,9 @@ std::vector<Column> network_columns() {
       {"Description", description_or_name, Shown::table_only, true},
       {"Description", field("description"), Shown::csv_only, true},
       {"Tags", field("tags"), Shown::always, true},
-      {"VRF", vrf_unless_default, Shown::table_only, false, false, true},
+      {"VRF", text_unless("vrf", "default"), Shown::table_only, false, false, true},
       {"VRF", field("vrf"), Shown::csv_only},
-      {"Status", status_unless_active, Shown::table_only, false, false, true},
+      {"Status", text_unless("status", "active"), Shown::table_only, false, false, true},
       {"Status", field("status"), Shown::csv_only},
       {"Created", field("created_at")},
       {"Updated", field("updated_at"), Shown::csv_only},
@@ -52,10 +41,10 @@ CommandResult print_network(Context& context, const std::string& answer,
                             network_columns(),
                             {{"ID", field("id")},
                              {"CIDR", field("cidr")},
-                             {"VRF", vrf_unless_default},
+                             {"VRF", text_unless("vrf", "default")},
                              {"Description", field("description")},
                              {"Tags", field("tags")},
-                             {"Status", status_unless_active},
+                             {"Status", text_unless("status", "active")},
                              {"Gateway", field("gateway")},
                              {"Strategy", field("strategy")},
                              {"Quarantine", field("quarantine_seconds")},
@@ -64,7 +53,8 @@ CommandResult print_network(Context& context, const std::string& answer,
                              {"Comments", field("comments")},
                              {"Metadata", field("metadata")},
                              network_id_column("Parent", "parent_id"),
-                             {"Allocations that moved into it", field("moved_allocations")}}};
+                             {"Allocations that moved into it", field("moved_allocations")}},
+                            network_card};
   return print_record(context, answer, layout, message);
 }
 
@@ -158,28 +148,37 @@ CommandResult put_named_vlan(Context& context, boost::json::object& body) {
   return base::Ok{};
 }
 
-// A VID is unique in the network's own site. Users expect the site of an enclosing network to
-// count.
-void warn_about_inherited_site(Context& context, const std::string& response) {
-  if (!context.arguments.has("vlan")) return;
-  auto network = context.client.object(response);
-  if (!network) return;
-  const std::string vid = metadata_field("vlan")(*network);
-  if (vid.empty() || !metadata_field("site")(*network).empty() ||
-      network->at("metadata").as_object().contains("vlan_group"))
-    return;
-  while (network && !text_of(*network, "parent_id").empty()) {
-    const auto parent = context.client.get("/networks/" + text_of(*network, "parent_id"));
-    if (!parent) return;
-    network = context.client.object(*parent);
-    const std::string site = network ? printable(metadata_field("site")(*network)) : "";
-    if (site.empty()) continue;
-    context.io.err << fmt::format(
-        "Warning: VLAN {0} has no group, because the network has no site of its own. To use VLAN "
-        "{0} of the site {1}, also set the network's site with --site.\n",
-        printable(vid), site);
-    return;
+// Returns the site of the nearest enclosing network that has one.
+std::string enclosing_site(Context& context, boost::json::object network) {
+  while (!text_of(network, "parent_id").empty()) {
+    auto parent = get_object(context, "/networks/" + text_of(network, "parent_id"));
+    if (!parent) break;
+    network = *std::move(parent);
+    if (std::string site = metadata_field("site")(network); !site.empty()) return site;
   }
+  return "";
+}
+
+// People expect a network to inherit its site, but filters and VLANs use only its own.
+void warn_about_inherited_site(Context& context, const std::string& response, bool is_new) {
+  const auto network = context.client.object(response);
+  if (!network || !metadata_field("site")(*network).empty()) return;
+  const std::string vid = metadata_field("vlan")(*network);
+  const bool misses_vlan = context.arguments.has("vlan") && !vid.empty() &&
+                           !network->at("metadata").as_object().contains("vlan_group");
+  if (!misses_vlan && (!is_new || context.format != OutputFormat::table)) return;
+  const std::string site = enclosing_site(context, *network);
+  if (site.empty()) return;
+  if (misses_vlan)
+    return print_message(context, fmt::format(
+        "Warning: VLAN {0} has no group, because the network has no site of its own. To use VLAN "
+        "{0} of the site {1}, also set the network's site with --site.", vid, site));
+  const std::string option = shell_option("site", site);
+  print_message(context, fmt::format(
+      "Note: the network has no site, although it lies in a network of {}. To set that site, {}",
+      site, context.arguments.has("dry-run")
+                ? "add" + option
+                : fmt::format("run `ipam network edit {}{}`", text_of(*network, "id"), option)));
 }
 
 CommandResult check_network_add(const Arguments& arguments) {
@@ -194,9 +193,10 @@ CommandResult network_add(Context& context) {
   if (auto put = put_named_vlan(context, body); !put) return put;
   auto answer = context.client.post("/networks", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  warn_about_inherited_site(context, *answer);
   report_placement(context, body, *answer);
-  return print_network(context, *answer, "Network added successfully");
+  auto printed = print_network(context, *answer, "Network added successfully");
+  warn_about_inherited_site(context, *answer, true);
+  return printed;
 }
 
 ListLayout network_layout(Context& context) {
@@ -249,7 +249,7 @@ CommandResult network_edit(Context& context) {
   const boost::json::value former_vlan = vlan_at_risk(context, *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  warn_about_inherited_site(context, *answer);
+  warn_about_inherited_site(context, *answer, false);
   report_placement(context, body, *answer, former_vlan);
   return print_network(context, *answer, "Network updated successfully");
 }
@@ -366,18 +366,6 @@ std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
   return options;
 }
 
-// Inserts the netmask of an IPv4 network after its CIDR.
-boost::json::object with_netmask(const boost::json::object& network) {
-  const auto prefix = ipam::parse_prefix(text_of(network, "cidr"));
-  boost::json::object shown;
-  for (const auto& member : network) {
-    shown[member.key()] = member.value();
-    if (member.key() == "cidr" && prefix && prefix->base.family == ipam::Family::ipv4)
-      shown["netmask"] = ipam::to_string(ipam::Address{ipam::Family::ipv4, prefix->mask()});
-  }
-  return shown;
-}
-
 CommandResult network_show(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
@@ -393,10 +381,9 @@ CommandResult network_show(Context& context) {
     if (!response) return base::fail(response.error());
     const auto stats = context.client.object(*response);
     if (!stats) return base::fail(stats.error());
-    add_usage_fields(*network, *stats);
+    (*network)["stats"] = *stats;
   }
-  context.io.out << render_fields(
-      with_field_labels(context, "network", IdNames(context).with_names(with_netmask(*network))));
+  print_card(context, network_card(context, *network));
   return base::Ok{};
 }
 

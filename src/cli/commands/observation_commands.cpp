@@ -65,10 +65,10 @@ CommandResult observation_import(Context& context) {
   if (file.errors.size() == 1)
     return base::fail(failed("nothing was recorded: " + with_line_number(file.errors.front())));
   for (const transfer::ReadError& error : file.errors)
-    context.io.err << with_line_number(error) << '\n';
+    context.io.print_note(with_line_number(error));
   if (!file.errors.empty()) return base::fail(failed("nothing was recorded: the file has errors"));
   for (const transfer::ReadError& warning : file.warnings)
-    context.io.err << "Warning: " << with_line_number(warning) << '\n';
+    context.io.print_note("Warning: " + with_line_number(warning));
   if (context.format == OutputFormat::table) {
     print_field(context.io, "Format", std::string(file.format));
     for (const transfer::Ignored& ignored : file.ignored)
@@ -85,6 +85,32 @@ CommandResult check_observation_list(const Arguments& arguments) {
       return base::fail(usage(fmt::format("--status must be one of {}, not '{}'",
                                           fmt::join(observation_statuses, ", "), status)));
   return check_limit(arguments);
+}
+
+std::string observed_host(const boost::json::object& finding) {
+  return text_of(finding, text_of(finding, "hostname").empty() ? "planned_hostname" : "hostname");
+}
+
+// Only rows of several networks have the members `network` and `vrf`.
+std::vector<Column> observation_columns_for_people() {
+  const auto planned_mac = [](const boost::json::object& finding) {
+    const std::string planned = text_of(finding, "planned_mac");
+    return planned == text_of(finding, "mac") ? "" : planned;
+  };
+  const auto vrf = [](const boost::json::object& finding) {
+    return text_of(finding, "vrf") == "default" ? "" : text_of(finding, "vrf");
+  };
+  return {{"IP", field("ip")},
+          {.title = "Status", .text = observation_status, .is_state = true},
+          {"MAC", field("mac")},
+          {"Hostname", observed_host, Shown::always, true},
+          {"VRF", vrf},
+          secondary({"Last seen", field("last_seen")}),
+          secondary({"Other MAC", field("other_mac")}),
+          secondary({"Planned MAC", planned_mac}),
+          secondary({"Network", field("network")}),
+          secondary({"First seen", field("first_seen")}),
+          secondary({"Allocation", field("allocation_id")})};
 }
 
 CommandResult observation_list(Context& context) {
@@ -107,20 +133,18 @@ CommandResult observation_list(Context& context) {
     return Column{
         .title = std::move(title), .text = field(std::move(key)), .hidden_if_empty = true};
   };
-  const auto host = [](const boost::json::object& finding) {
-    return text_of(finding, text_of(finding, "hostname").empty() ? "planned_hostname" : "hostname");
-  };
   ListLayout layout{{{"IP", field("ip")},
                      {"Status", is_for_terminal(context) ? observation_status : field("status")},
                      {"MAC", field("mac")},
                      optional_column("Other MAC", "other_mac"),
                      optional_column("Planned MAC", "planned_mac"),
-                     {"Hostname", host, Shown::table_only, true},
+                     {"Hostname", observed_host, Shown::table_only, true},
                      {"Hostname", field("hostname"), Shown::csv_only, true},
                      {"First seen", field("first_seen")},
                      {"Last seen", field("last_seen")},
                      optional_column("Allocation", "allocation_id")},
                     "No observations found"};
+  layout.for_people = observation_columns_for_people();
   const ListRequest request{(own_id.empty() ? "" : "/networks/" + own_id) + "/observations", query,
                             limit};
   if (!own_id.empty()) return print_own_list(context, own_id, request, std::move(layout));

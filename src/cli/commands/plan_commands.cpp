@@ -14,8 +14,6 @@ namespace cli {
 
 namespace {
 
-Canvas canvas_of(const Io& io) { return {io.width, io.has_colors}; }
-
 base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
                                                 const boost::json::object& answer) {
   AddressMap map{network, text_of(answer, "states")};
@@ -72,7 +70,7 @@ CommandResult map(Context& context) {
   if (!network) return base::fail(failed(network.error()));
   Query query;
   if (context.format == OutputFormat::table)
-    query.emplace_back("cells", std::to_string(map_cells(*network, canvas_of(context.io))));
+    query.emplace_back("cells", std::to_string(map_cells(*network, context.io.canvas())));
   TRY(auto answer, context.client.get("/networks/" + id + "/map", query));
   if (context.format == OutputFormat::json) {
     print_json(context.io, answer);
@@ -81,7 +79,7 @@ CommandResult map(Context& context) {
   TRY(const auto cells, context.client.object(answer));
   TRY(const auto drawn, read_map(*network, cells));
   if (context.format == OutputFormat::table) {
-    context.io.out << draw_map(drawn, canvas_of(context.io));
+    context.io.out << draw_map(drawn, context.io.canvas());
   } else if (drawn.states.empty()) {
     std::vector<Column> columns = {{"First", field("first")},
                                    {"Allocated", field("allocated")},

@@ -7,6 +7,7 @@
 #include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/supplies.hpp"
 #include "cli/write_message.hpp"
 
@@ -59,6 +60,7 @@ std::vector<Column> stats_columns(const Context& context) {
       {"Utilization", for_terminal ? used_share : utilization, Shown::always, false, true},
       {"Network ID", field("network_id"), Shown::csv_only},
   };
+  for (Column& column : columns) column.is_required = true;
   if (for_terminal || context.arguments.has("columns"))
     columns.push_back(
         secondary({"Observed", field("observed_ips"), Shown::table_only, false, true, true}));
@@ -121,6 +123,7 @@ CommandResult stats_of_all_networks(Context& context) {
   bool is_misleading = false;
   boost::json::object first;
   ListLayout layout{stats_columns(context), "No networks found"};
+  if (is_for_terminal(context)) layout.order = {"Network"};
   layout.prepare = [&](const boost::json::object& row) {
     // The list begins again if its node fails.
     if (text_of(row, "network_id") == text_of(first, "network_id")) observed = 0;
@@ -168,17 +171,18 @@ CommandResult audit(Context& context) {
   Query query;
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);
-  // On a terminal, the details follow the user, so that they can move below their row uncut.
-  const Column user{"User", field("user")}, details{"Details", field("details")};
-  return print_list(context, {"/audit", query, limit_or(context.arguments, audit_limit_default)},
-                    {{{"ID", field("id"), Shown::csv_only},
-                      {"Time", field("timestamp")},
-                      {"Action", field("action")},
-                      {"Resource", field("resource")},
-                      is_for_terminal(context) ? user : details,
-                      is_for_terminal(context) ? details : user,
-                      message_column(Shown::table_only)},
-                     "No audit entries found"});
+  const Column time{"Time", field("timestamp")};
+  const Column action{"Action", field("action")};
+  const Column resource{"Resource", field("resource")};
+  const Column message = message_column(Shown::table_only);
+  return print_list(
+      context, {"/audit", query, limit_or(context.arguments, audit_limit_default)},
+      {.columns = {{"ID", field("id"), Shown::csv_only}, time, action, resource,
+                   {"Details", field("details")}, {"User", field("user")}, message},
+       .if_empty = "No audit entries found",
+       .for_people = {time, {"User", field("user"), Shown::always, true},
+                      required({"Details", field("details"), Shown::always, true}), message,
+                      secondary(action), secondary(resource)}});
 }
 
 CommandResult verify_audit(Context& context) {
@@ -190,6 +194,12 @@ CommandResult verify_audit(Context& context) {
   const bool whole = intact != nullptr && intact->is_bool() && intact->get_bool();
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);
+  } else if (is_for_terminal(context)) {
+    Card card({.subject = "Audit log and database", .state = whole ? "intact" : "damaged"});
+    card.fact("Audit entries", text_of(*found, "entries"));
+    card.fact("Rows checked", text_of(*found, "rows"));
+    card.fact("Audit hash", text_of(*found, "hash"));
+    print_card(context, card);
   } else {
     context.io.out << (whole ? "Intact\n" : "Damaged\n");
     print_field(context.io, "Audit entries", text_of(*found, "entries"));

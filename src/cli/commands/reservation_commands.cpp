@@ -3,6 +3,7 @@
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/field_display.hpp"
+#include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
@@ -34,7 +35,8 @@ RecordLayout reservation_layout() {
            {"End", field("end")},
            {"Reason", field("reason")},
            {"Tags", field("tags")},
-           {"Metadata", field("metadata")}}};
+           {"Metadata", field("metadata")}},
+          reservation_card};
 }
 
 // Of the network that the user named.
@@ -53,7 +55,10 @@ RecordPath path_of_reservation(Context& context) {
 }
 
 std::vector<OptionSpec> text_options() {
-  return with_field_options<ipam::Reservation>({}, {"reason", "tags", "metadata"});
+  auto options = with_field_options<ipam::Reservation>({}, {"reason", "tags", "metadata"});
+  for (OptionSpec& option : options)
+    if (option.name == "tags") option.help += ". The tag dhcp makes the range a DHCP pool";
+  return options;
 }
 
 std::vector<OptionSpec> reservation_edit_options() {
@@ -116,7 +121,13 @@ CommandResult reservation_list(Context& context) {
   Query query;
   add_at(context.arguments, query);
   if (auto added = add_where(context, query); !added) return added;
-  const ListLayout layout{reservation_columns(), "No reservations found"};
+  ListLayout layout{reservation_columns(), "No reservations found"};
+  layout.for_people = {{"Start", field("start")},
+                       secondary({"End", field("end")}),
+                       {"Reason", field("reason"), Shown::always, true},
+                       secondary({"Tags", field("tags"), Shown::always, true}),
+                       secondary(time_column("Created", "created_at", TimeDetail::day)),
+                       {"ID", field("id")}};
   return print_list(context, {*path, query}, with_field_columns(context, "reservation", layout));
 }
 
@@ -160,8 +171,8 @@ std::vector<Command> reservation_commands() {
          {"START", "first address to reserve, or a range written as START-END", true},
          {"END", "last address to reserve (default: reserve only START)", true}},
         with_dry_run_option(text_options()),
-        {"ipam reservation add 192.168.1.0/24 192.168.1.200 192.168.1.220 -r \"DHCP pool\"",
-         "ipam reservation add 192.168.1.30-192.168.1.39 -r phones",
+        {"ipam reservation add 192.168.1.200-192.168.1.220 -r \"DHCP pool\" -t dhcp",
+         "ipam reservation add 192.168.1.0/24 192.168.1.30 192.168.1.39 -r phones",
          "ipam reservation add net-1 192.168.1.5 -r printer"}},
        check_reservation_add,
        reservation_add},

@@ -6,25 +6,18 @@
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/observation_commands.hpp"
-#include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
-#include "cli/support/field_display.hpp"
+#include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
 
 namespace {
-
-// "192.168.1.1", or "192.168.1.1 - 192.168.1.5".
-std::string reserved_text(const boost::json::object& reservation) {
-  const std::string start = text_of(reservation, "start");
-  const std::string end = text_of(reservation, "end");
-  return start == end ? start : fmt::format("{} - {}", start, end);
-}
 
 // "unknown, last seen 2026-03-02 with 02:00:00:00:00:20".
 std::string sighting_text(const boost::json::object& observation) {
@@ -36,51 +29,10 @@ std::string sighting_text(const boost::json::object& observation) {
   return text;
 }
 
-// Replaces the address's network with its name, its tenant and its description.
-boost::json::object with_network_summary(const boost::json::object& address) {
-  boost::json::object shown;
-  for (const auto& member : address) {
-    shown[member.key()] = member.value();
-    if (member.key() != "network" || !member.value().is_object()) continue;
-    const boost::json::object& network = member.value().get_object();
-    shown["network"] = fmt::format("{} ({})", text_of(network, "cidr"), text_of(network, "id"));
-    shown["network_tenant"] = client::member(client::member(member.value(), "metadata"), "tenant");
-    shown["network_description"] = text_of(network, "description");
-  }
-  return shown;
-}
-
-// Prints every field of the address, and then its holders with the period of each.
-void print_address_with_periods(Context& context, boost::json::object address,
-                                const boost::json::array& holders) {
-  address.erase("history");
-  address = with_network_summary(address);
-  for (const char* const kind : {"allocation", "reservation"})
-    if (auto* const holder = address.if_contains(kind); holder != nullptr && holder->is_object())
-      *holder = with_field_labels(context, kind, holder->get_object());
-  if (auto* const seen = address.if_contains("observation"); seen != nullptr && seen->is_object()) {
-    seen->get_object()["status"] = observation_status(seen->get_object());
-    if (text_of(address, "status") == "free") address["status"] = "free, but a host was observed";
-  }
-  context.io.out << render_fields(IdNames(context).with_names(address));
-  if (holders.empty()) return;
-  const auto until = [](const boost::json::object& holder) {
-    return text_of(holder, text_of(holder, "released_at").empty() ? "expires_at" : "released_at");
-  };
-  context.io.out << '\n';
-  print_rows(context,
-             {{"ID", field("id")},
-              {"Hostname", host_text, Shown::always, true},
-              {"Status", field("status")},
-              {"From", field("allocated_at")},
-              {"Until", until}},
-             holders);
-}
-
-// Prints the allocations that have the same hostname or MAC address as the holder of the address.
+// Returns the allocations that have the same hostname or MAC address as the holder of the address.
 // This only adds to the output, so a failed search is not an error.
-void print_other_addresses(Context& context, const boost::json::object& address) {
-  if (context.arguments.has("at")) return;
+std::string other_addresses(Context& context, const boost::json::object& address) {
+  if (context.arguments.has("at")) return "";
   const boost::json::value& holder = client::member(address, "allocation");
   std::set<std::string> seen = {client::string_of(client::member(holder, "id"))};
   std::string others;
@@ -96,7 +48,7 @@ void print_other_addresses(Context& context, const boost::json::object& address)
                               text_of(*other, "id"));
     }
   }
-  print_field(context.io, "Other addresses of this host", others);
+  return others;
 }
 
 void warn_of_older_holders(Context& context, const boost::json::value& address) {
@@ -140,8 +92,7 @@ CommandResult address_show(Context& context) {
     return base::Ok{};
   }
   if (is_for_terminal(context)) {
-    print_address_with_periods(context, *address, holders);
-    print_other_addresses(context, *address);
+    print_card(context, address_card(context, *address, other_addresses(context, *address)));
     return base::Ok{};
   }
   print_field(context.io, "IP", text_of(*address, "ip"));
@@ -162,7 +113,7 @@ CommandResult address_show(Context& context) {
     print_field(context.io, "Observed hostname", text_of(seen->get_object(), "hostname"));
   }
   if (!holders.empty()) print_rows(context, allocation_columns(), holders);
-  print_other_addresses(context, *address);
+  print_field(context.io, "Other addresses of this host", other_addresses(context, *address));
   return base::Ok{};
 }
 
@@ -202,6 +153,7 @@ boost::json::object row_of(const boost::json::object& result) {
     row["address"] = "Site " + text_of(object, "name");
     row["name"] = "";
   }
+  if (result.contains("vrf")) row["network vrf"] = text_of(result, "vrf");
   if (result.contains("mention")) row["match"] = "mentions it";
   return row;
 }
@@ -218,7 +170,7 @@ void add_observed_rows(Context& context, const boost::json::value& found,
     rows.emplace_back(std::move(row));
   }
   if (client::member(found, "more_observations") == true)
-    context.io.err << "Note: more observed hosts match. Raise --limit or narrow the search.\n";
+    context.io.print_note("Note: more observed hosts match. Raise --limit or narrow the search.");
 }
 
 // The shell has removed the quotes of arguments that contain spaces, so they are added again.
@@ -253,8 +205,9 @@ void note_other_results(Context& context, const Query& broad, const std::string&
   const bool omits_hosts = context.format == OutputFormat::csv &&
                            !client::elements_of(client::member(found, "observations")).empty();
   if (omits_hosts || ids_found_in(found) != ids_found_in(client::parse_or_null(exact_answer)))
-    context.io.err << "Note: table output finds other results, because JSON and CSV output search "
-                      "exactly. Add --broad to get them, or --exact to hide this note.\n";
+    context.io.print_note(
+        "Note: table output finds other results, because JSON and CSV output search exactly. Add "
+        "--broad to get them, or --exact to hide this note.");
 }
 
 // A table is for people, so it shows what the web UI finds. Other formats need --broad for that.
@@ -272,6 +225,56 @@ base::Result<std::string, CommandError> send_search(Context& context, const Quer
   // A server of an earlier release refuses the parameter.
   if (answer || arguments.has("broad") || answer.error().status != 400) return answer;
   return context.client.get("/search", query);
+}
+
+// Moves the addresses that begin with the text to the front, and keeps the order otherwise.
+boost::json::array ranked_by_beginning(const boost::json::array& rows, const std::string& text) {
+  boost::json::array first, rest;
+  for (const boost::json::value& value : rows) {
+    const boost::json::object& row = value.as_object();
+    const bool is_address = !row.contains("vid") && !row.contains("slug");
+    (is_address && text_of(row, "address").starts_with(text) ? first : rest).push_back(value);
+  }
+  first.insert(first.end(), rest.begin(), rest.end());
+  return first;
+}
+
+ListLayout search_layout(const Context& context) {
+  const bool is_for_people = is_for_terminal(context);
+  const auto description = [is_for_people](const boost::json::object& row) {
+    return is_for_people && row.contains("cidr") ? description_or_name(row)
+                                                 : text_of(row, "description");
+  };
+  ListLayout layout{{{"Type", field("type")},
+                     {"ID", field("id")},
+                     {"Address", field("address")},
+                     {"Hostname", field("name"), Shown::always, true},
+                     {"Description", description, Shown::always, true, false, true},
+                     {"Tags", field("tags"), Shown::always, true, false, true},
+                     {"Match", field("match"), Shown::table_only, false, false, true}}};
+  if (!is_for_people) return layout;
+  const auto address = [](const boost::json::object& row) {
+    const std::string text = text_of(row, "address");
+    if (row.contains("vid")) return joined({text, prefixed("in", text_of(row, "group"))}, " ");
+    const std::string vrf = text_of(row, row.contains("cidr") ? "vrf" : "network vrf");
+    return network_with_vrf({{"network", text}, {"vrf", vrf}});
+  };
+  // An object without a name is known by its description.
+  const auto name = [description](const boost::json::object& row) {
+    return text_of(row, "name").empty() ? description(row) : text_of(row, "name");
+  };
+  const auto details = [description](const boost::json::object& row) {
+    return text_of(row, "name").empty() ? "" : description(row);
+  };
+  layout.columns.push_back({"Name", field("name")});  // In --columns, it means the field.
+  layout.for_people = {{"Address", address},
+                       {"Type", field("type")},
+                       {"Name", name, Shown::always, true},
+                       secondary({"Description", details, Shown::always, true}),
+                       secondary({"Tags", field("tags"), Shown::always, true}),
+                       {"Match", field("match")},
+                       {"ID", field("id")}};
+  return layout;
 }
 
 CommandResult search(Context& context) {
@@ -299,21 +302,11 @@ CommandResult search(Context& context) {
     context.io.out << "Nothing found\n";
     return base::Ok{};
   }
-  const auto description = [&context](const boost::json::object& row) {
-    return is_for_terminal(context) && row.contains("cidr") ? description_or_name(row)
-                                                            : text_of(row, "description");
-  };
-  print_rows(context,
-             {{"Type", field("type")},
-              {"ID", field("id")},
-              {"Address", field("address")},
-              {"Hostname", field("name"), Shown::always, true},
-              {"Description", description, Shown::always, true, false, true},
-              {"Tags", field("tags"), Shown::always, true, false, true},
-              {"Match", field("match"), Shown::table_only, false, false, true}},
-             rows);
+  if (is_for_terminal(context) && !context.arguments.has("sort"))
+    rows = ranked_by_beginning(rows, search_text(context.arguments.positionals()));
+  TRY_VOID(print_returned_list(context, boost::json::serialize(rows), search_layout(context)));
   if (!cursor.empty() && context.format == OutputFormat::table)
-    context.io.out << fmt::format("For any further results, add --cursor {}\n", cursor);
+    print_result(context, fmt::format("For any further results, add --cursor {}", cursor));
   return base::Ok{};
 }
 

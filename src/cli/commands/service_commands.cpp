@@ -37,6 +37,17 @@ std::vector<Column> service_columns() {
           {.title = "Message", .text = first_service_message, .shrinks = true}};
 }
 
+std::vector<Column> service_columns_for_people() {
+  const auto last_success = [](const boost::json::object& service) {
+    return shown_time(last_service_success(service));
+  };
+  return {{.title = "Name", .text = field("name"), .shrinks = true},
+          {.title = "State", .text = field("state"), .is_state = true},
+          {"Last success", last_success},
+          secondary({.title = "Token", .text = field("token"), .shrinks = true}),
+          required({.title = "Message", .text = first_service_message, .shrinks = true})};
+}
+
 // Lists the services of one kind, or all of them if `kind` is empty.
 CommandResult list_services(Context& context, std::string_view kind) {
   TRY(auto body, context.client.get("/services"));
@@ -48,7 +59,10 @@ CommandResult list_services(Context& context, std::string_view kind) {
     services.erase(std::remove_if(services.begin(), services.end(), is_other), services.end());
     body = boost::json::serialize(services);
   }
-  auto printed = print_returned_list(context, body, {service_columns(), "No services found"});
+  auto printed = print_returned_list(context, body,
+                                     {.columns = service_columns(),
+                                      .if_empty = "No services found",
+                                      .for_people = service_columns_for_people()});
   if (!printed || !context.arguments.has("check")) return printed;
   std::vector<std::string> faults;
   for (const boost::json::value& service : services) {

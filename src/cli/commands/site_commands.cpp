@@ -7,6 +7,7 @@
 #include "cli/commands/utilization.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
@@ -87,17 +88,31 @@ base::Result<boost::json::object, CommandError> read_site(Client& client, const 
 
 CommandResult print_site_networks(Context& context, const boost::json::object& site) {
   ListLayout layout = network_overview(context);
-  std::erase_if(layout.columns, [](const Column& column) { return column.title == "Site"; });
+  for (std::vector<Column>* const columns : {&layout.columns, &layout.for_people})
+    std::erase_if(*columns, [](const Column& column) { return column.title == "Site"; });
   return print_returned_list(context, boost::json::serialize(site.at("networks")), layout);
 }
 
-CommandResult show_site(Context& context) {
-  TRY(const auto site, read_site(context.client, context.arguments.positional(0)));
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, boost::json::serialize(site));
-    return base::Ok{};
+Card site_card(Context& context, const boost::json::object& site) {
+  Card card({"Site " + text_of(site, "name"), text_of(site, "description"), "",
+             text_of(site, "id")});
+  if (const auto* const totals = site.at("totals").if_object()) {
+    const auto count = [totals](const char* key) { return text_of(*totals, key); };
+    if (count("ipv4_total") != "0")
+      card.fact("IPv4", fmt::format("{} of {} addresses allocated, {} available",
+                                    count("ipv4_allocated"), count("ipv4_total"),
+                                    count("ipv4_available")));
+    if (count("ipv6_networks") != "0")
+      card.fact("IPv6", count("ipv6_allocated") + " addresses allocated");
+  } else {
+    card.alert("The site has no networks.", Tone::plain);
   }
-  if (context.format == OutputFormat::csv) return print_site_networks(context, site);
+  add_place_facts(context, card, site);
+  add_entered_facts(context, card, "label", site);
+  return card;
+}
+
+void print_site_fields(Context& context, const boost::json::object& site) {
   print_field(context.io, "Site", text_of(site, "name"));
   print_field(context.io, "Description", text_of(site, "description"));
   if (const auto* const metadata = client::member(site, "metadata").if_object())
@@ -107,13 +122,28 @@ CommandResult show_site(Context& context) {
   if (const auto* const totals = site.at("totals").if_object()) {
     context.io.out << '\n';
     print_rows(context, totals_columns(context, "Site"), boost::json::array(1, *totals));
+  }
+}
+
+CommandResult show_site(Context& context) {
+  TRY(const auto site, read_site(context.client, context.arguments.positional(0)));
+  if (context.format == OutputFormat::json) {
+    print_json(context.io, boost::json::serialize(site));
+    return base::Ok{};
+  }
+  if (context.format == OutputFormat::csv) return print_site_networks(context, site);
+  if (is_for_terminal(context))
+    print_card(context, site_card(context, site));
+  else
+    print_site_fields(context, site);
+  if (site.at("totals").is_object()) {
     context.io.out << '\n';
     TRY_VOID(print_site_networks(context, site));
   }
   if (site.at("vlans").as_array().empty()) return base::Ok{};
   context.io.out << '\n';
   print_rows(context,
-             {{"VID", field("vid"), Shown::always, false, true},
+             {{is_for_terminal(context) ? "VLAN" : "VID", field("vid"), Shown::always, false, true},
               {"Name", field("name"), Shown::always, true},
               {"Status", field("status")},
               {"Networks", field("network_count"), Shown::always, false, true}},

@@ -1,12 +1,15 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "base/ascii.hpp"
 #include "base/shell_quoting.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/access_columns.hpp"
+#include "cli/support/object_facts.hpp"
 #include "ipam/model/model.hpp"
 
 namespace cli {
@@ -70,6 +73,42 @@ std::vector<Column> person_token_columns() {
   };
 }
 
+// Derives the columns for people from those of any list of tokens.
+std::vector<Column> token_columns_for_people(const std::vector<Column>& all) {
+  const auto time = [](const std::string& title, const std::string& key, TimeDetail detail) {
+    return Column{title, [key, detail](const boost::json::object& token) {
+                    return shown_time(or_never(token, key), detail);
+                  }};
+  };
+  std::vector<Column> columns;
+  const auto add = [&](std::string_view title, bool is_secondary) {
+    const auto found = std::ranges::find(all, title, &Column::title);
+    if (found == all.end() || found->shown == Shown::csv_only) return;
+    columns.push_back(*found);
+    columns.back().shrinks = true;
+    columns.back().is_secondary = is_secondary;
+  };
+  for (const std::string_view title : {"Name", "User", "Role", "Note", "VRFs", "Groups"})
+    add(title, false);
+  columns.push_back(time("Expires", "expires_at", TimeDetail::minute));
+  columns.push_back(secondary(time("Last used", "last_used_at", TimeDetail::day)));
+  for (const std::string_view title : {"Kind", "Read-only", "Created by", "Subject"})
+    add(title, true);
+  columns.push_back(required({"ID", field("id")}));  // Only the ID identifies a session.
+  return columns;
+}
+
+Card new_token_card(Context& context, const boost::json::object& token) {
+  Card card({.subject = "Token " + text_of(token, "name"), .id = text_of(token, "id")});
+  card.fact("Role", text_of(token, "role"));
+  card.fact("VRFs", IdNames(context).names_of(vrfs_text(token)));
+  card.fact("Groups", text_of(token, "groups"));
+  card.fact("Expires", shown_time(or_never(token, "expires_at")));
+  card.fact("Secret", text_of(token, "secret"), Tone::strong);
+  card.note("Keep the secret: it is not shown again.");
+  return card;
+}
+
 // The commas of an LDAP distinguished name are part of the name.
 std::vector<std::string> split_group_names(const std::string& text) {
   if (base::equal_ignoring_case(text.substr(0, 3), "cn=")) return {text};
@@ -96,11 +135,11 @@ CommandResult check_token_create(const Arguments& arguments) {
 void warn_about_groups(Context& context, const boost::json::array& groups) {
   if (groups.empty()) return;
   if (const std::string role = *context.arguments.get("role"); role != "viewer" && role != "backup")
-    context.io.err << fmt::format(
+    context.io.print_note(fmt::format(
         "Warning: the token has the role {} in all networks{}, because groups only add "
         "permissions. To limit it to the grants of its groups, revoke it and create it with --role "
-        "viewer.\n",
-        role, context.arguments.has("vrf") ? " of its VRFs" : "");
+        "viewer.",
+        role, context.arguments.has("vrf") ? " of its VRFs" : ""));
   const auto response = context.client.get("/grants");
   if (!response) return;
   const auto grants = context.client.list(*response);
@@ -148,11 +187,15 @@ CommandResult token_create(Context& context) {
     print_rows(context, columns, {*token});
     return base::Ok{};
   }
+  if (is_for_terminal(context)) {
+    print_card(context, new_token_card(context, *token), "Token created successfully");
+    return base::Ok{};
+  }
   context.io.out << "Token created successfully\n";
   print_field(context.io, "ID", text_of(*token, "id"));
   print_field(context.io, "Name", text_of(*token, "name"));
   print_field(context.io, "Role", text_of(*token, "role"));
-  print_field(context.io, "VRFs", IdNames(context).names_of(vrfs_text(*token)));
+  print_field(context.io, "VRFs", vrfs_text(*token));
   if (arguments.has("group")) print_field(context.io, "Groups", text_of(*token, "groups"));
   print_field(context.io, "Expires", or_never(*token, "expires_at"));
   print_field(context.io, "Secret", text_of(*token, "secret"));
@@ -167,13 +210,18 @@ CommandResult check_token_list(const Arguments& arguments) {
 }
 
 CommandResult token_list(Context& context) {
-  if (context.arguments.has("all"))
-    return print_list(context, {"/tokens", {{"all", "true"}}}, {access_columns()});
+  const auto print = [&context](const ListRequest& request, const std::vector<Column>& columns) {
+    return print_list(context, request,
+                      {.columns = columns,
+                       .if_empty = is_for_terminal(context) ? "No tokens found" : "",
+                       .for_people = token_columns_for_people(columns)});
+  };
+  if (context.arguments.has("all")) return print({"/tokens", {{"all", "true"}}}, access_columns());
   if (const auto user = context.arguments.get("user"))
-    return print_list(context, {"/people/tokens", {{"user", *user}}}, {person_token_columns()});
+    return print({"/people/tokens", {{"user", *user}}}, person_token_columns());
   auto columns = token_columns();
   columns.push_back(account_column());
-  return print_list(context, {"/tokens"}, {columns});
+  return print({"/tokens"}, columns);
 }
 
 CommandResult check_token_revoke(const Arguments& arguments) {
@@ -243,6 +291,13 @@ std::vector<Column> access_columns() {
       {"Subject", field("subject"), Shown::csv_only},
       account_column(),
   };
+}
+
+std::vector<Column> access_columns_for_people() {
+  std::vector<Column> columns = token_columns_for_people(access_columns());
+  // A restore cannot be repeated with `-o wide` to see the columns that do not fit.
+  std::erase_if(columns, [](const Column& column) { return column.is_secondary; });
+  return columns;
 }
 
 std::vector<Command> token_commands() {

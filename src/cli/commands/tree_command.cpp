@@ -217,12 +217,12 @@ base::Result<FreeBlocks, CommandError> free_blocks(Client& client, const std::st
   return free;
 }
 
-// Builds the rows of the tree, which are the networks and the free blocks between them. The rows
-// are printed once the width of the name column is known.
+// Builds the rows of the tree. A pipe gets the free blocks between the networks, and people get
+// only the largest one of each parent. The rows are printed once the width of the names is known.
 class TreePrinter {
  public:
   TreePrinter(Context& context, SortedPlan& plan)
-      : context_(context), plan_(plan), drawing_({context.io.width, context.io.has_colors}) {}
+      : context_(context), plan_(plan), drawing_(context.io.canvas()) {}
 
   CommandResult print() {
     const bool has_headings = plan_.has_several_vrfs();
@@ -248,10 +248,10 @@ class TreePrinter {
   bool omits_blocks() const { return omits_blocks_; }
 
  private:
-  std::string free_text(const ipam::Prefix& block) const {
+  std::string size_in_64s(const ipam::Prefix& block) const {
     const std::string count = subnets_64_in(ipam::to_string(block));
-    if (count.empty() || count == "1" || !counts_subnets_64(context_)) return "free";
-    return "free (" + count + " /64s)";
+    if (count.empty() || count == "1" || !counts_subnets_64(context_)) return "";
+    return " (" + count + " /64s)";
   }
 
   CommandResult add_network(std::size_t depth) {
@@ -263,10 +263,15 @@ class TreePrinter {
     add_row(row);
     if (!has_next_in(network)) return base::Ok{};
     TRY(auto free, free_blocks(context_.client, id));
+    if (context_.io.is_terminal) {
+      while (has_next_in(network)) TRY_VOID(add_network(depth + 1));
+      add_largest_block(depth + 1, free);
+      return base::Ok{};
+    }
     auto block = free.shown.begin();
     const auto add_free = [&](auto is_before) {
       for (; block != free.shown.end() && is_before(*block); ++block)
-        add_row({depth + 1, ipam::to_string(*block), std::nullopt, free_text(*block)});
+        add_row({depth + 1, ipam::to_string(*block), std::nullopt, "free" + size_in_64s(*block)});
     };
     while (has_next_in(network)) {
       add_free([this](const ipam::Prefix& it) { return it < plan_.peek()->prefix; });
@@ -274,12 +279,20 @@ class TreePrinter {
     }
     add_free([](const ipam::Prefix&) { return true; });
     if (free.others == 0) return base::Ok{};
-    omits_blocks_ = true;
-    const bool is_terminal = context_.io.is_terminal;
-    add_row({depth + 1, is_terminal ? "..." : "…", std::nullopt,
-             fmt::format("{}{} smaller free blocks{}", free.others, free.are_all ? "" : " or more",
-                         is_terminal ? "" : ": ipam network free " + id)});
+    add_row({depth + 1, "…", std::nullopt,
+             fmt::format("{}{} smaller free blocks: ipam network free {}", free.others,
+                         free.are_all ? "" : " or more", id)});
     return base::Ok{};
+  }
+
+  void add_largest_block(std::size_t depth, const FreeBlocks& free) {
+    const auto largest = std::ranges::min_element(free.shown, {}, &ipam::Prefix::length);
+    if (largest == free.shown.end()) return;
+    omits_blocks_ = omits_blocks_ || free.shown.size() > 1;
+    // A larger block may follow those that were requested.
+    const char* const title = free.are_all ? "largest free block" : "one of many free blocks";
+    add_row({depth, "", std::nullopt,
+             fmt::format("{}: {}{}", title, ipam::to_string(*largest), size_in_64s(*largest))});
   }
 
   bool has_next_in(const PlanNetwork& network) const {
@@ -339,9 +352,10 @@ CommandResult print_tree(Context& context) {
   } else if (plan.peek() != nullptr) {
     TreePrinter printer(context, plan);
     TRY_VOID(printer.print());
-    // A terminal would cut off a command inside the tree.
-    if (printer.omits_blocks() && context.io.is_terminal)
-      context.io.out << context.hints.in_message("`ipam network free CIDR` lists all blocks.\n");
+    if (printer.omits_blocks())
+      context.io.out << wrapped(
+          "", context.hints.in_message("`ipam network free CIDR` lists all free blocks."), 0,
+          context.io.canvas());
   } else if (!plan.has_failed()) {
     context.io.out << "No networks found\n";
   }

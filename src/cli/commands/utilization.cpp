@@ -16,15 +16,11 @@ namespace {
 constexpr std::uint64_t fullest_limit_default = 20;
 
 Column metadata_column(const std::string& title) {
-  return secondary({title, column_named({}, "metadata." + title).text, Shown::always, true});
+  return {title, column_named({}, "metadata." + title).text, Shown::always, true};
 }
 
 Column unusual_vrf_column() {
-  const auto name = [](const boost::json::object& network) {
-    const std::string vrf = text_of(network, "vrf");
-    return vrf == "default" ? "" : vrf;
-  };
-  return {"VRF", name, Shown::table_only, true, false, true};
+  return required({"VRF", text_unless("vrf", "default"), Shown::table_only, true, false, true});
 }
 
 std::string exhaustion_text(const boost::json::object& network) {
@@ -43,7 +39,7 @@ std::string supply_full_by(const boost::json::object& network) {
   if (supply.state == "full") return "now";
   if (!supply.exhaustion_date.empty()) return supply.exhaustion_date;
   const auto is_unknown = [](const ShownSupply& one) { return one.state == "unknown"; };
-  return std::ranges::any_of(shown_supplies(network), is_unknown) ? "DHCP unknown" : "-";
+  return std::ranges::any_of(shown_supplies(network), is_unknown) ? "DHCP unknown" : "";
 }
 
 // Without this hidden column, `--columns capacity` would print the JSON of that field.
@@ -134,25 +130,6 @@ void add_stats_parameter(const Context& context, Query& query) {
     query.emplace_back("stats", "true");
 }
 
-void add_usage_fields(boost::json::object& fields, const boost::json::object& stats) {
-  if (!has_capacity(stats)) {
-    fields["utilization"] = used_share(stats);
-    return;
-  }
-  boost::json::object network = stats;
-  network["cidr"] = text_of(fields, "cidr");
-  boost::json::object capacity;
-  capacity["state"] = capacity_state_text(stats);
-  for (const ShownSupply& supply : shown_supplies(network)) {
-    std::string text = supply.counts();
-    if (supply.used.empty() || supply.state == "unknown")
-      text += "; import the leases with 'ipam observation import'";
-    if (!supply.exhaustion_date.empty()) text += ", full by " + supply.exhaustion_date;
-    capacity[supply.kind] = text;
-  }
-  if (capacity.size() > 1) fields["capacity"] = std::move(capacity);
-}
-
 OptionSpec subnets_64_option() {
   return {"in-64s", 0, "",
           "count large IPv6 blocks in /64 subnets instead of in addresses. This is the default if "
@@ -171,10 +148,6 @@ std::string subnets_64_in(const std::string& cidr) {
 }
 
 ListLayout network_overview(const Context& context) {
-  const auto unusual_status = [](const boost::json::object& network) {
-    const std::string status = text_of(network, "status");
-    return status == "active" ? "" : status;
-  };
   const bool for_terminal = is_for_terminal(context);
   auto description = field("description");
   if (for_terminal) description = description_or_name;
@@ -187,14 +160,25 @@ ListLayout network_overview(const Context& context) {
       metadata_column("VLAN"),
       metadata_column("Site"),
       for_terminal ? usage_column() : utilization,
-      {"Status", unusual_status, Shown::table_only, false, false, true},
+      {"Status", text_unless("status", "active"), Shown::table_only, false, false, true},
       {"Status", field("status"), Shown::csv_only},
       {"Description", description, Shown::always, true},
       secondary({"Tags", field("tags"), Shown::always, true, false, true}),
       {"Created", field("created_at"), Shown::csv_only},
       {"Updated", field("updated_at"), Shown::csv_only}};
   if (for_terminal) columns.insert(columns.end(), {vrf, capacity_column()});
-  return {.columns = columns, .order = {"cidr", "vrf"}};
+  return {.columns = columns,
+          .order = {"cidr", "vrf"},
+          .for_people = {{"CIDR", field("cidr")},
+                         unusual_vrf_column(),
+                         {"Description", description_or_name, Shown::always, true},
+                         usage_column(),
+                         metadata_column("Site"),
+                         metadata_column("VLAN"),
+                         {.title = "Status", .text = text_unless("status", "active"),
+                          .is_state = true},
+                         secondary({"Tags", field("tags"), Shown::always, true}),
+                         secondary({"ID", field("id")})}};
 }
 
 std::vector<Command> utilization_commands() {

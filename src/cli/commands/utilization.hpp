@@ -12,8 +12,6 @@ namespace cli {
 void add_stats_parameter(const Context& context, Query& query);
 // Shows networks sorted by address, with their VRF, VLAN, site and usage.
 ListLayout network_overview(const Context& context);
-// Adds the capacity to the fields that `ipam network show` prints.
-void add_usage_fields(boost::json::object& fields, const boost::json::object& stats);
 
 // Returns the option --in-64s, which shows the size of an IPv6 block as a number of /64 subnets.
 // Output on a terminal does this by default.

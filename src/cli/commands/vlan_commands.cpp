@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <set>
 
+#include "base/stable_sort.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/record_options.hpp"
@@ -63,7 +65,57 @@ std::vector<Column> vlan_columns() {
   };
 }
 
-RecordLayout vlan_layout() { return {"VLAN", vlan_columns()}; }
+// The server lists only the first networks of a VLAN.
+std::string vlan_networks_text(const boost::json::object& vlan) {
+  std::vector<std::string> names;
+  for (const boost::json::value& one : client::elements_of(client::member(vlan, "networks"))) {
+    const std::string vrf = text_unless("vrf", "default")(one.as_object());
+    names.push_back(text_of(one.as_object(), "cidr") + (vrf.empty() ? "" : " (" + vrf + ")"));
+  }
+  // IPv4 comes first, because a narrow list shows only the first networks.
+  base::stable_sort(names, [](const std::string& a, const std::string& b) {
+    return a.find(':') == std::string::npos && b.find(':') != std::string::npos;
+  });
+  const auto count = client::whole_number_of(client::member(vlan, "network_count")).value_or(0);
+  if (count > names.size()) names.push_back(fmt::format("and {} more", count - names.size()));
+  return joined(names);
+}
+
+// The group is usually the site.
+std::string group_unless_site(const boost::json::object& vlan) {
+  const std::string site = metadata_field("site")(vlan);
+  const std::string group = text_of(vlan, "group");
+  return group == site ? "" : group.empty() ? "(none)" : group;
+}
+
+Card vlan_card(Context& context, const boost::json::object& vlan) {
+  Card card({"VLAN " + text_of(vlan, "vid"), text_of(vlan, "name"), text_of(vlan, "status"),
+             text_of(vlan, "id")});
+  card.fact("Group", group_unless_site(vlan));
+  add_place_facts(context, card, vlan);
+  card.fact("Networks", vlan_networks_text(vlan));
+  card.fact("Description", text_of(vlan, "description"));
+  card.fact("Revision", text_of(vlan, "revision"));
+  add_entered_facts(context, card, "vlan", vlan);
+  return card;
+}
+
+RecordLayout vlan_layout() { return {"VLAN", vlan_columns(), {}, vlan_card}; }
+
+ListLayout vlan_list_layout() {
+  return {.columns = vlan_columns(),
+          .if_empty = "No VLANs found",
+          .for_people = {{"VID", field("vid"), Shown::always, false, true},
+                         {"Name", field("name"), Shown::always, true},
+                         {"Site", metadata_field("site"), Shown::always, true},
+                         required({"Group", group_unless_site, Shown::always, true}),
+                         {.title = "Status", .text = text_unless("status", "active"),
+                          .is_state = true},
+                         {.title = "Networks", .text = vlan_networks_text, .is_list = true},
+                         {"Description", field("description"), Shown::always, true},
+                         secondary({"Tenant", metadata_field("tenant"), Shown::always, true}),
+                         secondary({"ID", field("id")})}};
+}
 
 CommandResult check_vlan_name(const Arguments& arguments) {
   const std::string& name = arguments.positional(0);
@@ -146,7 +198,7 @@ CommandResult add_vlan_ranges(Context& context, const boost::json::object& field
   name_new_records(context, answer);
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, "VLANs added successfully") << '\n';
-  return print_returned_list(context, answer, {vlan_columns()});
+  return print_returned_list(context, answer, vlan_list_layout());
 }
 
 // Returns the VID ranges to choose from, with VID 1 removed. The ranges come from --range, or from
@@ -193,7 +245,7 @@ CommandResult vlan_list(Context& context) {
   add_place_filters(context.arguments, query);
   TRY_VOID(add_where(context, query));
   return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)),
-                    with_field_columns(context, "vlan", {vlan_columns(), "No VLANs found"}));
+                    with_field_columns(context, "vlan", vlan_list_layout()));
 }
 
 CommandResult vlan_show(Context& context) {
@@ -250,12 +302,16 @@ CommandResult vlan_free(Context& context) {
   };
   Query query;
   if (const auto group = context.arguments.get("group")) query.emplace_back("group", *group);
-  return print_list(context, {"/vlan-groups", query},
-                    {{{"Group", field("group")},
-                      {"VLANs", field("vlan_count"), Shown::always, false, true},
-                      {"Used", ranges("used"), Shown::always, true},
-                      {"Free", ranges("free"), Shown::always, true}},
-                     "No VLAN groups found"});
+  ListLayout layout{{{"Group", field("group")},
+                     {"VLANs", field("vlan_count"), Shown::always, false, true},
+                     {.title = "Used", .text = ranges("used"), .is_list = true},
+                     {.title = "Free", .text = ranges("free"), .is_list = true}},
+                    "No VLAN groups found"};
+  layout.for_people = layout.columns;
+  layout.for_people.front().text = [](const boost::json::object& group) {
+    return text_of(group, "group").empty() ? "(none)" : text_of(group, "group");
+  };
+  return print_list(context, {"/vlan-groups", query}, layout);
 }
 
 OptionSpec vlan_status_option(const std::string& help) {

@@ -20,10 +20,15 @@ std::vector<Column> vrf_columns() {
   };
 }
 
+Card vrf_card(Context& /*context*/, const boost::json::object& vrf) {
+  return Card({"VRF " + text_of(vrf, "name"), text_of(vrf, "description"), "", text_of(vrf, "id")});
+}
+
 RecordLayout vrf_layout() {
   return {"VRF",
           vrf_columns(),
-          {{"ID", field("id")}, {"Name", field("name")}, {"Description", field("description")}}};
+          {{"ID", field("id")}, {"Name", field("name")}, {"Description", field("description")}},
+          vrf_card};
 }
 
 CommandResult vrf_add(Context& context) {
@@ -35,6 +40,11 @@ CommandResult vrf_add(Context& context) {
 
 CommandResult vrf_list(Context& context) {
   ListLayout layout{vrf_columns()};
+  layout.for_people = {{"Name", field("name")},
+                       {"Networks", field("network_count"), Shown::always, false, true},
+                       {"Description", field("description"), Shown::always, true},
+                       secondary(time_column("Created", "created_at", TimeDetail::day)),
+                       secondary({"ID", field("id")})};
   // The default VRF has no creation time, which the API reports as the start of 1970.
   if (is_for_terminal(context))
     layout.prepare = [](boost::json::object& vrf) {

@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
+#include "base/text.hpp"
 #include "cli/commands.hpp"
+#include "cli/shared_options.hpp"
 #include "client/event_stream.hpp"
 
 namespace cli {
@@ -49,8 +51,9 @@ class Printer {
     if (!server_error_.empty()) why = server_error_;
     if (!error_.empty()) why = error_;
     if (last_id_.empty()) return why;
-    return fmt::format("{} (resume with: {})", why,
-                       context_.hints.command("watch --since " + last_id_));
+    const std::string command = context_.hints.command("watch --since " + last_id_);
+    if (context_.io.is_err_terminal) return fmt::format("{}. To resume, run:\n  {}", why, command);
+    return fmt::format("{} (resume with: {})", why, command);
   }
 
  private:
@@ -90,6 +93,10 @@ class Printer {
       if (const boost::json::value& entry = client::member(change, "entry"); entry.is_object())
         rows.push_back(entry);
     if (rows.empty()) return true;
+    if (is_for_terminal(context_)) {
+      for (const boost::json::value& row : rows) print_for_people(row.as_object());
+      return true;
+    }
     const std::vector<Column> columns{{"Revision", field("revision")},
                                       {"Time", field("timestamp")},
                                       {"Action", field("action")},
@@ -111,6 +118,19 @@ class Printer {
     if (std::exchange(headed_, true)) csv.erase(0, csv.find('\n') + 1);
     context_.io.out << csv;
     return true;
+  }
+
+  // A stream has no columns, because the widths of its later rows are unknown.
+  void print_for_people(const boost::json::object& entry) {
+    const std::string start =
+        printable(fmt::format("{}  {}  ", text_of(entry, "revision"),
+                              shown_time(text_of(entry, "timestamp"), TimeDetail::second)));
+    const std::string details = text_of(entry, "details");
+    std::string text;
+    for (const std::string_view word : base::split(details, " "))
+      text += shown_time(word, TimeDetail::second) + " ";
+    text += fmt::format("({})", text_of(entry, "user"));
+    context_.io.out << wrapped(start, printable(text), width_of(start), context_.io.canvas());
   }
 
   Context& context_;

@@ -61,4 +61,15 @@ base::Result<std::string, UsageError> convert_duration(std::string_view name,
   return std::to_string(*ms / unit->ms);
 }
 
+std::string shown_duration(std::uint64_t seconds) {
+  std::string text;
+  // People count in days rather than in weeks.
+  for (auto unit = duration_units.rbegin() + 1; seconds > 0; ++unit) {
+    const std::uint64_t size = unit->ms / 1000;
+    if (seconds >= size) text += fmt::format("{}{}", seconds / size, unit->suffix);
+    seconds %= size;
+  }
+  return text.empty() ? "0s" : text;
+}
+
 }  // namespace cli

@@ -1,6 +1,7 @@
 // Parses durations with units, such as 90s, 15m, 2h, 30d or 1h30m. This code does no I/O.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -14,5 +15,8 @@ namespace cli {
 base::Result<std::string, UsageError> convert_duration(std::string_view name,
                                                        std::string_view value_name,
                                                        std::string_view text);
+
+// Returns a duration as an option takes it, such as "1d12h".
+std::string shown_duration(std::uint64_t seconds);
 
 }  // namespace cli

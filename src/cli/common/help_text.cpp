@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "cli/common/canvas.hpp"
 
 namespace cli {
 namespace {
@@ -18,23 +19,6 @@ constexpr std::size_t help_description_width_min = 30;
 constexpr std::size_t help_narrow_column = 8;
 
 std::size_t help_width(std::size_t width) { return width == 0 ? help_pipe_width : width; }
-
-// Appends the words to `line`. Each line but the last ends with `continuation`.
-std::string fill_lines(std::string line, const std::vector<std::string_view>& words,
-                       std::size_t indent, std::size_t width, std::string_view continuation = "") {
-  std::string text;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const std::size_t needed = words[i].size() + (i + 1 < words.size() ? continuation.size() : 0);
-    if (i > 0 && line.size() + 1 + needed > help_width(width)) {
-      text += fmt::format("{}{}\n", line, continuation);
-      line.assign(indent, ' ');
-    } else if (i > 0) {
-      line += ' ';
-    }
-    line += words[i];
-  }
-  return text + line + '\n';
-}
 
 std::vector<std::string_view> split_outside_quotes(std::string_view command) {
   std::vector<std::string_view> words;
@@ -71,7 +55,7 @@ std::string option_section(std::string_view heading, std::span<const OptionSpec>
   std::string names;
   for (const OptionSpec& option : options) names += " --" + option.name;
   return fmt::format("\n{}:\n{}", heading,
-                     fill_lines("  ", base::split_list(names, " "), 2, width));
+                     fill_lines("  ", base::split_list(names, " "), 2, help_width(width)));
 }
 
 }  // namespace
@@ -113,7 +97,8 @@ std::string headline(const CommandSpec& spec) {
 }
 
 std::string help_paragraph(std::string_view text, std::size_t width, std::size_t indent) {
-  return fill_lines(std::string(indent, ' '), base::split_list(text, " "), 2 * indent, width);
+  return fill_lines(std::string(indent, ' '), base::split_list(text, " "), 2 * indent,
+                    help_width(width));
 }
 
 std::string help_row(std::string_view term, std::string_view description, std::size_t column,
@@ -126,11 +111,11 @@ std::string help_row(std::string_view term, std::string_view description, std::s
     line.clear();
   }
   line.resize(column, ' ');
-  return text + fill_lines(line, base::split_list(description, " "), column, width);
+  return text + fill_lines(line, base::split_list(description, " "), column, help_width(width));
 }
 
 std::string help_example(std::string_view command, std::size_t width) {
-  return fill_lines("  ", split_outside_quotes(command), 4, width, " \\");
+  return fill_lines("  ", split_outside_quotes(command), 4, help_width(width), " \\");
 }
 
 }  // namespace cli

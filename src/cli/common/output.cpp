@@ -1,36 +1,33 @@
 #include "cli/common/output.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
-#include "cli/common/help_text.hpp"
 #include "cli/common/packed.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
 namespace cli {
 
-// UTF-8 continuation bytes take no column.
-std::size_t width_of(std::string_view text) {
-  const auto starts = [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; };
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), starts));
-}
-
-std::string cut(std::string_view text, std::size_t width) {
-  if (width_of(text) <= width) return std::string(text);
-  std::size_t characters = 0;
-  std::size_t end = 0;
-  for (; end < text.size(); ++end) {
-    const bool starts = (static_cast<unsigned char>(text[end]) & 0xc0) != 0x80;
-    if (starts && ++characters == width) break;
-  }
-  return std::string(text.substr(0, end)) + "…";
-}
-
 namespace {
+
+// A secondary column may cut texts to the first width, and any other column to the second.
+constexpr std::size_t cell_width_comfortable = 28;
+constexpr std::size_t cell_width_min = 12;
+constexpr std::size_t column_gap = 2;
+constexpr std::size_t columns_kept = 2;  // These identify the row.
+constexpr std::string_view cut_list_mark = ", …";
+
+std::string cut_cell(const Column& column, std::string_view cell, std::size_t width) {
+  if (!column.is_list) return cut(cell, width);
+  while (width_of(cell) + width_of(cut_list_mark) > width && cell.rfind(',') != cell.npos)
+    cell = cell.substr(0, cell.rfind(','));
+  return fmt::format("{}{}", cell, cut_list_mark);
+}
 
 void append_csv_field(std::string& out, const std::string& text) {
   const auto needs_quotes = [](char c) { return c == ',' || c == '"' || c == '\r' || c == '\n'; };
@@ -74,51 +71,78 @@ void append_csv_line(std::string& out, const std::vector<Column>& columns, const
 
 }  // namespace
 
-TableLayout::TableLayout(const std::vector<Column>& columns) {
+TableLayout::TableLayout(const std::vector<Column>& columns, const Canvas& canvas,
+                         bool keeps_columns)
+    : canvas_(canvas), keeps_columns_(keeps_columns) {
   for (const Column& column : columns)
     if (column.shown != Shown::csv_only)
-      columns_.push_back({column, width_of(column.title), column.hidden_if_empty});
+      columns_.push_back({column, width_of(column.title)});
   ASSERT(!columns_.empty());
 }
 
 void TableLayout::pack_cells(std::string& cells, const boost::json::object& row) const {
-  for (const MeasuredColumn& measured : columns_) pack(cells, printable(measured.column.text(row)));
+  for (const MeasuredColumn& measured : columns_) {
+    const std::string text = measured.column.text(row);
+    pack(cells, measured.column.is_below ? text : printable(text));
+  }
 }
 
 void TableLayout::measure(std::string_view cells) {
   for (MeasuredColumn& measured : columns_) {
     const std::string_view cell = unpack(cells);
     if (cell.size() > measured.width) measured.width = std::max(measured.width, width_of(cell));
-    measured.is_hidden = measured.is_hidden && cell.empty();
+    if (measured.column.is_list)
+      measured.first_item_width =
+          std::max(measured.first_item_width, width_of(cell.substr(0, cell.find(','))));
+    if (measured.column.shrinks && cell.size() > measured.address_width &&
+        cell.find_first_of(" ,") == std::string_view::npos && is_address_word(cell))
+      measured.address_width = width_of(cell);
+    // A state that needs attention is never left out.
+    if (const Tone tone = measured.column.is_state ? tone_of_state(cell) : Tone::plain;
+        tone == Tone::warning || tone == Tone::bad)
+      measured.column.is_required = true;
+    measured.has_values = measured.has_values || !cell.empty();
   }
 }
 
-// Takes characters from the widest shrinking column until the row fits or all are at their minimum.
-void TableLayout::fit(std::size_t width) {
-  constexpr std::size_t cell_min = 8;  // shorter tells a reader nothing
-  const auto minimum_of = [](const MeasuredColumn& measured) {
-    const std::size_t least = std::max({cell_min, measured.column.title.size()});
-    return measured.column.shrinks ? std::min(measured.width, least) : measured.width;
-  };
-  const auto sum = [this](const auto& width_for) {
-    std::size_t total = 0;
-    for (const MeasuredColumn& measured : columns_)
-      if (!measured.is_hidden) total += width_for(measured) + (total > 0 ? 2 : 0);
-    return total;
-  };
-  constexpr std::size_t columns_kept = 2;  // These identify the row.
-  for (const bool only_secondary : {true, false}) {
-    for (std::size_t end = columns_.size(); end > columns_kept && sum(minimum_of) > width; --end) {
-      MeasuredColumn& last = columns_[end - 1];
-      if (!last.is_hidden && (last.column.is_secondary || !only_secondary))
-        last.is_hidden = last.is_below = true;
+std::size_t TableLayout::MeasuredColumn::shrunk_to(std::size_t cell_width) const {
+  if (!column.shrinks && !column.is_list) return width;
+  if (column.is_required && cell_width > cell_width_min) return width;
+  const std::size_t item = first_item_width + width_of(cut_list_mark);
+  return std::min(width, std::max({cell_width, width_of(column.title), item, address_width}));
+}
+
+// Returns the width of a line if the shrinking columns are cut to `cell_width`.
+std::size_t TableLayout::line_width(std::size_t cell_width) const {
+  std::size_t total = 0;
+  for (const MeasuredColumn& measured : columns_)
+    if (!measured.is_hidden) total += measured.shrunk_to(cell_width) + (total > 0 ? column_gap : 0);
+  return total;
+}
+
+// Leaves out all columns but the first ones, and then takes back each one that fits.
+void TableLayout::leave_out_columns() {
+  std::size_t shown = 0;
+  for (MeasuredColumn& measured : columns_)
+    if (!measured.is_hidden && (measured.column.is_secondary || ++shown > columns_kept) &&
+        !measured.column.is_required)
+      measured.is_hidden = measured.is_left_out = true;
+  for (const bool is_secondary : {false, true}) {
+    for (MeasuredColumn& measured : columns_) {
+      if (!measured.is_left_out || measured.column.is_secondary != is_secondary) continue;
+      measured.is_hidden = false;
+      measured.is_hidden = measured.is_left_out =
+          line_width(is_secondary ? cell_width_comfortable : cell_width_min) > canvas_.width;
     }
   }
-  width_ = width;
-  for (std::size_t total = sum(std::mem_fn(&MeasuredColumn::width)); total > width; --total) {
+}
+
+// Takes characters from the widest shrinking column until a line fits or none can give more.
+void TableLayout::shrink_columns() {
+  for (std::size_t total = line_width(SIZE_MAX); total > canvas_.width; --total) {
     MeasuredColumn* widest = nullptr;
     for (MeasuredColumn& measured : columns_) {
-      if (measured.is_hidden || measured.width == minimum_of(measured)) continue;
+      if (measured.is_hidden || measured.width == measured.shrunk_to(cell_width_min)) continue;
       if (widest == nullptr || measured.width > widest->width) widest = &measured;
     }
     if (widest == nullptr) return;
@@ -126,51 +150,89 @@ void TableLayout::fit(std::size_t width) {
   }
 }
 
-void TableLayout::append_header(std::string& out, std::size_t width) {
-  if (width > 0) fit(width);
+void TableLayout::append_header(std::string& out) {
   std::string titles;
-  for (const MeasuredColumn& measured : columns_)
-    pack(titles, measured.is_below ? "" : measured.column.title);
-  append_row(out, titles);
+  for (MeasuredColumn& measured : columns_) {
+    const Column& column = measured.column;
+    measured.is_hidden = column.is_below || (column.hidden_if_empty && !measured.has_values);
+    pack(titles, column.is_below ? "" : printable(column.title));
+  }
+  if (canvas_.width > 0 && !keeps_columns_) leave_out_columns();
+  if (canvas_.width > 0) shrink_columns();
+  append_line(out, titles, true);
 }
 
 void TableLayout::append_row(std::string& out, std::string_view cells) const {
+  append_line(out, cells, false);
+}
+
+void TableLayout::append_line(std::string& out, std::string_view cells, bool is_header) const {
   const std::size_t begin = out.size();
-  std::string one_line;  // The cells below a row share a line if they fit.
-  std::string own_lines;
+  // Columns that can neither shrink nor be left out move closer together.
+  const bool is_tight = canvas_.width > 0 && line_width(SIZE_MAX) > canvas_.width;
+  std::string below;
+  std::string moved;  // These cells did not fit, and so begin the first line below the row.
   for (const MeasuredColumn& measured : columns_) {
-    const std::string_view cell = unpack(cells);
-    if (measured.is_below && !cell.empty()) {
-      const std::string text = fmt::format("{}: {}", printable(measured.column.title), cell);
-      one_line += "  " + text;
-      own_lines += help_paragraph(text, width_, 2);
-    }
+    const Column& column = measured.column;
+    std::string_view cell = unpack(cells);
+    if (measured.is_left_out && !column.is_secondary && !is_header && !cell.empty())
+      moved.append(cell).append(column_gap, ' ');
+    while (column.is_below && !(cell.empty() && moved.empty()))
+      below += wrapped(std::string(column_gap, ' ') + std::exchange(moved, ""),
+                       base::take_until(cell, '\n'), 2 * column_gap, canvas_);
     if (measured.is_hidden) continue;
+    const bool is_cut = width_of(cell) > measured.width;
+    const std::string shortened = is_cut ? cut_cell(column, cell, measured.width) : std::string();
+    if (is_cut) cell = shortened;
     const std::size_t used = width_of(cell);
     const std::size_t padding = measured.width - std::min(measured.width, used);
-    if (measured.column.right_aligned) out.append(padding, ' ');
-    if (used > measured.width)
-      out += cut(cell, measured.width);
-    else
-      out += cell;
-    out.append((measured.column.right_aligned ? 0 : padding) + 2, ' ');
+    const Tone tone = is_header         ? Tone::strong
+                      : column.is_state ? tone_of_state(cell)
+                                        : Tone::plain;
+    if (column.right_aligned) out.append(padding, ' ');
+    out += paint(cell, tone, canvas_);
+    out.append((column.right_aligned ? 0 : padding) + (is_tight ? 1 : column_gap), ' ');
   }
   while (out.size() > begin && out.back() == ' ') out.pop_back();
   out.push_back('\n');
-  if (!one_line.empty()) out += width_of(one_line) <= width_ ? one_line + '\n' : own_lines;
+  out += below;
+}
+
+void TableLayout::append_footer(std::string& out) const {
+  std::vector<std::string> titles;
+  const bool has_lines_below =
+      std::ranges::any_of(columns_, [](const MeasuredColumn& one) { return one.column.is_below; });
+  for (const MeasuredColumn& measured : columns_)
+    if (measured.is_left_out && measured.has_values &&
+        (measured.column.is_secondary || !has_lines_below))
+      titles.push_back(printable(measured.column.title));
+  if (titles.empty()) return;
+  // The line names as many of the columns as it can.
+  const std::size_t count = titles.size();
+  std::string line;
+  for (; !titles.empty(); titles.pop_back()) {
+    const std::size_t more = count - titles.size();
+    line = fmt::format("No room for {}{}. For all, add `-o wide | less -S`.",
+                       fmt::join(titles, ", "), more > 0 ? fmt::format(" and {} more", more) : "");
+    if (width_of(line) <= canvas_.width) break;
+  }
+  if (titles.empty())
+    line = fmt::format("No room for {} more column{}.", count, count > 1 ? "s" : "");
+  out += paint(line, Tone::quiet, canvas_) + '\n';
 }
 
 std::string render_table(const std::vector<Column>& columns, const boost::json::array& rows,
-                         std::size_t width) {
-  TableLayout layout(columns);
+                         const Canvas& canvas) {
+  TableLayout layout(columns, canvas);
   std::vector<std::string> table;
   for (const boost::json::value& row : rows) {
     layout.pack_cells(table.emplace_back(), row.as_object());
     layout.measure(table.back());
   }
   std::string out;
-  layout.append_header(out, width);
+  layout.append_header(out);
   for (const std::string& cells : table) layout.append_row(out, cells);
+  layout.append_footer(out);
   return out;
 }
 
@@ -199,35 +261,34 @@ Column secondary(Column column) {
   return column;
 }
 
+Column required(Column column) {
+  column.is_required = true;
+  return column;
+}
+
+std::function<std::string(const boost::json::object&)> text_unless(std::string key,
+                                                                   std::string usual) {
+  return [key = std::move(key), usual = std::move(usual)](const boost::json::object& object) {
+    std::string text = text_of(object, key);
+    return text == usual ? std::string() : text;
+  };
+}
+
 Column network_id_column(std::string title, std::string key) {
   return {.title = std::move(title), .text = field(std::move(key)), .holds_ids = true};
 }
 
-std::string printable_lines(std::string_view text, std::size_t indent) {
-  std::string out;
-  while (!text.empty()) {
-    std::string_view line = base::take_until(text, '\n');
-    if (line.ends_with('\r')) line.remove_suffix(1);
-    out += printable(line);
-    if (!text.empty()) out.append("\n").append(indent, ' ');
-  }
-  return out;
+Column time_column(std::string title, std::string key, TimeDetail detail) {
+  return {.title = std::move(title),
+          .text = [key, detail](const boost::json::object& row) {
+            return shown_time(text_of(row, key), detail);
+          },
+          .sort_text = field(key)};
 }
 
-std::string printable(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    const bool c1 = byte == 0xc2 && i + 1 < text.size() &&
-                    static_cast<unsigned char>(text[i + 1]) < 0xa0;  // U+0080 to U+009F
-    if (c1) ++i;
-    if (byte < 0x20 || byte == 0x7f || c1) {
-      out.push_back('?');
-    } else {
-      out.push_back(text[i]);
-    }
-  }
-  return out;
+std::vector<Column> without_empty_columns(std::vector<Column> columns) {
+  for (std::size_t i = 1; i < columns.size(); ++i) columns[i].hidden_if_empty = true;
+  return columns;
 }
 
 }  // namespace cli

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/common/canvas.hpp"
 #include "client/json.hpp"
 
 namespace cli {
@@ -29,40 +30,57 @@ struct Column {
   bool is_secondary = false;
   // If this is set, --sort compares its result instead of the text.
   std::function<std::string(const boost::json::object&)> sort_text = {};
+  bool is_state = false;  // Its cells get the color of tone_of_state().
+  bool is_below = false;  // Its cells follow their rows as indented lines, and may have several.
+  bool is_required = false;  // It is never left out, nor cut for a secondary column.
+  bool is_list = false;      // It is cut only at the commas between its items.
 };
 
-// Marks a column that moves below its rows before the others do, if the table is too wide.
+// Marks a column that is shown only if it leaves the others enough room.
 Column secondary(Column column);
+Column required(Column column);
+// Marks all columns but the first as hidden_if_empty.
+std::vector<Column> without_empty_columns(std::vector<Column> columns);
 
-// Columns aligned under their titles, two blanks between them. Shrinking columns give way until the
-// table fits into `width` characters; 0 is no limit. If that is not enough, the last columns become
-// lines below their rows. Control characters are shown as '?', so that they cannot drive the
-// terminal.
+// Aligns the columns under their titles, with one line for each row. If the table is too wide, it
+// loses its secondary columns, then the ends of long texts in shrinking columns, and then its last
+// columns except the first two. A line below the table names the columns that were left out.
 std::string render_table(const std::vector<Column>& columns, const boost::json::array& rows,
-                         std::size_t width);
+                         const Canvas& canvas = {});
 
 // Renders the same table in two passes, so that the caller can store the rows between them. Call
-// measure() for every row, then append_header(), and then append_row() for every row.
+// measure() for every row, append_header(), append_row() for every row, and append_footer().
 class TableLayout {
  public:
-  explicit TableLayout(const std::vector<Column>& columns);
+  // With `keeps_columns`, no column is left out, so the lines can be too wide.
+  TableLayout(const std::vector<Column>& columns, const Canvas& canvas, bool keeps_columns = false);
   // Appends the cells of a row in the form that the other functions take.
   void pack_cells(std::string& cells, const boost::json::object& row) const;
   void measure(std::string_view cells);
-  void append_header(std::string& out, std::size_t width);
+  void append_header(std::string& out);
   void append_row(std::string& out, std::string_view cells) const;
+  void append_footer(std::string& out) const;
 
  private:
   struct MeasuredColumn {
     Column column;
     std::size_t width = 0;
     bool is_hidden = false;
-    bool is_below = false;  // The column is hidden, and its cells follow their rows.
+    bool is_left_out = false;  // The column is hidden although it has values.
+    bool has_values = false;
+    std::size_t first_item_width = 0;  // This is the widest first item of a list.
+    std::size_t address_width = 0;     // A cell that is an address is never cut.
+
+    std::size_t shrunk_to(std::size_t cell_width) const;
   };
-  void fit(std::size_t width);
+  std::size_t line_width(std::size_t cell_width) const;
+  void leave_out_columns();
+  void shrink_columns();
+  void append_line(std::string& out, std::string_view cells, bool is_header) const;
 
   std::vector<MeasuredColumn> columns_;
-  std::size_t width_ = 0;
+  Canvas canvas_;
+  bool keeps_columns_;
 };
 
 // RFC 4180, with a header row and CRLF.
@@ -74,13 +92,12 @@ void append_csv_row(std::string& out, const std::vector<Column>& columns,
 using client::text_of;
 // Returns a column that shows text_of() of the member `key`.
 std::function<std::string(const boost::json::object&)> field(std::string key);
+// Like field(), but the text is empty if it is the `usual` one.
+std::function<std::string(const boost::json::object&)> text_unless(std::string key,
+                                                                   std::string usual);
 // Returns a column for the member `key`, which is the ID of a network.
 Column network_id_column(std::string title = "Network", std::string key = "network_id");
-
-std::string printable(std::string_view text);
-// Like printable(), but keeps line breaks and indents the lines after the first.
-std::string printable_lines(std::string_view text, std::size_t indent);
-std::size_t width_of(std::string_view text);  // in characters
-std::string cut(std::string_view text, std::size_t width);  // with "…" where it was longer
+// Returns a column for people, which shows the member `key` with shown_time().
+Column time_column(std::string title, std::string key, TimeDetail detail = TimeDetail::minute);
 
 }  // namespace cli

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <cstdlib>
 
@@ -101,41 +100,6 @@ CellKind append_cell_key(std::string& key, const std::string& text) {
   return CellKind::text;
 }
 
-// Converts a JSON key to a title. For example, "vlan_id" becomes "VLAN ID", and "created_at"
-// becomes "Created at".
-std::string field_title(std::string_view key) {
-  constexpr std::array<std::string_view, 8> acronyms = {"cidr", "dhcp", "dns",  "id",
-                                                        "ip",   "mac",  "vlan", "vrf"};
-  std::string title;
-  while (!key.empty()) {
-    std::string word(base::take_until(key, '_'));
-    const bool is_acronym = std::ranges::count(acronyms, word) > 0 || word == "vid";
-    const std::size_t capitals = is_acronym ? word.size() : title.empty() ? 1 : 0;
-    for (std::size_t i = 0; i < std::min(capitals, word.size()); ++i)
-      if (word[i] >= 'a' && word[i] <= 'z') word[i] = static_cast<char>(word[i] - 'a' + 'A');
-    title += (title.empty() ? "" : " ") + word;
-  }
-  return title;
-}
-
-void append_fields(std::string& out, const boost::json::object& object, std::size_t indent,
-                   bool has_user_keys) {
-  for (const auto& member : object) {
-    const std::string_view key = member.key();
-    const std::string title =
-        std::string(indent, ' ') + printable(has_user_keys ? key : field_title(key)) + ":";
-    out += title;
-    const boost::json::object* const nested = member.value().if_object();
-    if (nested != nullptr && !nested->empty()) {
-      out += "\n";
-      append_fields(out, *nested, indent + 2, key == "metadata");
-      continue;
-    }
-    const std::string text = nested != nullptr ? "" : text_of(object, key);
-    out += " " + (text.empty() ? "-" : printable_lines(text, width_of(title) + 1)) + "\n";
-  }
-}
-
 }  // namespace
 
 const boost::json::value* value_named(const boost::json::object& row, std::string_view name) {
@@ -220,12 +184,6 @@ std::string RowOrder::key_of(const boost::json::object& row) const {
     for (std::size_t i = kind_at + 1; i < key.size(); ++i) key[i] = static_cast<char>(~key[i]);
   }
   return key;
-}
-
-std::string render_fields(const boost::json::object& object) {
-  std::string out;
-  append_fields(out, object, 0, false);
-  return out;
 }
 
 }  // namespace cli

@@ -1,5 +1,5 @@
-// Sorts the rows of a list, selects its columns by name, and prints all fields of an object. A name
-// can be a column title, a JSON field or a metadata key. This code does no I/O.
+// Sorts the rows of a list and selects its columns by name. A name can be a column title, a JSON
+// field or a metadata key. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -51,8 +51,5 @@ const boost::json::value* value_named(const boost::json::object& row, std::strin
 // read from the row itself or from its `stats` field. The result is empty if the row has no
 // statistics.
 std::string used_share(const boost::json::object& row);
-
-// Prints one line for each field. The fields of a nested object are indented.
-std::string render_fields(const boost::json::object& object);
 
 }  // namespace cli

@@ -21,20 +21,6 @@ std::string IdNames::names_of(const std::string& ids) {
   return text;
 }
 
-boost::json::object IdNames::with_names(const boost::json::object& object) {
-  boost::json::object named;
-  for (const auto& member : object) {
-    const std::string key(member.key());
-    if (key == "network_id" || key == "parent_id")
-      named[key.substr(0, key.find('_'))] = names_of(text_of(object, key));
-    else if (key != "metadata" && member.value().is_object())
-      named[key] = with_names(member.value().get_object());
-    else
-      named[key] = member.value();
-  }
-  return named;
-}
-
 void IdNames::add_inherited(boost::json::object& host, const std::string& mark) {
   if (inherited_keys_.empty()) return;
   const std::string id = text_of(host, "network_id");

@@ -21,8 +21,6 @@ class IdNames {
 
   // Takes IDs that are separated by commas. Returns them unchanged unless is_for_terminal().
   std::string names_of(const std::string& ids);
-  // Replaces the fields network_id and parent_id with network and parent.
-  boost::json::object with_names(const boost::json::object& object);
   // Adds the network's values that the host's metadata lacks, each followed by `mark`.
   void add_inherited(boost::json::object& host, const std::string& mark = "");
 

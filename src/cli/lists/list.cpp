@@ -15,8 +15,14 @@ CommandError with_partial_output(CommandError error, const OutputQueue& output) 
   return error;
 }
 
+// A person who has typed --limit knows that rows are missing.
+bool knows_of_limit(const Context& context) {
+  return is_for_terminal(context) && context.arguments.has("limit");
+}
+
 void note_more_rows(Context& context) {
-  context.io.err << "Note: the list is incomplete. To see more rows, give a higher --limit.\n";
+  if (knows_of_limit(context)) return;
+  context.io.print_note("Note: the list is incomplete. To see more rows, give a higher --limit.");
 }
 
 CommandResult copy_json_list(Context& context, const ListRequest& request) {
@@ -103,8 +109,9 @@ CommandResult print_unpaged_list(Context& context, ListRequest request, std::uin
   TRY(const auto body, context.client.get(request.path, request.query));
   TRY(const auto rows, context.client.list(body));
   auto printed = print_returned_list(context, body, layout);
-  if (printed && rows.size() >= limit_or(context.arguments, limit_default))
-    context.io.err << "Note: the list has reached its --limit, so there may be more rows.\n";
+  const bool is_full = rows.size() >= limit_or(context.arguments, limit_default);
+  if (printed && is_full && !knows_of_limit(context))
+    context.io.print_note("Note: the list has reached its --limit, so there may be more rows.");
   return printed;
 }
 

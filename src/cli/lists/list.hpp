@@ -17,7 +17,8 @@ std::uint64_t limit_or(const Arguments& arguments, std::uint64_t fallback);
 ListRequest limited_list(const Arguments& arguments, std::string path, Query query);
 
 // Prints a list in the chosen format. Unless --sort or --columns is given, JSON is copied from the
-// response unchanged. If a limit leaves out rows, a note on standard error says so.
+// response unchanged. If a limit leaves out rows, a note on standard error says so, unless a
+// person has given that limit.
 CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout);
 // The same for a route that takes a limit but has no pages, and so does not say whether it has more
 // rows. It adds --limit to the request. `limit_default` is the route's default.

@@ -12,15 +12,6 @@ namespace {
 
 constexpr std::size_t list_text_bytes = std::size_t{32} << 10;
 
-std::vector<Column> chosen_columns(const std::vector<Column>& known,
-                                   const std::vector<std::string>& names) {
-  if (names.empty()) return known;
-  std::vector<Column> chosen;
-  chosen.reserve(names.size());
-  for (const std::string& name : names) chosen.push_back(column_named(known, name));
-  return chosen;
-}
-
 std::vector<std::string> sort_names(const Context& context, const ListLayout& layout) {
   std::vector<std::string> names = names_in(context.arguments, "sort");
   if (context.format != OutputFormat::json)
@@ -35,12 +26,12 @@ ListPrinter::ListPrinter(Context& context, const ListLayout& layout)
       names_(context, layout.inherited_keys),
       needs_names_(is_for_terminal(context) &&
                    (!layout.inherited_keys.empty() ||
-                    std::ranges::any_of(layout.columns, &Column::holds_ids))),
+                    std::ranges::any_of(layout.columns, &Column::holds_ids) ||
+                    std::ranges::any_of(layout.for_people, &Column::holds_ids))),
       if_empty_(layout.if_empty),
       chosen_names_(names_in(context.arguments, "columns")),
-      known_columns_(context.format == OutputFormat::json ? std::vector<Column>()
-                                                          : columns_with_names(layout.columns)),
-      columns_(chosen_columns(known_columns_, chosen_names_)),
+      known_columns_(nameable_columns(layout)),
+      columns_(shown_columns(layout)),
       order_(known_columns_, sort_names(context, layout), layout.choices),
       limit_(is_arranged(context.arguments) ? limit_or(context.arguments, UINT64_MAX) : UINT64_MAX),
       output_(context.io.out) {
@@ -50,7 +41,8 @@ ListPrinter::ListPrinter(Context& context, const ListLayout& layout)
       unused_names_.push_back({option, name, column_named(known_columns_, name)});
     }
   }
-  if (context.format == OutputFormat::table) table_.emplace(columns_);
+  if (context.format == OutputFormat::table)
+    table_.emplace(columns_, context.io.canvas(), !chosen_names_.empty());
   if (context.format == OutputFormat::csv) append_csv_header(text_, columns_);
   if (context.format == OutputFormat::json) text_ = "[";
 }
@@ -62,6 +54,26 @@ std::vector<Column> ListPrinter::columns_with_names(std::vector<Column> columns)
         return names_.names_of(ids(row));
       };
   return columns;
+}
+
+std::vector<Column> ListPrinter::nameable_columns(const ListLayout& layout) {
+  if (context_.format == OutputFormat::json) return {};
+  std::vector<Column> columns = layout.columns;
+  for (const Column& column : layout.for_people)
+    if (is_for_terminal(context_) && std::ranges::count(columns, column.title, &Column::title) == 0)
+      columns.push_back(column);
+  return columns_with_names(std::move(columns));
+}
+
+std::vector<Column> ListPrinter::shown_columns(const ListLayout& layout) {
+  std::vector<Column> chosen;
+  chosen.reserve(chosen_names_.size());
+  for (const std::string& name : chosen_names_)
+    chosen.push_back(column_named(known_columns_, name));
+  if (!chosen.empty()) return chosen;
+  if (!is_for_terminal(context_)) return known_columns_;
+  return without_empty_columns(
+      columns_with_names(layout.for_people.empty() ? layout.columns : layout.for_people));
 }
 
 void ListPrinter::add(const boost::json::object& row) {
@@ -120,13 +132,14 @@ CommandResult ListPrinter::print_table() {
     text_ = if_empty_ + "\n";
     return base::Ok{};
   }
-  table_->append_header(text_, context_.io.width);
+  table_->append_header(text_);
   SpoolReader rows(table_rows_);
   for (auto cells = rows.next(); cells && !output_.has_failed(); cells = rows.next()) {
     table_->append_row(text_, *cells);
     flush_if_long();
   }
   if (rows.has_failed()) return base::fail(unreadable_spool());
+  table_->append_footer(text_);
   return base::Ok{};
 }
 
@@ -150,8 +163,8 @@ CommandResult ListPrinter::finish() {
   // that is unset in all rows, because responses omit unset fields.
   if (emitted_ > 0 && !output_.has_failed())
     for (const UnusedName& unused : unused_names_)
-      context_.io.err << fmt::format("Note: no row has a value for '{}' in --{}\n", unused.name,
-                                     unused.option);
+      context_.io.print_note(
+          fmt::format("Note: no row has a value for '{}' in --{}", unused.name, unused.option));
   if (auto printed = print_table(); !printed) return printed;
   if (context_.format == OutputFormat::json) text_ += "]\n";
   output_.write(text_);

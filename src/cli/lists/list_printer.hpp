@@ -18,7 +18,7 @@ namespace cli {
 
 // How a command shows a list as a table or CSV. JSON output ignores all of it.
 struct ListLayout {
-  std::vector<Column> columns;
+  std::vector<Column> columns;  // These are for pipes, CSV, --columns and --sort.
   // A message to print in place of a table that has no rows. It is not used if it is empty.
   std::string if_empty = {};
   std::vector<std::string> order = {};  // Default sort columns, applied after those of --sort.
@@ -27,6 +27,9 @@ struct ListLayout {
   ChoiceOrders choices = {};  // Unlike the other members, this also applies to JSON.
   // On a terminal, a row without a value for one of these metadata keys shows its network's.
   std::vector<std::string> inherited_keys = {};
+  // The default columns if is_for_terminal(), which are `columns` if this is empty. Those without
+  // values are left out. --columns and --sort then know their titles too.
+  std::vector<Column> for_people = {};
 };
 
 class ListPrinter {
@@ -48,6 +51,8 @@ class ListPrinter {
     Column column;
   };
   std::vector<Column> columns_with_names(std::vector<Column> columns);
+  std::vector<Column> nameable_columns(const ListLayout& layout);
+  std::vector<Column> shown_columns(const ListLayout& layout);
   void arrange(const boost::json::object& row);
   void encode(const boost::json::object& row);
   void emit(std::string_view encoded);

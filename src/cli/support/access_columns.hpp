@@ -9,6 +9,8 @@
 namespace cli {
 
 std::vector<Column> access_columns();
+std::vector<Column> access_columns_for_people();
 std::vector<Column> grant_columns();
+std::vector<Column> grant_columns_for_people();
 
 }  // namespace cli

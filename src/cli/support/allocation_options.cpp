@@ -7,6 +7,9 @@
 #include "api/core/text.hpp"
 #include "base/text.hpp"
 #include "cli/common/quoted_list.hpp"
+#include "cli/shared_options.hpp"
+#include "cli/support/host_card.hpp"
+#include "cli/support/object_facts.hpp"
 #include "client/json.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/attributes.hpp"
@@ -56,6 +59,22 @@ std::string address_text(const boost::json::object& allocation) {
   const std::string last = text_of(allocation, "end_ip");
   const std::string first = text_of(allocation, "ip");
   return last.empty() ? first : first + " - " + last;
+}
+
+std::string reserved_text(const boost::json::object& reservation) {
+  const std::string start = text_of(reservation, "start");
+  const std::string end = text_of(reservation, "end");
+  return start == end ? start : fmt::format("{} - {}", start, end);
+}
+
+std::string network_with_vrf(const boost::json::object& row) {
+  const std::string vrf = text_of(row, "vrf");
+  return text_of(row, "network") + (vrf.empty() || vrf == "default" ? "" : " (" + vrf + ")");
+}
+
+boost::json::object member_object(const boost::json::object& parent, std::string_view key) {
+  const boost::json::value* const value = parent.if_contains(key);
+  return value != nullptr && value->is_object() ? value->as_object() : boost::json::object();
 }
 
 std::string host_text(const boost::json::object& allocation) {
@@ -108,7 +127,7 @@ CommandResult print_own_list(Context& context, const std::string& id, const List
   const auto body = context.client.get("/networks/" + id);
   const boost::json::value network = client::parse_or_null(body ? *body : "");
   if (client::whole_number_of(client::member(network, "children_count")).value_or(0) > 0)
-    context.io.err << "Note: this network has subnets. Add --subnets to include them.\n";
+    context.io.print_note("Note: this network has subnets. Add --subnets to include them.");
   return printed;
 }
 
@@ -148,7 +167,8 @@ std::vector<Column> allocation_columns() {
   };
 }
 
-CommandResult print_allocation(Context& context, const std::string& answer) {
+CommandResult print_allocation(Context& context, const std::string& answer,
+                               std::string_view message) {
   if (context.format == OutputFormat::json) {
     print_json(context.io, answer);
     return base::Ok{};
@@ -159,9 +179,13 @@ CommandResult print_allocation(Context& context, const std::string& answer) {
     print_rows(context, allocation_columns(), {*allocation});
     return base::Ok{};
   }
+  if (is_for_terminal(context)) {
+    print_card(context, detailed_host_card(context, *allocation), message);
+    return base::Ok{};
+  }
+  if (!message.empty()) context.io.out << message << '\n';
   const bool block = !text_of(*allocation, "end_ip").empty();
   print_field(context.io, block ? "IP range" : "IP", address_text(*allocation));
-  (*allocation)["network_id"] = IdNames(context).names_of(text_of(*allocation, "network_id"));
   for (const auto& [title, key] :
        {std::pair{"ID", "id"}, {"Network", "network_id"}, {"Hostname", "hostname"},
         {"Name", "name"}, {"Description", "description"}, {"Comments", "comments"},

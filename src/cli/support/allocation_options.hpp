@@ -16,6 +16,12 @@ inline constexpr std::uint64_t number_max = std::uint64_t{1} << 53;  // JSON is 
 
 // "192.168.1.1", or "192.168.1.1 - 192.168.1.5" for a block.
 std::string address_text(const boost::json::object& allocation);
+// Returns the same for a reservation.
+std::string reserved_text(const boost::json::object& reservation);
+// Returns "10.0.0.0/24 (lab)" for a row that has `network` and `vrf`, but omits the VRF 'default'.
+std::string network_with_vrf(const boost::json::object& row);
+// Returns the member `key`, or an empty object if that is not an object.
+boost::json::object member_object(const boost::json::object& parent, std::string_view key);
 // The host as DNS calls it, or else as people do.
 std::string host_text(const boost::json::object& allocation);
 std::vector<Column> allocation_columns();
@@ -29,8 +35,9 @@ bool put_attributes(const Arguments& arguments, boost::json::object& body);
 // Sends an allocation, or a transaction of allocations. A server before 1.5.0 refuses `adopt`, so
 // it gets the request again without that field.
 ResponseBody post_allocations(Context& context, const std::string& path, boost::json::object body);
-// Prints one allocation in the format that was asked for, as a table field by field.
-CommandResult print_allocation(Context& context, const std::string& answer);
+// Prints one allocation in the chosen format. In a table, the `message` precedes it.
+CommandResult print_allocation(Context& context, const std::string& answer,
+                               std::string_view message = "");
 
 // Adds --subnets, with which a list includes what lies in the subnets of its network.
 OptionSpec subnets_option(std::string_view things);

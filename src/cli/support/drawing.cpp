@@ -21,17 +21,17 @@ constexpr std::size_t map_lines = 16;
 constexpr std::size_t map_row_cells_max = 64;
 constexpr std::size_t map_row_cells_min = 8;  // On a narrower terminal, the lines wrap.
 
-// A kind of address use, with its symbol, its color (ECMA-48 SGR) and its name. The kinds are
+// A kind of address use, with its symbol, its color and its name. The kinds are
 // listed in the order in which a utilization bar shows them.
 struct Kind {
   std::string_view mark;
-  std::string_view color;
+  Tone color;
   std::string_view name;
 };
-constexpr std::array<Kind, 4> kinds = {{{"█", "32", "allocated"},
-                                        {"▒", "34", "in networks within"},
-                                        {"x", "33", "reserved"},
-                                        {"·", "2", "free"}}};
+constexpr std::array<Kind, 4> kinds = {{{"█", Tone::good, "allocated"},
+                                        {"▒", Tone::subnets, "in networks within"},
+                                        {"x", Tone::warning, "reserved"},
+                                        {"·", Tone::quiet, "free"}}};
 
 double used_of(const Use& use) { return use.allocated + use.delegated + use.kept_back; }
 
@@ -39,11 +39,6 @@ std::array<double, 4> parts_of(const Use& use) {
   constexpr double least = 1e-12;  // Smaller values are rounding errors.
   const double free = 1 - used_of(use);
   return {use.allocated, use.delegated, use.kept_back, free < least ? 0 : free};
-}
-
-std::string paint(std::string_view text, std::string_view color, const Canvas& canvas) {
-  if (!canvas.has_colors || text.empty()) return std::string(text);
-  return fmt::format("\x1b[{}m{}\x1b[0m", color, text);
 }
 
 std::string repeat(std::string_view mark, std::size_t count) {
@@ -91,13 +86,18 @@ std::string legend(const Canvas& canvas) {
 
 struct State {
   char letter;
-  std::string_view color;
+  Tone color;
   std::string_view name;
 };
 constexpr State states[] = {
-    {'a', "32", "allocated"},   {'d', "34", "in a network within"}, {'g', "33", "gateway"},
-    {'r', "33", "reserved"},    {'q', "33", "in quarantine"},       {'-', "2", "not usable"},
-    {'?', "31", "seen but not allocated"}, {'.', "2", "free"},
+    {'a', Tone::good, "allocated"},
+    {'d', Tone::subnets, "in a network within"},
+    {'g', Tone::warning, "gateway"},
+    {'r', Tone::warning, "reserved"},
+    {'q', Tone::warning, "in quarantine"},
+    {'-', Tone::quiet, "not usable"},
+    {'?', Tone::bad, "seen but not allocated"},
+    {'.', Tone::quiet, "free"},
 };
 
 // Returns the width of the address at the start of a line. The last of the sixteen lines has the
@@ -128,7 +128,7 @@ std::string_view shade_of(const Use& use) {
 }
 
 // Returns the color of the kind of use that occupies most of the cell.
-std::string_view color_of(const Use& use) {
+Tone color_of(const Use& use) {
   if (used_of(use) <= 0) return kinds.back().color;
   const auto parts = parts_of(use);
   const auto most = std::max_element(parts.begin(), parts.end() - 1);
@@ -147,14 +147,19 @@ std::string map_legend(const AddressMap& map, const Canvas& canvas) {
       if (kind.name != "free") text += "  " + paint(kind.name, kind.color, canvas);
     return text + "\n";
   }
+  std::vector<std::string> entries;
   for (const State& state : states) {
     const auto count = std::count(map.states.begin(), map.states.end(), state.letter);
     if (count == 0) continue;
-    text += fmt::format("{}{} {} ({})", text.empty() ? "" : "  ",
-                        paint(std::string_view(&state.letter, 1), state.color, canvas), state.name,
-                        count);
+    entries.push_back(fmt::format("{} {} ({}) ",
+                                  paint(std::string_view(&state.letter, 1), state.color, canvas),
+                                  state.name, count));
   }
-  return text + "\n";
+  // The space that ends an entry widens the gap to the next one, but must not end a line.
+  text = fill_lines("", {entries.begin(), entries.end()}, 0, canvas.width);
+  for (auto end = text.find(" \n"); end != std::string::npos; end = text.find(" \n"))
+    text.erase(end, 1);
+  return text;
 }
 
 std::string cell_text(const AddressMap& map, std::size_t cell, const Canvas& canvas) {
@@ -165,8 +170,8 @@ std::string cell_text(const AddressMap& map, std::size_t cell, const Canvas& can
   const char letter = map.states.empty() ? '?' : map.states[cell];
   const auto* const state = std::find_if(std::begin(states), std::end(states),
                                          [letter](const State& it) { return it.letter == letter; });
-  return paint(std::string_view(&letter, 1), state == std::end(states) ? "0" : state->color,
-               canvas);
+  return paint(std::string_view(&letter, 1),
+               state == std::end(states) ? Tone::plain : state->color, canvas);
 }
 
 }  // namespace
@@ -190,6 +195,10 @@ void TreeDrawing::append_row(std::string& out, const TreeRow& row) {
   for (std::size_t outer = 1; outer < row.depth; ++outer)
     out += has_next_sibling_[path_[outer]] ? "│  " : "   ";
   if (row.depth > 0) out += has_next_sibling_[path_.back()] ? "├─ " : "└─ ";
+  if (row.name.empty()) {
+    out += paint(printable(row.text), Tone::quiet, canvas_) + '\n';
+    return;
+  }
   out += row.name;
   std::size_t width = branch_width * row.depth + row.name.size();
   if (row.use || !row.text.empty()) {

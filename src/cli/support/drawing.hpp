@@ -8,14 +8,10 @@
 #include <vector>
 
 #include "cli/common/arguments.hpp"
+#include "cli/common/canvas.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
-
-struct Canvas {
-  std::size_t width = 0;  // the line width in characters; 0 means unlimited
-  bool has_colors = false;
-};
 
 // Returns true if the terminal supports colors and NO_COLOR is not set.
 bool wants_colors(const Environment& environment);
@@ -30,7 +26,7 @@ struct Use {
 
 struct TreeRow {
   std::size_t depth = 0;  // at most one more than the depth of the previous row
-  std::string name;
+  std::string name;       // A row without a name is a remark, whose text is never cut.
   std::optional<Use> use = {};  // If this is empty, the row has no utilization bar.
   // The row's descriptive text. It is truncated if the line is too long.
   std::string text = {};

@@ -34,14 +34,26 @@ ShownFields shown_fields_of(Context& context, const std::string& kind) {
   return shown;
 }
 
+bool has_column_titled(const std::vector<Column>& columns, const std::string& title) {
+  return std::ranges::any_of(columns, [&title](const Column& column) {
+    return base::equal_ignoring_case(column.title, title);
+  });
+}
+
+// A custom field follows the command's own columns, but precedes a final ID.
+void add_field_for_people(std::vector<Column>& columns, Column column, const std::string& key) {
+  if (columns.empty()) return;
+  if (has_column_titled(columns, column.title)) column.title = printable("metadata." + key);
+  const bool ends_with_id = columns.size() > 1 && columns.back().title == "ID";
+  columns.insert(columns.end() - (ends_with_id ? 1 : 0), secondary(std::move(column)));
+}
+
 }  // namespace
 
 ListLayout with_field_columns(Context& context, const std::string& kind, ListLayout layout) {
   if (!is_for_terminal(context) && !context.arguments.has("sort")) return layout;
   const auto is_taken = [&layout](const std::string& title) {
-    return std::ranges::any_of(layout.columns, [&title](const Column& column) {
-      return base::equal_ignoring_case(column.title, title);
-    });
+    return has_column_titled(layout.columns, title);
   };
   const ShownFields fields = shown_fields_of(context, kind);
   layout.inherited_keys = fields.inherited_keys;
@@ -59,6 +71,7 @@ ListLayout with_field_columns(Context& context, const std::string& kind, ListLay
     const std::string type = text_of(value.as_object(), "type");
     layout.columns.push_back({title, metadata_field(key), Shown::table_only,
                               type == "text" || type == "choice", type == "integer", true});
+    add_field_for_people(layout.for_people, layout.columns.back(), key);
   }
   return layout;
 }
@@ -73,9 +86,12 @@ boost::json::object with_field_labels(Context& context, const std::string& kind,
   for (const boost::json::value& value : fields.definitions) {
     const std::string key = text_of(value.as_object(), "key");
     const std::string label = text_of(value.as_object(), "label");
-    const bool adds_nothing = label.empty() || base::equal_ignoring_case(label, key);
+    // People need the key for --metadata, and a label must not replace another entry.
+    std::string title = label.empty() ? key : fmt::format("{} ({})", label, key);
+    if (base::equal_ignoring_case(label, key))
+      title = metadata->get_object().contains(label) ? key : label;
     if (const boost::json::value* const entry = metadata->get_object().if_contains(key))
-      defined[key] = shown[adds_nothing ? key : fmt::format("{} ({})", label, key)] = *entry;
+      defined[key] = shown[title] = *entry;
   }
   for (const auto& entry : metadata->get_object())
     if (!defined.contains(entry.key())) shown[entry.key()] = entry.value();

@@ -9,6 +9,7 @@
 
 #include "base/stable_sort.hpp"
 #include "base/try.hpp"
+#include "cli/support/object_facts.hpp"
 #include "ipam/model/timestamp.hpp"
 
 namespace cli {
@@ -185,11 +186,11 @@ void print_report_totals(Context& context, std::size_t found, const ReportTotals
                                   totals.unchanged, totals.outside);
     return;
   }
-  context.io.out << fmt::format(
-      "Found {} host{}: {} {}, {} unchanged, {} outside the address plan\n", found,
+  print_result(context, fmt::format(
+      "Found {} host{}: {} {}, {} unchanged, {} outside the address plan", found,
       found == 1 ? "" : "s", totals.recorded,
       context.arguments.has("dry-run") ? "would be recorded" : "recorded", totals.unchanged,
-      totals.outside);
+      totals.outside));
   if (found > 0 && totals.outside == found)
     print_message(context, "Note: no network contains these hosts. Create their networks with "
                            "`ipam network add CIDR`, or name their VRF with --vrf.");
@@ -274,8 +275,7 @@ ReportedHosts report_hosts(Context& context, HostReport report) {
     else
       reported.warnings.push_back(message);
   }
-  for (const std::string& warning : reported.warnings)
-    context.io.err << "Warning: " << warning << '\n';
+  for (const std::string& warning : reported.warnings) context.io.print_note("Warning: " + warning);
   return reported;
 }
 

@@ -79,10 +79,9 @@ class NewRecords {
     }
     std::string last = std::move(words.back());
     words.pop_back();
-    context_.io.err << printable(fmt::format(
-                           "Note: this {} {}{}{}.", is_preview() ? "would create" : "also created",
-                           fmt::join(words, ", "), words.empty() ? "" : " and ", last))
-                    << '\n';
+    context_.io.print_note(printable(
+        fmt::format("Note: this {} {}{}{}.", is_preview() ? "would create" : "also created",
+                    fmt::join(words, ", "), words.empty() ? "" : " and ", last)));
   }
 
  private:

@@ -3,8 +3,10 @@
 #include "base/assert.hpp"
 #include "base/try.hpp"
 #include "cli/lists/id_names.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/object_facts.hpp"
 #include "cli/support/placement.hpp"
 
 namespace cli {
@@ -47,6 +49,10 @@ CommandResult print_record(Context& context, const ResponseBody& answer, const R
     return base::Ok{};
   }
   message = result_heading(context.arguments, message);
+  if (layout.card != nullptr && is_for_terminal(context)) {
+    print_card(context, layout.card(context, record), message);
+    return base::Ok{};
+  }
   if (!message.empty()) context.io.out << message << '\n';
   for (const Column& line : layout.lines.empty() ? layout.columns : layout.lines) {
     const std::string text = line.text(record);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/commands.hpp"
+#include "cli/common/card.hpp"
 
 namespace cli {
 
@@ -20,6 +21,8 @@ struct RecordLayout {
   std::vector<Column> columns;     // The columns of lists and of CSV output.
   // The fields that are shown for a single record. If this is empty, `columns` is used.
   std::vector<Column> lines = {};
+  // Returns the view that replaces those fields if is_for_terminal().
+  Card (*card)(Context&, const boost::json::object&) = nullptr;
 };
 
 // Returns a function that reads the metadata value `key` from a record. That function returns an
@@ -28,7 +31,7 @@ std::function<std::string(const boost::json::object&)> metadata_field(std::strin
 // An import stores the Name column of a table as metadata. Such a table often has no description.
 std::string description_or_name(const boost::json::object& network);
 
-// Prints the message and then one field per line. JSON and CSV output have no message.
+// Prints the message and then the card or the fields. JSON and CSV output have no message.
 CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,
                            std::string_view message = "");
 

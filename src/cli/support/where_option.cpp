@@ -62,12 +62,13 @@ std::string bulk_objects_table(const Context& context, const BulkWords& words,
     if (object.is_object() && shown.size() < count_max) shown.push_back(object);
   if (shown.empty()) return "";
   const char* const title = words.noun == "network" ? "CIDR" : words.noun == "vlan" ? "VLAN" : "IP";
-  const std::string table =
-      render_table({{.title = "ID", .text = field("id"), .hidden_if_empty = true},
-                    {.title = title, .text = field("title"), .hidden_if_empty = true},
-                    {.title = "New IP", .text = field("new_ip"), .hidden_if_empty = true},
-                    {"Name", field("name"), Shown::always, true, false, true}},
-                   shown, context.io.width);
+  std::vector<Column> columns = {
+      {.title = "ID", .text = field("id"), .hidden_if_empty = true},
+      {.title = title, .text = field("title"), .hidden_if_empty = true},
+      {.title = "New IP", .text = field("new_ip"), .hidden_if_empty = true},
+      {"Name", field("name"), Shown::always, true, false, true}};
+  if (is_for_terminal(context)) std::ranges::rotate(columns, columns.begin() + 1);  // ID is last.
+  const std::string table = render_table(columns, shown, context.io.canvas());
   if (shown.size() == all.size()) return table;
   return fmt::format("{}and {} more; --dry-run lists all of them\n", table,
                      all.size() - shown.size());

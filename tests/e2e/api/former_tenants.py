@@ -91,18 +91,19 @@ def former_tenants_match_the_unfiltered_history(env: Any) -> None:
 
 def check_address_of_acme(env: Any, revision: str) -> None:
     shown = on_terminal(env, 'address', 'show', '10.9.0.9', '--at', revision)
-    for line in ['Network', 'tenant:', 'Acme'], ['Network', 'description:', 'Acme-uplink']:
-        check(line in shown, f'{line} is not in {shown}')
+    for line in ['Tenant', 'Acme'], ['Network', 'Acme-uplink']:
+        check(line in [words[:1] + words[-1:] for words in shown], f'{line} is not in {shown}')
 
 
 @test()
 def former_tenants_are_shown_on_terminals_only(env: Any) -> None:
     revision = reassign(start_server(env)[1])
     check_address_of_acme(env, revision)
-    check_equal([row[4:] for row in on_terminal(env, 'history', '10.9.0.9')[1:]],
-                [['network_created', '10.9.0.8/30', 'Globex', 'Globex-uplink'],
-                 ['network_deleted', '10.9.0.8/29', 'Acme', 'Acme-uplink'],
-                 ['network_created', '10.9.0.8/29', 'Acme', 'Acme-uplink']], 'the history')
+    lines = on_terminal(env, 'history', '10.9.0.9')[1:]
+    check_equal([' '.join(row[3:5] + changes) for row, changes in zip(lines[::2], lines[1::2])],
+                ['network_created 10.9.0.8/30 description: Globex-uplink; tenant: Globex',
+                 'network_deleted 10.9.0.8/29 had description: Acme-uplink; tenant: Acme',
+                 'network_created 10.9.0.8/29 description: Acme-uplink; tenant: Acme'], 'history')
     check_equal(env.ipam('history', '10.9.0.9').stdout.strip(), 'No changes found', 'in a pipe')
     check('Acme' not in env.ipam('address', 'show', '10.9.0.9', '--at', revision).stdout, 'a pipe')
 

@@ -144,7 +144,7 @@ def inherited_values_appear_on_a_terminal(env: Environment) -> None:
     for scope in [], ['net-1'], ['--subnets']:
         check_equal(on_terminal(env, 'list', *scope, '--columns=ip,zone', '--sort=zone')[1:],
                     [['10.0.0.1', 'lab'], ['10.0.0.2', 'office']], f'the list of {scope}')
-    check_equal(on_terminal(env, 'reservation', 'list', 'net-1')[1][-1], 'lab', 'the reservation')
+    check_equal(on_terminal(env, 'reservation', 'list', 'net-1')[1][-2], 'lab', 'the reservation')
     shown = on_terminal(env, 'allocation', 'show', '10.0.0.1')
     check(['lab', '(inherited)'] in [line[1:] for line in shown], str(shown))
     check('lab' not in ipam(env, 'list --columns=ip,zone').stdout, 'a pipe has only own values')

@@ -170,7 +170,7 @@ def full_links_can_be_omitted_and_ipv6_is_counted_in_64s(env):
                 ['2001:db8:0:100::/56', '256'], 'the first free block')
     check_equal(in_pipe(env, 'stats', '2001:db8::/48', '--in-64s')[1][1:8],
                 ['65536', '/64s', '0', '65280', '/64s', '256', '/64s'], 'the statistics')
-    check(any(row[-3:] == ['free', '(256', '/64s)'] for row in on_terminal(env, 'tree')), 'tree')
+    check(any(row[-2:] == ['(32768', '/64s)'] for row in on_terminal(env, 'tree')), 'tree')
 
 
 @test()

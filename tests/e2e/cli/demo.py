@@ -48,7 +48,7 @@ def demo_shows_a_realistic_plan_and_leaves_nothing_behind(env):
     check_equal([rows[1][5], rows[2][5]], ['▂▂▂▂▂▂▆', '(low)'], 'the year and the state')
     shown = on_terminal(env, 'network', 'show', rows[3][0], '--server',
                         f'http://127.0.0.1:{client.port}')
-    check_equal(shown[-1][-3:], ['full', 'by', rows[3][5]], 'the forecast of the servers')
+    check(['full', 'by', rows[3][5]] in [line[-3:] for line in shown], f'no forecast in {shown}')
 
     printed = re.findall(r'^  \./ipam (.*)', demo.log(), re.M)
     check(printed, demo.log())

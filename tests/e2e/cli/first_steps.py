@@ -24,7 +24,7 @@ from operations.tutorial import STEP
 WIDTH = 80
 LINES_MAX = 24
 COMMAND = r'(?:\S*/)?(?:ipam|curl|export|3-node-cluster\.sh) '
-SUGGESTION = re.compile(rf"`({COMMAND}[^`]*)`|[Ss]ee '({COMMAND}[^']*)'"
+SUGGESTION = re.compile(rf"`({COMMAND}[^`]*)`|[Ss]ee\s'({COMMAND}[^']*)'"
                         rf'|(?:^  |: )({COMMAND}(?:.*\\\n)*.*)', re.M)
 
 

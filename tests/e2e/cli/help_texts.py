@@ -69,7 +69,7 @@ def help_of_cluster_begins_with_the_recommended_commands(env):
 
 @test()
 def help_of_server_begins_with_the_common_options(env):
-    text = terminal_output(env, ['server', '--help'], 80).replace('\r', '')
+    text = terminal_output(env, ['server', '--help'], 80)
     check(len(text.splitlines()) <= 80, text)
     common = text.partition('Options:\n')[2].partition('\n\n')[0]
     check_equal(re.findall(r'^  .{4}--(\S+)', common, re.M),

@@ -185,6 +185,6 @@ def wide_output_is_the_view_of_a_terminal(env: Environment) -> None:
         words = line.split()
         wide = env.ipam('-o', 'wide', *words)
         shown = terminal_output(env, words, 1000, has_notes=True)
-        check_equal(wide.stdout + wide.stderr, shown.replace('\r', '').replace('./ipam', 'ipam'),
+        check_equal(wide.stdout + wide.stderr, shown.replace('./ipam', 'ipam'),
                     line)
         check(wide.stdout != env.ipam(*words).stdout, f'{line} has only one view')

@@ -178,7 +178,8 @@ def everyday_commands_show_observed_hosts(env):
             check_equal([row[:3] for row in in_pipe(env, 'search', text)[1:]],
                         [['observation', ip, name]], f'the search for {text}')
     check(['Status:', 'free'] in in_pipe(env, 'address', 'show', '10.7.0.20'), 'in a pipe')
-    check(['Status:', 'free'] not in on_terminal(env, 'address', 'show', '10.7.0.20'), 'terminal')
+    check_equal(on_terminal(env, 'address', 'show', '10.7.0.20')[0],
+                ['10.7.0.20', 'unknown', 'host'], 'on a terminal')
     check('--limit' in env.ipam('search', 'host', '--limit', '1').stderr, 'the omitted host')
     check_equal([len(in_pipe(env, 'search', 'tablet', '--output', 'csv', *more))
                  for more in ([], ['--broad'])], [1, 2], 'the lines of CSV')

@@ -1,14 +1,9 @@
 """Tests `ipam tree` and `ipam map` with and without a server, in several kinds of terminal."""
-import fcntl
 import json
-import os
-import pty
 import re
-import struct
-import subprocess
-import termios
 
 from cli.standalone import start_server
+from cli.terminal import terminal_output
 from harness import check, check_equal, test
 
 TREE = '''\
@@ -31,25 +26,7 @@ def make_plan(env):
 
 def in_terminal(env, columns, *arguments, **variables):
     """Runs ipam on a terminal that is `columns` wide, and returns its output."""
-    ours, theirs = pty.openpty()
-    fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack('HHHH', 24, columns, 0, 0))
-    environment = {**env.variables, 'TERM': 'xterm', **variables}
-    environment = {name: value for name, value in environment.items() if value is not None}
-    process = subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=environment,
-                               stdin=subprocess.DEVNULL, stdout=theirs)
-    os.close(theirs)
-    shown = b''
-    while True:
-        try:
-            piece = os.read(ours, 65536)
-        except OSError:  # EIO means that the other end has been closed.
-            piece = b''
-        if not piece:
-            break
-        shown += piece
-    os.close(ours)
-    check_equal(process.wait(), 0, f'exit code of {arguments} in a terminal')
-    return shown.decode().replace('\r\n', '\n')
+    return terminal_output(env, arguments, columns, **{'TERM': 'xterm', **variables})
 
 
 @test()

@@ -4,6 +4,7 @@ import fcntl
 import json
 import os
 import pty
+import shlex
 import struct
 import subprocess
 import termios
@@ -12,12 +13,16 @@ from cli.standalone import start_server
 from harness import Environment, check, check_equal, test
 
 
-def terminal_output(env, arguments, width, has_notes=False):
+def terminal_output(env, arguments, width, has_notes=False, has_keyboard=False, expect=0,
+                    **variables):
+    """Runs ipam on a terminal, and returns what it shows. A variable that is None is removed."""
     reader, writer = pty.openpty()
     fcntl.ioctl(writer, termios.TIOCSWINSZ, struct.pack('HHHH', 24, width, 0, 0))
+    variables = {**env.variables, 'TERM': 'dumb', **variables}  # Colors need another TERM.
+    variables = {name: value for name, value in variables.items() if value is not None}
     output = b''
-    with subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=env.variables,
-                          stdin=subprocess.DEVNULL, stdout=writer,
+    with subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=variables,
+                          stdin=writer if has_keyboard else subprocess.DEVNULL, stdout=writer,
                           stderr=writer if has_notes else None) as process:
         os.close(writer)
         try:
@@ -26,8 +31,8 @@ def terminal_output(env, arguments, width, has_notes=False):
         except OSError:  # Linux reports the end of the output as EIO.
             pass
         os.close(reader)
-    check_equal(process.returncode, 0, f'exit code of {arguments}')
-    return output.decode()
+    check_equal(process.returncode, expect, f'exit code of {arguments} after {output[-500:]!r}')
+    return output.decode().replace('\r\n', '\n')
 
 
 def on_terminal(env, *arguments):
@@ -51,9 +56,9 @@ def add_networks(env):
 def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
     add_networks(env)
     check_equal(on_terminal(env, 'network', 'list'),
-                [['ID', 'CIDR', 'VLAN', 'Site', 'Usage', 'Description'],
-                 ['net-2', '10.0.9.0/24', '0', 'of', '254'],
-                 ['net-1', '10.0.10.0/28', '120', 'London', '4', 'of', '14']],
+                [['CIDR', 'Usage', 'Site', 'VLAN', 'ID'],
+                 ['10.0.9.0/24', '0', 'of', '254', 'net-2'],
+                 ['10.0.10.0/28', '4', 'of', '14', 'London', '120', 'net-1']],
                 'networks')
     piped = in_pipe(env, 'network', 'list')
     check_equal(piped[0], ['ID', 'CIDR', 'Description', 'Tags', 'Created'], 'columns')
@@ -62,17 +67,18 @@ def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
     check_equal([row[-1] for row in in_pipe(env, 'stats', '10.0.10.0/28')[1:]],
                 ['28.6%', '100.0%'], 'piped stats')
     shown = on_terminal(env, 'network', 'show', '10.0.10.0/28')
-    for line in (['site:', 'London'], ['Children', 'count:', '0'], ['Static:', '4', 'of', '14']):
+    for line in (['Site', 'London'], ['VLAN', '120'], ['Static', '4', 'of', '14', 'addresses']):
         check(line in shown, f'{line} is not in {shown}')
-    check(['rack:', '7'] in on_terminal(env, 'allocation', 'show', 'alloc-1'), 'metadata')
+    check(['rack', '7'] in on_terminal(env, 'allocation', 'show', 'alloc-1'), 'metadata')
     check('1970' not in str(on_terminal(env, 'vrf', 'list')), 'the default VRF has a date')
     check_equal(in_pipe(env, 'network', 'fullest')[1],
                 ['net-1', '10.0.10.0/28', 'default', '100.0%', '0', 'now'], 'fullest')
     env.ipam('release', '10.0.10.1')
     ended = json.loads(env.ipam('allocation', 'show', 'alloc-1', '--output=json').stdout)
     check_equal(on_terminal(env, 'address', 'show', '10.0.10.1')[-2:],
-                [['ID', 'Hostname', 'Status', 'From', 'Until'],
-                 ['alloc-1', 'web', 'released', ended['allocated_at'], ended['released_at']]],
+                [['ID', 'Hostname', 'From', 'Until'],
+                 ['alloc-1', 'web', *(part for time in (ended['allocated_at'], ended['released_at'])
+                                      for part in (time[:10], time[11:16], 'UTC'))]],
                 'holders')
 
 
@@ -88,10 +94,10 @@ def terminal_shows_the_capacity_of_each_supply(env):
     def lines(*arguments):
         return [' '.join(words) for words in on_terminal(env, 'network', *arguments)]
     check_equal(lines('fullest'),
-                ['CIDR Usage Full by', '10.0.2.0/28 13 of 14 (low) -',
-                 '10.0.1.0/24 4 of 244 DHCP unknown', '2001:db8::/64 1 of 2^64 -'],
+                ['CIDR Usage Full by', '10.0.2.0/28 13 of 14 (low)',
+                 '10.0.1.0/24 4 of 244 DHCP unknown', '2001:db8::/64 1 of 2^64'],
                 'before the leases')
-    check('DHCP: no recent data; import' in lines('show', 'net-1')[-1], 'there is no hint')
+    check('observation import' in lines('show', 'net-1')[1], 'there is no hint')
     env.ipam('allocate', '--ip', '10.0.1.100', '--count', '3', '--force')
     check('3+ of 10 DHCP' in lines('list')[1], 'the hosts in the pool are not counted')
     client.post('/observations', {'hosts': [{'ip': f'10.0.1.{host}', 'evidence': 'lease'}
@@ -101,8 +107,9 @@ def terminal_shows_the_capacity_of_each_supply(env):
                 ['10 of 10 DHCP (full)', '13 of 14 (low)', '2 of 2', '1 of 2^64'], 'the order')
     check('network list' in env.ipam('stats', '-o', 'wide').stderr, 'stats has no note')
     check_equal(env.ipam('stats').stderr, '', 'the notes of piped stats')
-    check_equal(lines('show', 'net-1')[-4:],
-                ['Capacity:', 'State: full', 'DHCP: 10 of 10', 'Static: 4 of 244'], 'show')
+    shown = lines('show', 'net-1')
+    check('The network is full' in shown[1], shown)
+    check_equal(shown[-3:-1], ['DHCP 10 of 10 addresses', 'Static 4 of 244 addresses'], 'show')
     check_equal(lines('fullest', '--sort', 'available', '--columns', 'id,vrf')[1], 'net-2 default',
                 'columns of the piped table')
     check_equal([row[0] for row in in_pipe(env, 'network', 'fullest')[1:]],
@@ -120,7 +127,7 @@ def terminal_explains_and_ranks_networks_with_named_ranges(env):
     env.ipam('allocate', 'net-2', '-k', '100')
     check_equal([row[1] for row in on_terminal(env, 'network', 'fullest')[1:]], ['151', '100'],
                 'the order')
-    check_equal(on_terminal(env, 'network', 'list')[3], ['net-4', '10.0.3.1/32'], 'a gateway only')
+    check_equal(on_terminal(env, 'network', 'list')[3], ['10.0.3.1/32', 'net-4'], 'a gateway only')
     check(['10.0.3.1/32'] in on_terminal(env, 'tree'), 'the tree has a figure for a gateway')
     check_equal(len(terminal_output(env, ['stats'], 80).splitlines()), 5, 'lines of the statistics')
 
@@ -169,7 +176,7 @@ def terminal_shows_names_instead_of_ids(env):
     add_networks(env)
     env.ipam('vrf', 'add', 'blue')
     env.ipam('network', 'add', '10.0.0.0/16', '--comments', 'first\nsecond')
-    for line in ('list', 'list --subnets', 'allocation show alloc-1', 'reservation list net-1',
+    for line in ('list', 'list --subnets', 'allocation show alloc-1',
                  'allocation edit alloc-1 -d new', 'reservation edit net-1 res-1 -r new'):
         shown = str(on_terminal(env, *line.split()))
         check('10.0.10.0/28' in shown and 'net-1' not in shown, f'{line} printed {shown}')
@@ -177,11 +184,11 @@ def terminal_shows_names_instead_of_ids(env):
     check_equal(on_terminal(env, 'list', '--columns', 'network_id')[1], ['net-1'], 'the field')
     shown = on_terminal(env, 'network', 'show', 'net-1')
     shown += on_terminal(env, 'network', 'show', 'net-3')
-    for line in (['Netmask:', '255.255.255.240'], ['Parent:', '10.0.0.0/16'],
-                 ['Comments:', 'first'], ['second']):
+    for line in (['Mask', '255.255.255.240'], ['Parent', '10.0.0.0/16'],
+                 ['Comments', 'first'], ['second']):
         check(line in shown, f'{line} is not in {shown}')
     env.ipam('network', 'add', '10.0.9.0/24', '--vrf', 'blue')
-    check(['Network:', '10.0.9.0/24', '(blue)'] in on_terminal(env, 'allocate', 'net-4'), 'VRF')
+    check(['VRF', 'blue'] in on_terminal(env, 'allocate', 'net-4'), 'VRF')
     env.ipam('token', 'create', 'robot', '--role', 'viewer', '--vrf', 'blue')
     for line in ('token list', 'token list --all'):
         check('blue' in on_terminal(env, *line.split())[1], f'{line} does not name the VRF')
@@ -221,3 +228,26 @@ def terminal_notes_a_first_address_without_a_gateway(env: Environment) -> None:
         check('gateway' not in allocate(line), f'{network} got a note')
     env.ipam('network', 'add', '10.0.7.0/24')
     check_equal(env.ipam('allocate', '10.0.7.0/24').stderr, '', 'a pipe')
+
+
+@test()
+def terminal_tree_has_one_line_of_free_space_for_each_parent(env):
+    for cidr in ('10.0.0.0/16', '10.0.9.0/24', '10.0.9.0/25', '10.0.9.128/25', '10.0.200.0/24'):
+        env.ipam('network', 'add', cidr)
+    lines = env.ipam('tree', '-o', 'wide').stdout.splitlines()
+    check_equal([line for line in lines if 'free block:' in line],
+                ['└─ largest free block: 10.0.64.0/18'], 'the free space')
+    check_equal(lines.index(''), 6, 'the number of rows')
+    check('10.0.8.0/24' in env.ipam('tree').stdout, 'a pipe has lost its free blocks')
+
+
+@test()
+def network_add_mentions_the_site_of_its_parent(env):
+    env.ipam('network', 'add', '10.0.0.0/16', '--site', 'New York')
+    note = env.ipam('network', 'add', '10.0.1.0/24', '--dry-run').stderr
+    check("add --site 'New York'" in note, note)
+    note = env.ipam('network', 'add', '10.0.1.0/24').stderr
+    env.ipam(*shlex.split(note.split('`')[1])[1:])
+    check('10.0.1.0/24' in env.ipam('network', 'list', '--site', 'New York').stdout, note)
+    for line in ('10.0.2.0/24 --site Leeds', '10.1.0.0/24', '10.0.3.0/24 -o json'):
+        check_equal(env.ipam('network', 'add', *line.split()).stderr, '', line)

@@ -1,5 +1,6 @@
 """Tests which sites an import creates, and that its report names them, its tenants and VLANs."""
 import json
+import re
 from pathlib import Path
 from typing import Any, Optional
 
@@ -105,6 +106,28 @@ def stated_and_stored_sites_of_hosts_stay(env: Environment) -> None:
     check_equal(own_sites(env),
                 {'10.1.0.20': 'Room 12', '10.1.0.1': 'York', '10.1.0.2': None, '10.1.0.3': 'York',
                  '10.1.0.4': 'York', '10.1.0.5': 'Hull', '10.1.0.6': 'Bath'}, 'the sites of hosts')
+
+
+@test()
+def a_host_whose_site_is_its_location_follows_that_column(env: Environment) -> None:
+    env.ipam('network', 'add', '10.1.0.0/24')
+    import_text(env, ROOMS)
+    env.ipam('network', 'edit', '10.1.0.0/24', '--site', 'Leeds')
+    import_text(env, ROOMS.replace('Room 12', 'Annex'), '--on-conflict', 'update')
+    check_equal(own_sites(env), {'10.1.0.20': 'Annex'}, 'the site of the host')
+
+
+@test()
+def columns_of_a_finished_import_can_be_chosen_again(env: Environment) -> None:
+    env.ipam('network', 'add', '10.1.0.0/24', '--quarantine', '1d')
+    sheet = 'Hostname,LAN IP,iLO IP,Password\nweb,10.1.0.5,10.1.0.105,hunter2\n'
+    check('undo' not in import_text(env, sheet, '--dry-run').stderr, 'a dry run stores nothing')
+    result = import_text(env, sheet)
+    env.ipam(*result.stderr.split('`')[1].split()[1:])
+    options = re.findall(r"--column '([^']+)'", result.stdout)
+    import_text(env, sheet, *(f'--column={one}' for one in dict.fromkeys(options)))
+    hosts = env.ipam('list', '--output', 'json').stdout
+    check('"ip":"10.1.0.105"' in hosts and 'hunter2' not in hosts, hosts)
 
 
 @test()

@@ -10,6 +10,7 @@ import threading
 import time
 
 from cli.standalone import complains, start_server
+from cli.terminal import terminal_output
 from harness import Client, Environment, check, check_equal, free_port, test, wait_until
 from network_services.cni_runtime import Runtime, addresses_of
 
@@ -334,3 +335,15 @@ def cni_gc_needs_no_memory_for_stale_entries(env):
                            result={'ips': [{'address': '10.88.0.9/24'}]}, padding='x' * 100_000)
     growth = peak_kib() - before
     env.check_memory(growth < 30_000, f'100 MB of cache entries took {growth} KiB')
+
+
+@test()
+def cni_gc_report_fits_a_terminal(env: Environment) -> None:
+    host = Host(env, with_network(env).port, [OLD])
+    host.start('running')
+    address = host.start('w' * 60)
+    host.kill('w' * 60)
+    lines = terminal_output(env, ['cni', 'gc', host.file, '--cache-dir', host.cache, '--dry-run',
+                                  '--min-age', '0'], 80).splitlines()
+    check_equal(lines[1].split()[:3], [address, 'would', 'release'], 'the row')
+    check(max(map(len, lines)) <= 80, '\n'.join(lines))

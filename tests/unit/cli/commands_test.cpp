@@ -94,8 +94,9 @@ TEST_CASE("network add and edit take attributes, and network list a status") {
           R"(PATCH /api/v1/networks/net-1 {"metadata":null})"}, full + "\n"});
   check({{"network", "list", "--status", "reserved"}, {{200, "[" + full + "]"}},
          {"GET /api/v1/networks?status=reserved"},
-         "ID     CIDR            Description  Tags          Status    Created\n"
-         "net-1  192.168.1.0/24  Office, ma…  production,x  reserved  2024-01-15T10:30:00Z\n"});
+         "ID     CIDR            Description   Tags          Status\n"
+         "net-1  192.168.1.0/24  Office, main  production,x  reserved\n"
+         "No room for Created. For all, add `-o wide | less -S`.\n"});
 }
 
 TEST_CASE("network list") {
@@ -554,8 +555,8 @@ TEST_CASE("list") {
   check({{"list"}, {{200, body}}, {"GET /api/v1/allocations"},
          "ID       IP                         Network  Hostname  Status\n"
          "alloc-7  192.168.1.1                net-1    web-01    allocated\n"
-         "  Expires: 2024-01-15T11:35:00Z\n"
-         "alloc-8  192.168.1.1 - 192.168.1.5  net-1              allocated\n"});
+         "alloc-8  192.168.1.1 - 192.168.1.5  net-1              allocated\n"
+         "No room for Expires. For all, add `-o wide | less -S`.\n"});
   check({{"list", "--output", "json"}, {{200, body}}, {"GET /api/v1/allocations"}, body + "\n"});
   check({{"list", "-n", "net-1", "-a", "--output", "csv"}, {{200, body}},
          {"GET /api/v1/allocations?network_id=net-1&all=true"},
@@ -602,7 +603,7 @@ TEST_CASE("stats shows counts over 2^53 and whole percentages") {
                     R"("allocated_ips":0,"available_ips":"18446744073709551615","reserved_ips":0,)"
                     R"("utilization_percent":0}])");
   CHECK(world.run({"stats"}) == 0);
-  CHECK(world.out.find("::/64    18446744073709551615") != std::string::npos);
+  CHECK(world.out.find("::/64   18446744073709551615") != std::string::npos);
   CHECK(world.out.find(" 0.0%\n") != std::string::npos);
 }
 
@@ -667,7 +668,7 @@ TEST_CASE("audit") {
   check({{"audit"}, {{200, body}}, {"GET /api/v1/audit?limit=100"},
          "Time                  Action           Resource  Details\n"
          "2024-01-15T10:30:00Z  network_created  net-123   Created network 192.168.1.0/24\n"
-         "  User: system\n"});
+         "No room for User. For all, add `-o wide | less -S`.\n"});
   check({{"audit", "--limit", "5", "--output", "json"}, {{200, body}},
          {"GET /api/v1/audit?limit=5"}, body + "\n"});
   check({{"audit", "--resource", "net-1", "--since", "2024-01-15T00:00:00Z"}, {{200, "[]"}},
@@ -681,45 +682,6 @@ TEST_CASE("audit") {
   for (const std::string bad : {"0", "-1", "x", ""})
     check_failure({{"audit", "--limit", bad}, {}, {},
                    "--limit must be a whole number from 1 to 1000000000, not '" + bad + "'"}, 2);
-}
-
-TEST_CASE("cluster status") {
-  const std::string body =
-      R"({"node_id":1,"cluster_id":100,"role":"leader","raft_state":"StateLeader",)"
-      R"("has_leader":true,"leader_id":1,"term":1,"commit_index":42,"applied_index":42,)"
-      R"("digest":"0123456789abcdef","last_log_index":42,)"
-      R"("snapshot_index":0,"command_version":1,"members":[)"
-      R"({"node_id":1,"addr":"n1:5001","role":"leader","voter":true,"match_index":42,"lag":0,)"
-      R"("last_heard_ms":0},{"node_id":2,"addr":"n2:5002","role":"follower","voter":false,)"
-      R"("match_index":null,"lag":null,"last_heard_ms":null,"connection_error":"it is old"}],)"
-      R"("warnings":["make room"]})";
-  const std::vector<std::string> args = {"cluster", "status", "--server", "h:1"};
-  const std::vector<std::string> requests = {"GET /api/v1/cluster/status"};
-  const auto with = [&args](const std::string& format) {
-    std::vector<std::string> more = args;
-    more.insert(more.end(), {"--output", format});
-    return more;
-  };
-  check({args, {{200, body}}, requests,
-         "Node:           1\nCluster:        100\nRole:           leader\n"
-         "Raft state:     StateLeader\nLeader:         1\nTerm:           1\n"
-         "Commit index:   42\nApplied index:  42\n"
-         "Digest:         0123456789abcdef\nLast log index: 42\nSnapshot index: 0\n"
-         "Commands:       version 1\n\n"
-         "Node  Address  Role      Voter  Match  Lag  Last heard\n"
-         "1     n1:5001  leader    yes       42    0    0 ms ago\n"
-         "2     n2:5002  follower  no         -    -           -\n"
-         "Node 2: it is old\nWarning: make room\n"});
-  check({with("json"), {{200, body}}, requests, body + "\n"});
-  check({with("csv"), {{200, body}}, requests,
-         "Node,Address,Role,Voter,Match,Lag,Last heard ms\r\n"
-         "1,n1:5001,leader,yes,42,0,0\r\n2,n2:5002,follower,no,,,\r\n"});
-  check_failure({args, {{404, R"({"error":"not in cluster mode"})"}}, requests,
-                 "not in cluster mode"}, 1);
-  World world;
-  world.answer(200, R"({"node_id":2,"leader_id":0})");
-  CHECK(world.run(args) == 0);
-  CHECK(world.out.find("Leader:         none\n") != std::string::npos);
 }
 
 TEST_CASE("cluster set-address") {

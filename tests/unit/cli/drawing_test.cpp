@@ -78,8 +78,9 @@ TEST_CASE("a map of single addresses has a letter for each, and says what they m
         "192.168.1.64/26: each character is an address\n"
         "192.168.1.64  -gaa............................\n"
         "192.168.1.96  ........rq.....................-\n"
-        "a allocated (2)  g gateway (1)  r reserved (1)  q in quarantine (1)  "
-        "- not usable (2)  . free (57)\n");
+        "a allocated (2)  g gateway (1)  r reserved (1)\n"
+        "q in quarantine (1)  - not usable (2)\n"
+        ". free (57)\n");
   CHECK(cli::draw_map({prefix("10.0.0.1/32"), "a"}, {}) ==
         "10.0.0.1/32: each character is an address\n10.0.0.1 a\na allocated (1)\n");
 }

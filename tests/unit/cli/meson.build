@@ -1,5 +1,5 @@
 test('cli', executable('test_cli', 'arguments_test.cpp', 'backup_test.cpp', 'commands_test.cpp',
-  'advice_test.cpp', 'command_names_test.cpp',
+  'advice_test.cpp', 'card_test.cpp', 'cluster_status_test.cpp', 'command_names_test.cpp',
   'drawing_test.cpp', 'import_test.cpp',
   'output_test.cpp', 'people_subnets_test.cpp', 'plan_commands_test.cpp',
   'reference_test.cpp', 'run_test.cpp', 'target_test.cpp', 'tls_test.cpp', 'table_test.cpp',

@@ -4,6 +4,7 @@
 
 using cli::Column;
 using cli::field;
+using cli::render_table;
 using cli::Shown;
 
 namespace {
@@ -17,11 +18,11 @@ TEST_CASE("a table aligns its columns") {
                                        {"Count", field("n"), Shown::always, false, true},
                                        {"Text", field("t")}};
   const boost::json::array two = rows(R"([{"id":"net-1","n":5,"t":"é"},{"id":"n","n":1234567}])");
-  CHECK(render_table(columns, two, 80) ==
+  CHECK(render_table(columns, two, {80}) ==
         "ID       Count  Text\n"
         "net-1        5  é\n"
         "n      1234567\n");
-  CHECK(render_table(columns, {}, 80) == "ID  Count  Text\n");
+  CHECK(render_table(columns, {}, {80}) == "ID  Count  Text\n");
 }
 
 TEST_CASE("shrinking columns give way until the table fits") {
@@ -30,33 +31,50 @@ TEST_CASE("shrinking columns give way until the table fits") {
                                        {"B", field("b"), Shown::always, true}};
   const std::string wide = R"([{"id":"12345","a":")" + std::string(50, 'x') + R"(","b":")" +
                            std::string(40, 'y') + R"("}])";
-  const std::string fitted = render_table(columns, rows(wide), 60);
+  const std::string fitted = render_table(columns, rows(wide), {60});
   const std::string line = fitted.substr(fitted.find('\n') + 1);
   CHECK(line == "12345  " + std::string(24, 'x') + "…  " + std::string(25, 'y') + "…\n");
   SUBCASE("width 0 is no limit") {
-    CHECK(render_table(columns, rows(wide), 0).find(std::string(50, 'x')) != std::string::npos);
-  }
-  SUBCASE("a column that still does not fit follows its row") {
-    CHECK(render_table(columns, rows(wide), 10) ==
-          "ID     A\n12345  xxxxxxx…\n  B:\n    " + std::string(40, 'y') + "\n");
-  }
-  SUBCASE("a secondary column moves first") {
-    const Column site = cli::secondary({"Site", field("site")});
-    const std::vector<Column> four = {columns[0], {"N", field("n")}, site, {"Use", field("use")}};
-    CHECK(render_table(four, rows(R"([{"id":1,"n":2,"site":"Frankfurt","use":3}])"), 18) ==
-          "ID  N  Use\n1   2  3\n  Site: Frankfurt\n");
+    CHECK(render_table(columns, rows(wide), {0}).find(std::string(50, 'x')) != std::string::npos);
   }
   SUBCASE("a cut falls between characters") {
-    const std::string accents = R"([{"id":"1","a":"éééééééééééé","b":""}])";
-    CHECK(render_table(columns, rows(accents), 12).find("1   ééééééé…\n") != std::string::npos);
+    const std::string accents = R"([{"id":"1","a":"éééééééééééééééé"}])";
+    CHECK(render_table({columns[0], columns[1]}, rows(accents), {16}) ==
+          "ID  A\n1   ééééééééééé…\n");
   }
+}
+
+TEST_CASE("a line below a table names the columns that do not fit") {
+  const std::vector<Column> columns = {{"ID", field("id")},
+                                       {"Name", field("name"), Shown::always, true},
+                                       cli::secondary({"Site", field("site")}),
+                                       {"Empty", field("none")},
+                                       {"Address", field("ip")}};
+  const std::string name(28, 'n');
+  const std::string site(30, 's');
+  const boost::json::array one = {
+      {{"id", "1"}, {"name", name}, {"site", site}, {"ip", "2001:db8::1"}}};
+  CHECK(render_table(cli::without_empty_columns(columns), one, {70}) ==
+        "ID  Name" + std::string(26, ' ') + "Address\n1   " + name + "  2001:db8::1\n" +
+            "No room for Site. For all, add `-o wide | less -S`.\n");
+  CHECK(render_table(columns, one, {20}).ends_with("\nNo room for 2 more columns.\n"));
+  CHECK(render_table(columns, one, {}).find(site) != std::string::npos);
+}
+
+TEST_CASE("a list in a cell is cut only between its items, and a required column stays") {
+  const std::vector<Column> columns = {{"ID", field("id")},
+                                       {.title = "CIDRs", .text = field("all"), .is_list = true},
+                                       cli::required({"VRF", field("vrf")})};
+  const auto one = rows(R"([{"id":1,"all":"2001:db8:1::/64, 10.0.0.0/24, 10.1.0.0/24","vrf":2}])");
+  CHECK(render_table(columns, one, {45}).ends_with(" 2001:db8:1::/64, 10.0.0.0/24, …       2\n"));
+  CHECK(render_table(columns, one, {10}).ends_with(" 2001:db8:1::/64, … 2\n"));
 }
 
 TEST_CASE("a column that may be hidden is shown once a row has it") {
   const std::vector<Column> columns = {
       {"A", field("a")}, {"B", field("b"), Shown::always, false, false, true}};
-  CHECK(render_table(columns, rows(R"([{"a":1},{"a":2,"b":""}])"), 80) == "A\n1\n2\n");
-  CHECK(render_table(columns, rows(R"([{"a":1},{"a":2,"b":3}])"), 80) == "A  B\n1\n2  3\n");
+  CHECK(render_table(columns, rows(R"([{"a":1},{"a":2,"b":""}])"), {80}) == "A\n1\n2\n");
+  CHECK(render_table(columns, rows(R"([{"a":1},{"a":2,"b":3}])"), {80}) == "A  B\n1\n2  3\n");
   CHECK(render_csv(columns, rows(R"([{"a":1}])")) == "A,B\r\n1,\r\n");
 }
 
@@ -75,7 +93,7 @@ TEST_CASE("csv quotes as RFC 4180 says and knows columns that tables leave out")
 
 TEST_CASE("control characters do not reach the terminal") {
   const std::vector<Column> columns = {{"T", field("t")}};
-  CHECK(render_table(columns, rows(R"([{"t":"a\u001b[31mb\u0007\u009bc\u007f\n"}])"), 80) ==
+  CHECK(render_table(columns, rows(R"([{"t":"a\u001b[31mb\u0007\u009bc\u007f\n"}])"), {80}) ==
         "T\na?[31mb??c??\n");
 }
 
@@ -89,4 +107,24 @@ TEST_CASE("fields are shown as users read them") {
   CHECK(cli::text_of(object, "d") == "17.7");
   CHECK(cli::text_of(object, "b") == "true");
   CHECK(cli::text_of(object, "l") == "1,b");
+}
+
+TEST_CASE("an address is never cut") {
+  CHECK(cli::cut("Released 10.10.20.21 for web", 19) == "Released …");
+  CHECK(cli::cut("Released 10.10.20.21 for web", 21) == "Released 10.10.20.21…");
+  const std::vector<Column> columns = {{"A", field("a"), Shown::always, true},
+                                       {"B", field("b"), Shown::always, true}};
+  const auto one = rows(R"([{"a":"2001:db8:1234:5678::/64","b":"A long description of it"}])");
+  CHECK(render_table(columns, one, {37}).ends_with("\n2001:db8:1234:5678::/64  A long desc…\n"));
+}
+
+TEST_CASE("a paragraph is wrapped again only if it is too wide, and a command never") {
+  const std::string text =
+      "Kept: one two three\n      four\nThen run:\n  ipam server --port 8080\n";
+  CHECK(cli::reflowed(text, {}) == text);
+  CHECK(cli::reflowed(text, {19}) == text);
+  CHECK(cli::reflowed(text, {17}) ==
+        "Kept: one two\n      three four\nThen run:\n  ipam server --port 8080\n");
+  CHECK(cli::wrapped("", "see 'ipam list --help' now", 0, {10}) ==
+        "see\n'ipam list --help'\nnow\n");
 }

@@ -96,7 +96,7 @@ TEST_CASE("ipam map asks for as many cells as fit, and draws them") {
   CHECK(world.run({"map", "10.0.0.0/30"}, 40) == 0);
   CHECK(world.requests.back() == "GET /api/v1/networks/net-1/map?cells=256");
   CHECK(world.out == "10.0.0.0/30: each character is an address\n10.0.0.0 -a.-\n"
-                     "a allocated (1)  - not usable (2)  . free (1)\n");
+                     "a allocated (1)  - not usable (2)\n. free (1)\n");
 
   const std::string parts = R"({"allocated":[0,500],"delegated":[0,500],"reserved":[1,0]})";
   answer_network("10.0.0.0/8");

@@ -33,13 +33,6 @@ TEST_CASE("rows are sorted by value, with empty cells last in both directions") 
   CHECK(sorted_ids({"-metadata.id"}) == "-2-10-9-3");
 }
 
-TEST_CASE("every field has a line, and metadata keys keep their spelling") {
-  const auto object = boost::json::parse(
-      R"({"vlan_id":"vlan-1","new_field":null,"tags":["a","b"],"metadata":{"rack_id":"7\u001b"}})");
-  CHECK(cli::render_fields(object.as_object()) ==
-        "VLAN ID: vlan-1\nNew field: -\nTags: a,b\nMetadata:\n  rack_id: 7?\n");
-}
-
 TEST_CASE("durations are converted to the unit of their option") {
   const auto convert = [](const char* unit, const char* text) {
     const auto number = cli::convert_duration("--x", unit, text);

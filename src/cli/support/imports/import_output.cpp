@@ -1,4 +1,5 @@
 #include "cli/support/imports/import_output.hpp"
+#include "cli/support/imports/wrapped_output.hpp"
 
 #include <fmt/format.h>
 
@@ -304,6 +305,20 @@ bool is_omission_useful(const ImportTotals& totals, const transfer::Reader& read
   return account.has_used_rows || account.is_truncated || !account.is_complete;
 }
 
+// Another import would keep what this one has stored for such columns.
+void advise_undo_for_columns(Context& context, const transfer::Reader& reader) {
+  const auto needs_choice = [](const transfer::ReadError& warning) {
+    return warning.concern == transfer::ColumnConcern::secret ||
+           warning.concern == transfer::ColumnConcern::addresses;
+  };
+  const std::vector<std::string>& revisions = context.client.written_revisions();
+  if (revisions.size() != 1 || std::ranges::none_of(reader.findings().warnings(), needs_choice))
+    return;
+  context.io.err << context.hints.in_message(fmt::format(
+      "advice: the rows are stored. To change a column, run `ipam undo {}` and import again.\n",
+      revisions.front()));
+}
+
 }  // namespace
 
 ipam::WarningKind kind_of_import_warning(const boost::json::value& warning) {
@@ -369,6 +384,7 @@ void print_import_errors(std::ostream& out, const Hints& hints, const transfer::
 
 void print_import_failure(Context& context, const ImportTotals& totals,
                           const transfer::Reader& reader) {
+  const WrappedOutput wrapping(context.io.err, context.io.is_err_terminal, context.io.canvas());
   const bool is_dry_run = context.arguments.has("dry-run");
   if (totals.rows > 0) {  // This concerns the batches that were imported.
     totals.new_records.print(context.io.err);
@@ -386,6 +402,7 @@ void print_import_failure(Context& context, const ImportTotals& totals,
 
 void print_import_advice(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader) {
+  const WrappedOutput wrapping(context.io.err, context.io.is_err_terminal, context.io.canvas());
   const bool updates = context.arguments.get("on-conflict") == "update";
   const bool is_stored = totals.created > 0 && !context.arguments.has("dry-run");
   for (const api::ImportAdvice& one : totals.advice) {
@@ -402,6 +419,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
                           one.value);
     context.io.err << fmt::format("advice: {}. {}\n", one.detail(), printable(remedy));
   }
+  if (is_stored) advise_undo_for_columns(context, reader);
   if (context.arguments.positionals().empty() || !is_omission_useful(totals, reader)) return;
   std::string options;
   for (const api::ImportAdvice& one : api::omission_advice(totals.bad_rows))
@@ -435,14 +453,17 @@ void print_import_report(Context& context, ImportTotals totals, const transfer::
     print_unused_rows(context.io.err, totals, reader, dry_run);
     return print_refused_as_csv(context, totals.refused);
   }
+  const auto changes = [](const auto& row) { return printable(text_of(row, "text")); };
   if (!totals.changes.empty() || !totals.outcomes.empty())
     print_rows(context,
                {{.title = "Source", .text = field("source"), .hidden_if_empty = true},
                 {"At", field("position")},
-                {"Action", field("action")},
-                {"Object", field("object")},
-                {.title = "Changes", .text = field("text"), .hidden_if_empty = true}},
+                required({"Action", field("action")}),
+                required({"Object", field("object")}),
+                {.title = "Changes", .text = changes, .hidden_if_empty = true,
+                 .is_below = context.io.is_terminal}},
                described_changes(totals));
+  const WrappedOutput wrapping(context.io.out, context.io.is_terminal, context.io.canvas());
   const bool updates = import_conflict_mode(context.arguments) == "update";
   std::string existing = fmt::format("{} skipped", totals.skipped);
   if (updates)

@@ -1,0 +1,78 @@
+#include "cli/common/card.hpp"
+
+#include <doctest/doctest.h>
+
+using cli::Card;
+
+TEST_CASE("a card begins with its subject and what needs attention, and omits what is empty") {
+  Card card({.subject = "10.0.0.5", .name = "printer", .state = "allocated", .id = "alloc-1"});
+  card.fact("Network", "10.0.0.0/24");
+  card.fact("Description", "");
+  card.fact("MAC", "02:00:00:00:00:05");
+  card.gap();
+  card.gap();
+  card.fact("Comments", "first\nsecond");
+  card.table("Earlier holders:", {{"ID", cli::field("id")}}, {});
+  card.alert("Another host responded.");
+  CHECK(card.render({80}) ==
+        "10.0.0.5  printer  allocated (alloc-1)\n"
+        "Another host responded.\n"
+        "\n"
+        "Network  10.0.0.0/24\n"
+        "MAC      02:00:00:00:00:05\n"
+        "\n"
+        "Comments  first\n"
+        "          second\n");
+}
+
+TEST_CASE("a narrow card splits neither an address nor a command") {
+  Card card({.subject = "2001:db8::/64", .name = "The second floor of the annex", .state = "ok"});
+  card.fact("Gateway", "2001:db8:1111:2222:3333::1");
+  card.fact("Note", "one two three four five six seven");
+  card.note("Now run `ipam network list --where site=Leeds` again.", "ipam undo 12 --db a b c d e");
+  CHECK(card.render({28}) ==
+        "2001:db8::/64  ok\n"
+        "The second floor of the\n"
+        "annex\n"
+        "\n"
+        "Gateway\n"
+        "  2001:db8:1111:2222:3333::1\n"
+        "Note     one two three four\n"
+        "         five six seven\n"
+        "\n"
+        "Now run\n"
+        "`ipam network list --where site=Leeds`\n"
+        "again.\n"
+        "  ipam undo 12 --db a b c d e\n");
+}
+
+TEST_CASE("a card shows no control character of its texts, and colors do not move its words") {
+  const std::string text = "a\x1b[31m b\x07 and some more words";
+  Card card({text, text, text, text});
+  card.alert(text);
+  card.fact(text, text, cli::Tone::bad);
+  card.note(text, text);
+  card.table(text, {{text, cli::field("t")}}, {{{"t", text}}});
+  for (const std::size_t width : {0U, 20U, 80U}) {
+    const std::string plain = card.render({width});
+    CHECK(plain.find_first_of("\x1b\x07") == std::string::npos);
+    std::string colored = card.render({width, true});
+    CHECK(colored != plain);
+    for (auto at = colored.find('\x1b'); at != std::string::npos; at = colored.find('\x1b'))
+      colored.erase(at, colored.find('m', at) + 1 - at);
+    CHECK(colored == plain);
+  }
+}
+
+TEST_CASE("suggested options stay on one line") {
+  CHECK(cli::wrapped("", "To fix it, add --column 'LAN IP=ip' --strict and retry.", 0, {20}) ==
+        "To fix it, add\n--column 'LAN IP=ip' --strict and\nretry.\n");
+}
+
+TEST_CASE("a time for people has no milliseconds") {
+  CHECK(cli::shown_time("2026-01-15T10:30:07.123Z") == "2026-01-15 10:30 UTC");
+  CHECK(cli::shown_time("2026-01-15T10:30:07Z", cli::TimeDetail::second) ==
+        "2026-01-15 10:30:07 UTC");
+  CHECK(cli::shown_time("2026-01-15T10:30:07Z", cli::TimeDetail::day) == "2026-01-15");
+  CHECK(cli::shown_time("never") == "never");
+}

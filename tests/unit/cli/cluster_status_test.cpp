@@ -1,0 +1,61 @@
+#include <doctest/doctest.h>
+
+#include "command_rows.hpp"
+#include "world.hpp"
+
+using command_rows::check;
+using command_rows::check_failure;
+
+TEST_CASE("cluster status") {
+  const std::string body =
+      R"({"node_id":1,"cluster_id":100,"role":"leader","raft_state":"StateLeader",)"
+      R"("has_leader":true,"leader_id":1,"term":1,"commit_index":42,"applied_index":42,)"
+      R"("digest":"0123456789abcdef","last_log_index":42,)"
+      R"("snapshot_index":0,"command_version":1,"members":[)"
+      R"({"node_id":1,"addr":"n1:5001","role":"leader","voter":true,"match_index":42,"lag":0,)"
+      R"("last_heard_ms":0},{"node_id":2,"addr":"n2:5002","role":"follower","voter":false,)"
+      R"("match_index":null,"lag":null,"last_heard_ms":null,"connection_error":"it is old"}],)"
+      R"("warnings":["make room"]})";
+  const std::vector<std::string> args = {"cluster", "status", "--server", "h:1"};
+  const std::vector<std::string> requests = {"GET /api/v1/cluster/status"};
+  const auto with = [&args](const std::string& format) {
+    std::vector<std::string> more = args;
+    more.insert(more.end(), {"--output", format});
+    return more;
+  };
+  check({args,
+         {{200, body}},
+         requests,
+         "Node:           1\nCluster:        100\nRole:           leader\n"
+         "Raft state:     StateLeader\nLeader:         1\nTerm:           1\n"
+         "Commit index:   42\nApplied index:  42\n"
+         "Digest:         0123456789abcdef\nLast log index: 42\nSnapshot index: 0\n"
+         "Commands:       version 1\n\n"
+         "Node  Address  Role      Voter  Match  Lag  Last heard\n"
+         "1     n1:5001  leader    yes       42    0    0 ms ago\n"
+         "2     n2:5002  follower  no         -    -           -\n"
+         "Node 2: it is old\nWarning: make room\n"});
+  // This status has no view, like that of an older server.
+  check({with("wide"),
+         {{200, body}},
+         requests,
+         "Cluster 100 has a leader.\nNode 2: it is old.\nWarning: make room.\n\n"
+         "Node  Address  Role      Voter  Lag\n"
+         "1     n1:5001  leader    yes      0\n"
+         "2     n2:5002  follower  no\n\n"
+         "Reported by  node 1 (leader), term 1\n"
+         "Data         commit index 42, applied index 42, digest 0123456789abcdef\n"
+         "Log          last log index 42, snapshot index 0, command version 1\n"});
+  check({with("json"), {{200, body}}, requests, body + "\n"});
+  check({with("csv"),
+         {{200, body}},
+         requests,
+         "Node,Address,Role,Voter,Match,Lag,Last heard ms\r\n"
+         "1,n1:5001,leader,yes,42,0,0\r\n2,n2:5002,follower,no,,,\r\n"});
+  check_failure(
+      {args, {{404, R"({"error":"not in cluster mode"})"}}, requests, "not in cluster mode"}, 1);
+  World world;
+  world.answer(200, R"({"node_id":2,"leader_id":0})");
+  CHECK(world.run(args) == 0);
+  CHECK(world.out.find("Leader:         none\n") != std::string::npos);
+}
