@@ -1,0 +1,100 @@
+"""Compares the piped output of the commands in cli/views.py with that of release 1.7.0.
+
+Each binary runs its own demo, so the comparison includes the server.
+"""
+import json
+import re
+import shlex
+from typing import Any
+
+from cli.views import READING, WRITING, masked, report_services, start_fixed_demo
+from compat.rolling_update import install, released_program
+from harness import Cluster, Environment, check, test
+
+Result = tuple[int, str, str]  # The exit code, standard output and standard error.
+FORMATS = ('', '--output json', '--output csv')
+COLUMNS = ('--columns id,name,cidr,ip,network,status,description', '--sort -id --columns id,time')
+
+# Since 1.8.0, `network add` mentions a site that the parent has.
+ADDED_NOTE = re.compile(r'^Note: the network has no site, .*\n', re.M)
+
+
+def run_piped(env: Environment, line: str) -> Result:
+    done = env.ipam(*shlex.split(line.lstrip('!')), expect=None)
+    # 1.8.0 changed the advice of an import that only lacks its subnets.
+    notes = '' if line.startswith('!import') else ADDED_NOTE.sub('', done.stderr)
+    return done.returncode, masked(done.stdout), masked(notes)
+
+
+def results_of(env: Environment, program: str) -> dict[str, Result]:
+    install(env, program)
+    commands = json.loads(env.ipam('man', '--output', 'json').stdout)['commands']
+    lists = tuple(command['words'] + ' ' for command in commands
+                  if any(option['name'] == 'columns' for option in command['options']))
+    results = {}
+    for output in FORMATS:
+        url = start_fixed_demo(env)
+        lines = [f'{line} {output}' for line in READING]
+        lines += [f'{line} {columns} {output}' for line in READING for columns in COLUMNS
+                  if f'{line} '.startswith(lists) and '--columns' not in line]
+        results.update({line: run_piped(env, line) for line in lines})
+        report_services(url)
+        results.update({f'{line} {output} (step {number})': run_piped(env, f'{line} {output}')
+                        for number, line in enumerate(WRITING)})
+    return results
+
+
+def without_added_fields(new: Any, old: Any) -> Any:
+    if isinstance(new, dict) and isinstance(old, dict):
+        return {key: without_added_fields(new[key], old[key]) for key in new if key in old}
+    if isinstance(new, list) and isinstance(old, list) and len(new) == len(old):
+        return list(map(without_added_fields, new, old))
+    return new
+
+
+def is_same_output(new: Result, old: Result) -> bool:
+    if new == old or (new[0], new[2]) != (old[0], old[2]):
+        return new == old
+    try:
+        new_json, old_json = json.loads(new[1]), json.loads(old[1])
+    except ValueError:
+        return False
+    return json.dumps(without_added_fields(new_json, old_json)) == json.dumps(old_json)
+
+
+def check_same_output(env: Environment, new: dict[str, Result], old: dict[str, Result]) -> None:
+    differences = [f'{line}\n  was: {old[line]!r:.900}\n  is:  {new[line]!r:.900}'
+                   for line in old if not is_same_output(new[line], old[line])]
+    check(not differences, '\n'.join(differences))
+    env.notes.append(f'{len(old)} command lines')
+
+
+@test(seconds_max=400)
+def piped_output_equals_that_of_release_1_7_0(env: Environment) -> None:
+    old = results_of(env, released_program(env, 'b43e95d'))
+    check_same_output(env, results_of(env, env.binary), old)
+
+
+@test()
+def piped_cluster_status_equals_that_of_release_1_7_0(env: Environment) -> None:
+    programs = env.binary, released_program(env, 'b43e95d')
+    node = Cluster(env, size=1).form().start().leader()
+    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{node.http_port}'
+    node.post('/networks', {'cidr': '10.0.0.0/24'})
+    results = []
+    for program in programs:
+        install(env, program)
+        results.append({output: run_piped(env, f'cluster status {output}') for output in FORMATS})
+    check_same_output(env, *results)
+
+
+@test()
+def wide_output_in_a_pipe_drops_and_cuts_nothing(env: Environment) -> None:
+    start_fixed_demo(env)
+    description = 'This description is much too long for any terminal, ' * 4 + 'and it ends here'
+    env.ipam('network', 'edit', '10.10.20.0/24', '-d', description)
+    for line in READING:
+        shown = run_piped(env, f'{line} -o wide')[1]
+        check(not re.search('…|No room for|\x1b', shown), f'{line} printed {shown}')
+    for line in 'network list', 'network show 10.10.20.0/24', 'tree', 'history --limit 1':
+        check(description in run_piped(env, f'{line} -o wide')[1], f'{line} lacks the description')
