@@ -2,8 +2,8 @@
 
 The shell blocks of a page run in one Bash process, as they do for a reader. A `text` block directly
 after a shell block is the expected standard output. In it, `...` matches any text, and the amount
-of white space within a line does not matter. If a line begins with `Warning:` or `Error:`, the block
-includes the standard error, and with `Error:` the last command must fail.
+of white space within a line does not matter. If a line begins with `Warning:` or `Error:`, the
+block includes the standard error, and with `Error:` the last command must fail.
 """
 import contextlib
 import json
