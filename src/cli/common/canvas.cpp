@@ -26,12 +26,14 @@ bool is_quoted_command(std::string_view text) {
 // Returns the end of the consecutive options that begin at `at`, such as "--a 'b c' --d e".
 std::size_t end_of_options(std::string_view text, std::size_t at) {
   const auto end_of_word = [text](std::size_t begin) {
-    bool is_quoted = false;
-    for (; begin < text.size() && (is_quoted || text[begin] != ' '); ++begin) {
-      if (text[begin] == '\\' && !is_quoted)
+    char quote = 0;
+    for (; begin < text.size() && (quote != 0 || text[begin] != ' '); ++begin) {
+      if (text[begin] == quote)
+        quote = 0;
+      else if (quote == 0 && text[begin] == '\\')
         ++begin;
-      else if (text[begin] == '\'')
-        is_quoted = !is_quoted;
+      else if (quote == 0 && (text[begin] == '\'' || text[begin] == '`'))
+        quote = text[begin];
     }
     return std::min(begin, text.size());
   };

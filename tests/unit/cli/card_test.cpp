@@ -67,6 +67,8 @@ TEST_CASE("a card shows no control character of its texts, and colors do not mov
 TEST_CASE("suggested options stay on one line") {
   CHECK(cli::wrapped("", "To fix it, add --column 'LAN IP=ip' --strict and retry.", 0, {20}) ==
         "To fix it, add\n--column 'LAN IP=ip' --strict and\nretry.\n");
+  CHECK(cli::wrapped("", "Use --force (`ipam allocate net-4 --force`) now.", 0, {20}) ==
+        "Use\n--force (`ipam allocate net-4 --force`)\nnow.\n");
 }
 
 TEST_CASE("a time for people has no milliseconds") {
