@@ -1,5 +1,6 @@
 """Tests the cards and lists of hosts, addresses and reservations that people get."""
 import json
+import re
 import shlex
 
 from cli.standalone import start_server
@@ -129,7 +130,8 @@ def lists_of_ipv6_hosts_fit_80_columns(env: Environment) -> None:
         f'reservation add {start}2000-{start}2fff -r printers')
     for command in 'list', 'list --all', 'list --subnets', 'reservation list net-1':
         lines = terminal_output(env, command.split(), 80).splitlines()
-        check(max(map(len, lines)) <= 80 and lines[1].count(start) == 2, '\n'.join(lines))
+        check(max(map(len, lines)) <= 80 and re.match(start + '[12]000 ', lines[1]), str(lines))
+        check(lines[-1].startswith('No room for End'), str(lines))
 
 
 @test()

@@ -43,7 +43,7 @@ WRITES = {
 
 def notes_of(env: Environment, line: str) -> list[str]:
     output = terminal_output(env, shlex.split(line), 120, has_notes=True)
-    return re.findall(r'Note: this (.*)\.\r', output)
+    return re.findall(r'Note: this (.*)\.$', output, re.M)
 
 
 def set_up(env: Environment) -> None:
