@@ -172,7 +172,7 @@ api::Routes all_netbox_routes() {
       write_route(Method::post, "/ipam/ip-ranges/{id}/available-ips", take_range_ips),
       filtered_route("/ipam/aggregates", list_aggregates, filters_of(Listed::aggregates)),
       object_route("/ipam/aggregates/{id}", get_aggregate),
-      list_route("/extras/custom-fields", list_custom_fields, {"name"}),
+      list_route("/extras/custom-fields", list_custom_fields, {"name", "object_type"}),
       object_route("/extras/custom-fields/{id}", get_custom_field),
       filtered_route("/ipam/vrfs", list_vrfs, filters_of(Listed::vrfs)),
       write_route(Method::post, "/ipam/vrfs", create_vrfs, api::for_editors_of_all_vrfs),

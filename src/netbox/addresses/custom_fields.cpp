@@ -54,6 +54,7 @@ class CustomFieldList {
       if (!name.empty() && name.size() <= ipam::metadata_key_bytes_max) names_.insert(name);
     }
     if (is_scanning_) names_.insert(restoration_field);
+    for (const std::string& type : call.query.all("object_type")) object_types_.insert(type);
   }
 
   api::Task<http::Response> read(api::Steps& steps) {
@@ -120,6 +121,14 @@ class CustomFieldList {
     return true;
   }
 
+  bool has_wanted_type(const json::object& field) const {
+    const auto is_wanted = [this](const json::value& type) {
+      return object_types_.contains(std::string(type.as_string()));
+    };
+    return object_types_.empty() ||
+           std::ranges::any_of(field.at("object_types").as_array(), is_wanted);
+  }
+
   http::Response response(const ipam::StateMachine& state) {
     // Sort by id, because paging with the `start` parameter needs that order. Without `start`,
     // restoration_field comes first.
@@ -128,7 +137,9 @@ class CustomFieldList {
       ordered.emplace(page_.start() || name != restoration_field, id_of_name(name), name);
     for (const auto& [is_later, id, name] : ordered) {
       if (id == wanted_id_) return answer(200, display_.custom_field(id, name, state));
-      if (!wanted_id_ && page_.counts(id)) page_.add(display_.custom_field(id, name, state));
+      if (wanted_id_) continue;
+      json::object field = display_.custom_field(id, name, state);
+      if (has_wanted_type(field) && page_.counts(id)) page_.add(std::move(field));
     }
     return wanted_id_ ? not_found("custom field", *wanted_id_) : page_.response();
   }
@@ -141,6 +152,7 @@ class CustomFieldList {
   bool is_scanning_ = true;
   StepBudget budget_;
   std::set<std::string> names_;
+  std::set<std::string> object_types_;
 };
 
 }  // namespace

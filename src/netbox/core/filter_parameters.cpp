@@ -350,8 +350,14 @@ base::Result<api::Filter, http::Response> read_filter(const api::Query& query, F
                                                       const ipam::StateMachine* state) {
   // Sort the search parameter `q` last, because it is the slowest filter.
   std::map<std::pair<bool, std::string_view>, std::vector<std::string>> given;
-  for (const auto& [parameter, text] : query.pairs())
-    if (!is_page_parameter(parameter)) given[{parameter == "q", parameter}].push_back(text);
+  for (const auto& [parameter, text] : query.pairs()) {
+    // NetBox has no such filter, but some clients send it with a list of IDs.
+    if (parameter == "id__in")
+      for (const std::string_view id : base::split(text, ","))
+        given[{false, "id"}].emplace_back(id);
+    else if (!is_page_parameter(parameter))
+      given[{parameter == "q", parameter}].push_back(text);
+  }
   api::Filter filter;
   for (const auto& [order, texts] : given) {
     const std::string_view parameter = order.second;

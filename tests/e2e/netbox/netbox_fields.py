@@ -21,6 +21,20 @@ def define(own, *fields):
 
 
 @test()
+def netbox_filters_fields_by_object_type_and_objects_by_a_list_of_ids(env):
+    own, box = start(env)
+    define(own, {'key': 'claim', 'kinds': ['allocation']}, {'key': 'zone', 'kinds': ['network']})
+    for kind, names in ('ipam.ipaddress', ['claim']), ('ipam.prefix', ['zone']), ('dcim.site', []):
+        found = box.all(f'{FIELDS}?name=claim&name=zone&object_type={kind}')
+        check_equal([one['name'] for one in found], names, kind)
+    ids = [box.post(PREFIXES, {'prefix': f'10.0.{number}.0/24'})['id'] for number in range(3)]
+    found = box.all(f'{PREFIXES}?id__in={ids[0]}%2C{ids[2]}')
+    check_equal([one['id'] for one in found], [ids[0], ids[2]], 'the prefixes')
+    for query in 'id__in=', 'id__in=1,x', 'description__in=a,b':
+        box(400, 'GET', f'{PREFIXES}?{query}')
+
+
+@test()
 def netbox_fields_have_their_types(env):
     own, box = start(env)
     old = {'rack_unit': '007', 'monitored': 'maybe', 'other': '1'}
