@@ -26,25 +26,43 @@ bool is_quarantined(const Error& error) { return error.reason == "ADDRESS_IN_QUA
 // The `force` flag is unsuitable, because it also takes addresses that another owner held last.
 void ask_as_last_holder(json::object& request) {
   const std::string address = string_of(member(request, "ip"));
-  if (address.empty()) return;
+  // That strategy chooses no address of a reservation.
+  if (address.empty() || request.contains("override")) return;
   request.erase("ip");
   request["strategy"] = "sticky";
   request["range_start"] = address;
   request["range_end"] = address;
 }
 
+Done limit_to_reservation(json::object& request, const Network& network,
+                          const std::optional<ipam::Address>& requested, PlanClient& client) {
+  TRY(const auto reservation, client.reservation_of(network));
+  if (!requested)
+    request["reservation_id"] = reservation.id;
+  else if (reservation.contains(*requested))
+    request["override"].emplace_array().emplace_back("reservation");
+  else
+    return base::fail(Error{Code::invalid_configuration,
+                            "the address " + ipam::to_string(*requested) +
+                                " lies outside the reservation " + reservation.id,
+                            "Request an address of that reservation."});
+  return base::Ok{};
+}
+
 }  // namespace
 
-json::object allocation_request(const Call& call, const Network& network,
-                                const std::optional<ipam::Address>& requested) {
+Result<json::object> allocation_request(const Call& call, const Network& network,
+                                        const std::optional<ipam::Address>& requested,
+                                        PlanClient& client) {
   json::object request{{"network_id", network.id},
                        {"owner", call.config.owner_of(call.attachment)}};
   if (!call.pod.empty()) request["hostname"] = call.pod;
   if (!call.metadata.empty()) request["metadata"] = call.metadata;
   if (call.config.ttl_seconds) request["ttl"] = *call.config.ttl_seconds;
-  if (requested)
-    request["ip"] = ipam::to_string(*requested);
-  else if (network.gateway && network.prefix.contains(*network.gateway))
+  if (requested) request["ip"] = ipam::to_string(*requested);
+  if (!network.reservation.empty())
+    TRY_VOID(limit_to_reservation(request, network, requested, client));
+  else if (!requested && network.gateway && network.prefix.contains(*network.gateway))
     request["exclude"].emplace_array().emplace_back(ipam::to_string(*network.gateway));
   return request;
 }

@@ -13,8 +13,9 @@
 namespace cni {
 
 // Returns the body of the POST /allocations request that a CNI ADD sends for one network.
-json::object allocation_request(const Call& call, const Network& network,
-                                const std::optional<ipam::Address>& requested);
+Result<json::object> allocation_request(const Call& call, const Network& network,
+                                        const std::optional<ipam::Address>& requested,
+                                        PlanClient& client);
 // Performs all of the allocation requests or none of them. A requested address that is in
 // quarantine is allocated only if the same attachment was its last holder.
 Result<std::vector<Allocation>> allocate(json::array requests, PlanClient& client);

@@ -370,7 +370,7 @@ class Collector {
     // cache entries could fill the network.
     if (container.liveness != Liveness::running)
       return base::fail(Error{Code::check_failed, "it is unknown whether the container runs"});
-    json::object request = allocation_request(call, network, address);
+    TRY(auto request, allocation_request(call, network, address, client));
     if (options_.is_dry_run) {
       TRY_VOID(preview(std::move(request), client));
     } else {

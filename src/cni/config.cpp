@@ -17,7 +17,8 @@ namespace {
 constexpr std::array<std::string_view, 13> section_keys = {
     "type",   "server", "token_file", "ca_cert", "client_cert",     "client_key", "networks",
     "routes", "node",   "ttl",        "timeout", "del_best_effort", "status"};
-constexpr std::array<std::string_view, 4> network_keys = {"network", "cidr", "vrf", "gateway"};
+constexpr std::array<std::string_view, 5> network_keys = {"network", "cidr", "vrf", "gateway",
+                                                          "reservation"};
 constexpr std::int64_t timeout_seconds_max = 600;
 constexpr std::int64_t lease_seconds_max = std::int64_t{10} * 365 * 86'400;
 constexpr std::size_t shown_value_bytes_max = 100;
@@ -110,7 +111,9 @@ NetworkConfig read_network(const json::value& value, std::size_t index,
   const std::string id = reader.text("network");
   const bool has_cidr_as_id = id.find('/') != std::string::npos;
   NetworkConfig network{reader.cidr(has_cidr_as_id ? "network" : "cidr"), reader.text("vrf"),
-                        reader.address("gateway")};
+                        reader.address("gateway"), reader.text("reservation")};
+  // An unset variable in a template must not give the containers the rest of the LAN.
+  if (member(value, "reservation") == "") reader.refuse("reservation", "must not be empty");
   if (id.empty() == member(value, "cidr").is_null())
     reader.refuse("network", "or cidr is required, but not both");
   if (id.empty() || has_cidr_as_id) {

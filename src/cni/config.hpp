@@ -30,6 +30,8 @@ struct NetworkConfig {
   // The VRF that selects among networks with the same CIDR. It may be empty.
   std::string vrf;
   std::optional<ipam::Address> gateway;
+  // The ID or the reason of the reservation whose addresses containers get. It may be empty.
+  std::string reservation = {};
 };
 
 // A network interface of a container.

@@ -110,12 +110,14 @@ Result<std::string> add(const Call& call, PlanClient& client) {
   for (std::size_t i = 0; i < networks.size(); ++i) {
     const std::optional<ipam::Address>& wanted = requested[i];
     const Allocation* const existing = allocation_in(held, networks[i]);
-    if (existing == nullptr)
-      requests.emplace_back(allocation_request(call, networks[i], wanted));
-    else if (wanted && *wanted != existing->address)
+    if (existing == nullptr) {
+      TRY(auto request, allocation_request(call, networks[i], wanted, client));
+      requests.emplace_back(std::move(request));
+    } else if (wanted && *wanted != existing->address) {
       return base::fail(Error{Code::address_unavailable,
                               "the attachment already has " + ipam::to_string(existing->address),
                               "Call DEL before you request another address."});
+    }
   }
   if (!requests.empty()) {
     TRY(const auto made, allocate(std::move(requests), client));
@@ -184,7 +186,7 @@ Done status(const Call& call, PlanClient& client) {
     TRY(const auto is_full, client.is_full(network));
     if (is_full)
       return base::fail(Error{Code::not_available, "the network " + network.name + " is full",
-                              "Run `ipam cni gc` on the nodes, or enlarge the network."});
+                              "Run `ipam cni gc` on the nodes, or enlarge the network or range."});
   }
   return base::Ok{};
 }

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <ctime>
 
+#include "base/ascii.hpp"
 #include "base/try.hpp"
 #include "ipam/model/timestamp.hpp"
 
@@ -39,7 +40,7 @@ Error refusal_of(const client::Problem& problem) {
     error.details = details;
   };
   if (reason == "NETWORK_FULL")
-    set(Code::network_full, "Run `ipam cni gc` on the nodes, or enlarge the network.");
+    set(Code::network_full, "Run `ipam cni gc` on the nodes, or enlarge the network or range.");
   else if (status == 401 || status == 403)
     set(Code::invalid_configuration,
         "Check that ipam.token_file holds a token with the role editor for this VRF.");
@@ -151,10 +152,44 @@ Result<Network> PlanClient::network(const NetworkConfig& config) {
   const auto prefix = ipam::parse_prefix(text("cidr"));
   if (!prefix) return base::fail(unexpected_response());
   return Network{text("id"), text("vrf"), text("vrf_id"), *prefix,
-                 config.gateway ? config.gateway : ipam::parse_address(text("gateway"))};
+                 config.gateway ? config.gateway : ipam::parse_address(text("gateway")),
+                 config.reservation};
+}
+
+Result<Reservation> PlanClient::reservation_of(const Network& network) {
+  TRY(const auto reply, get("/networks/" + network.id + "/reservations", {}));
+  std::vector<Reservation> found;
+  for (const json::value& one : elements_of(reply)) {
+    const auto text = [&one](std::string_view key) { return string_of(member(one, key)); };
+    const auto first = ipam::parse_address(text("start"));
+    const auto last = ipam::parse_address(text("end"));
+    if (!first || !last) return base::fail(unexpected_response());
+    if (text("id") == network.reservation ||
+        base::equal_ignoring_case(text("reason"), network.reservation))
+      found.push_back({text("id"), *first, *last});
+  }
+  const auto invalid = [&network](std::string_view problem, std::string details) {
+    return base::fail(Error{Code::invalid_configuration,
+                            fmt::format("the network {} {} {:?}", ipam::to_string(network.prefix),
+                                        problem, network.reservation),
+                            std::move(details)});
+  };
+  if (found.size() != 1)
+    return invalid(found.empty() ? "has no reservation" : "has several reservations called",
+                   "In ipam.networks, give an ID from `ipam reservation list`.");
+  if (network.gateway && found.front().contains(*network.gateway))
+    return invalid("has its gateway in the reservation", "Shrink the reservation.");
+  return found.front();
 }
 
 Result<bool> PlanClient::is_full(const NetworkConfig& config) {
+  if (!config.reservation.empty()) {
+    TRY(const auto found, network(config));
+    TRY(const auto reservation, reservation_of(found));
+    const Done tried = preview({{"network_id", found.id}, {"reservation_id", reservation.id}});
+    if (tried || tried.error().code == Code::network_full) return !tried;
+    return base::fail(tried.error());
+  }
   client::Query query = vrf_query(config);
   query.emplace_back("consistency", "stale");
   TRY(const auto reply, get("/networks/" + config.name + "/stats", query));

@@ -21,6 +21,15 @@ struct Network {
   ipam::Prefix prefix;
   // The gateway from the CNI configuration, or else the network's gateway in ipam.
   std::optional<ipam::Address> gateway;
+  std::string reservation = {};  // This is NetworkConfig::reservation.
+};
+
+struct Reservation {
+  std::string id;
+  ipam::Address first;
+  ipam::Address last;
+
+  bool contains(const ipam::Address& address) const { return first <= address && address <= last; }
 };
 
 struct Allocation {
@@ -51,8 +60,10 @@ class PlanClient {
       : connection_(connection), token_(std::move(token)), message_(std::move(message)) {}
 
   Result<Network> network(const NetworkConfig& config);
-  // Returns whether the network has no free address. This is a stale read, which any node may serve
-  // from its local data.
+  // Looks up Network::reservation, which must not be empty.
+  Result<Reservation> reservation_of(const Network& network);
+  // Returns whether the network or its configured reservation has no free address. For a network,
+  // this is a stale read, which any node may serve from its local data.
   Result<bool> is_full(const NetworkConfig& config);
   // These three functions return active allocations. The first searches the given networks, and the
   // other two search every network that the token can see.

@@ -129,6 +129,35 @@ def cni_add_takes_requested_addresses_and_gateways(env):
 
 
 @test()
+def cni_keeps_containers_in_a_reservation_of_a_shared_lan(env):
+    client = start_server(env)[1]
+    env.ipam('network', 'add', '192.168.20.0/24', '--gateway', 'first')
+    env.ipam('reservation', 'add', '192.168.20.224-192.168.20.225', '--reason', 'Pods')
+    env.ipam('reservation', 'add', '192.168.20.10-192.168.20.19', '--reason', 'printers')
+
+    def runtime(reservation):
+        return Runtime(env, [client.port], [{'network': 'net-1', 'reservation': reservation}],
+                       '1.1.0', status='server')
+    pods = runtime('pods')
+    for address in '192.168.20.9', '192.168.20.10':
+        pods.call('ADD', 'a', code=7, runtimeConfig={'ips': [address]})
+    results = [pods.call('ADD', 'a', runtimeConfig={'ips': ['192.168.20.225']})]
+    pods.call('STATUS')
+    results.append(runtime('res-1').call('ADD', 'b'))
+    check_equal([result['ips'] for result in results],
+                [[{'address': f'192.168.20.{host}/24', 'gateway': '192.168.20.1'}]
+                 for host in (225, 224)], 'the addresses')
+    pods.call('ADD', 'c', code=101)
+    pods.call('STATUS', code=50)
+    for name in '', 'servers':
+        runtime(name).call('ADD', 'c', code=7)
+    env.ipam('reservation', 'delete', 'net-1', 'res-1')
+    for container in 'a', 'b':
+        pods.call('DEL', container)
+    check_equal(containers(client), [], 'after the reservation was deleted')
+
+
+@test()
 def cni_status_asks_the_server_only_if_configured(env):
     client = with_networks(start_server(env)[1])
     client.post('/networks', {'cidr': '10.9.0.0/32'})

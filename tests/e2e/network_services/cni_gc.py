@@ -241,6 +241,19 @@ def cni_gc_reclaims_addresses_after_a_restore(env):
 
 
 @test()
+def cni_gc_reclaims_only_inside_the_configured_reservation(env):
+    client = start_server(env)[1]
+    env.ipam('network', 'add', '10.5.0.0/24')
+    env.ipam('reservation', 'add', '10.5.0.200-10.5.0.209', '--reason', 'pods')
+    host = Host(env, client.port, [{'cidr': '10.5.0.0/24', 'reservation': 'pods'}])
+    inside, outside = (host.start(name) for name in ('inside', 'outside'))
+    for address in inside, outside:
+        release(client, address)
+    env.ipam('reservation', 'edit', 'net-1', 'pods', '--end', inside)
+    check_equal(host.gc(expect=1), {inside: 'reclaimed', outside: 'lost'}, 'the actions')
+
+
+@test()
 def cni_ends_only_the_quarantine_of_its_own_address(env):
     client = with_network(env, quarantine_seconds=HOUR_SECONDS)
     host = Host(env, client.port, [OLD], ttl=600)
