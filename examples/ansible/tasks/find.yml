@@ -39,6 +39,20 @@
       {% for distance, id in matches if distance == (matches | min)[0]
       %}{{ id }} {% else %}{{ '' }}{% endfor %}
 
+# The site or the tenant may have been renamed, but the subnet may also have a new owner.
+- name: Refuse to release a subnet with other labels
+  ansible.builtin.fail:
+    msg: >-
+      The subnet {{ marked_ids | join(', ') }} has this playbook's mark but another site or tenant,
+      so nothing was released. If the subnet is still yours, restore its site and tenant, or
+      release its hosts and delete it with the ipam command.
+  vars:
+    marked_ids: >-
+      {{ children.stdout | from_json | selectattr('metadata.ansible_subnet', 'defined')
+         | selectattr('metadata.ansible_subnet', 'equalto', subnet_mark)
+         | map(attribute='id') | list }}
+  when: state == 'absent' and not subnet_ids.split() and marked_ids | length > 0
+
 - name: Refuse an ambiguous name
   ansible.builtin.fail:
     msg: >-

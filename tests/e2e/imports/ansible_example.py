@@ -132,6 +132,8 @@ def ansible_example_finds_a_changed_subnet(env: Environment) -> None:
     output = env.run(['sh', '-c', provision], seconds_max=180).stdout
     for expected in ('changed=0', '"10.20.0.0/22"', '"web-01": "10.20.0.1"', '"prefix_length"'):
         check(expected in output, f'{expected} is not in {output}')
+    refused = env.run(['sh', '-c', release], seconds_max=180, expect=2).stdout
+    check("net-2 has this playbook's mark" in refused, refused)
     env.ipam('site', 'edit', 'Docklands', '--name', 'London')
     check_equal(changes_of(env, release), 2, 'changes of the release')
     check_equal([one['cidr'] for one in ipam_json(env, 'network', 'list')], ['10.20.0.0/16'],
