@@ -181,6 +181,8 @@ struct Rules {
   bool former_owners_give_way = version >= 9;
 
   // Version 10.
+  // Earlier versions spare a network with hosts only until it has a subnet.
+  bool choices_spare_hosts = version >= 10;
   bool imports_name_new_records = version >= 10;  // See rules/imports/new_records.hpp.
 };
 

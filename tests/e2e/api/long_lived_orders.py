@@ -31,6 +31,19 @@ def orders_spare_lans_and_say_so(env):
 
 
 @test()
+def orders_spare_a_network_with_hosts_and_subnets(env):
+    client = start_server(env)[1]
+    client.post('/networks', network('10.1.0.0/23'))
+    client.post('/allocations', {'cidr': '10.1.0.0/23'})
+    for _ in range(2):
+        warned(order(client, 'A', 26), '10.1.0.0/23 was chosen, which may be a LAN')
+    client.post('/networks', network('10.64.0.0/16', status='container'))
+    check_equal(quiet(order(client, 'A', 26)).json()[0]['cidr'], '10.64.0.0/26', 'the subnet')
+    patch(client, '/networks/10.1.0.0/23', status='container')
+    check_equal(quiet(order(client, 'A', 26)).json()[0]['cidr'], '10.1.0.192/26', 'the subnet')
+
+
+@test()
 def orders_warn_of_a_renamed_tenant_a_quarantine_and_another_vrf(env):
     client = start_server(env)[1]
     client.post('/networks', network('10.0.0.0/24', status='container'))

@@ -87,7 +87,7 @@ class Provider {
   std::optional<int> round_of(const Area& area, bool wants_container) const {
     if (area.kind <= Area::building) return area.kind == Area::block ? 0 : 1;
     if (wants_container || (area.kind == Area::lan && !is_held(area.prefix))) return std::nullopt;
-    return area.kind == Area::with_host && is_held(area.prefix) ? 0 : 2;
+    return 2;
   }
 
   void step() {

@@ -36,7 +36,11 @@ class ParentRanking {
     if (is_nested && (is_leaf || has_other_tenant(match.network, outer))) return ParentRank::never;
     if (decision_.rules.choices_spare_lans) {
       if (is_lan(match)) return is_leaf ? ParentRank::never : ParentRank::last_resort;
-      if (is_leaf && (!match.allocations.empty() || matches_container_beside(match.network)))
+      const bool spares_hosts =
+          is_leaf || (decision_.rules.choices_spare_hosts &&
+                      match.network.status() != NetworkStatus::container);
+      if ((spares_hosts && !match.allocations.empty()) ||
+          (is_leaf && matches_container_beside(match.network)))
         return ParentRank::last_resort;
     }
     return is_nested ? ParentRank::nested : ParentRank::outermost;
@@ -116,7 +120,7 @@ void note_chosen_parent(Decision& decision, const NetworkState& parent, ParentRa
       "No container that matches the filter has room for {}, so {} was chosen, which may be a "
       "LAN. If it is meant to be divided, give it the status container.",
       wanted, name_in_alert(decision, parent.network)));
-  // Its first subnet improves its rank, which the earlier searches do not know.
+  // Its first subnet can improve its rank, which the earlier searches do not know.
   if (parent.children_count == 0 && decision.earlier_choices != nullptr)
     decision.earlier_choices->clear();
 }
