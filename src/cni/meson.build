@@ -1,6 +1,4 @@
-cni = declare_dependency(dependencies: cli,
-  link_with: static_library('cni',
-    files('attachment.cpp', 'call.cpp', 'collector.cpp', 'config.cpp', 'gc_command.cpp',
-      'machine.cpp', 'namespaces.cpp', 'operations.cpp', 'output.cpp', 'plan_client.cpp',
-      'plugin.cpp', 'runtime_cache.cpp'),
-    dependencies: [usual, cli]))
+cni_sources = files('attachment.cpp', 'call.cpp', 'collector.cpp', 'config.cpp', 'gc_command.cpp',
+  'machine.cpp', 'namespaces.cpp', 'operations.cpp', 'output.cpp', 'plan_client.cpp', 'plugin.cpp',
+  'runtime_cache.cpp')
+cni_needs = [cli]

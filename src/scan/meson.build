@@ -4,8 +4,6 @@ scan_core = declare_dependency(dependencies: [base, ipam, transfer, file_librari
     files('findings.cpp', 'lookups.cpp', 'packets.cpp', 'ptr_messages.cpp', 'sweep.cpp',
       'targets.cpp'),
     dependencies: [usual, base, ipam, file_libraries]))
-scan = declare_dependency(dependencies: [scan_core, cli, syncer_follow],
-  link_with: static_library('scan',
-    files('command.cpp', 'interfaces.cpp', 'networks.cpp', 'prober.cpp', 'resolver.cpp',
-      'routers.cpp', 'routes.cpp', 'sockets.cpp'),
-    dependencies: [usual, scan_core, cli, syncer_follow]))
+scan_sources = files('command.cpp', 'interfaces.cpp', 'networks.cpp', 'prober.cpp', 'resolver.cpp',
+  'routers.cpp', 'routes.cpp', 'sockets.cpp')
+scan_needs = [scan_core, cli, syncer_follow]

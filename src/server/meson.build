@@ -17,17 +17,13 @@ server_lib = static_library('server', server_sources,
   dependencies: [usual_api, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
     boost_json, asio], cpp_args: not_fuzzed)
 
-# The decoder of other nodes' reports is a separate library, so that it can be fuzzed.
-server_report = declare_dependency(dependencies: base,
-  link_with: static_library('server_report', 'status/node_report.cpp', dependencies: [usual, base]))
-
-# Configuration only (cluster.json, options): tests and the fuzzer link it without a server.
+# The configuration and the decoder of other nodes' reports, which fuzzers link without a server.
 server_config_sources = files(
   'config/cluster_config.cpp', 'config/cluster_secret.cpp',
   'config/ignored_variables.cpp', 'config/new_file.cpp', 'config/oidc_settings.cpp',
   'config/options.cpp', 'config/invitation.cpp', 'config/ldap_settings.cpp',
   'config/proxy_settings.cpp', 'config/secret.cpp', 'config/settings.cpp',
-  'config/shared_settings.cpp')
+  'config/shared_settings.cpp', 'status/node_report.cpp')
 server_config_lib = static_library('server_config', server_config_sources,
   dependencies: [usual, base, api, cli, oidc, boost_json])
 server_config = declare_dependency(link_with: server_config_lib,
@@ -45,9 +41,9 @@ server_node_lib = static_library('server_node', server_node_sources,
 server_node = declare_dependency(link_with: server_node_lib,
   dependencies: [base, ipam, state, raft_driver, raft_storage])
 
-server = declare_dependency(link_with: [server_lib, ldap_lib],
+server = declare_dependency(link_with: server_lib,
   dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config,
-    server_report])
+    ldap])
 
 app = declare_dependency(dependencies: server,
   link_with: static_library('app', app_sources, dependencies: [usual_api, server],

@@ -17,7 +17,7 @@ fuzzers = [
   ['state_tags', [state]],
   ['key_records', [state]],
   ['services', [api]],
-  ['node_report', [server_report]],
+  ['node_report', [server_config]],
   ['event_stream', [client]],
   ['oidc_response', [oidc]],
   ['ldap_response', [ldap]],

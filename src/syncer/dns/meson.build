@@ -4,6 +4,4 @@ syncer_dns_sources = files('bookmark.cpp', 'key_file.cpp', 'plan.cpp', 'plan_jso
   'key_negotiation.cpp', 'gssapi.cpp', 'kerberos.cpp', 'dependents.cpp')
 # MIT Kerberos is loaded at run time, so the build needs only its headers.
 cpp.has_header('gssapi/gssapi_ext.h', required: true)
-syncer_dns = declare_dependency(dependencies: [syncer_follow, metrics],
-  link_with: static_library('syncer_dns', syncer_dns_sources,
-    dependencies: [usual, syncer_follow, metrics]))
+syncer_dns_needs = [syncer_follow, metrics]
