@@ -56,7 +56,7 @@ struct Tuning {
   // A transaction of state.db stays open while this many changes arrive in each commit_delay.
   std::size_t busy_changes_min = 100;
   // The page cache of such a transaction. Further changed pages spill into the write-ahead log.
-  int busy_cache_pages = 12'288;  // 48 MiB
+  int busy_cache_pages = 45'056;  // 176 MiB
   // Up to this size, its changes stay in memory, so that a query can run inside it.
   std::size_t repeatable_changes_max = 20'000;
 };

@@ -9,6 +9,8 @@
 #include <cstdio>
 #include <system_error>
 
+#include "sqlite/paced_vfs.hpp"
+
 namespace sqlite {
 namespace {
 
@@ -128,6 +130,12 @@ void PosixFileSystem::sync_directory(const fs::path& directory) {
 Space PosixFileSystem::space(const fs::path& directory) {
   const fs::space_info info = fs::space(directory);
   return {info.available, info.capacity};
+}
+
+const char* PosixFileSystem::vfs() const {
+  // It is never destroyed, because a static object of a library user may still have a connection.
+  static const PacedVfs* const paced_vfs = new PacedVfs("ipam-paced", nullptr);
+  return paced_vfs->name();
 }
 
 }  // namespace sqlite

@@ -17,7 +17,7 @@ class PosixFileSystem : public FileSystem {
   bool rename_new(const std::filesystem::path& from, const std::filesystem::path& to) override;
   void sync_directory(const std::filesystem::path& directory) override;
   Space space(const std::filesystem::path& directory) override;
-  const char* vfs() const override { return nullptr; }
+  const char* vfs() const override;  // A PacedVfs.
 };
 
 }  // namespace sqlite

@@ -142,8 +142,6 @@ std::string_view Statement::blob(int column) const {
 
 // ---- Connection ----
 
-namespace {
-
 // Of the whole process, before its first connection. Nobody asks SQLite how much memory it has, and
 // counting it takes a lock per allocation; no connection is used by two threads at once. Where
 // something else has begun to use SQLite, it stays as it is.
@@ -155,6 +153,8 @@ void configure_once() {
   }();
   (void)is_done;
 }
+
+namespace {
 
 std::string immutable_uri(const std::filesystem::path& path) {
   std::string uri = "file://";

@@ -161,6 +161,9 @@ class Connection {
   std::unique_ptr<Handle> handle_;
 };
 
+// Configures SQLite for the process. This has no effect after any other call of SQLite.
+void configure_once();
+
 // Throws Error for `code`, with what the connection says about it.
 [[noreturn]] void throw_error(sqlite3* connection, int code);
 

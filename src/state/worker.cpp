@@ -25,6 +25,7 @@ void Worker::advance(Moment now) {
   or_poison([&] {
     forget_if_due(now);
     commit_if_due(now);
+    release_cache_if_due();
     watch_if_due();
   });
   if (!copies_.empty()) continue_copy();
@@ -47,6 +48,7 @@ std::optional<Moment> Worker::next_due() const {
     if (slot.check) add(now_ + copy_check_poll_interval);
   if (!database_ || !poison_.empty()) return due;
   if (database_->in_transaction()) add(commit_deadline_);
+  if (cache_release_due_) add(*cache_release_due_);
   if (has_upkeep()) add(forget_due_);
   if (schedule_) add(watch_due_);
   if (schedule_ && !database_->in_transaction()) add(scan_due_);
@@ -124,10 +126,8 @@ void Worker::commit_if_due(Moment now) {
 
 void Worker::commit_or_postpone() {
   const sqlite::Tuning tuning = files_.tuning();
-  if (recent_changes_ < tuning.busy_changes_min) {
-    commit();
-    return database_->resize_cache(sqlite::usual_cache_pages);
-  }
+  if (recent_changes_ < tuning.busy_changes_min) return commit();
+  cache_release_due_ = now_ + cache_release_delay;
   if (open_changes_ >= changes_per_commit_max ||
       now_ >= transaction_began_ + transaction_time_max || !has_room(busy_transaction_bytes))
     return commit();
@@ -136,6 +136,14 @@ void Worker::commit_or_postpone() {
   ++postponements_;
   commit_deadline_ = now_ + commit_delay;
   if (progress_listener_) deliver(progress_listener_, database_->position().index);
+}
+
+void Worker::release_cache_if_due() {
+  if (!cache_release_due_ || now_ < *cache_release_due_) return;
+  cache_release_due_.reset();
+  database_->resize_cache(sqlite::usual_cache_pages);
+  // The remaining pages are scattered, and would keep the allocator from releasing the others.
+  database_->connection().forget_cached_pages();
 }
 
 bool Worker::has_upkeep() const {

@@ -34,6 +34,8 @@ inline constexpr std::size_t changes_per_commit_max = 200'000;
 inline constexpr std::chrono::microseconds commit_time_per_change{20};
 // The disk must have this much room for the write-ahead log of such a transaction.
 inline constexpr std::uint64_t busy_transaction_bytes = 512 << 20;
+// The larger page cache is freed this long after the load has ended.
+inline constexpr std::chrono::seconds cache_release_delay{5};
 
 // How often what is too old is looked for, and how much of it goes in one step, of some
 // milliseconds; the next step waits, so that appends and queries have most of the time.
@@ -139,6 +141,7 @@ class Worker {
   void time_new_transaction();
   void commit_if_due(Moment now);
   void commit_or_postpone();
+  void release_cache_if_due();
   bool has_upkeep() const;
   void forget_if_due(Moment now);
   bool index_older_entries();
@@ -198,6 +201,7 @@ class Worker {
   std::size_t postponements_ = 0;   // These have happened since the last step of the scan.
   Moment transaction_began_;
   Moment commit_deadline_;
+  std::optional<Moment> cache_release_due_;
   ipam::TimeMs history_retention_ = 0;
   Moment forget_due_;
   std::size_t changes_since_forget_ = 0;

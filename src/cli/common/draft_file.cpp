@@ -88,7 +88,11 @@ bool DraftFile::inherit_access() {
 bool DraftFile::write(std::string_view bytes) {
   if (!error_.empty()) return false;
   const std::error_code error = base::write_all(descriptor_, bytes);
-  return !error || fail(draft_, "written", error);
+  if (error) return fail(draft_, "written", error);
+  // A backup may share its disk with a node, whose log would wait behind one large sync.
+  constexpr off_t piece_bytes = 2 << 20;
+  const off_t end = ::lseek(descriptor_, 0, SEEK_CUR);
+  return end % piece_bytes >= static_cast<off_t>(bytes.size()) || sync();
 }
 
 bool DraftFile::sync() {

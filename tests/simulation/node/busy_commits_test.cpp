@@ -1,6 +1,7 @@
 // Tests the transactions of state.db that stay open under load, on a simulated disk.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
+#include <sqlite3.h>
 
 #include <map>
 
@@ -86,6 +87,37 @@ TEST_CASE("a busy store postpones its commit until the load or the time ends") {
     busy.write(0);
   }
   CHECK(busy.durable == busy.index());
+}
+
+TEST_CASE("the page cache grows under load, and is freed when the load has ended") {
+  simulation::SimulatedDisk disk(1);
+  simulation::SimulatedFiles files(disk, "cache", {.busy_changes_min = 2});
+  state::Worker worker(
+      files, "", state::Database::open(files, "state.db").value(), [](const auto&) {},
+      [](const auto&) {}, state::Execution::caller);
+  sqlite::Connection& connection = worker.database().connection();
+  const auto cached_bytes = [&] {
+    int bytes = 0, unused = 0;
+    sqlite3_db_status(connection.handle(), SQLITE_DBSTATUS_CACHE_USED, &bytes, &unused, 0);
+    return bytes;
+  };
+  state::Moment now;
+  for (std::uint64_t index = 1; index <= 25; ++index) {
+    ipam::Vrf vrf;
+    vrf.id = ipam::VrfId(1 + index);
+    vrf.name = std::to_string(index);
+    vrf.description.assign(1 << 20, 'd');
+    const auto changes = std::make_shared<std::vector<ipam::Change>>(1, ipam::VrfPut{vrf});
+    worker.perform(state::Worker::Append{worker.database().counters(), {index, 1, {}}, changes},
+                   now);
+    worker.advance(now += state::commit_delay);
+  }
+  CHECK(cached_bytes() > 25 << 20);
+  SUBCASE("the transaction ends at its deadline") {}
+  SUBCASE("a request ends the transaction") { worker.commit(); }
+  while (const auto due = worker.next_due()) worker.advance(*due);
+  CHECK(cached_bytes() < 1 << 20);
+  CHECK(connection.integer("PRAGMA cache_size") == sqlite::usual_cache_pages);
 }
 
 TEST_CASE("a query sees every write, and commits only a transaction that cannot be repeated") {

@@ -93,11 +93,23 @@ int SimulatedDisk::truncate(Inode& inode, std::uint64_t size) {
   return cut ? EIO : 0;
 }
 
+// The kernel writes a complete page, even if only one of its sectors has changed.
+static std::size_t dirty_page_bytes(const SimulatedDisk::Inode& inode) {
+  constexpr std::size_t page_bytes = 4096;
+  const auto is_first_of_its_page = [&](std::size_t sector) {
+    for (std::size_t other = sector - sector % (page_bytes / sector_bytes); other < sector; ++other)
+      if (inode.dirty[other]) return false;
+    return true;
+  };
+  return page_bytes *
+         static_cast<std::size_t>(std::ranges::count_if(inode.dirty_list, is_first_of_its_page));
+}
+
 int SimulatedDisk::sync(Inode& inode) {
   if (const int error = admit(true, inode.name)) return error;
   if (cut_now()) return EIO;  // lose_power() draws what was written
   if (lies_about(inode)) return 0;
-  largest_sync_ = std::max(largest_sync_, inode.dirty_list.size() * sector_bytes);
+  largest_sync_ = std::max(largest_sync_, dirty_page_bytes(inode));
   const bool fails = failing_sync_ > 0 && --failing_sync_ == 0;
   for (const std::size_t sector : inode.dirty_list) {
     if (!fails || random_.chance(50)) write_back(inode, sector);
