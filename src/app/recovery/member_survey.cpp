@@ -52,7 +52,6 @@ MemberSurvey survey_members(const NodeSpec& spec, const NodeFiles& files,
   const auto runs = [&survey](raft::NodeId id) {
     return survey.responses.at(id) == MemberResponse::running;
   };
-  survey.has_majority = raft::has_quorum(cluster, runs);
   survey.has_majority_with_self =
       raft::has_quorum(cluster, [&](raft::NodeId id) { return id == self || runs(id); });
   survey.is_original_running = runs(self);

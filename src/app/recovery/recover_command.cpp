@@ -135,14 +135,15 @@ std::string describe_effect(const Opened& node, const raft::Recovery& plan) {
 }
 
 std::string_view next_step(const MemberSurvey& survey) {
-  if (survey.forbids_recovery())
-    return "A majority of the voters is running, so start this node instead.\n"
-           "A recovery would stop them and could allocate their addresses again. To discard their\n"
-           "data anyway, stop them first, or pass both --yes and --force.";
-  if (survey.has_majority_with_self && !survey.is_copy() && !survey.successor)
-    return "With this node, the running voters are a majority, so try starting it\n"
-           "first. To perform the recovery, run the command again with --yes.";
-  return "To perform the recovery, run the command again with --yes.";
+  if (!survey.forbids_recovery())
+    return "To perform the recovery, run the command again with --yes.";
+  if (survey.successor)
+    return "Another member has already been recovered or restored, so empty this\n"
+           "node and add it to that cluster (see docs/run/recovery.md). To create a second cluster\n"
+           "that allocates the same addresses, pass both --yes and --force.";
+  return "This node and the running voters are a majority, so start this node instead.\n"
+         "A recovery would stop them and could allocate their addresses again. To discard their\n"
+         "data anyway, stop them first, or pass both --yes and --force.";
 }
 
 void print_table(const Opened& node, const raft::Recovery& plan, const std::string& file,
@@ -249,7 +250,7 @@ cli::CommandSpec recover_spec() {
             "configuration file (cluster.json) of the surviving node, which must be stopped "
             "(required)"},
            {"yes", 0, "", "perform the recovery; without this option, only show what would happen"},
-           {"force", 0, "", "recover although a majority of the voters is running, and stop them"},
+           {"force", 0, "", "recover although this node and the running voters are a majority"},
            gap_option(),
            grace_option()},
           {"ipam cluster recover --config node2-data/cluster.json",

@@ -11,7 +11,8 @@ from cluster.left_behind import copy_of, expect_serving, production, without_las
 from cluster.peers import REQUIRED, make_ca, make_certificate, peer_tls, share_secret, use
 from compat.rolling_update import install, released_program
 from harness import Cluster, check, check_equal, test, wait_until
-from operations.damage import CIDR, allocate
+from operations.damage import CIDR, allocate, hostnames, remove_databases
+from operations.deployed import blocks
 
 
 def recover(node, *options, expect=0, **variables):
@@ -49,14 +50,33 @@ def recovery_is_refused_beside_a_running_majority(env):
     expect_serving([last.start(), *others], 'later')
 
     # The kernel accepts connections for a frozen node, but that is no response.
-    stop_all([last])
+    stop_all([last, others[1]])
     others[0].process.popen.send_signal(signal.SIGSTOP)
     shown = recover(last, '--yes').stdout
     check(f'{others[0].address}  did not respond' in shown, shown)
     others[0].kill()
-    stop_all(others[1:])
     last.start().wait_healthy()
-    check('node 3 has already been recovered' in recover(others[1]).stdout, 'a second recovery')
+    dropped = others[1]
+    check('node 3 has already been recovered' in recover(dropped).stdout, 'a second recovery')
+    refusal = recover(dropped, '--yes', expect=1).stderr
+    check('empty this' in refusal and 'start this node' not in refusal, refusal)
+    remove_databases(dropped)
+    last.post('/cluster/nodes', {'node_id': dropped.id, 'addr': dropped.address}, expect=204)
+    expect_serving([dropped.start()], 'added')
+
+
+@test()
+def recovery_is_refused_if_a_start_would_restore_the_quorum(env):
+    cluster, names = production(env)
+    (lost, running), last = without_last_node(cluster)
+    names |= allocate(running, 1, 'missed')
+    lost.kill()
+    check(preview(last)['needs_force'], 'the preview permits the recovery')
+    check('start this node instead' in recover(last, '--yes', expect=1).stderr, 'no advice')
+    last.start().wait_healthy()
+    check_equal(hostnames(last), names, 'the hosts after the start')
+    stop_all([last])
+    check('is now its only member' in recover(last, '--yes', '--force').stdout, 'not forced')
 
 
 @test()
@@ -87,6 +107,30 @@ def recovery_needs_no_force_beside_emptied_nodes(env):
         node.start()
     wait_until('both respond', lambda: responders(last) == [1, 2])
     recover(last, '--yes')
+
+
+@test()
+def comparison_of_histories_lists_no_ended_lease_as_a_second_holder(env):
+    cluster, _ = production(env)
+    lease = cluster.nodes[-1].post('/allocations',
+                                   {'cidr': CIDR, 'hostname': 'ended', 'ttl': 3600}).json()
+    others, last = without_last_node(cluster)
+    allocate(others[0], 1, 'lost')
+    stop_all(others)
+    recover(last, '--yes')
+    last.start().wait_healthy()
+    allocate(last, 1, 'newcomer')
+    variables = {**env.variables, 'IPAM_SERVER': f'http://{last.host}:{last.http_port}',
+                 'PATH': f'{env.directory}:{env.variables["PATH"]}'}
+    env.ipam('release', lease['id'], env=variables)
+    reused = last.post('/allocations', {'cidr': CIDR, 'hostname': 'next'}).json()
+    check_equal(reused['ip'], lease['ip'], 'the reused address')
+
+    env.ipam('backup', 'other-history.db', '--db', others[0].directory, '--stale')
+    compare, = blocks('recovery', 'Compare the histories')
+    listed = env.run(['bash', '-ec', 'exec 2>&1\n' + compare], env=variables).stdout
+    conflicts = [line for line in listed.splitlines() if 'renumber' in line]
+    check(len(conflicts) == 1 and 'newcomer' in conflicts[0], listed)
 
 
 def check_responses_with_tls(env, program):
