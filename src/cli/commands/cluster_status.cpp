@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/object_facts.hpp"
 #include "client/json.hpp"
@@ -225,16 +226,33 @@ Card cluster_card(const Context& context, const boost::json::object& status) {
   return card;
 }
 
-}  // namespace
+// Returns why no voter may be stopped, or an empty string if one can fail.
+std::string obstacle_to_a_stop(const boost::json::object& status) {
+  const boost::json::object* const view = client::member(status, "view").if_object();
+  if (view == nullptr)
+    return "this server does not report whether a voter can fail. Before you stop a node, check "
+           "that /api/v1/health returns 200 on all others";
+  const auto tolerated = base::parse_integer<std::uint64_t>(text_of(*view, "failures_tolerated"));
+  if (tolerated.value_or(0) > 0) return {};
+  const auto is_voter = [](const boost::json::value& node) {
+    return text_of(node.as_object(), "role") != "learner";
+  };
+  if (std::ranges::count_if(objects_under(*view, "nodes"), is_voter) < 3)
+    return "no voter can fail, because the cluster has fewer than three. Add nodes, or expect "
+           "changes to pause while one is stopped";
+  if (!tolerated)
+    return "this node has no fresh view from a leader, so it cannot tell whether a voter can "
+           "fail. Check again before you stop a node";
+  return "no voter can fail now. Start or repair the voters that are not up, and check again "
+         "before you stop a node";
+}
 
-CommandResult show_cluster_status(Context& context) {
-  auto answer = context.client.get("/cluster/status");
-  if (!answer) return base::fail(answer.error());
+CommandResult print_cluster_status(Context& context, const std::string& body) {
   if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
+    print_json(context.io, body);
     return base::Ok{};
   }
-  auto status = context.client.object(*answer);
+  auto status = context.client.object(body);
   if (!status) return base::fail(status.error());
   if (is_for_terminal(context)) {
     print_card(context, cluster_card(context, *status));
@@ -287,6 +305,19 @@ CommandResult show_cluster_status(Context& context) {
   if (const std::string reason = text_of(*status, "not_ready_reason"); !reason.empty())
     context.io.out << fmt::format("Not ready: {}\n", printable(reason));
   return base::Ok{};
+}
+
+}  // namespace
+
+CommandResult show_cluster_status(Context& context) {
+  TRY(const auto body, context.client.get("/cluster/status"));
+  TRY_VOID(print_cluster_status(context, body));
+  if (!context.arguments.has("check")) return base::Ok{};
+  TRY(const auto status, context.client.object(body));
+  const std::string obstacle = obstacle_to_a_stop(status);
+  if (obstacle.empty()) return base::Ok{};
+  context.io.out.flush();
+  return base::fail(failed(obstacle));
 }
 
 }  // namespace cli

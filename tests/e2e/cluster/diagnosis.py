@@ -78,10 +78,16 @@ def follower_reports_the_view_of_the_leader(env):
         wait_until(f'the status matches {pattern}', lambda: re.search(pattern, env.ipam(
             'cluster', 'status', '--config', follower.config).stdout, re.DOTALL))
 
+    def check_stop(expect, *options):
+        return env.ipam('cluster', 'status', '--check', '--config', follower.config, *options,
+                        expect=expect).stderr
+
     wait_for_status(r'(yes +up +[\d.]+ +0 .*){3}One node can fail')
+    wait_until('the check passes', lambda: check_stop(None) == '')
     check_equal([one['lag'] for one in follower.status()['members']], [None] * 3, 'released lag')
     frozen.process.popen.send_signal(signal.SIGSTOP)
     wait_for_status(f'One more failure pauses changes.\nNode {frozen.id}: .*restart')
+    check('no voter can fail now' in check_stop(1), 'the check gives no reason')
     metrics = follower.get('/metrics').body.decode()
     for line in ('failures_tolerated 0', 'view_from_leader 1', 'accepts_changes 1',
                  f'member_state{{member="{frozen.id}",state="up"}} 0',
@@ -90,3 +96,4 @@ def follower_reports_the_view_of_the_leader(env):
     frozen.kill()
     leader.kill()
     wait_for_status('(yes +down.*){2}Changes are paused.\nThis node has no fresh view')
+    check_stop(1, '--output', 'json')

@@ -99,6 +99,10 @@ class Deployment:
                                   systemctl.below(self.root(node), script)])
                        for script in scripts)
 
+    def succeeds(self, node, script):
+        return self.env.run([*self.prefix(node), 'bash', '-ec', script],
+                            expect=None).returncode == 0
+
     def at_client(self, *scripts):
         return ''.join(self.step(['bash', '-ec', self.exports + script]) for script in scripts)
 
@@ -166,7 +170,10 @@ class Deployment:
         return sorted(NODES, key=lambda node: node == leader)
 
     def rolling_restart(self):
-        self.follow('upgrade', 'Rolling restart', *self.leader_last())
+        may_stop, restart = blocks('upgrade', 'Rolling restart')
+        for node in self.leader_last():
+            wait_until(f'node {node} may stop', lambda: self.succeeds(node, may_stop))
+            self.on(node, restart)
 
     def https_status(self, node, path):
         return self.env.run(['curl', '--silent', '--output', 'body', '--write-out', '%{http_code}',

@@ -78,7 +78,7 @@ def deployed_cluster_replaces_lost_tokens_and_its_secret(env):
                    'install -m 600 cluster.secret /etc/ipam/',
                    'sed -i s/PEER_AUTH=off/PEER_AUTH=required/ /etc/ipam/node-$N.env'):
         for node in NODES:
-            cluster.on(node, change, *blocks('upgrade', 'Rolling restart'))
+            cluster.on(node, change, blocks('upgrade', 'Rolling restart')[-1])
     cluster.expect()
 
 
@@ -156,7 +156,7 @@ def deployed_node_on_localhost_gets_peers_and_is_rolled_back(env):
     start, add = blocks(OWN_CA, 'Add a node')
     cluster.on(1, 'ipam network add 10.9.0.0/16 --cluster --db /var/lib/ipam-node1',
                'systemctl stop ipam-cluster@1; cp -a /var/lib/private/ipam-node1 snapshot',
-               *blocks('upgrade', 'Rolling restart'))
+               blocks('upgrade', 'Rolling restart')[-1])
     cluster.on(2, start)
     warning = cluster.on(1, 'exec 2>&1\n' + add.replace('4', '2'))
     check('localhost:5001, which other machines cannot reach' in warning, warning)

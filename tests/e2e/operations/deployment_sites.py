@@ -69,17 +69,27 @@ def two_sites_account_for_every_allocation_after_a_recovery(env):
 
 
 @test(240)
-def drill_at_the_second_site_leaves_the_main_site_serving(env):
+def drill_on_a_copy_leaves_production_serving(env):
     cluster = Deployment(env).start()
     cluster.expect()
-    inspect, recover = blocks('recovery', 'Lost quorum')
-    check('start this node instead' in cluster.on(3, inspect), 'the preview beside a majority')
-    set_link(cluster, is_up=False)
-    cluster.on(3, recover)
+    may_stop, restart = blocks('upgrade', 'Rolling restart')
+    save, unpack = blocks('recovery', 'Rehearse a recovery')
+    wait_until('a node may stop', lambda: cluster.succeeds(3, may_stop))
+    cluster.on(3, save)
     cluster.wait_until_secured(3)
-    allocate(cluster, 3, '10.0.0.0/16', 'drill')
-    allocate(cluster, 1, '10.0.0.0/16', 'production')
-    cluster.follow('membership', 'Empty a node', 3)
-    set_link(cluster, is_up=True)
-    cluster.add(3)
+
+    def on_spare_machine(*scripts):
+        return cluster.on(4, *(f'N=3\n{script}' for script in scripts))
+    output = on_spare_machine(unpack, *blocks('recovery', 'Lost quorum'))
+    check('they do not reach it' in output, output)
+    check_equal(tuple(cluster.voters(4)), (3,), 'voters of the copy')
+    allocate(cluster, 4, '10.0.0.0/16', 'drill')
+    allocate(cluster, 3, '10.0.0.0/16', 'production')
     cluster.expect(hosts=('web-server', 'production'))
+    on_spare_machine(*blocks('membership', 'Empty a node'))
+
+    # The check forbids a restart until the stopped node, which skips it, is back.
+    cluster.crash(3)
+    wait_until('the check fails', lambda: not cluster.succeeds(2, may_stop))
+    cluster.on(3, restart)
+    wait_until('the check passes again', lambda: cluster.succeeds(2, may_stop))

@@ -43,7 +43,7 @@ def upgrade_cluster(cluster, released, old, new):
     expect_running(cluster, released, *NODES)
 
     follower = cluster.leader_last()[0]
-    restart, = blocks('upgrade', 'Rolling restart')
+    _, restart = blocks('upgrade', 'Rolling restart')
     cluster.on(follower, restart, old, restart, new)
     expect_running(cluster, released, follower)
 

@@ -59,3 +59,28 @@ TEST_CASE("cluster status") {
   CHECK(world.run(args) == 0);
   CHECK(world.out.find("Leader:         none\n") != std::string::npos);
 }
+
+TEST_CASE("cluster status --check passes only if a voter can fail") {
+  const auto view = [](const std::string& tolerated, const std::string& third_role) {
+    return R"({"view":{)" + tolerated + R"("nodes":[{"role":"leader"},{"role":"follower"},)" +
+           R"({"role":")" + third_role + R"("}]}})";
+  };
+  const std::vector<std::pair<std::string, std::string>> errors_of_bodies = {
+      {view(R"("failures_tolerated":1,)", "follower"), ""},
+      {view(R"("failures_tolerated":0,)", "follower"), "no voter can fail now"},
+      {view(R"("failures_tolerated":0,)", "learner"), "fewer than three"},
+      {view("", "follower"), "no fresh view"},
+      {"{}", "does not report"}};
+  for (const auto& [body, error] : errors_of_bodies)
+    for (const char* format : {"table", "wide", "json", "csv"}) {
+      World plain;
+      World checked;
+      plain.answer(200, body);
+      checked.answer(200, body);
+      CHECK(plain.run({"cluster", "status", "--server", "h:1", "-o", format}) == 0);
+      CHECK(checked.run({"cluster", "status", "--server", "h:1", "-o", format, "--check"}) ==
+            (error.empty() ? 0 : 1));
+      CHECK(checked.out == plain.out);
+      CHECK(checked.err.find(error) != std::string::npos);
+    }
+}
