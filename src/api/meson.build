@@ -123,6 +123,7 @@ api_sources = files(
   'routes/networks/reshape.cpp',
   'routes/search.cpp',
   'routes/networks/subnets.cpp',
+  'routes/networks/model_field.cpp',
   'routes/system.cpp',
   'routes/access/grants.cpp',
   'routes/access/people.cpp',

@@ -14,6 +14,7 @@ struct RecordEstimate {
   }
   // Creating a network can move the allocations of its parent network into it.
   std::size_t operator()(const CreateNetwork& create) const {
+    if (create.like) return operations_max;
     const Vrf* const vrf = state.vrf(create.vrf);
     const Network* const parent =
         vrf != nullptr ? state.network_of(create.prefix.base, vrf->id) : nullptr;
@@ -27,7 +28,9 @@ struct RecordEstimate {
   std::size_t operator()(const DeleteNetwork& deletion) const {
     return deletion.to_parent ? moves_max : 1;
   }
-  std::size_t operator()(const CarveNetworks& carve) const { return bounded(carve.count); }
+  std::size_t operator()(const CarveNetworks& carve) const {
+    return carve.like ? operations_max : bounded(carve.count);
+  }
   std::size_t operator()(const SplitNetwork&) const { return moves_max; }
   std::size_t operator()(const MergeNetworks&) const { return moves_max; }
   std::size_t operator()(const ReleaseNetwork&) const { return releases_max; }

@@ -46,7 +46,9 @@ ipam_sources = files(
   'rules/fields/written_values.cpp', 'model/addresses/sighting_rules.cpp',
   'rules/addresses/aging.cpp', 'index/usage/usage_index.cpp', 'index/observations/finding_index.cpp',
   'model/addresses/host_macs.cpp', 'index/usage/shortage.cpp',
-  'rules/fields/inheritance.cpp', 'rules/networks/tenants.cpp', 'rules/imports/new_records.cpp')
+  'rules/fields/inheritance.cpp', 'rules/networks/tenants.cpp', 'rules/imports/new_records.cpp',
+  'rules/networks/model_layout.cpp', 'rules/networks/copied_values.cpp',
+  'rules/networks/copy_decisions.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.
 ipam_variant_sources = files(
   'model/change.cpp', 'model/command.cpp', 'model/command_header.cpp',

@@ -225,6 +225,21 @@ void write_context(JsonWriter& json, const ipam::NetworkContext& context) {
   json.count("children_count", context.children_count);
 }
 
+void write_copied_contents(JsonWriter& json, const ipam::CopiedContents& contents) {
+  json.key("contents");
+  json.begin_object();
+  json.key("networks");
+  json.begin_array();
+  for (const ipam::CopiedSubnet& subnet : contents.networks)
+    write_network(json, subnet, subnet.context);
+  json.end_array();
+  json.key("reservations");
+  json.begin_array();
+  for (const ipam::Reservation& one : contents.reservations) write_reservation(json, one);
+  json.end_array();
+  json.end_object();
+}
+
 }  // namespace
 
 void write_network(JsonWriter& json, const ipam::NetworkView& network) {
@@ -233,6 +248,7 @@ void write_network(JsonWriter& json, const ipam::NetworkView& network) {
   write_context(json, network.context);
   if (network.moved_allocations > 0) json.count("moved_allocations", network.moved_allocations);
   if (network.is_reused) json.boolean("reused", true);
+  if (network.contents) write_copied_contents(json, *network.contents);
   json.end_object();
 }
 

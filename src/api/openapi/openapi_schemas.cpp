@@ -97,6 +97,7 @@ const SchemaText schemas[] = {
 "vrf":{"type":"string"},"parent_id":{"type":["string","null"]},
 "children_count":{"type":"integer","minimum":0},
 "moved_allocations":{"type":"integer","minimum":1},"reused":{"type":"boolean"},
+"contents":{"$ref":"#/components/schemas/CopiedContents"},
 "id":{"type":"string","pattern":"^net-[1-9][0-9]*$"},"cidr":{"type":"string"},
 "description":{"type":"string"},"tags":{"type":"array","items":{"type":"string"}},
 "created_at":{"$ref":"#/components/schemas/Time"},
@@ -109,6 +110,9 @@ const SchemaText schemas[] = {
 "free_before":{"type":"string"},"free_after":{"type":"string"},
 "pool":{"type":"boolean"},"comments":{"type":"string"},
 "metadata":{"type":"object","additionalProperties":{"type":"string"}}}})"},
+    {"CopiedContents", R"({"type":"object","required":["networks","reservations"],"properties":{
+"networks":{"type":"array","items":{"$ref":"#/components/schemas/Network"}},
+"reservations":{"type":"array","items":{"$ref":"#/components/schemas/Reservation"}}}})"},
     {"VlanGroup", R"({"type":"object",
 "required":["group","vlan_count","free_count","ranges","used","free"],"properties":{
 "group":{"type":"string"},"vlan_count":{"type":"integer","minimum":0},

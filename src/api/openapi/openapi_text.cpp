@@ -147,6 +147,9 @@ constexpr FieldText fields[] = {
     {"subnets strategy", strategy_schema,
      "Use first for the lowest free block, or best for the smallest free block that has room. The "
      "other values apply only to addresses", R"("first")"},
+    {"like", R"({"type":["string","null"]})",
+     "The ID or CIDR of a network whose settings, reservations and subnets are copied",
+     R"("net-1")"},
     {"reuse", flag_schema,
      "If an allocation has this hostname, or a subnet has this description and size, return it "
      "with status 200 and reused: true instead of creating another", "false"},
@@ -221,6 +224,8 @@ constexpr FieldText fields[] = {
     {"node_id", count_schema, "The numeric ID of the node", "4"},
     {"prefix_length", R"({"type":"integer","minimum":1,"maximum":128})",
      "The prefix length of the new networks", "28"},
+    {"subnets prefix_length", R"({"type":"integer","minimum":1,"maximum":128})",
+     "The prefix length of the new networks. It is required unless like names a model", "28"},
     {"Network status",
      R"({"type":["string","null"],"enum":["active","container","reserved","deprecated",null]})",
      "The status of the network. Only an active network allocates addresses automatically",

@@ -55,6 +55,7 @@ constexpr ReferenceField reference_fields[] = {
     {"ip", ipam::OperationField::ip, "0.0.0.0"},
     {"vrf", ipam::OperationField::vrf, "vrf-2"},
     {"vlan", ipam::OperationField::vlan, "vlan-1"},
+    {"like", ipam::OperationField::like, "net-1"},
 };
 
 constexpr std::pair<std::string_view, ipam::ResultField> result_fields[] = {

@@ -40,6 +40,7 @@ bool is_known_in(unsigned version, const CommandBody& body) {
 }
 
 bool is_known_in(unsigned version, const Reference& reference) {
+  if (reference.into == OperationField::like) return rules_of(version).networks_have_models;
   return rules_of(version).has_vlans_and_labels || reference.into != OperationField::vlan;
 }
 

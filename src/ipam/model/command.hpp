@@ -81,8 +81,9 @@ enum class OperationField : std::uint8_t {
   ip = 4,
   vrf = 5,
   vlan = 6,  // from version 3 on
+  like = 7,  // from version 10 on
 };
-inline constexpr OperationField operation_field_last = OperationField::vlan;
+inline constexpr OperationField operation_field_last = OperationField::like;
 constexpr bool is_valid(OperationField field) {
   return field >= OperationField::id && field <= operation_field_last;
 }

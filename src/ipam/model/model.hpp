@@ -238,19 +238,6 @@ struct NetworkContext {
   friend bool operator==(const NetworkContext&, const NetworkContext&) = default;
 };
 
-// A network as clients see it.
-struct NetworkView : Network {
-  NetworkContext context;
-  std::uint64_t moved_allocations = 0;  // that came from its parent with this command
-  bool is_reused = false;               // CarveNetworks found it instead of creating it.
-
-  static void fields(auto& it, auto visit) {
-    Network::fields(it, visit);
-    visit(it.context, base::since(2, it.moved_allocations), base::since(6, it.is_reused));
-  }
-  friend bool operator==(const NetworkView&, const NetworkView&) = default;
-};
-
 // Values are written to disk: never reuse one.
 enum class AllocationStatus : std::uint8_t { allocated = 1, released = 2, expired = 3 };
 constexpr bool is_valid(AllocationStatus status) {
@@ -307,6 +294,40 @@ struct Reservation {
           it.revision, base::since(4, it.updated_at));
   }
   friend bool operator==(const Reservation&, const Reservation&) = default;
+};
+
+struct CopiedSubnet : Network {
+  NetworkContext context;
+
+  static void fields(auto& it, auto visit) {
+    Network::fields(it, visit);
+    visit(it.context);
+  }
+  friend bool operator==(const CopiedSubnet&, const CopiedSubnet&) = default;
+};
+
+// Everything that was created inside a copy of a model, at any depth.
+struct CopiedContents {
+  std::vector<CopiedSubnet> networks;     // in address order, so a parent precedes its subnets
+  std::vector<Reservation> reservations;  // in address order
+
+  static void fields(auto& it, auto visit) { visit(it.networks, it.reservations); }
+  friend bool operator==(const CopiedContents&, const CopiedContents&) = default;
+};
+
+// A network as clients see it.
+struct NetworkView : Network {
+  NetworkContext context;
+  std::uint64_t moved_allocations = 0;  // that came from its parent with this command
+  bool is_reused = false;               // CarveNetworks found it instead of creating it.
+  std::optional<CopiedContents> contents = {};  // Only a new copy of a model has them.
+
+  static void fields(auto& it, auto visit) {
+    Network::fields(it, visit);
+    visit(it.context, base::since(2, it.moved_allocations), base::since(6, it.is_reused));
+    visit(base::since(10, it.contents));
+  }
+  friend bool operator==(const NetworkView&, const NetworkView&) = default;
 };
 
 // These return the times of any object of the address plan. Both are 0 for a VLAN or a label that

@@ -184,6 +184,7 @@ struct Rules {
   // Earlier versions spare a network with hosts only until it has a subnet.
   bool choices_spare_hosts = version >= 10;
   bool imports_name_new_records = version >= 10;  // See rules/imports/new_records.hpp.
+  bool networks_have_models = version >= 10;      // See rules/networks/copy_decisions.hpp.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

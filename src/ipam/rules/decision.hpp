@@ -59,6 +59,7 @@ struct Decision {
   std::string undo_purpose = {};  // Set if an undo took an address that only an editor may take.
   std::size_t moves = 0;  // that the command has made so far: at most moves_max
   std::size_t moved_owners = 0;  // They use what `moves` leaves of that limit, and block nothing.
+  std::size_t copied_objects = 0;  // They come from models, and operations_max limits them.
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
   bool is_importing = false;
@@ -234,6 +235,12 @@ bool is_grouped_by_site(const AddressPlan& plan, const Vlan& vlan);
 // Links a network's metadata to the VLAN, unless the id is 0.
 std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id,
                                   Metadata& metadata);
+// The parent that the command names or selects, and the free blocks that become its subnets.
+struct ChosenBlocks {
+  const Network* parent = nullptr;
+  std::vector<Prefix> blocks;
+};
+base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveNetworks& command);
 // Returns the metadata of a subnet that the command creates in `parent`.
 base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
                                               const CarveNetworks& command);

@@ -347,7 +347,12 @@ struct BodyCheck {
     return check_vrf(command.vrf);
   }
 
+  std::optional<Error> check_model(const base::Boxed<NetworkModel>& like) {
+    return like && like->prefix ? check_prefix(*like->prefix) : std::nullopt;
+  }
+
   std::optional<Error> operator()(const CreateNetwork& command) {
+    if (auto error = check_model(command.like)) return error;
     if (auto error = check_vrf(command.vrf)) return error;
     if (auto error = check_prefix(command.prefix)) return error;
     if (auto error = check_text("description", command.description, description_bytes_max))
@@ -424,6 +429,7 @@ struct BodyCheck {
   }
 
   std::optional<Error> operator()(const CarveNetworks& command) {
+    if (auto error = check_model(command.like)) return error;
     if (command.reuses && command.description.empty()) return invalid("reuse needs a description");
     if (command.count == 0 || command.count > subnets_max)
       return invalid(fmt::format("count must be from 1 to {}", subnets_max));

@@ -93,6 +93,13 @@ struct Assign {
     return id != nullptr;
   }
   bool put_vrf(std::optional<VrfReference>& field) const { return put_vrf(field.emplace()); }
+  bool put_model(base::Boxed<NetworkModel>& field) const {
+    NetworkModel model = field.value_or_default();
+    model.prefix.reset();
+    if (!field || !(put(model.id) || put(model.prefix))) return false;
+    field.set(model);
+    return true;
+  }
   bool operator()(UpdateVrf& command) const {
     return into == OperationField::id && put_vrf(command.vrf);
   }
@@ -101,6 +108,7 @@ struct Assign {
   }
   bool operator()(CarveNetworks& command) const {
     if (into == OperationField::vlan) return put(command.vlan);
+    if (into == OperationField::like) return put_model(command.like);
     return into == OperationField::id && put(command.parent);
   }
   bool operator()(Allocate& command) const {
@@ -132,6 +140,8 @@ struct Assign {
       if (into == OperationField::vrf) return put_vrf(command.vrf);
     if constexpr (requires { command.vlan; })
       if (into == OperationField::vlan) return put(command.vlan);
+    if constexpr (requires { command.like; })
+      if (into == OperationField::like) return put_model(command.like);
     return false;
   }
 };

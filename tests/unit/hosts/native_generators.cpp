@@ -59,6 +59,12 @@ void add_settings(Draw& draw, json::object& body, const ipam::Prefix& prefix) {
   if (draw.chance(15)) body["tags"] = tags(draw);
 }
 
+void maybe_model(Draw& draw, json::object& body) {
+  if (!draw.wants("like", 15)) return;
+  body["like"] = to_string(draw.network("like").id);
+  if (draw.chance(50)) body.erase("prefix_length");
+}
+
 Parts create_network(Draw& draw) {
   const ipam::Prefix prefix = draw.prefix();
   json::object body{{"cidr", to_string(prefix)}};
@@ -66,6 +72,7 @@ Parts create_network(Draw& draw) {
   if (draw.chance(75)) body["quarantine_seconds"] = draw.seconds();
   add_settings(draw, body, prefix);
   add_links(draw, body);
+  maybe_model(draw, body);
   maybe_dry_run(draw, body);
   return {body};
 }
@@ -115,6 +122,7 @@ Parts delete_network(Draw& draw) {
 json::object subnet_fields(Draw& draw, const ipam::Prefix& parent) {
   json::object body{{"prefix_length", draw.longer_length(parent)}};
   if (draw.chance(20)) body["count"] = 2;
+  maybe_model(draw, body);
   if (draw.chance(30)) body["gateway"] = draw.one_of({"first", "last"});
   add_links(draw, body);
   return body;

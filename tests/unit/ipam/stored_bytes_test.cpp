@@ -421,6 +421,16 @@ TEST_CASE("the position of an edited gateway begins with version 9") {
   CHECK(decode_command(*encode(command, 9)) == VersionedCommand{command, 9});
 }
 
+TEST_CASE("the model of a network begins with version 10") {
+  CarveNetworks carve;
+  carve.like = NetworkModel{.id = NetworkId(300), .has_own_gateway = true, .has_own_pool = true};
+  const Command command{"", carve};
+  CHECK_FALSE(encode(command, 9));
+  const base::Bytes bytes = *encode(command, 10);
+  CHECK(hex_of(bytes).ends_with("01ac02000001000000000001"));
+  CHECK(decode_command(bytes) == VersionedCommand{command, 10});
+}
+
 TEST_CASE("grants and groups are these bytes") {
   check_fourth({"", CreateGrant{"g", Role::allocator, {VrfId(300), "blue"}, net4, "s", "t"}},
                "042700000167050200ac020104626c75650104180000000a01730174");

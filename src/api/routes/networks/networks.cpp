@@ -15,6 +15,7 @@
 #include "api/query/network_name.hpp"
 #include "api/query/plan_list.hpp"
 #include "api/query/records_at.hpp"
+#include "api/routes/networks/model_field.hpp"
 
 namespace api {
 
@@ -153,6 +154,7 @@ Body create_network(const Call& call) {
   ipam::NetworkExtras extras = read_extras(fields, prefix ? &*prefix : nullptr);
   command.vlan = read_vlan_link(fields, extras.metadata);
   command.extras = std::move(extras);
+  command.like = read_model_field(fields);
   if (const auto vrf = fields.unchecked_text("vrf")) command.vrf = parse_vrf(*vrf);
   if (cidr.empty()) fields.complain(Problem::invalid_field, "cidr is required");
   if (!prefix) fields.complain(Problem::invalid_cidr, prefix.error());
@@ -267,7 +269,8 @@ Routes network_routes() {
        .access = for_editors,
        .traits = Trait::plan_write,
        .body = {required("cidr"), "description", "tags", "vrf", "status", "strategy", "gateway",
-                "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments"},
+                "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments",
+                "like"},
        .operation = {"network.create"},
        .group = "networks",
        .summary = "Create a network",
@@ -275,7 +278,7 @@ Routes network_routes() {
        .returns = "Network",
        .problems = {invalid_cidr, invalid_field, invalid_argument, vrf_not_found, network_exists,
                     child_holds_allocations, address_in_quarantine, address_reserved,
-                    too_much_to_move}},
+                    too_much_to_move, network_not_found, network_in_the_way}},
       {.method = http::Method::get,
        .pattern = "/networks/{id}",
        .handler = get_network,

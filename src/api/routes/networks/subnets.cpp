@@ -10,6 +10,7 @@
 #include "api/core/route_table.hpp"
 #include "api/filter/where.hpp"
 #include "api/query/level_list.hpp"
+#include "api/routes/networks/model_field.hpp"
 
 namespace api {
 
@@ -81,7 +82,9 @@ Body carve_networks(const Call& call) {
     fields.complain(Problem::invalid_field,
                     "select the parent either by its id or with where in POST /networks/subnets");
   const auto length = fields.whole_number("prefix_length", prefix_length_max);
-  if (!length) fields.complain(Problem::invalid_field, "prefix_length is required");
+  command.like = read_model_field(fields);
+  if (!length && !command.like)
+    fields.complain(Problem::invalid_field, "prefix_length is required");
   command.count = fields.whole_number("count", ipam::subnets_max).value_or(1);
   command.strategy = read_carve_strategy(fields);
   command.description = fields.text("description", ipam::description_bytes_max);
@@ -91,7 +94,7 @@ Body carve_networks(const Call& call) {
   command.gateway = read_gateway_field(fields, /*accepts_address=*/false).position;
   command.reuses = fields.boolean("reuse").value_or(false);
   if (fields.problem()) return Answer{*fields.problem()};
-  command.prefix_length = static_cast<std::uint8_t>(*length);
+  command.prefix_length = static_cast<std::uint8_t>(length.value_or(0));
   return warning_of_similar_metadata(fields,
                                      Write{{.body = std::move(command)}, render_created_networks});
 }
@@ -116,28 +119,28 @@ Routes subnet_routes() {
        .handler = carve_networks,
        .access = for_editors,
        .traits = Trait::plan_write,
-       .body = {required("prefix_length"), "count", "strategy", "description", "tags", "metadata",
-                "vlan", "gateway", "where", "reuse"},
+       .body = {in_example("prefix_length"), "count", "strategy", "description", "tags",
+                "metadata", "vlan", "gateway", "where", "reuse", "like"},
        .operation = {"network.carve", "net-1"},
        .group = "networks",
        .summary = "Create subnets in the free space of a network",
        .status = 201,
        .returns = "[]Network",
        .problems = {invalid_field, invalid_argument, network_not_found, network_not_active,
-                    network_full, network_exists}},
+                    network_full, network_exists, invalid_cidr, too_much_to_move}},
       {.method = http::Method::post,
        .pattern = "/networks/subnets",
        .handler = carve_networks,
        .access = for_editors,
        .traits = Trait::plan_write,
-       .body = {required("prefix_length"), "count", "strategy", "description", "tags", "metadata",
-                "vlan", "gateway", required("where"), "reuse"},
+       .body = {in_example("prefix_length"), "count", "strategy", "description", "tags",
+                "metadata", "vlan", "gateway", required("where"), "reuse", "like"},
        .group = "networks",
        .summary = "Create subnets in the first network that matches a filter and has room",
        .status = 201,
        .returns = "[]Network",
        .problems = {invalid_field, invalid_argument, vrf_not_found, network_not_found,
-                    network_full, network_exists}},
+                    network_full, network_exists, invalid_cidr, too_much_to_move}},
   };
 }
 

@@ -15,6 +15,28 @@ inline Address gateway_at(GatewayPosition position, const Prefix& prefix) {
   return position == GatewayPosition::first ? usable.first : usable.last;
 }
 
+// The network that a new one copies (rules/networks/copy_decisions.hpp).
+struct NetworkModel {
+  NetworkId id = {};
+  std::optional<Prefix> prefix = {};  // It names the model if `id` is 0.
+  // The request states these settings, so the command's values replace the model's.
+  bool has_own_tags = false;
+  bool has_own_gateway = false;
+  bool has_own_vlan = false;
+  bool has_own_status = false;
+  bool has_own_strategy = false;
+  bool has_own_quarantine = false;
+  bool has_own_threshold = false;
+  bool has_own_pool = false;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.prefix, it.has_own_tags, it.has_own_gateway, it.has_own_vlan,
+          it.has_own_status, it.has_own_strategy, it.has_own_quarantine, it.has_own_threshold,
+          it.has_own_pool);
+  }
+  friend bool operator==(const NetworkModel&, const NetworkModel&) = default;
+};
+
 struct CreateNetwork {
   static constexpr CommandTraits traits{.since = 1, .permission = Permission::footprint,
                                         .in_transaction = true, .cost = CommandCost::estimated};
@@ -25,10 +47,12 @@ struct CreateNetwork {
   VrfReference vrf = vrf_default;
   base::Boxed<NetworkExtras> extras = {};
   VlanId vlan = {};  // links the metadata to this VLAN
+  base::Boxed<NetworkModel> like = {};
 
   // The codec writes the VRF and the extras, if there are any, before these fields.
   static void fields(auto& it, auto visit) {
     visit(it.prefix, it.description, it.tags, it.quarantine_seconds, base::since(3, it.vlan));
+    visit(base::since(10, it.like));
   }
   friend bool operator==(const CreateNetwork&, const CreateNetwork&) = default;
 };
@@ -111,11 +135,12 @@ struct CarveNetworks {
   std::optional<GatewayPosition> gateway = {};
   base::Boxed<NetworkSelector> where = {};  // chooses the parent, whose id is then 0
   bool reuses = false;  // returns the subnets that have the description and length, if any do
+  base::Boxed<NetworkModel> like = {};  // With it, a prefix_length of 0 means the model's.
 
   static void fields(auto& it, auto visit) {
     visit(it.parent, it.prefix_length, it.count, it.strategy, it.description, it.tags);
     visit(base::since(3, it.metadata), base::since(3, it.vlan), base::since(3, it.gateway),
-          base::since(3, it.where), base::since(6, it.reuses));
+          base::since(3, it.where), base::since(6, it.reuses), base::since(10, it.like));
   }
   friend bool operator==(const CarveNetworks&, const CarveNetworks&) = default;
 };

@@ -15,31 +15,12 @@
 #include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/access/vlan_access.hpp"
+#include "ipam/rules/fields/inheritance.hpp"
 
 namespace ipam {
 namespace {
 
 using PrefixInVrf = std::pair<VrfId, Prefix>;
-
-// Returns the metadata of the network that also applies to its subnets.
-Metadata inheritable_entries(const Network& network) {
-  Metadata entries;
-  for (const auto& [key, value] : metadata_of(network))
-    if (!value.empty() && (key == "dns.domain" || key == "dns.sync" || key == "dns.shared" ||
-                           key.starts_with("dhcp.")))
-      entries.emplace(key, value);
-  return entries;
-}
-
-// Returns the inheritable metadata that applies to the network. The nearest value counts.
-Metadata effective_entries(AddressPlan& plan, const Network& network) {
-  Metadata entries;
-  plan.vrf(network.vrf)->tree.for_each_containing(network.prefix, [&](const NetworkState& around) {
-    plan.note_steps(1);
-    for (const auto& [key, value] : inheritable_entries(around.network)) entries[key] = value;
-  });
-  return entries;
-}
 
 // Returns true if smaller prefixes in the set together cover every address of `whole`, for example
 // after a split. The set is ordered by address, and each prefix comes before the prefixes inside

@@ -13,18 +13,6 @@
 namespace ipam {
 namespace {
 
-// Returns the name of the site or tenant (depending on `kind`) of the VLAN at `place`. The VLAN
-// need not exist yet. The VLAN's own metadata takes precedence over that of its VLAN group.
-std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind) {
-  if (const Vlan* const vlan = catalog.vlan(place))
-    if (const std::string* const own = find_value(vlan->metadata, to_string(kind))) return *own;
-  if (place.group.empty()) return {};
-  if (kind == LabelKind::site && catalog.labels().find_name(kind, place.group)) return place.group;
-  const auto group = catalog.labels().find_name(LabelKind::vlan_group, place.group);
-  const std::string* const name = group ? find_value(group->metadata, to_string(kind)) : nullptr;
-  return name != nullptr ? *name : std::string();
-}
-
 // How the site and the tenant of a VLAN compare with those of a network.
 struct VlanOwnership {
   // Describes the VLAN's site or tenant if it differs from the network's, and is otherwise empty.
@@ -116,6 +104,16 @@ std::string why_vlan_is_duplicate(const Catalog& catalog, const VlanMember& memb
 }
 
 }  // namespace
+
+std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind) {
+  if (const Vlan* const vlan = catalog.vlan(place))
+    if (const std::string* const own = find_value(vlan->metadata, to_string(kind))) return *own;
+  if (place.group.empty()) return {};
+  if (kind == LabelKind::site && catalog.labels().find_name(kind, place.group)) return place.group;
+  const auto group = catalog.labels().find_name(LabelKind::vlan_group, place.group);
+  const std::string* const name = group ? find_value(group->metadata, to_string(kind)) : nullptr;
+  return name != nullptr ? *name : std::string();
+}
 
 std::string why_not_joinable(Decision& decision, const VlanMember& member) {
   const Catalog& catalog = decision.plan.catalog();

@@ -2,7 +2,7 @@
 // site, its tenant and its networks determine who owns it. The functions whose names begin with
 // `why_` return the reason for a refusal, or an empty string if there is none. This code does no
 // I/O.
-// REQUIRES: Decision::permissions is set.
+// REQUIRES: Decision::permissions is set for the functions that take a decision.
 #pragma once
 
 #include <string>
@@ -18,6 +18,10 @@ struct VlanMember {
   const Network& network;
   Position position;
 };
+
+// Returns the name of the site or tenant (depending on `kind`) of the VLAN at `place`. The VLAN
+// need not exist yet. The VLAN's own metadata takes precedence over that of its VLAN group.
+std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind);
 
 // Explains why the network may not join its VLAN. This function and the next must be called before
 // the operation changes the address plan.

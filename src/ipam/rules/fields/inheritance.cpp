@@ -121,6 +121,34 @@ std::string value_passed_on(const CustomField& field, const NetworkState* outer)
 
 }  // namespace
 
+Metadata inheritable_entries(const Network& network) {
+  Metadata entries;
+  for (const auto& [key, value] : metadata_of(network))
+    if (!value.empty() && (key == "dns.domain" || key == "dns.sync" || key == "dns.shared" ||
+                           key.starts_with("dhcp.")))
+      entries.emplace(key, value);
+  return entries;
+}
+
+Metadata effective_entries(AddressPlan& plan, const Network& network) {
+  Metadata entries;
+  plan.vrf(network.vrf)->tree.for_each_containing(network.prefix, [&](const NetworkState& around) {
+    plan.note_steps(1);
+    for (const auto& [key, value] : inheritable_entries(around.network)) entries[key] = value;
+  });
+  return entries;
+}
+
+Metadata inherited_values(AddressPlan& plan, VrfId vrf, const Prefix& prefix) {
+  const NetworkState* const parent = plan.parent_of(vrf, prefix);
+  if (parent == nullptr) return {};
+  Metadata values = effective_entries(plan, parent->network);
+  for (const CustomField* const field : plan.catalog().custom_fields(ObjectKind::network))
+    if (std::string value = value_passed_on(*field, parent); field->is_inherited && !value.empty())
+      values[field->key] = std::move(value);
+  return values;
+}
+
 void inherit_values(Decision& decision, const CommandBody& body, ObjectKind kind,
                     const Metadata& given, std::size_t entries_max, MetadataPatch& corrections) {
   if (kind == ObjectKind::vlan) return;

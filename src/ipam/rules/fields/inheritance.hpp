@@ -7,6 +7,13 @@
 
 namespace ipam {
 
+// Returns the DNS and DHCP metadata of the network that also applies to its subnets.
+Metadata inheritable_entries(const Network& network);
+// Returns the inheritable metadata that applies to the network. The nearest value counts.
+Metadata effective_entries(AddressPlan& plan, const Network& network);
+// Returns that metadata and the custom fields that the networks around a prefix pass on to it.
+Metadata inherited_values(AddressPlan& plan, VrfId vrf, const Prefix& prefix);
+
 // Adds the inherited values to `corrections`, and removes the defaults that they replace. `given`
 // is the metadata of the command, which creates objects of this kind.
 void inherit_values(Decision& decision, const CommandBody& body, ObjectKind kind,

@@ -11,6 +11,7 @@
 #include "ipam/rules/fields/inheritance.hpp"
 #include "ipam/rules/imports/cells.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
+#include "ipam/rules/networks/copy_decisions.hpp"
 
 namespace ipam {
 namespace {
@@ -252,6 +253,7 @@ Outcome decide_and_check(Decision& decision, const CommandBody& body,
 }  // namespace
 
 Outcome decide_with_fields(Decision& decision, const CommandBody& body) {
+  if (names_model(body)) return decide_copy(decision, body);  // Each of its parts returns here.
   const Catalog& catalog = decision.plan.catalog();
   if (catalog.custom_fields().empty() || !decision.rules.has_custom_fields)
     return decision.decide_any(body);

@@ -447,49 +447,58 @@ base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Ne
   return metadata;
 }
 
-Outcome Decision::decide(const CarveNetworks& command) {
-  if (command.reuses)
-    if (auto found = reuse_subnets(*this, command)) return *std::move(found);
-  const auto chosen = parent_for(*this, command);
-  if (!chosen) return chosen.error();
+base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveNetworks& command) {
+  const auto chosen = parent_for(decision, command);
+  if (!chosen) return base::fail(chosen.error());
+  AddressPlan& plan = decision.plan;
   const NetworkState* const parent = chosen.value();
   const Prefix& whole = parent->network.prefix;
   if (!hands_out_blocks(parent->network.status()))
-    return network_not_active(parent->network, "it hands out no blocks by itself; a network in it "
-                                               "can be added by its CIDR");
+    return base::fail(network_not_active(
+        parent->network,
+        "it hands out no blocks by itself; a network in it can be added by its CIDR"));
   const int width = bits_of(whole.base.family);
   if (command.prefix_length <= whole.length || command.prefix_length > width)
-    return not_longer(whole);
+    return base::fail(not_longer(whole));
   const bool is_best = command.strategy == CarveStrategy::best;
-  const AddressSet& room = room_for_subnets(*this, *parent);
+  const AddressSet& room = room_for_subnets(decision, *parent);
   if (is_best) plan.note_steps(room.run_count());
-  const auto blocks =
-      is_best ? best_free_blocks(plan, *parent, room, command.prefix_length, command.count)
-              : free_blocks(plan, *parent, room, command.prefix_length, command.count);
-  if (blocks.size() < command.count)
-    return Error{ErrorCode::network_full,
-                 fmt::format("no free /{} in {}: {} wanted, {} left{}", command.prefix_length,
-                             to_string(whole), command.count, blocks.size(),
-                             room.free_count() == parent->free.free_count()
-                                 ? ""
-                                 : "; a block with a recently seen host is not free, but can be "
-                                   "added by its CIDR")};
-  auto metadata = subnet_metadata(*this, parent->network, command);
+  auto blocks = is_best
+                    ? best_free_blocks(plan, *parent, room, command.prefix_length, command.count)
+                    : free_blocks(plan, *parent, room, command.prefix_length, command.count);
+  if (blocks.size() >= command.count) return ChosenBlocks{&parent->network, std::move(blocks)};
+  return base::fail(
+      Error{ErrorCode::network_full,
+            fmt::format("no free /{} in {}: {} wanted, {} left{}", command.prefix_length,
+                        to_string(whole), command.count, blocks.size(),
+                        room.free_count() == parent->free.free_count()
+                            ? ""
+                            : "; a block with a recently seen host is not free, but can be added "
+                              "by its CIDR")});
+}
+
+Outcome Decision::decide(const CarveNetworks& command) {
+  if (command.reuses)
+    if (auto found = reuse_subnets(*this, command)) return *std::move(found);
+  const auto chosen = choose_blocks(*this, command);
+  if (!chosen) return chosen.error();
+  const Network& parent = *chosen->parent;
+  auto metadata = subnet_metadata(*this, parent, command);
   if (!metadata) return metadata.error();
   NetworkExtras extras;
   extras.metadata = std::move(metadata).value();
   std::vector<NetworkView> made;
-  for (const Prefix& block : blocks) {
+  for (const Prefix& block : chosen->blocks) {
     if (command.gateway) extras.gateway = gateway_at(*command.gateway, block);
-    Network subnet = network_of({block, command.description, command.tags}, parent->network.vrf);
+    Network subnet = network_of({block, command.description, command.tags}, parent.vrf);
     subnet.extras.set(extras);
     const Network& added = create(std::move(subnet));
     made.push_back({added, plan.context(added)});
   }
-  if (rules.orders_warn_of_surprises && parent->network.quarantine_seconds > 0)
+  if (rules.orders_warn_of_surprises && parent.quarantine_seconds > 0)
     warn(fmt::format("The quarantine period of {} does not apply to its subnets. To hold their "
                      "released addresses for {} seconds too, edit each subnet.",
-                     name_in_alert(*this, parent->network), parent->network.quarantine_seconds));
+                     name_in_alert(*this, parent), parent.quarantine_seconds));
   return made;
 }
 

@@ -1,0 +1,197 @@
+#include "ipam/rules/networks/model_layout.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/gateway_marks.hpp"
+#include "ipam/rules/fields/inheritance.hpp"
+
+namespace ipam {
+namespace {
+
+std::string nearest_label(const AddressPlan& plan, const Network& network, std::string_view key) {
+  std::string name;
+  plan.vrf(network.vrf)->tree.for_each_containing(network.prefix, [&](const NetworkState& around) {
+    const std::string* const own = find_value(metadata_of(around.network), key);
+    if (own != nullptr && !own->empty()) name = *own;
+  });
+  return name;
+}
+
+bool names_other_label(const Network& subnet, std::string_view key, const std::string& name) {
+  const std::string* const own = find_value(metadata_of(subnet), key);
+  return own != nullptr && !own->empty() && *own != name;
+}
+
+ModelPart model_part(AddressPlan& plan, const NetworkState& state) {
+  ModelPart part{state.network};
+  part.inherited = inherited_values(plan, state.network.vrf, state.network.prefix);
+  if (state.withheld)
+    for (const auto& entry : state.withheld->reservations)
+      if (!stands_for_gateway(*entry.second)) part.reservations.push_back(*entry.second);
+  return part;
+}
+
+// Moves ranges of addresses from a model to a block.
+class BlockShift {
+ public:
+  BlockShift(const Network& model, const Prefix& block, bool is_pool)
+      : from_(model.prefix),
+        to_(block),
+        usable_from_(usable_range(from_, model.is_pool())),
+        usable_to_(usable_range(to_, is_pool)) {}
+
+  bool resizes() const { return from_.length != to_.length; }
+  Address from_start(const Address& address) const {
+    return {address.family, to_.base.value + (address.value - from_.base.value)};
+  }
+
+  // Returns nullopt if the range would leave the block, or cover an address that is not usable.
+  std::optional<AddressRange> moved(const AddressRange& range, bool may_stay_at_end) const {
+    if (!resizes()) return AddressRange{from_start(range.first), from_start(range.last)};
+    const U128 width = range.last.value - range.first.value;
+    const Address& lowest = range.first < usable_from_.first ? to_.base : usable_to_.first;
+    const Address highest = range.last > usable_from_.last ? to_.last() : usable_to_.last;
+    U128 last = highest.value;
+    if (!may_stay_at_end || range.last < usable_from_.last) {
+      if (range.last.value - from_.base.value > highest.value - to_.base.value) return std::nullopt;
+      last = from_start(range.last).value;
+    }
+    if (last < lowest.value || last - lowest.value < width) return std::nullopt;
+    return AddressRange{{highest.family, last - width}, {highest.family, last}};
+  }
+
+  Error misfit(std::string_view what) const {
+    return {ErrorCode::invalid_argument,
+            fmt::format("nothing was created, because {} does not fit into a /{}: choose a larger "
+                        "size, or a model with another layout than {}",
+                        what, to_.length, to_string(from_))};
+  }
+
+ private:
+  Prefix from_;
+  Prefix to_;
+  UsableRange usable_from_;
+  UsableRange usable_to_;
+};
+
+std::string model_range_name(const Reservation& reservation) {
+  return fmt::format("the {} {}", is_dhcp_pool(reservation) ? "DHCP pool" : "reservation",
+                     held_range(reservation.first, reservation.last));
+}
+
+// What stays at the end of a smaller block can land on what keeps its distance from the start.
+std::optional<Error> check_moved_ranges(const BlockShift& shift, const ModelPart& before,
+                                        const ModelPart& after) {
+  const auto covers = [](const Reservation& range, const std::optional<Address>& gateway) {
+    return gateway && range.first <= *gateway && *gateway <= range.last;
+  };
+  for (std::size_t i = 0; i < after.reservations.size(); ++i) {
+    const Reservation& old = before.reservations[i];
+    if (i > 0 && after.reservations[i].first <= after.reservations[i - 1].last)
+      return shift.misfit(model_range_name(old) + " after " +
+                          model_range_name(before.reservations[i - 1]));
+    if (is_dhcp_pool(old) && covers(after.reservations[i], after.network.gateway()) &&
+        !covers(old, before.network.gateway()))
+      return shift.misfit("the gateway beside " + model_range_name(old));
+  }
+  return std::nullopt;
+}
+
+base::Result<ModelPart, Error> shifted_part(const BlockShift& shift, const ModelPart& part) {
+  ModelPart copy = part;
+  copy.network.prefix.base = shift.from_start(part.network.prefix.base);
+  if (const auto gateway = part.network.gateway()) {
+    const auto moved = shift.moved({*gateway, *gateway}, true);
+    if (!moved) return base::fail(shift.misfit("the gateway " + to_string(*gateway)));
+    NetworkExtras extras = *part.network.extras;
+    extras.gateway = moved->first;
+    copy.network.extras.set(std::move(extras));
+  }
+  for (Reservation& one : copy.reservations) {
+    const auto moved = shift.moved({one.first, one.last}, !is_dhcp_pool(one));
+    if (!moved) return base::fail(shift.misfit(model_range_name(one)));
+    one.first = moved->first;
+    one.last = moved->last;
+  }
+  if (auto error = check_moved_ranges(shift, part, copy)) return base::fail(*std::move(error));
+  return copy;
+}
+
+}  // namespace
+
+base::Result<const Network*, Error> find_model(Decision& decision, const NetworkModel& like,
+                                               VrfId vrf) {
+  AddressPlan& plan = decision.plan;
+  std::vector<const Network*> found;
+  const auto consider = [&](const NetworkState* state) {
+    if (state != nullptr &&
+        (decision.vrfs.empty() || std::ranges::binary_search(decision.vrfs, state->network.vrf)))
+      found.push_back(&state->network);
+  };
+  consider(like.prefix ? plan.network(vrf, *like.prefix) : plan.network(like.id));
+  if (found.empty() && like.prefix) {
+    plan.note_steps(plan.vrfs().size());
+    for (const auto& entry : plan.vrfs()) consider(plan.network(entry.first, *like.prefix));
+  }
+  if (found.size() == 1) return found.front();
+  const std::string name = like.prefix ? to_string(*like.prefix) : to_string(like.id);
+  if (found.empty())
+    return base::fail(Error{ErrorCode::network_not_found,
+                            fmt::format("nothing was created, because the model {} does not exist: "
+                                        "give the ID or the exact CIDR of a network",
+                                        name)});
+  const auto choice = [&plan](const Network* one) {
+    return fmt::format("{} in VRF {}", to_string(one->id), plan.vrf(one->vrf)->vrf.name);
+  };
+  return base::fail(Error{ErrorCode::invalid_argument,
+                          fmt::format("nothing was created, because {} VRFs have the model {}: "
+                                      "give its ID, such as {} or {}",
+                                      found.size(), name, choice(found[0]), choice(found[1]))});
+}
+
+ModelLayout read_layout(Decision& decision, const Network& model) {
+  AddressPlan& plan = decision.plan;
+  ModelLayout layout{.site = nearest_label(plan, model, site_key)};
+  const std::string tenant = nearest_label(plan, model, tenant_key);
+  plan.vrf(model.vrf)->tree.visit_within(model.prefix, [&](const NetworkState& state) {
+    const Network& one = state.network;
+    plan.note_steps(1);
+    if (!layout.skipped.empty() && layout.skipped.back().contains(one.prefix)) return true;
+    if (one.id != model.id && (one.status() == NetworkStatus::deprecated ||
+                               names_other_label(one, site_key, layout.site) ||
+                               names_other_label(one, tenant_key, tenant))) {
+      layout.skipped.push_back(one.prefix);
+      return true;
+    }
+    layout.parts.push_back(model_part(plan, state));
+    layout.object_count += 1 + layout.parts.back().reservations.size();
+    return layout.object_count <= operations_max;
+  });
+  return layout;
+}
+
+base::Result<std::vector<ModelPart>, Error> parts_in(const ModelLayout& layout, const Prefix& block,
+                                                     bool is_pool) {
+  const Prefix& whole = layout.model().prefix;
+  const BlockShift shift(layout.model(), block, is_pool);
+  if (shift.resizes() && layout.parts.size() > 1)
+    return base::fail(Error{ErrorCode::invalid_argument,
+                            fmt::format("nothing was created, because the model {} has subnets, so "
+                                        "its copy cannot be a /{}: request a /{}",
+                                        to_string(whole), block.length, whole.length)});
+  std::vector<ModelPart> parts;
+  for (const ModelPart& part : layout.parts) {
+    auto copy = shifted_part(shift, part);
+    if (!copy) return base::fail(copy.error());
+    parts.push_back(std::move(copy).value());
+  }
+  parts.front().network.prefix = block;
+  return parts;
+}
+
+}  // namespace ipam
