@@ -139,8 +139,8 @@ std::string_view next_step(const MemberSurvey& survey) {
     return "To perform the recovery, run the command again with --yes.";
   if (survey.successor)
     return "Another member has already been recovered or restored, so empty this\n"
-           "node and add it to that cluster (see docs/run/recovery.md). To create a second cluster\n"
-           "that allocates the same addresses, pass both --yes and --force.";
+           "node and add it to that cluster (see docs/run/recovery.md). To create a second\n"
+           "cluster that allocates the same addresses, pass both --yes and --force.";
   return "This node and the running voters are a majority, so start this node instead.\n"
          "A recovery would stop them and could allocate their addresses again. To discard their\n"
          "data anyway, stop them first, or pass both --yes and --force.";
