@@ -19,4 +19,12 @@ inline bool means_off(std::string_view value) {
   });
 }
 
+// Does the same for the words for "on".
+inline bool means_on(std::string_view value) {
+  constexpr std::array<std::string_view, 5> words = {"on", "true", "yes", "1", "enabled"};
+  return std::ranges::any_of(words, [trimmed = trim(value)](std::string_view word) {
+    return equal_ignoring_case(trimmed, word);
+  });
+}
+
 }  // namespace base

@@ -2,7 +2,7 @@ ipam_sources = files(
   'gap.cpp', 'index/access/grant_table.cpp', 'index/access/permissions.cpp',
   'index/address_plan.cpp', 'index/address_plan_find.cpp', 'index/address_plan_resize.cpp',
   'index/address_set.cpp', 'index/catalog/catalog.cpp', 'index/free_blocks.cpp',
-  'index/former_owners.cpp',
+  'index/former_owners.cpp', 'release_warnings.cpp',
   'keys/idempotency.cpp',
   'index/catalog/label_table.cpp', 'index/lookups/address_plan_lookups.cpp',
   'index/observations/address_plan_observations.cpp', 'index/observations/observation_table.cpp',

@@ -53,6 +53,26 @@ await flow('task: move many hosts to another subnet in one write', async (page) 
   checkEqual([await moved(), (await holder('10.61.1.73')).hostname], [[], 'pc-73']);
 }, at(from.cidr));
 
+await flow('a move or release warns that a DHCP server may declare the host', async (page) => {
+  const warning = (ip) => `The DHCP server's own file may still declare ${ip} (dhcp.sync=off).`;
+  const metadata = {'dhcp.sync': 'off'};
+  const network = await api('networks', {vrf, cidr: '10.61.9.0/24', metadata});
+  for (const last of [1, 2])
+    await api('allocations', {network_id: network.id, mac: `02:00:00:61:09:0${last}`});
+  await page.goto(new URL(at(network.cidr, '?sel=10.61.9.1').hash, page.url()).href);
+  await press(page.getByRole('complementary'), 'Move');
+  await enter(dialog(page), {'New address': '10.61.9.9'});
+  await dialog(page).getByText(warning('10.61.9.1')).waitFor();
+  await submit(page, 'Move');
+  await heading(page, '10.61.9.9');
+  await pick(page.getByRole('complementary'), 'Release');
+  await submit(page, 'Release');
+  await page.locator('.toast').getByText(warning('10.61.9.9')).waitFor();
+  await select(page, 'Release selected', '10.61.9.2');
+  await submit(page, 'Release');
+  await page.locator('.toast').getByText(warning('10.61.9.2')).waitFor();
+}, at(from.cidr));
+
 await flow('a move stops if its preview is out of date', async (page) => {
   await press(page.getByRole('complementary'), 'Move');
   await enter(dialog(page), {'New address': third.cidr});

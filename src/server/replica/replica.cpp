@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -12,6 +13,7 @@
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/outcome_codec.hpp"
 #include "ipam/model/versions.hpp"
+#include "ipam/release_warnings.hpp"
 #include "server/replica/storage_advice.hpp"
 
 namespace server {
@@ -370,6 +372,17 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   store_->append(state_machine_.counters(), std::move(position), std::move(shared));
 }
 
+ipam::Outcome Replica::preview(ipam::Command command, std::vector<std::string>& warnings) {
+  command.boot_guard = boot_guard();
+  ipam::Outcome outcome =
+      state_machine_.preview(ipam::Revision(applied_.index.value() + 1), node_->time_ms(), command,
+                             deciding_version(), &warnings, keep_leading_);
+  if (!std::holds_alternative<ipam::Error>(outcome))
+    std::ranges::move(ipam::release_warnings(state_machine_, command.body),
+                      std::back_inserter(warnings));
+  return outcome;
+}
+
 ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
                                             std::vector<ipam::Change>& changes) {
   const auto logged = ipam::decode_command(entry.content, spec_.command_version);
@@ -380,6 +393,9 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
     return 0;
   }
   lease_expiry_.before_apply(state_machine_, entry.timestamp_ms, *logged);
+  std::vector<std::string> advice;
+  if (entry.id.origin == origin_)
+    advice = ipam::release_warnings(state_machine_, logged->command.body);
   ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
                                                entry.timestamp_ms, logged->command, logged->version,
                                                keep_leading_);
@@ -391,6 +407,8 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
                                                                 : logged->command.actor);
   }
   if (entry.id.origin != origin_) return logged->version;
+  if (!applied.replayed && !std::holds_alternative<ipam::Error>(applied.outcome))
+    std::ranges::move(advice, std::back_inserter(applied.warnings));
   Decided decided{std::move(applied.outcome), applied.replayed,
                   ipam::Revision(entry.position.index.value()), applied.first_revision,
                   ipam::last_audit_action(changes), std::move(applied.warnings)};

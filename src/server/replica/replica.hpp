@@ -59,11 +59,7 @@ class Replica : public raft::Host {
 
   void write(const ipam::Command& command, Written done);
   // What the command would give as the next entry, on what is applied here; nothing is changed.
-  ipam::Outcome preview(ipam::Command command, std::vector<std::string>& warnings) {
-    command.boot_guard = boot_guard();
-    return state_machine_.preview(ipam::Revision(applied_.index.value() + 1), node_->time_ms(),
-                                  command, deciding_version(), &warnings, keep_leading_);
-  }
+  ipam::Outcome preview(ipam::Command command, std::vector<std::string>& warnings);
   // In which this node writes, and decides: all members know it.
   ipam::CommandVersion command_version() const;
   // The version by which a client's write would be decided. A write upgrades a kept version first.

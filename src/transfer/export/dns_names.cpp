@@ -1,7 +1,6 @@
 #include "transfer/export/dns_names.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 
 #include "base/ascii.hpp"
@@ -10,16 +9,6 @@
 #include "base/text.hpp"
 
 namespace transfer::dns {
-namespace {
-
-bool is_word_for_on(std::string_view value) {
-  constexpr std::array<std::string_view, 5> words = {"on", "true", "yes", "1", "enabled"};
-  return std::ranges::any_of(words, [trimmed = base::trim(value)](std::string_view word) {
-    return base::equal_ignoring_case(trimmed, word);
-  });
-}
-
-}  // namespace
 
 void Settings::inherit(const Settings& outer) {
   for (const auto setting : {&Settings::domain, &Settings::sync, &Settings::shared})
@@ -27,7 +16,7 @@ void Settings::inherit(const Settings& outer) {
 }
 
 Publication publication_of(std::string_view sync) {
-  if (sync.empty() || is_word_for_on(sync)) return Publication::on;
+  if (sync.empty() || base::means_on(sync)) return Publication::on;
   if (base::means_off(sync)) return Publication::off;
   return base::equal_ignoring_case(base::trim(sync), "keep") ? Publication::keep
                                                              : Publication::unknown_word;
@@ -44,7 +33,7 @@ Host host_of(const Allocation& allocation, const ipam::Prefix& network, const Se
             .prefix = network,
             .publication = publication_of(settings.sync),
             .is_lease = allocation.is_lease,
-            .is_shared = !settings.shared.empty() && is_word_for_on(settings.shared)};
+            .is_shared = !settings.shared.empty() && base::means_on(settings.shared)};
   if (allocation.pod_namespace) {
     auto name = qualified_pod_name(allocation.hostname, *allocation.pod_namespace, domain);
     if (name)
