@@ -171,13 +171,15 @@ std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
                                                const PlanQuestions& plan) {
   if (format == transfer::ExportFormat::dhcpd) return std::nullopt;
   const auto offered = format == transfer::ExportFormat::kea ? offered_by_kea : offered_by_dnsmasq;
-  const transfer::RangeSet remaining = offered(wanted);
+  transfer::RangeSet remaining = offered(wanted);
   transfer::RangeSet lost = offered(present);
   lost.remove(remaining);
   if (lost.empty()) return std::nullopt;
+  // A host can have a pool of its own address, which no other client gets.
   for (const FileHost& host : hosts_in(wanted))
     if (const auto address = ipam::parse_address(host.address))
-      lost.remove(transfer::Range{*address, *address});
+      for (transfer::RangeSet* const set : {&lost, &remaining})
+        set->remove(transfer::Range{*address, *address});
   if (lost.empty()) return std::nullopt;
   const auto pools = plan.pools_with(lost);
   if (!pools) return pools.error();
@@ -199,12 +201,11 @@ std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
 
 std::optional<std::string> check_takeover(transfer::ExportFormat format,
                                           const std::vector<Difference>& differences) {
-  std::string list;
-  for (const Difference& one : differences)
-    if (one.is_loss) list += fmt::format("\n{} {}", one.object, one.change);
-  if (list.empty()) return std::nullopt;
-  return fmt::format("the first synchronization would change what clients get, as --dry-run "
-                     "shows:{}\n{}", list, takeover_advice(format));
+  const auto losses = std::ranges::count_if(differences, &Difference::is_loss);
+  if (losses == 0) return std::nullopt;
+  return fmt::format("the first synchronization would change what clients get. Review {} "
+                     "difference{} with --dry-run. {}",
+                     losses, losses == 1 ? "" : "s", takeover_advice(format));
 }
 
 std::string takeover_advice(transfer::ExportFormat format) {

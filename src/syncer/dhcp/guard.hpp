@@ -72,8 +72,8 @@ std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
                                                std::string_view present, std::string_view wanted,
                                                const PlanQuestions& plan);
 
-// Refuses to replace a file that ipam did not write if any difference is a loss. The reason lists
-// each loss on a line of its own.
+// Refuses to replace a file that ipam did not write if any difference is a loss. The reason only
+// counts the losses, because viewers can read it in the status report and options can hold secrets.
 std::optional<std::string> check_takeover(transfer::ExportFormat format,
                                           const std::vector<Difference>& differences);
 // Says how to avoid such losses.

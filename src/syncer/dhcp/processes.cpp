@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <boost/json/parse.hpp>
 #include <cerrno>
 #include <system_error>
 
@@ -15,6 +16,7 @@
 #include "cli/common/output.hpp"
 #include "client/channel.hpp"
 #include "client/json.hpp"
+#include "transfer/dhcp/kea_parser.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -55,6 +57,14 @@ base::Result<std::string, std::string> receive_response(int socket) {
       return base::fail(error_text(errno));
   }
   return response;
+}
+
+// The strings get the bytes that Kea read from its files, in whichever encoding those have.
+boost::json::value parse_kea_response(std::string_view text) {
+  boost::json::parse_options options;
+  options.allow_invalid_utf8 = true;
+  boost::system::error_code ignored;
+  return boost::json::parse(transfer::dhcp::with_kea_bytes(text), ignored, {}, options);
 }
 
 }  // namespace
@@ -110,7 +120,7 @@ base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket
     return fail(error_text(error));
   const auto text = receive_response(socket.get());
   if (!text) return fail(text.error());
-  boost::json::value response = client::parse_or_null(*text);
+  boost::json::value response = parse_kea_response(*text);
   if (!response.is_object()) return fail("the response is not a JSON object");
   const auto result = client::whole_number_of(client::member(response, "result"));
   if (result == 0U) return std::move(response.get_object()["arguments"]);

@@ -384,8 +384,7 @@ base::Result<KeaNodes, std::string> SubnetMerger::merge_pools(const KeaNode& ent
 }
 
 // Kea also sends a pool's options to the hosts inside it, but the export splits pools around hosts.
-// Each such host of the base file therefore gets a pool of its one address, which Kea leases to
-// nobody else.
+// Each such host therefore gets a pool of its one address, which Kea leases to nobody else.
 void SubnetMerger::add_pools_of_hosts(KeaNodes& pools, const KeaNode& entry, const KeaNodes& hosts,
                                       const ipam::Prefix& prefix) {
   const auto ignores_hosts_in_pools = [](const KeaNode* level) {
@@ -396,25 +395,21 @@ void SubnetMerger::add_pools_of_hosts(KeaNodes& pools, const KeaNode& entry, con
     return is_filled(member) && !is_note_member(member) && !restricts_clients(member->key) &&
            !is_one_of(member->key, {"pool", "pool-id"});
   };
-  const auto addresses_of = [](const KeaNodes& list) {
-    std::set<ipam::Address> addresses;
-    for (const KeaNode* const host : list)
-      if (const auto ip = ipam::parse_address(host->text_of("ip-address"))) addresses.insert(*ip);
-    return addresses;
-  };
   if (ignores_hosts_in_pools(&entry) ||
       std::ranges::any_of(facts_.outer_levels, ignores_hosts_in_pools))
     return;
   transfer::RangeSet pooled;
   for (const KeaNode* const pool : pools)
     if (const auto range = parse_kea_pool(pool->text_of("pool"))) (void)pooled.add(*range);
-  const std::set<ipam::Address> served = addresses_of(hosts);
-  const std::set<ipam::Address> own = addresses_of(kea_elements(entry, "reservations"));
+  std::set<ipam::Address> served;
+  for (const KeaNode* const host : hosts)
+    if (const auto ip = ipam::parse_address(host->text_of("ip-address"))) served.insert(*ip);
   for (const KeaNode* const source : kea_elements(entry, "pools")) {
     const auto range = parse_kea_pool(source->text_of("pool"));
     if (!range || std::ranges::none_of(source->children, affects_hosts)) continue;
-    for (auto ip = own.lower_bound(range->first); ip != own.end() && *ip <= range->last; ++ip) {
-      if (!served.contains(*ip) || pooled.contains(*ip)) continue;
+    for (auto ip = served.lower_bound(range->first); ip != served.end() && *ip <= range->last;
+         ++ip) {
+      if (pooled.contains(*ip)) continue;
       KeaNode pool = *source;
       put_kea_member(pool, make_string("pool", fmt::format("{0} - {0}", ipam::to_string(*ip))));
       drop_outdated_options(entry, pool, prefix);

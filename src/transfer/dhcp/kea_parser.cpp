@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <boost/json/parse.hpp>
+#include <charconv>
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "transfer/dhcp/limits.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/documents/document_reader.hpp"
@@ -24,6 +26,24 @@ std::size_t kea_blank_bytes(std::string_view text) {
   if (starts_with_any(text, {"#", "//"})) return std::min(text.find('\n'), text.size());
   if (text.starts_with("/*")) return std::min(text.find("*/", 2), text.size() - 2) + 2;
   return std::min(text.find_first_not_of(" \t\r\n"), text.size());
+}
+
+std::string with_kea_bytes(std::string_view json) {
+  constexpr std::size_t escape_bytes = 6;
+  std::string decoded;
+  decoded.reserve(json.size());
+  for (std::size_t at = json.find('\\'); at != std::string_view::npos; at = json.find('\\')) {
+    const std::string_view escape = json.substr(at, escape_bytes);
+    unsigned byte = 0;
+    if (escape.size() == escape_bytes && escape.starts_with("\\u00"))
+      std::from_chars(escape.data() + 4, escape.data() + escape_bytes, byte, 16);
+    const bool is_byte = byte > 127;
+    const std::string_view kept = json.substr(0, is_byte ? at : at + 2);
+    decoded += kept;
+    if (is_byte) decoded += static_cast<char>(byte);
+    json.remove_prefix(kept.size() + (is_byte ? escape_bytes : 0));
+  }
+  return decoded.append(json);
 }
 
 const KeaNode& KeaParser::parse(std::string_view text) {
@@ -111,7 +131,11 @@ std::size_t KeaParser::read_string(std::string_view text, std::uint32_t line) {
   std::string value(text.substr(1, end - 1));
   if (value.find('\\') != std::string::npos) {
     boost::system::error_code ec;
-    const boost::json::value parsed = boost::json::parse({text.data(), end + 1}, ec);
+    // Kea escapes each byte of an accented letter, whereas other programs escape the letter.
+    const std::string_view written = text.substr(0, end + 1);
+    const std::string bytes = with_kea_bytes(written);
+    const boost::json::value parsed =
+        boost::json::parse(base::is_utf8(bytes) ? std::string_view(bytes) : written, ec);
     if (ec) return fail(line, "a string has an invalid escape sequence");
     value = transfer::text_of(parsed);
   }

@@ -61,4 +61,8 @@ class KeaParser {
 // Returns the length of the white space or comment at the beginning of the text, or 0.
 std::size_t kea_blank_bytes(std::string_view text);
 
+// Kea's strings are bytes, and Kea prints each byte above 127 as \u00XX. This function replaces
+// those escapes in JSON text with their bytes, so the result may not be valid UTF-8.
+std::string with_kea_bytes(std::string_view json);
+
 }  // namespace transfer::dhcp

@@ -29,7 +29,7 @@ bool has_name_option(const Declaration& host) {
   return effective_value(host, "option host-name") || effective_value(host, "option 12");
 }
 
-// Secrets are hidden, because a refusal is also reported to the ipam server.
+// Secrets are hidden, because the differences are logged.
 std::string shown_value(const std::string& name, const std::string& value) {
   return transfer::is_secret_name(name) ? "(hidden)" : value;
 }

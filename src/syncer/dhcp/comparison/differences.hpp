@@ -16,6 +16,8 @@ struct Difference {
   std::string change;  // For example, "loses filename pxelinux.0".
   // True if something is removed, changed or overridden, or cannot be parsed.
   bool is_loss = true;
+
+  friend bool operator==(const Difference&, const Difference&) = default;
 };
 
 // Returns the differences, with the losses first. Order, layout, comments and the spelling of

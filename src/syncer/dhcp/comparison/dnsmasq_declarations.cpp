@@ -28,7 +28,8 @@ void add_dnsmasq_hosts(Declarations& all, const std::vector<std::string>& words)
     } else if (word == "ignore" || word.find_first_of(":*") != std::string::npos) {
       add_setting(host.own, word, "");
     } else {
-      add_setting(host.own, hostname_setting, word);
+      // dnsmasq ignores the domain of a host's name.
+      add_setting(host.own, hostname_setting, word.substr(0, word.find('.')));
     }
   }
   if (identifiers.empty()) {
