@@ -298,7 +298,8 @@ void Inventory::write_delegation(std::uint64_t line, const Delegation& delegatio
                       {.range = addresses, .reason = "DHCP prefix delegation", .is_leased = false});
   findings_.ignore(delegation.setting);
   findings_.warn(line, fmt::format("the delegated prefixes {} are in no subnet of the file and "
-                                   "were not imported: add a network for them",
+                                   "were not imported: unless they are already reserved, add a "
+                                   "network for them and reserve this range",
                                    range_text(addresses)));
 }
 

@@ -33,6 +33,9 @@ SERVED = 'export --format dnsmasq'
 NTP = SUBNET + 'option ntp-servers 10.1.0.1;\n}\n'
 SUFFIX = DNSMASQ + f'dhcp-host={MAC},a,[::1]\n'
 DELEGATING = UCI + "config globals 'globals'\n option ula_prefix 'fd00::/48'\n"
+DELEGATING_KEA = json.dumps({'Dhcp6': {'subnet6': [{
+    'subnet': 'fd01::/64',
+    'pd-pools': [{'prefix': 'fd00::', 'prefix-len': 48, 'delegated-len': 56}]}]}})
 COMMANDS = [
     Command('allocate or reserve it', NTP, ALLOCATE, *NEXT),
     Command('allocate or reserve it', NTP, RESERVE, *NEXT),
@@ -53,10 +56,9 @@ COMMANDS = [
     Command('add a network or', DELEGATING, 'network add fd00::/48', *NEXT_SUBNET),
     Command('or a reservation', DELEGATING,
             'reservation add fd00::/32 fd00:: fd00::ffff:ffff:ffff:ffff:ffff', *NEXT_SUBNET),
-    Command('add a network for them', json.dumps({'Dhcp6': {'subnet6': [{
-        'subnet': 'fd01::/64',
-        'pd-pools': [{'prefix': 'fd00::', 'prefix-len': 48, 'delegated-len': 56}]}]}}),
-        'network add fd00::/48', *NEXT_SUBNET),
+    Command('add a network for them', DELEGATING_KEA, 'network add fd00::/48', *NEXT_SUBNET),
+    Command('reserve this range', DELEGATING_KEA,
+            'reservation add fd00::-fd00::ffff:ffff:ffff:ffff:ffff', *NEXT_SUBNET),
 ]
 
 
