@@ -40,6 +40,7 @@ transfer_sources = files(
   'documents/source_fields.cpp',
   'inventory/inventory.cpp',
   'inventory/inventory_rows.cpp',
+  'dhcp/dhcpd_host_scopes.cpp',
   'dhcp/dhcpd_lexer.cpp',
   'dhcp/dhcpd_reader.cpp',
   'dhcp/dnsmasq_lexer.cpp',

@@ -33,7 +33,7 @@ bool are_valid_aliases(std::string_view aliases) {
 std::string metadata_defect(const std::string& key, const std::string& value, SettingScope scope) {
   using transfer::dns::Publication;
   if (key.starts_with("dhcp.")) {
-    const auto read = transfer::dhcp::read_settings(ipam::Metadata{{key, value}}, scope, true);
+    const auto read = transfer::dhcp::read_settings(ipam::Metadata{{key, value}}, scope);
     return read.problems.empty() ? "" : read.problems.front().reason;
   }
   if (key == "dns.domain" && !transfer::is_domain_name(value))

@@ -25,8 +25,8 @@ bool carries_tag(const auto& object, std::string_view tag) {
 class DhcpSource final : public http::BodySource {
  public:
   DhcpSource(const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
-             std::string tag)
-      : plan_(state), vrf_(vrf), tag_(std::move(tag)), writer_(format) {
+             std::string tag, bool has_boot_settings)
+      : plan_(state), vrf_(vrf), tag_(std::move(tag)), writer_(format, has_boot_settings) {
     Filter tagged;
     tagged.add({.field = object_fields::tags, .any_of = {tag_}});
     candidates_ = Candidates(ipam::Table::networks, tagged, std::array{vrf});
@@ -200,7 +200,7 @@ class DhcpSource final : public http::BodySource {
 
 base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
     const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
-    const std::string& tag) {
+    const std::string& tag, bool has_boot_settings) {
   bool is_found = false;
   state.catalog().terms(ipam::Table::networks).visit(ipam::Term::tag(tag), 0, [&](auto id) {
     const ipam::Network* const network = state.network(ipam::NetworkId(id));
@@ -214,7 +214,8 @@ base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
         fmt::format("no IPv4 network in the VRF {} has the tag {}. Add that tag to the networks "
                     "that the DHCP server serves, or choose another tag or VRF",
                     quoted(state.vrf(vrf)->name), quoted(tag))));
-  return std::shared_ptr<http::BodySource>(std::make_shared<DhcpSource>(state, format, vrf, tag));
+  return std::shared_ptr<http::BodySource>(
+      std::make_shared<DhcpSource>(state, format, vrf, tag, has_boot_settings));
 }
 
 }  // namespace api

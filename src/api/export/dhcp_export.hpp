@@ -15,9 +15,9 @@ namespace api {
 // Returns the body of the export. It returns an error response if no IPv4 network of the VRF has
 // the tag, because a mistyped tag would otherwise produce an empty file that removes every host
 // from the DHCP server.
-// REQUIRES: is_dhcp_format(format), and the VRF exists.
+// REQUIRES: is_dhcp_format(format), the VRF exists, and `has_boot_settings` only for dhcpd.
 base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
     const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
-    const std::string& tag);
+    const std::string& tag, bool has_boot_settings);
 
 }  // namespace api

@@ -252,6 +252,7 @@ struct WantedExport {
   Filter filter;
   transfer::ZoneOptions zone;
   transfer::ForWhom readers = transfer::ForWhom::people;
+  bool has_boot_settings = false;
 };
 
 std::string file_name(const WantedExport& wanted) {
@@ -326,7 +327,8 @@ http::Response render_export(const ipam::StateMachine& state, const Caller& call
   if (transfer::is_dhcp_format(wanted.format)) {
     const auto tags = wanted.filter.required<std::string>(object_fields::tags);
     auto source = dhcp_export(state, wanted.format, selection->vrf.value_or(ipam::vrf_default),
-                              tags.empty() ? std::string(transfer::dhcp::dhcp_tag) : tags.front());
+                              tags.empty() ? std::string(transfer::dhcp::dhcp_tag) : tags.front(),
+                              wanted.has_boot_settings);
     if (!source) return source.error();
     response.stream = *std::move(source);
     return response;
@@ -568,6 +570,11 @@ Body export_rows(const Call& call) {
   if (*is_raw && wanted.format != transfer::ExportFormat::csv)
     return Answer{invalid_parameter("raw requires format=csv")};
   if (*is_raw) wanted.readers = transfer::ForWhom::programs;
+  const auto has_boot_settings = call.query.boolean("boot_settings");
+  if (!has_boot_settings) return Answer{has_boot_settings.error()};
+  if (*has_boot_settings && wanted.format != transfer::ExportFormat::dhcpd)
+    return Answer{invalid_parameter("boot_settings requires format=dhcpd")};
+  wanted.has_boot_settings = *has_boot_settings;
   if (const std::string* vrf = call.query.find("vrf")) wanted.vrf = parse_vrf(*vrf);
   if (const std::string* text = call.query.find("network_id")) {
     wanted.network = ipam::parse_network_id(*text);
@@ -613,7 +620,7 @@ Routes export_routes() {
                 .access = for_viewers,
                 .traits = Trait::reads_data,
                 .parameters = {"format", "vrf", "network_id", "within", "zone", "name_server",
-                               "domain", "raw", "at"},
+                               "domain", "raw", "boot_settings", "at"},
                 .group = "bulk",
                 .summary = "Export data as CSV, JSON, a workbook, a hosts file, a DNS zone, an "
                            "Ansible inventory or a DHCP configuration",

@@ -347,6 +347,9 @@ const FieldText parameters[] = {
     {"raw", R"({"type":"boolean","default":false})",
      "For format=csv, omit the apostrophe that stops spreadsheets from evaluating a value as a "
      "formula", "true"},
+    {"boot_settings", R"({"type":"boolean","default":false})",
+     "For format=dhcpd, write the metadata dhcp.next-server and dhcp.boot-file of each allocation "
+     "into its host", "true"},
     {"on_conflict", R"({"type":"string","enum":["fail","skip","update"],"default":"fail"})",
      "What to do if a record already exists. fail rejects the entire import, skip keeps the "
      "existing record, and update applies the values in the row", R"("skip")"},

@@ -31,6 +31,8 @@ CommandResult check_export(const Arguments& arguments) {
       return base::fail(usage(std::string("--") + option + " requires --format zone"));
   if (arguments.has("raw") && *parsed != transfer::ExportFormat::csv)
     return base::fail(usage("--raw requires --format csv"));
+  if (arguments.has("boot-settings") && *parsed != transfer::ExportFormat::dhcpd)
+    return base::fail(usage("--boot-settings requires --format dhcpd"));
   return base::Ok{};
 }
 
@@ -69,6 +71,7 @@ CommandResult export_rows(Context& context) {
                                           {"domain", "domain"}})
     if (const auto value = arguments.get(option)) query.emplace_back(parameter, *value);
   if (arguments.has("raw")) query.emplace_back("raw", "true");
+  if (arguments.has("boot-settings")) query.emplace_back("boot_settings", "true");
   add_at(arguments, query);
   add_place_filters(arguments, query);
   if (auto added = add_where(context, query); !added) return added;
@@ -128,7 +131,10 @@ std::vector<Command> export_commands() {
           "forward zone, the default is the zone's name"},
          {"raw", 0, "",
           "write CSV values unchanged. By default, ipam puts an apostrophe before a value that a "
-          "spreadsheet would run as a formula"}},
+          "spreadsheet would run as a formula"},
+         {"boot-settings", 0, "",
+          "with --format dhcpd, write each allocation's dhcp.next-server and dhcp.boot-file into "
+          "its host"}},
         {"ipam export --format csv > ipam.csv", "ipam export --format xlsx > ipam.xlsx",
          "ipam export --format kea > /etc/kea/ipam.json",
          "ipam export --format zone --zone example.com > example.com.zone",

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <random>
 #include <thread>
 #include <utility>
@@ -149,8 +150,8 @@ class Synchronizer {
   // Shows what a round would change, and whether a guard would stop it.
   cli::CommandResult run_dry() {
     TRY(auto proposal, propose());
-    auto refusal = installer_.rehearse(proposal.text, guard_for(proposal.text),
-                                       pool_guard_for(proposal.text));
+    auto refusal =
+        installer_.rehearse(proposal.text, guard_for(proposal), pool_guard_for(proposal.text));
     if (objection_to(proposal))
       refusal = fmt::format("{}ipam did not write the file, and would change what clients get. {}",
                             refusal ? *refusal + ". In addition, " : "",
@@ -217,8 +218,9 @@ class Synchronizer {
     return arguments_.get("tag").value_or(std::string(transfer::dhcp::dhcp_tag));
   }
 
-  base::Result<std::string, cli::CommandError> fetch() {
+  base::Result<std::string, cli::CommandError> fetch(bool has_boot_settings) {
     cli::Query query{{"format", arguments_.positional(0)}};
+    if (has_boot_settings) query.emplace_back("boot_settings", "true");
     for (const char* const option : {"vrf", "tag"})
       if (const auto value = arguments_.get(option)) query.emplace_back(option, *value);
     std::string text;
@@ -242,13 +244,29 @@ class Synchronizer {
     return !waiting || waiting->reason != postponement_;
   }
 
+  // The export for dhcpd has boot settings if the ipam server offers them and the proposal allows
+  // them. Every round tries again, because the nodes of a cluster can run different releases.
   base::Result<Proposal, cli::CommandError> propose() {
+    if (server_.format != transfer::ExportFormat::dhcpd) return propose_from_export(false);
+    auto complete = propose_from_export(true);
+    if (complete ? complete->allows_boot_settings : complete.error().reason != "UNKNOWN_PARAMETER")
+      return complete;
+    auto plain = propose_from_export(false);
+    if (plain && complete)
+      plain->warnings.insert(
+          plain->warnings.begin(),
+          "allocations have dhcp.next-server or dhcp.boot-file, which dhcpd does not get yet. "
+          "Review them with --dry-run --force, and apply them with --once --force");
+    return plain;
+  }
+
+  base::Result<Proposal, cli::CommandError> propose_from_export(bool has_boot_settings) {
     const auto unchanged = [this](cli::CommandError error) {
       error.message = fmt::format("{} was not changed: {}", server_.file, error.message);
       return base::fail(std::move(error));
     };
     revision_.reset();
-    auto text = fetch();
+    auto text = fetch(has_boot_settings);
     if (!text) return unchanged(text.error());
     std::vector<std::string> omissions = left_out_in(*text);
     for (std::string& omission : omissions) omission.insert(0, "left out ");
@@ -261,7 +279,8 @@ class Synchronizer {
                                  {.base_file = arguments_.get("base"),
                                   .find_allocations = plan_.allocation_finder(),
                                   .is_forced = arguments_.has("force"),
-                                  .is_dry_run = arguments_.has("dry-run")});
+                                  .is_dry_run = arguments_.has("dry-run"),
+                                  .has_boot_settings = has_boot_settings});
     if (!proposal) return unchanged(cli::failed(proposal.error()));
     proposal->warnings.insert(proposal->warnings.end(), omissions.begin(), omissions.end());
     return *std::move(proposal);
@@ -269,9 +288,10 @@ class Synchronizer {
 
   Outcome round() {
     TRY(auto proposal, propose());
-    auto installed = installer_.install(proposal.text, guard_for(proposal.text),
+    auto installed = installer_.install(proposal.text, guard_for(proposal),
                                         pool_guard_for(proposal.text), objection_to(proposal));
     warn_of_new_omissions(std::move(proposal.warnings));
+    log_losses(proposal);
     if (!installed) return base::fail(cli::failed(installed.error()));
     print_differences(context_.io.err, proposal.differences);
     record_state(proposal);
@@ -284,15 +304,22 @@ class Synchronizer {
 
   std::optional<std::string> objection_to(const Proposal& proposal) const {
     if (!proposal.is_takeover || arguments_.has("force")) return std::nullopt;
-    const auto refusal = check_takeover(server_.format, proposal.differences);
-    return refusal ? std::optional(cli::printable_lines(*refusal, 2)) : std::nullopt;
+    return check_takeover(server_.format, proposal.differences);
   }
 
-  // These two guards must not outlive `wanted`.
-  Installer::Guard guard_for(const std::string& wanted) {
+  // Logs the losses that stop a first synchronization, unless the last round had the same ones.
+  void log_losses(const Proposal& proposal) {
+    std::vector<Difference> losses;
+    if (objection_to(proposal))
+      std::ranges::copy_if(proposal.differences, std::back_inserter(losses), &Difference::is_loss);
+    if (std::exchange(losses_, losses) != losses) print_differences(context_.io.err, losses);
+  }
+
+  // These two guards must not outlive their argument.
+  Installer::Guard guard_for(const Proposal& proposal) {
     if (arguments_.has("force")) return nullptr;
-    return [this, &wanted](const std::string& present) {
-      return refusal_of(present, wanted, revision_.value_or(0));
+    return [this, &proposal](const std::string& present) {
+      return refusal_of(present, proposal, revision_.value_or(0));
     };
   }
   Installer::Guard pool_guard_for(const std::string& wanted) {
@@ -301,9 +328,12 @@ class Synchronizer {
     };
   }
 
-  std::optional<std::string> refusal_of(const std::string& present, const std::string& wanted,
+  std::optional<std::string> refusal_of(const std::string& present, const Proposal& proposal,
                                         std::uint64_t revision) {
-    if (const auto bookmark = read_sync_state(server_.file).bookmark)
+    const std::string& wanted = proposal.text;
+    // In a takeover, a bookmark is left from a former file and says nothing about the present one.
+    const auto bookmark = read_sync_state(server_.file).bookmark;
+    if (bookmark && !proposal.is_takeover)
       if (auto refusal = plan_.check_history(*bookmark, revision)) return refusal;
     if (auto refusal = check_hosts(present, wanted, plan_.questions())) return refusal;
     if (server_.format != transfer::ExportFormat::kea) return std::nullopt;
@@ -320,6 +350,7 @@ class Synchronizer {
     SyncState state = before;
     if (bookmark) state.bookmark = *bookmark;
     state.has_all_base_settings = !proposal.withholds_base_settings;
+    state.has_boot_settings = proposal.allows_boot_settings;
     if (state != before) {
       if (const auto written = write_sync_state(server_.file, state); !written)
         problem = written.error();
@@ -433,6 +464,7 @@ class Synchronizer {
   // The warnings of the last round. Those about Kea's configuration come first, because a report
   // has room for only a few.
   std::vector<std::string> omissions_;
+  std::vector<Difference> losses_;  // The differences that stopped the last round.
   // The error or the reason for a pending reload in the last round. This is an empty string after a
   // success, and nullopt before the first round.
   std::optional<std::string> problem_;

@@ -1,9 +1,11 @@
 #include "syncer/dhcp/config_text.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "transfer/dhcp/dhcpd_lexer.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
@@ -47,7 +49,12 @@ std::string_view unquoted(std::string_view token) {
 
 std::vector<FileHost> hosts_in(std::string_view text) {
   std::vector<FileHost> hosts;
-  visit_tokens(text, [&hosts](std::string_view token) {
+  bool is_boot_file = false;  // The name of a boot file can look like a MAC address.
+  visit_tokens(text, [&](std::string_view token) {
+    if (token == ":") return;
+    if (std::exchange(is_boot_file, token == "filename" || token == R"("boot-file-name")") &&
+        is_quoted(token))
+      return;
     if (std::ranges::count(token, ':') == mac_colons) {
       if (auto mac = ipam::parse_mac(unquoted(token))) hosts.push_back({*std::move(mac)});
     } else if (!hosts.empty() && hosts.back().address.empty() &&
@@ -57,6 +64,13 @@ std::vector<FileHost> hosts_in(std::string_view text) {
   });
   std::ranges::sort(hosts);
   return hosts;
+}
+
+bool has_boot_statements(std::string_view text) {
+  transfer::dhcp::DhcpdLexer lexer;
+  while (const auto statement = lexer.next(text))
+    if (transfer::dhcp::find_dhcpd_setting(statement->keyword(0)) != nullptr) return true;
+  return false;
 }
 
 std::vector<std::string> left_out_in(std::string_view text) {

@@ -24,6 +24,9 @@ struct FileHost {
 // file may be in the format of Kea, dhcpd or dnsmasq, and may be written by hand.
 std::vector<FileHost> hosts_in(std::string_view text);
 
+// Returns whether a file of dhcpd has a `next-server` or `filename` statement.
+bool has_boot_statements(std::string_view text);
+
 // Returns the text of the "# left out:" comments in an exported file, without the comment markers.
 // Each of these comments describes something that could not be exported.
 std::vector<std::string> left_out_in(std::string_view text);

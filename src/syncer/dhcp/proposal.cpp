@@ -10,6 +10,7 @@
 #include "client/json.hpp"
 #include "syncer/dhcp/comparison/own_file.hpp"
 #include "syncer/dhcp/config_text.hpp"
+#include "syncer/dhcp/guard.hpp"
 #include "syncer/dhcp/kea_placement.hpp"
 #include "syncer/dhcp/kea_requirements.hpp"
 #include "syncer/dhcp/sync_state.hpp"
@@ -33,9 +34,7 @@ class Proposer {
   base::Result<Proposal, std::string> run(std::string exported) {
     TRY_VOID(read_files());
     const SyncState state = read_sync_state(server_.file);
-    // A first reload that failed leaves its time in the state, and restores the former file.
-    const bool has_state = !is_missing(server_.file + ".state") &&
-                           (state.bookmark || state.has_all_base_settings || !state.reloaded_ms);
+    const bool has_state = vouches_for_file(state);
     const bool is_current = has_state ? state.has_all_base_settings : is_merged_file(false);
     const bool is_earlier = !is_current && (has_state || is_merged_file(true));
     Proposal proposal{.text = std::move(exported),
@@ -43,6 +42,8 @@ class Proposer {
     if (options_.base_file) TRY_VOID(add_base(proposal, is_earlier && !options_.is_forced));
     place(proposal);
     if (!around_.dhcpd.empty()) leave_out_declared_hosts(proposal);
+    if (server_.format == transfer::ExportFormat::dhcpd)
+      TRY_VOID(decide_boot_settings(proposal, state));
     if (options_.is_dry_run || (proposal.is_takeover && !present_.empty()))
       proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
     if (server_.format == transfer::ExportFormat::kea) check_main_configuration(proposal);
@@ -81,10 +82,26 @@ class Proposer {
                             .uses_rules_of_1_6 = uses_rules_of_1_6});
   }
 
+  // Returns whether the state shows that ipam wrote the present file. The state can be left from an
+  // earlier takeover, so it counts only for Kea, whose file has no header.
+  bool vouches_for_file(const SyncState& state) const {
+    if (server_.format != transfer::ExportFormat::kea || is_missing(server_.file + ".state"))
+      return false;
+    // A first reload that failed leaves its time in the state, and restores the former file.
+    if (state.reloaded_ms && !state.bookmark && !state.has_all_base_settings) return false;
+    // A takeover begins with two equal files, but a person can also copy ipam's file to the base.
+    return present_.empty() || present_ != base_text_ || is_exported_file(present_) ||
+           survives_merge(!state.has_all_base_settings);
+  }
+
   // A merged file can contain any setting, and a person could choose its layout. It is therefore
   // recognized by being no copy of the base file, and by not changing in another merge.
   bool is_merged_file(bool uses_rules_of_1_6) const {
-    if (!options_.base_file || present_.empty() || present_ == base_text_) return false;
+    return options_.base_file && !present_.empty() && present_ != base_text_ &&
+           survives_merge(uses_rules_of_1_6);
+  }
+
+  bool survives_merge(bool uses_rules_of_1_6) const {
     const auto again = merge(present_, uses_rules_of_1_6);
     return again && again->text == present_;
   }
@@ -141,6 +158,26 @@ class Proposer {
             hosts.front().address, server_.configuration));
     }
     proposal.text = std::move(kept);
+  }
+
+  // An upgrade must not begin to send boot settings that dhcpd has never served, and an older ipam
+  // server must not take them away. The file counts besides the state, which can be lost.
+  Step decide_boot_settings(Proposal& proposal, const SyncState& state) const {
+    const bool is_confirmed = proposal.is_takeover || options_.is_forced;
+    if (options_.has_boot_settings) {
+      proposal.allows_boot_settings = is_confirmed || state.has_boot_settings ||
+                                      has_boot_statements(present_) ||
+                                      !has_boot_statements(proposal.text);
+      return base::Ok{};
+    }
+    proposal.allows_boot_settings = state.has_boot_settings && !is_confirmed;
+    if (!has_boot_statements(present_)) return base::Ok{};
+    const std::string problem =
+        "the file has boot settings, which ipam servers before 1.8.0 do not export. Upgrade all "
+        "ipam servers";
+    if (!is_confirmed) return base::fail(with_force_advice(problem));
+    proposal.warnings.push_back(problem);
+    return base::Ok{};
   }
 
   // Global reservations stop only a takeover, so that a running process keeps applying changes.

@@ -17,6 +17,7 @@ struct ProposalOptions {
   FindAllocations find_allocations;
   bool is_forced = false;
   bool is_dry_run = false;
+  bool has_boot_settings = false;  // True if the export was made with that parameter.
 };
 
 struct Proposal {
@@ -28,6 +29,9 @@ struct Proposal {
   bool is_takeover = false;  // True if ipam did not write the present file.
   // True if the text lacks settings of the base file because an earlier release dropped them.
   bool withholds_base_settings = false;
+  // True if dhcpd's hosts may get boot settings from now on. If this is false although the export
+  // has them, the caller must discard the proposal and use an export without them.
+  bool allows_boot_settings = false;
 };
 
 base::Result<Proposal, std::string> propose_file(const Server& server, std::string exported,

@@ -21,6 +21,7 @@ SyncState read_sync_state(const std::string& file) {
                       client::string_of(client::member(json, "cursor"))};
   state.has_all_base_settings =
       client::member(json, "all_base_settings") == boost::json::value(true);
+  state.has_boot_settings = client::member(json, "boot_settings") == boost::json::value(true);
   return state;
 }
 
@@ -38,6 +39,7 @@ base::Result<base::Ok, std::string> write_sync_state(const std::string& file,
   }
   if (state.reloaded_ms) json["reloaded_ms"] = *state.reloaded_ms;
   if (state.has_all_base_settings) json["all_base_settings"] = true;
+  if (state.has_boot_settings) json["boot_settings"] = true;
   return replace_file(file + ".state", fmt::format("# {}\n", boost::json::serialize(json)));
 }
 

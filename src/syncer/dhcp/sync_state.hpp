@@ -25,6 +25,8 @@ struct SyncState {
   std::optional<std::uint64_t> reloaded_ms = {};  // Milliseconds since 1970.
   // False while the base file is merged as in 1.6.0, which dropped some of its settings.
   bool has_all_base_settings = false;
+  // True once dhcpd's hosts get their boot settings, which releases before 1.8.0 did not write.
+  bool has_boot_settings = false;
 
   friend bool operator==(const SyncState&, const SyncState&) = default;
 };

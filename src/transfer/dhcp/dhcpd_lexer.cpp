@@ -13,8 +13,14 @@
 namespace transfer::dhcp {
 namespace {
 
-// Resolves the escapes of dhcp-eval(5), such as "\001" and "\x01".
-std::string string_value(std::string_view text) {
+char escaped_character(char letter) {
+  constexpr std::string_view letters = "trnb", controls = "\t\r\n\b";
+  const std::size_t at = letters.find(letter);
+  return at == std::string_view::npos ? letter : controls[at];
+}
+
+// Resolves the escapes of dhcp-eval(5), such as "\t", "\001" and "\x01".
+Statement::Word quoted_word(std::string_view text) {
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (text[at] != '\\' || at + 1 == text.size()) {
@@ -30,14 +36,14 @@ std::string string_value(std::string_view text) {
       if (digit == std::string_view::npos) break;
       value = value * digits.size() + digit;
     }
-    bytes += end == first ? text[at] : static_cast<char>(value);
+    bytes += end == first ? escaped_character(text[at]) : static_cast<char>(value);
     if (end != first) at = end - 1;
   }
   const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7f; };
-  if (base::is_utf8(bytes) && std::ranges::none_of(bytes, is_control)) return bytes;
+  if (base::is_utf8(bytes) && std::ranges::none_of(bytes, is_control)) return {bytes, true};
   std::string hex;
   for (const char c : bytes) append(hex, ":", fmt::format("{:02x}", static_cast<unsigned char>(c)));
-  return hex;
+  return {hex, true, true};
 }
 
 }  // namespace
@@ -92,7 +98,7 @@ bool DhcpdLexer::is_too_long() const { return bytes_ > record_bytes_max; }
 
 void DhcpdLexer::end_word() {
   if (in_string_)
-    statement_.words.push_back({string_value(word_), true});
+    statement_.words.push_back(quoted_word(word_));
   else if (!word_.empty())
     statement_.words.push_back({word_, false});
   word_.clear();

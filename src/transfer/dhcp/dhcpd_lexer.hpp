@@ -15,6 +15,7 @@ struct Statement {
     // "00:01:ff".
     std::string text;
     bool is_quoted = false;
+    bool is_binary = false;  // True if the text was converted in that way.
   };
   std::vector<Word> words;
   char end = ';';  // The character that ended the statement: ';', '{' or '}'.

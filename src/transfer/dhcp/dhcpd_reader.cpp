@@ -7,6 +7,7 @@
 
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/timestamp.hpp"
+#include "transfer/dhcp/dhcpd_host_scopes.hpp"
 #include "transfer/dhcp/dhcpd_lexer.hpp"
 #include "transfer/dhcp/includes.hpp"
 #include "transfer/dhcp/lease_records.hpp"
@@ -64,6 +65,7 @@ class DhcpdParser {
   void finish() {
     end_file(lexer_, 0);
     for (const auto& [name, block] : dynamic_hosts_) add_host(block);
+    scopes_.finish();
     if (!inventory_.has_content()) includes_.refuse_if_unread();
     inventory_.finish();
   }
@@ -178,6 +180,7 @@ class DhcpdParser {
       block.kind = Kind::association;
     }
     blocks_.push_back(std::move(block));
+    scopes_.begin_block(header);
   }
 
   void begin_subnet(const Statement& header, Block& block) {
@@ -198,10 +201,15 @@ class DhcpdParser {
   void end_block() {
     Block block = std::move(blocks_.back());
     blocks_.pop_back();
-    if (block.kind != Kind::host && block.kind != Kind::lease) return;
-    if (!block.is_dynamic) return add_host(block);
-    // Replace any earlier declaration of this host. The lease file is append-only, so the last
-    // declaration is the valid one.
+    if (block.is_dynamic)
+      replace_dynamic_host(std::move(block));
+    else if (block.kind == Kind::host || block.kind == Kind::lease)
+      add_host(block);
+    scopes_.end_block();
+  }
+
+  // The lease file is append-only, so the last declaration of a host is the valid one.
+  void replace_dynamic_host(Block block) {
     const std::string name = block.label;
     if (block.addresses.empty())
       dynamic_hosts_.erase(name);
@@ -233,10 +241,12 @@ class DhcpdParser {
                                                "not resolve: allocate its address manually",
                                                text.substr(0, ipam::hostname_bytes_max)));
       } else if (const auto range = read_range_ends(block.line, text, text, findings_)) {
-        if (block.kind == Kind::lease)
+        if (block.kind == Kind::lease) {
           inventory_.add_lease(block.line, range->first, block.lease);
-        else
+        } else {
           inventory_.add_host(block.line, range->first, host_of(block));
+          scopes_.add_host(range->first);
+        }
       }
     }
   }
@@ -285,7 +295,7 @@ class DhcpdParser {
     }
     const std::string setting =
         option.empty() ? setting_name(name) : "option " + setting_name(option);
-    findings_.ignore(setting);
+    if (!scopes_.read(statement)) findings_.ignore(setting);
     if (name.starts_with("ldap-server"))
       findings_.warn(statement.line, "the subnets and hosts in LDAP were not imported");
     note_skipped(statement, setting);
@@ -351,6 +361,7 @@ class DhcpdParser {
 
   Findings& findings_;
   Inventory inventory_;
+  HostScopes scopes_{inventory_};
   Includes includes_;
   DhcpdLexer lexer_;
   Block top_;

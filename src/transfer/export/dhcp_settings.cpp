@@ -46,8 +46,7 @@ std::optional<std::string> parse_next_server(std::string_view text) {
 
 std::optional<std::string> parse_sync_switch(std::string_view text) {
   if (base::means_off(text)) return "off";
-  for (const std::string_view word : {"on", "true", "yes", "1", "enabled"})
-    if (base::equal_ignoring_case(text, word)) return "";
+  if (base::means_on(text)) return "";
   return std::nullopt;
 }
 
@@ -90,7 +89,7 @@ std::string_view value_of(const Settings& settings, Setting setting) {
   return found != settings.end() ? std::string_view(found->second) : std::string_view();
 }
 
-OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope, bool is_for_kea) {
+OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope, UsedSettings used) {
   OwnSettings own;
   for (const auto& [key, text] : metadata) {
     if (!key.starts_with(setting_key_prefix) || base::trim(text).empty()) continue;
@@ -102,7 +101,9 @@ OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope, bo
       own.problems.push_back({shown, "ipam has no such DHCP setting. Correct or remove the key"});
       continue;
     }
-    if (!is_for_kea && kind->setting != Setting::sync) continue;
+    const bool is_used = used == UsedSettings::all || kind->setting == Setting::sync ||
+                         (used == UsedSettings::of_dhcpd && !kind->dhcpd_name.empty());
+    if (!is_used) continue;
     if (const std::string_view problem = scope_problem(*kind, scope); !problem.empty())
       own.problems.push_back({key, std::string(problem)});
     else if (auto value = parse_setting(kind->setting, text))
@@ -111,6 +112,11 @@ OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope, bo
       own.problems.push_back({key, "its value must be " + std::string(kind->expected)});
   }
   return own;
+}
+
+const SettingKind* find_dhcpd_setting(std::string_view keyword) {
+  const auto* const kind = std::ranges::find(setting_kinds, keyword, &SettingKind::dhcpd_name);
+  return keyword.empty() || kind == setting_kinds.end() ? nullptr : kind;
 }
 
 Settings inherit(Settings own, const Settings& outer) {

@@ -1,6 +1,6 @@
 // Defines the DHCP settings that ipam stores as metadata keys beginning with "dhcp.". The DHCP
-// export, the import of Kea's configuration and `ipam dhcp sync --base` share this table. This code
-// does no I/O.
+// export, the imports of Kea and dhcpd, and `ipam dhcp sync` share this table. This code does no
+// I/O.
 #pragma once
 
 #include <array>
@@ -25,6 +25,7 @@ struct SettingKind {
   std::string_view option_code;
   std::string_view expected;  // The end of the error message "Its value must be ...".
   bool applies_to_hosts;
+  std::string_view dhcpd_name = {};  // The statement in a host of dhcpd, if ipam writes one.
 };
 
 inline constexpr auto setting_kinds = std::to_array<SettingKind>({
@@ -33,9 +34,9 @@ inline constexpr auto setting_kinds = std::to_array<SettingKind>({
     {Setting::ntp, "dhcp.ntp", "ntp-servers", "42", "a list of IPv4 addresses", false},
     {Setting::lease, "dhcp.lease", "valid-lifetime", "", "60 to 4294967295 seconds", false},
     {Setting::next_server, "dhcp.next-server", "next-server", "", "the IPv4 address of a host",
-     true},
+     true, "next-server"},
     {Setting::boot_file, "dhcp.boot-file", "boot-file-name", "",
-     "up to 127 letters, digits, backslashes and ._/:-", true},
+     "up to 127 letters, digits, backslashes and ._/:-", true, "filename"},
     {Setting::sync, "dhcp.sync", "", "", "on or off", true},
 });
 
@@ -63,9 +64,15 @@ struct OwnSettings {
   std::vector<Problem> problems;
 };
 
-// Reads the metadata keys that begin with "dhcp.". If `is_for_kea` is false, only dhcp.sync has an
-// effect, and the values of the other known keys are not validated.
-OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope, bool is_for_kea);
+// The settings that a file can contain, besides dhcp.sync.
+enum class UsedSettings : std::uint8_t { none, of_dhcpd, all };
+
+// Reads the metadata keys that begin with "dhcp.". The values of unused keys are not validated.
+OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope,
+                          UsedSettings used = UsedSettings::all);
+
+// Returns the setting that a statement of dhcpd with this lower-case keyword sets, or null.
+const SettingKind* find_dhcpd_setting(std::string_view keyword);
 
 // Merges two sets of settings. A setting in `own` overrides the same setting in `outer`.
 Settings inherit(Settings own, const Settings& outer);

@@ -56,6 +56,21 @@ std::string escaped_setting(std::string_view value) {
   return escaped;
 }
 
+// Returns the boot settings of a host in dhcpd's syntax. The value `none` is written too, because
+// it turns off a setting that the host would inherit from dhcpd's main configuration.
+std::string boot_statements(const Settings& settings) {
+  std::string text;
+  for (const SettingKind& kind : setting_kinds) {
+    if (kind.dhcpd_name.empty() || !settings.contains(kind.setting)) continue;
+    const std::string_view value = value_of(settings, kind.setting);
+    if (kind.setting == Setting::next_server)
+      text += fmt::format(" {} {};", kind.dhcpd_name, value.empty() ? "0.0.0.0" : value);
+    else
+      text += fmt::format(" {} \"{}\";", kind.dhcpd_name, escaped_setting(value));
+  }
+  return text;
+}
+
 void write_subnet_settings(std::string& out, const Settings& settings,
                            const std::optional<ipam::Address>& gateway) {
   std::vector<std::string> options;
@@ -112,8 +127,7 @@ void ExportWriter::enter(const ipam::Network& network, SettingScope scope) {
     networks_.pop_back();
   if (!networks_.empty() && networks_.back().prefix == network.prefix) return;
   OwnSettings own;
-  if (network.extras)
-    own = read_settings(network.extras->metadata, scope, format_ == ExportFormat::kea);
+  if (network.extras) own = read_settings(network.extras->metadata, scope, network_settings_);
   if (!networks_.empty()) own.values = inherit(std::move(own.values), networks_.back().settings);
   networks_.push_back({network.prefix, std::move(own.values), std::move(own.problems)});
 }
@@ -144,7 +158,7 @@ void ExportWriter::open_subnet(std::string& out, const ipam::Network& network) {
 // overlap can occur if a network and its child network both have a pool.
 void ExportWriter::add_pool(std::string& out, const ipam::Reservation& reservation) {
   const OwnSettings own =
-      read_settings(reservation.metadata, SettingScope::pool, format_ == ExportFormat::kea);
+      read_settings(reservation.metadata, SettingScope::pool, network_settings_);
   write_setting_problems(out, own.problems, "the pool at " + ipam::to_string(reservation.first));
   Number first = ipv4_number(std::max(reservation.first, usable_.first));
   Number last = ipv4_number(std::min(reservation.last, usable_.last));
@@ -172,8 +186,8 @@ void ExportWriter::add_allocation(std::string& out, const ipam::Allocation& allo
   const auto mac = ipam::mac_of(allocation);
   if (!mac || !ipam::is_interface_mac(*mac) || allocation.first != allocation.last)
     return add_used(first, allocation.id.value(), std::move(used));
-  OwnSettings own = read_settings(ipam::metadata_of(allocation), SettingScope::hosts,
-                                  format_ == ExportFormat::kea);
+  OwnSettings own =
+      read_settings(ipam::metadata_of(allocation), SettingScope::hosts, host_settings_);
   if (!own.problems.empty()) write_setting_problems(out, own.problems, dotted_quad(first));
   const Settings settings = inherit(std::move(own.values), networks_.back().settings);
   if (value_of(settings, Setting::sync).empty()) {
@@ -182,8 +196,12 @@ void ExportWriter::add_allocation(std::string& out, const ipam::Allocation& allo
     else
       used.mac = *mac;
     if (is_safe_hostname(allocation.hostname)) used.hostname = allocation.hostname;
-    used.own = format_ == ExportFormat::dnsmasq ? dnsmasq_values(out, allocation)
-                                                : boot_members(out, settings, first);
+    if (format_ == ExportFormat::dnsmasq)
+      used.own = dnsmasq_values(out, allocation);
+    else if (format_ == ExportFormat::dhcpd)
+      used.own = boot_statements(settings);
+    else
+      used.own = boot_members(out, settings, first);
   }
   add_used(first, allocation.id.value(), std::move(used));
 }
@@ -380,8 +398,9 @@ void ExportWriter::write_host(std::string& out, const Holder& holder, const Used
     // hostnames are not.
     std::string label = ip;
     std::ranges::replace(label, '.', '-');
-    out += fmt::format("host ipam-{} {{ hardware ethernet {}; fixed-address {};{} }}\n", label,
-                       host.mac, ip, name.empty() ? "" : " option host-name \"" + name + "\";");
+    out += fmt::format("host ipam-{} {{ hardware ethernet {}; fixed-address {};{}{} }}\n", label,
+                       host.mac, ip, name.empty() ? "" : " option host-name \"" + name + "\";",
+                       host.own);
   }
 }
 

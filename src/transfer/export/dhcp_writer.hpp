@@ -32,9 +32,13 @@ bool is_safe_hostname(std::string_view name);
 
 class ExportWriter {
  public:
-  // REQUIRES: is_dhcp_format(format).
-  explicit ExportWriter(ExportFormat format)
-      : format_(format), is_rehearsal_(format == ExportFormat::dnsmasq) {}
+  // With `has_boot_settings`, a host of dhcpd gets the boot settings of its allocation.
+  // REQUIRES: is_dhcp_format(format), and `has_boot_settings` only for dhcpd.
+  explicit ExportWriter(ExportFormat format, bool has_boot_settings = false)
+      : format_(format),
+        network_settings_(format == ExportFormat::kea ? UsedSettings::all : UsedSettings::none),
+        host_settings_(has_boot_settings ? UsedSettings::of_dhcpd : network_settings_),
+        is_rehearsal_(format == ExportFormat::dnsmasq) {}
 
   // Returns true during the rehearsal. The rehearsal is an extra first pass over the address plan,
   // and the caller discards its output. Only dnsmasq needs it, because a host's name can conflict
@@ -111,6 +115,8 @@ class ExportWriter {
   void close_list(std::string& out);
 
   const ExportFormat format_;
+  const UsedSettings network_settings_;
+  const UsedSettings host_settings_;
   bool is_rehearsal_;
   bool has_subnets_ = false;
   // The most recently added network, preceded by its ancestors.

@@ -154,6 +154,16 @@ void Inventory::add_host(std::uint64_t line, const ipam::Address& at, const Host
     merge(known->second, *std::move(entry), at);
 }
 
+void Inventory::complete_host(const ipam::Address& at, const ipam::Metadata& metadata,
+                              bool is_named) {
+  const auto known = hosts_.find(at);
+  if (known == hosts_.end()) return;
+  HostEntry& host = known->second;
+  host.is_named = host.is_named || is_named;
+  if (!metadata.empty() && admit(host.location.line, estimated_bytes(metadata)))
+    for (const auto& [key, value] : metadata) host.metadata.emplace(key, value);
+}
+
 void Inventory::add_lease(std::uint64_t line, const ipam::Address& at, const Lease& lease) {
   Host host{.name = lease.hostname, .identifiers = lease.mac, .origin = Origin::leased};
   if (!lease.client_id.empty()) host.metadata = {{"client-id", lease.client_id}};

@@ -55,6 +55,9 @@ class Inventory {
   void mark_as_leased(const std::set<std::string>& reasons);
   void exclude_from_pools(std::uint64_t line, const Range& excluded);
   void add_host(std::uint64_t line, const ipam::Address& at, const Host& host);
+  // Completes an added host with what the rest of the file has revealed. If `is_named` is true, its
+  // name counts as configured. An address without a host is ignored.
+  void complete_host(const ipam::Address& at, const ipam::Metadata& metadata, bool is_named);
   // Adds a DHCP lease. If the configuration has a host with the same address, that host takes
   // precedence over the lease, regardless of the order in which they were added.
   void add_lease(std::uint64_t line, const ipam::Address& at, const Lease& lease);

@@ -21,9 +21,9 @@ def mac(number):
     return f'02:00:00:00:00:{number:02}'
 
 
-def start_plan(env):
+def start_plan(env, *options):
     """Starts a server with a network whose pool has one free address, 10.77.0.101."""
-    server, client = start_server(env)
+    server, client = start_server(env, *options)
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
     env.ipam('network', 'add', NETWORK, '--gateway', '10.77.0.1', '-t', 'dhcp')
     env.ipam('reservation', 'add', NETWORK, '10.77.0.100', '10.77.0.101', '-t', 'dhcp')

@@ -149,6 +149,38 @@ def dhcp_first_sync_recognizes_its_own_files_without_their_state(env):
 
 
 @test()
+def dhcp_first_sync_compares_again_in_a_second_takeover(env):
+    site = Site(env, subnet())
+    need_programs(env, 'dhcpd')
+    lab, state = site.lab, pathlib.Path(site.lab.file + '.state')
+    lab.write('dhcpd.conf', f'include "{lab.file}";')
+    host = 'host a {{ hardware ethernet {}; fixed-address 10.77.0.11; {} }}'.format
+    for command, fitting, losing, loss in (
+            (['dnsmasq'], f'{mac(11)},10.77.0.11', f'{mac(11)},10.77.0.11,set:red', 'set:red'),
+            (['dhcpd', '--dhcp-config', 'dhcpd.conf'], host(mac(11), ''),
+             host(mac(11), 'option root-path "/srv";'), 'root-path'),
+            (['kea', '--dhcp-config', 'kea.conf', '--base', 'base.json'], json.dumps([subnet()]),
+             json.dumps([subnet(reservations=[{**HOST, 'hostname': 'web'}])]), 'hostname web')):
+        def attempt(text, expect):
+            for name in ('base.json', lab.file):
+                lab.write(name, text)
+            return env.ipam('dhcp', 'sync', *command, '--file', lab.file, '--reload', 'true',
+                            '--once', expect=expect)
+        state.unlink(missing_ok=True)
+        attempt(fitting, 0)
+        complains(attempt(losing, 1), 1, loss)
+        check_equal(site.file(), losing, 'the file after the refusal')
+        # The first attempt may have used another database.
+        state.write_text('# {"revision": 9999, "all_base_settings": true}')
+        attempt(fitting, 0)
+
+    # A copy of ipam's own file in the base file is no takeover, so a release still applies.
+    lab.write('base.json', site.file())
+    env.ipam('release', '10.77.0.11')
+    says(site.sync('--once'), '(0 hosts)')
+
+
+@test()
 def dhcp_first_sync_names_a_missing_socket_and_stops_at_global_reservations(env):
     site = Site(env, subnet(reservations=[]))
     rivals = json.dumps([{**HOST, **OPTION}, {'duid': '01:02', 'ip-address': '10.77.0.12'}])

@@ -122,3 +122,28 @@ def dhcp_ordinary_dhcpd_keeps_the_hosts_inside_a_range(env: Environment) -> None
     env.start('dhcpd', ['dhcpd', '-d', '--no-pid', '-cf', 'dhcpd.conf', '-lf', 'leases', 'lan'])
     check_equal([lab.lease(mac(number), 10) for number in (1, 2)],
                 ['10.77.0.150 ,,3c,', '10.77.0.151 ,,own,a.efi'], 'the answers')
+
+
+@test()
+def dhcp_ordinary_dhcpd_keeps_the_names_that_a_subnet_sends(env: Environment) -> None:
+    lab = start_lab(env, 'dhcpd')
+    lab.write('leases', '')
+    lab.write(lab.file, f'host node1 {{ hardware ethernet {mac(1)}; fixed-address 10.77.0.11; }}')
+    lab.write('dhcpd.conf', f'''use-host-decl-names off; include "{lab.file}";
+        subnet 10.77.0.0 netmask 255.255.255.0 {{ use-host-decl-names on; }}''')
+    lab.write('example.zone', '$ORIGIN example.test.\nmail 60 IN A 10.77.0.11\n')
+    sync = ('dhcp', 'sync', 'dhcpd', '--file', lab.file, '--dhcp-config', 'dhcpd.conf',
+            '--reload', 'true', '--once')
+
+    def check_name(when: str) -> None:
+        dhcpd = env.start('dhcpd', 'dhcpd -d --no-pid -cf dhcpd.conf -lf leases lan'.split())
+        check_equal(lab.lease(mac(1), 10), '10.77.0.11 ,,node1,', f'the answer {when}')
+        dhcpd.stop()
+    check_name('before the takeover')
+    env.ipam('import', 'dhcpd.conf')
+    env.ipam('import', 'example.zone', '--on-conflict', 'update')
+    refused = env.ipam(*sync, expect=1).stderr
+    check('replaces hostname node1 with mail.example.test' in refused, refused)
+    env.ipam('import', 'dhcpd.conf', '--on-conflict', 'update')
+    env.ipam(*sync)
+    check_name('after the takeover')

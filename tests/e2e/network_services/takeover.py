@@ -2,6 +2,7 @@
 import re
 import shlex
 import shutil
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -85,7 +86,8 @@ def resolve_differences(site: Site, dry_run: str) -> None:
         site.machine.run_block('systemctl restart dnsmasq\n')
 
 
-def follow(site: Site, *headings: str) -> None:
+def follow(site: Site, *headings: str,
+           resolve: Callable[[Site, str], None] = resolve_differences) -> None:
     for kind, step in (step for heading in headings for step in steps_in(site, heading)):
         if kind == 'diff':
             edit(site, step)
@@ -95,7 +97,7 @@ def follow(site: Site, *headings: str) -> None:
                   f'only the external address may be refused: {done}')
         elif step.startswith('ipam dhcp sync '):
             if site.server != 'Kea':
-                resolve_differences(site, step)
+                resolve(site, step)
             shown = site.machine.run_block(step)
             check('phone' in shown, f'the dry run omits the new hostname: {shown}')
         elif step.startswith('dig '):

@@ -111,6 +111,27 @@ TEST_CASE("a DHCP host takes boot settings from its allocation and then from its
   CHECK(occurrences_in_export(plan.file("dhcpd"), "left out") == 0);
 }
 
+TEST_CASE("a host of dhcpd gets only its own valid boot settings, and only on request") {
+  SettingsPlan plan;
+  plan.network("10.0.0.0/24", true, R"("dhcp.boot-file":"all","dhcp.next-server":"wrong")");
+  plan.host(1, "10.0.0.1");
+  plan.host(1, "10.0.0.2", R"("dhcp.boot-file":"a\\b\\","dhcp.next-server":"10.0.0.9")", "web");
+  plan.host(1, "10.0.0.3", R"("dhcp.boot-file":"none","dhcp.next-server":"none")");
+  plan.host(1, "10.0.0.4", R"("dhcp.boot-file":"a\"; deny booting;\n","dhcp.dns":"wrong")");
+  const std::string file = plan.file("dhcpd&boot_settings=true");
+  for (const char* const text :
+       {"10.0.0.1; }", R"("web"; next-server 10.0.0.9; filename "a\\b\\"; })",
+        R"(10.0.0.3; next-server 0.0.0.0; filename ""; })", "10.0.0.4; }", "left out",
+        "# left out: dhcp.boot-file of 10.0.0.4: its value must be"}) {
+    CAPTURE(text);
+    CHECK(occurrences_in_export(file, text) == 1);
+  }
+  for (const char* const text : {"next-server", "filename", "left out"})
+    CHECK(occurrences_in_export(plan.file("dhcpd"), text) == 0);
+  for (const std::string query : {"kea&boot_settings=true", "dhcpd&boot_settings=perhaps"})
+    CHECK(plan.world.perform(get("export?format=" + query)).status == 400);
+}
+
 TEST_CASE("an invalid DHCP setting is named once, and its value never reaches the file") {
   const std::vector<std::pair<std::string, std::string>> invalid = {
       {"dns", "10.0.0.53,ns.example.com"},

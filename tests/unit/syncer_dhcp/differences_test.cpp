@@ -115,6 +115,42 @@ TEST_CASE("comparison: a host of dhcpd has the settings of its groups") {
         "!statement key k {...} is removed!statement secret is removed");
 }
 
+TEST_CASE("comparison: dhcpd sends a declaration's name if the host's subnet says so") {
+  const std::string host =
+      "host www { fixed-address 10.0.0.5; hardware ethernet 02:00:00:00:00:0a; }";
+  const std::string on = "use-host-decl-names on;", off = "use-host-decl-names off;";
+  const std::string own = "subnet 10.0.0.0 netmask 255.255.255.0 {";
+  const std::string other = "subnet 9.0.0.0 netmask 255.0.0.0 {";
+  for (const std::string& outer :
+       {off + own + on + '}', "shared-network a {" + own + '}' + on + '}', "class c {" + on + '}',
+        on + other + off + '}'}) {
+    CAPTURE(outer);
+    CHECK(dhcpd_differences(host, outer).ends_with("replaces hostname www with web"));
+    CHECK(dhcpd_differences("group {" + off + host + '}', outer).ends_with("gains hostname web"));
+  }
+  for (const std::string& outer : {other + on + '}', on + own + off + '}', "group {" + on + '}'}) {
+    CAPTURE(outer);
+    CHECK(dhcpd_differences(host, outer).ends_with("gains hostname web"));
+  }
+}
+
+TEST_CASE("comparison: the boot settings of dhcpd can move from a group to its hosts") {
+  const auto differences = [](const std::string& present, const std::string& wanted,
+                              const std::string& outer = "") {
+    return listed_differences(
+        transfer::ExportFormat::dhcpd, present, "host a {" + wanted + '}',
+        {.dhcpd = "group {" + outer + "include \"file\"; }", .is_file = [](auto) { return true; }});
+  };
+  const std::string boot = R"(next-server 10.0.0.9; filename "a";)";
+  CHECK(differences(R"(group { filename "b"; host a {} filename "a"; next-server 10.0.0.09; })",
+                    boot) == "");
+  CHECK(differences("host a {}", boot, boot) == "");
+  CHECK(differences("host a {}", R"(filename "";)", boot) ==
+        R"(!host a overrides filename a with "")");
+  CHECK(differences("host a {}", R"(filename "a";)") == "!host a gains filename a");
+  CHECK(differences(R"(host a { filename "\boot"; })", R"(filename "boot";)").starts_with('!'));
+}
+
 TEST_CASE("comparison: the values of a dnsmasq host can have any order") {
   const auto differences = [](const std::string& present) {
     return listed_differences(transfer::ExportFormat::dnsmasq, present,

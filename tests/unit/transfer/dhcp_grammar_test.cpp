@@ -146,6 +146,39 @@ TEST_CASE("dhcpd: hosts keep their names, MAC addresses and client IDs") {
   CHECK(has(all.warnings, "\"c.example.com\" is a name"));
 }
 
+TEST_CASE("dhcpd: a host gets its own boot settings, or else those of its groups") {
+  const Outcome all = parse(Format::dhcpd, R"(group { filename "outer";
+    group { host a { fixed-address 10.0.0.1; fixed-address6 1::1; } FileName "a\\b"; }
+    host b { fixed-address 10.0.0.2; next-server 0.0.0.0; filename ""; }
+    host c { fixed-address 10.0.0.3; } host c { fixed-address 10.0.0.3; filename "second"; }
+    next-server 10.0.0.09; })");
+  CHECK(all.rows == "10.0.0.1 a dhcp.boot-file=a\\b dhcp.next-server=10.0.0.9\n1::1 a\n"
+                    "10.0.0.2 b dhcp.boot-file=none dhcp.next-server=none\n"
+                    "10.0.0.3 c dhcp.boot-file=outer dhcp.next-server=10.0.0.9\n");
+  CHECK(all.ignored == "");
+}
+
+TEST_CASE("dhcpd: a boot setting that metadata cannot express hides that of the group") {
+  for (const std::string own :
+       {R"(filename "none";)", R"(filename " a";)", R"(filename "a\"b";)", R"(filename "\001";)",
+        R"(filename "\boot";)", R"(filename = "a";)", R"(if known { filename "a"; })",
+        "next-server tftp.example.com;", "next-server 255.255.255.255;"}) {
+    CAPTURE(own);
+    const std::string group = has(own, "filename") ? R"(filename "a";)" : "next-server 10.0.0.9;";
+    const Outcome all =
+        parse(Format::dhcpd, "group {" + group + "host a { fixed-address 10.0.0.1;" + own + "}}");
+    CHECK(all.rows == "10.0.0.1 a\n");
+    CHECK(all.ignored == group.substr(0, group.find(' ')) + '\n');
+  }
+}
+
+TEST_CASE("dhcpd: boot settings that a class could override are not copied to hosts") {
+  CHECK(rows_of(Format::dhcpd, R"(filename "top"; host a { fixed-address 10.0.0.1; }
+    group { filename "group"; host b { fixed-address 10.0.0.2; }
+      subnet 10.0.0.0 netmask 255.0.0.0 { filename "subnet"; host c { fixed-address 10.0.0.3; } }
+    })") == "10.0.0.0/8\n10.0.0.1 a\n10.0.0.2 b\n10.0.0.3 c\n");
+}
+
 TEST_CASE("dhcpd: an address in a subnet that is named but not recorded causes a warning") {
   const Outcome all = parse(Format::dhcpd, R"(subnet 10.0.0.0 netmask 255.255.255.0 {
     option domain-name-servers 10.0.0.1, 10.0.0.2, 192.0.2.1; option routers 10.0.0.1;
@@ -243,6 +276,17 @@ TEST_CASE("Kea: its own notation, and routers by name, code and hexadecimal data
         "2: subnet4 must be a list of objects\n");
   CHECK(has(rows_of(Format::kea, "{\"Dhcp4\": {"), "is not closed"));
   CHECK(has(rows_of(Format::kea, repeated("[", 100)), "nested more than"));
+}
+
+TEST_CASE("Kea: an accent can be escaped as its bytes, as Kea does, or as one character") {
+  const auto room = [](const std::string& text) {
+    return rows_of(Format::kea, R"({"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24",
+        "user-context": {"room": ")" + text + "\"}}]}}");
+  };
+  CHECK(has(room("K\\u00c3\\u00BCche"), "Küche"));
+  CHECK(has(room("K\\u00fcche"), "Küche"));
+  CHECK(has(room("K\\\\u00c3\\\\u00bcche"), "K\\u00c3\\u00bcche"));
+  CHECK(has(room("K\\u00c"), "invalid escape sequence"));
 }
 
 TEST_CASE("includes are read in place, and the server names those that it does not read") {

@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 
 #include <deque>
+#include <iterator>
+#include <map>
 #include <utility>
 
 #include "base/text.hpp"
@@ -12,11 +14,20 @@
 #include "transfer/dhcp/dhcpd_lexer.hpp"
 #include "transfer/dhcp/includes.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/export/dhcp_settings.hpp"
 #include "transfer/rows/skipped_addresses.hpp"
 #include "transfer/text/json_text.hpp"
 
 namespace syncer::dhcp {
 namespace {
+
+constexpr const char* label_setting = "use-host-decl-names";
+
+// A repeated setting is on if any of its values is.
+bool is_switched_on(const OpaqueSettings& settings, const char* name) {
+  const std::string flags = settings.contains(name) ? base::lower_case(settings.at(name)) : "";
+  return flags.find("on") != std::string::npos || flags.find("true") != std::string::npos;
+}
 
 std::string words_from(const transfer::dhcp::Statement& statement, std::size_t index) {
   std::string text;
@@ -36,6 +47,13 @@ std::string dhcpd_address(std::string_view word) {
   return address;
 }
 
+// Returns the value of `next-server` or `filename`.
+std::string boot_value(const transfer::dhcp::Statement& statement) {
+  const std::string text = words_from(statement, 1);
+  if (text.empty()) return R"("")";
+  return statement.keyword(0) == "next-server" ? dhcpd_address(text) : text;
+}
+
 class DhcpdScopes {
  public:
   DhcpdScopes(std::string_view file, const Surroundings& around) : file_(file), around_(around) {
@@ -52,9 +70,7 @@ class DhcpdScopes {
       return base::fail(fmt::format("{}, line {}: {}", error.source, error.position, error.text));
     }
     for (const Scope& scope : scopes_)
-      if (!scope.is_in_file && scope.keyword != "host")
-        for (const char* const name : {hostname_setting, "get-lease-hostnames"})
-          if (scope.settings.contains(name)) add_setting(naming_, name, scope.settings.at(name));
+      if (!scope.is_in_file && scope.keyword != "host") note_naming(scope);
     for (const Scope& scope : scopes_)
       if (scope.keyword == "host") add_host(scope);
     for (const Scope& scope : scopes_) {
@@ -77,6 +93,10 @@ class DhcpdScopes {
     std::string label = {};
     OpaqueSettings settings = {};
     bool passes_to_hosts = false;  // True for a group whose settings are reported with its hosts.
+
+    bool is_within(const Scope& outer) const {
+      return this == &outer || (parent != nullptr && parent->is_within(outer));
+    }
   };
 
   void parse_file(Scope& outer) {
@@ -98,6 +118,9 @@ class DhcpdScopes {
           return findings_.stop(statement->line, "blocks are nested too deeply");
         scope = &scopes_.emplace_back(Scope{scope, scope->depth + 1, scope->is_in_file,
                                             statement->keyword(0), words_from(*statement, 1)});
+        if (scope->keyword == "subnet")
+          if (const auto prefix = transfer::read_network(statement->text(1), statement->text(3)))
+            subnets_.emplace(prefix->base, std::pair(*prefix, scope));
       } else if (statement->end == '}') {
         if (scope == &outer) return findings_.stop(statement->line, "this } has no matching {");
         scope = scope->parent;
@@ -115,6 +138,8 @@ class DhcpdScopes {
         add_setting(scope.settings, words_from(statement, 0), "{...}");
     } else if (name == "include") {
       include(statement, scope);
+    } else if (transfer::dhcp::find_dhcpd_setting(name) != nullptr) {
+      scope.settings[name] = boot_value(statement);  // The last of these statements wins.
     } else {
       const bool has_long_name = name == "option" || name == "hardware";
       if (has_long_name) name += ' ' + statement.keyword(1);
@@ -122,7 +147,7 @@ class DhcpdScopes {
                   words_from(statement, has_long_name ? 2 : 1));
     }
     for (const Statement::Word& word : statement.words)
-      if (name != "use-host-decl-names" && word.text.find("host-decl-name") != std::string::npos)
+      if (name != label_setting && word.text.find("host-decl-name") != std::string::npos)
         evaluates_labels_ = true;
   }
 
@@ -138,43 +163,84 @@ class DhcpdScopes {
     if (!is_read && scope.is_in_file) findings_.stop(statement.line, path + " cannot be read");
   }
 
+  void note_naming(const Scope& scope) {
+    for (const char* const name : {hostname_setting, "get-lease-hostnames"})
+      if (scope.settings.contains(name)) add_setting(naming_, name, scope.settings.at(name));
+    if (!transfer::is_one_of(scope.keyword, {"", "group", "subnet", "shared-network"}) &&
+        is_switched_on(scope.settings, label_setting))
+      may_send_any_label_ = true;
+  }
+
+  // Returns the subnet that contains the address, or else the top level.
+  const Scope& subnet_of(std::string_view text) const {
+    const auto address = ipam::parse_address(text);
+    const auto after = address ? subnets_.upper_bound(*address) : subnets_.begin();
+    if (after == subnets_.begin()) return scopes_.front();
+    const auto& [prefix, scope] = std::prev(after)->second;
+    return prefix.contains(*address) ? *scope : scopes_.front();
+  }
+
+  // Returns whether dhcpd sends the name of the declaration. The blocks around the host come first,
+  // then classes and pools, and then the subnet of the address, even if the host is outside it.
+  bool sends_label(const Scope& host, std::string_view address) const {
+    const Scope& subnet = subnet_of(address);
+    for (const Scope* one = &host; !subnet.is_within(*one); one = one->parent)
+      if (one->settings.contains(label_setting))
+        return is_switched_on(one->settings, label_setting);
+    if (may_send_any_label_) return true;
+    for (const Scope* one = &subnet; one != nullptr; one = one->parent)
+      if (one->settings.contains(label_setting))
+        return is_switched_on(one->settings, label_setting);
+    return false;
+  }
+
+  // Returns the boot settings of the groups around the file's include. The import copies them to
+  // the hosts, where they change nothing.
+  static std::shared_ptr<const OpaqueSettings> outer_boot_settings(const Scope& host) {
+    OpaqueSettings found;
+    for (const Scope* one = host.parent; one != nullptr; one = one->parent)
+      if (one->keyword == "group" && one->is_in_file != host.is_in_file)
+        for (const auto& setting : one->settings)
+          if (transfer::dhcp::find_dhcpd_setting(setting.first) != nullptr) found.insert(setting);
+    return found.empty() ? nullptr : std::make_shared<const OpaqueSettings>(std::move(found));
+  }
+
   // Adds one declaration for each fixed address of the host.
   void add_host(const Scope& scope) {
     Declaration host{.kind = Declaration::Kind::host,
                      .name = scope.label,
                      .own = scope.settings,
+                     .inherited = outer_boot_settings(scope),
                      .is_outside = !scope.is_in_file};
     OpaqueSettings naming;
     for (const Scope* one = &scope; one != nullptr; one = one->parent)
-      for (const char* const name : {"use-host-decl-names", hostname_setting})
-        if (one->settings.contains(name)) naming.emplace(name, one->settings.at(name));
+      if (one->settings.contains(hostname_setting))
+        naming.emplace(hostname_setting, one->settings.at(hostname_setting));
     for (Scope* one = scope.parent; one != nullptr; one = one->parent) {
       if (one->keyword != "group" || one->is_in_file != scope.is_in_file) continue;
       host.own.insert(one->settings.begin(), one->settings.end());
       one->passes_to_hosts = true;
     }
     naming.insert(naming_.begin(), naming_.end());
-    const auto is_on = [&naming](const char* name) {
-      const std::string flags = base::lower_case(naming[name]);
-      return flags.find("on") != std::string::npos || flags.find("true") != std::string::npos;
-    };
-    host.own.erase("use-host-decl-names");
-    if (naming.contains(hostname_setting))
-      host.own[hostname_setting] = naming.at(hostname_setting);
-    else if (is_on("use-host-decl-names"))
-      host.own[hostname_setting] = scope.label;
-    else if (is_on("get-lease-hostnames"))
-      host.own[hostname_setting] = "(from DNS)";
+    host.own.erase(label_setting);
     if (evaluates_labels_) host.own["host-decl-name"] = scope.label;
     if (const auto mac = host.own.extract("hardware ethernet"); !mac.empty())
       host.name = ipam::parse_mac(mac.mapped()).value_or(mac.mapped());
     const auto addresses = host.own.extract("fixed-address");
-    if (addresses.empty() || addresses.mapped().empty()) return all_.push_back(std::move(host));
-    for (const std::string_view word : base::split_list(addresses.mapped(), " ")) {
-      all_.push_back(host);
-      all_.back().place = dhcpd_address(word);
-      add_setting(all_.back().own, address_setting, all_.back().place);
-    }
+    const auto add_at = [&](std::string address) {
+      Declaration& one = all_.emplace_back(host);
+      if (naming.contains(hostname_setting))
+        one.own[hostname_setting] = naming.at(hostname_setting);
+      else if (sends_label(scope, address))
+        one.own[hostname_setting] = scope.label;
+      else if (is_switched_on(naming, "get-lease-hostnames"))
+        one.own[hostname_setting] = "(from DNS)";
+      if (!address.empty()) add_setting(one.own, address_setting, address);
+      one.place = std::move(address);
+    };
+    if (addresses.empty() || addresses.mapped().empty()) return add_at("");
+    for (const std::string_view word : base::split_list(addresses.mapped(), " "))
+      add_at(dhcpd_address(word));
   }
 
   const std::string_view file_;
@@ -185,6 +251,8 @@ class DhcpdScopes {
   // How any block of the main configuration names clients. A subnet, class or condition can apply
   // to a host without enclosing it.
   OpaqueSettings naming_;
+  bool may_send_any_label_ = false;  // True if a class, pool or condition turns on label_setting.
+  std::map<ipam::Address, std::pair<ipam::Prefix, const Scope*>> subnets_;  // By first address.
   bool has_read_file_ = false;
   bool evaluates_labels_ = false;  // True if an expression uses the name of a host declaration.
   Declarations all_;
