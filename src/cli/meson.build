@@ -32,7 +32,7 @@ cli_sources = files(
   'support/imports/netbox_download.cpp', 'support/imports/field_import.cpp',
   'support/imports/source_comparison.cpp', 'support/imports/earlier_rows.cpp',
   'login_commands.cpp', 'saved_login.cpp', 'support/secret_input.cpp', 'common/hints.cpp',
-  'support/placement.cpp',
+  'support/placement.cpp', 'support/network_copy.cpp',
   'support/imports/new_records.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, client, api, boost_json, boost_options, threads])

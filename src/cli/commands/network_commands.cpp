@@ -9,6 +9,7 @@
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/network_card.hpp"
+#include "cli/support/network_copy.hpp"
 #include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/placement.hpp"
@@ -91,11 +92,16 @@ std::vector<OptionSpec> attribute_options() {
 constexpr std::pair<const char*, const char*> number_attributes[] = {
     {"quarantine", "quarantine_seconds"}, {"threshold", "threshold_percent"}};
 
+// An empty text or 0 also removes a setting that a copy would get from its model.
+bool clears_settings(const Arguments& arguments, bool edits) {
+  return edits || arguments.has("like");
+}
+
 CommandResult check_attributes(const Arguments& arguments, bool edits) {
   for (const auto& [option, name] : number_attributes) {
     const auto text = arguments.get(option);
     if (!text) continue;
-    const std::uint64_t minimum = edits ? 0 : 1;
+    const std::uint64_t minimum = clears_settings(arguments, edits) ? 0 : 1;
     const auto number =
         std::string_view(option) == "quarantine"
             ? parse_number("--quarantine (seconds)", *text, minimum, number_max)
@@ -118,7 +124,7 @@ boost::json::object attributes_of(const Arguments& arguments, bool edits) {
   for (const char* name : {"status", "gateway", "strategy"})
     if (const auto text = arguments.get(name)) {
       body[name] = *text;
-      if (edits && text->empty()) body[name] = nullptr;
+      if (clears_settings(arguments, edits) && text->empty()) body[name] = nullptr;
     }
   for (const auto& [option, name] : number_attributes)
     if (const auto text = arguments.get(option)) {
@@ -130,7 +136,8 @@ boost::json::object attributes_of(const Arguments& arguments, bool edits) {
   return body;
 }
 
-std::vector<OptionSpec> with_vrf(std::vector<OptionSpec> options) {
+std::vector<OptionSpec> with_vrf_and_model(std::vector<OptionSpec> options) {
+  options.push_back(like_option());
   options.push_back({"vrf", 0, "VRF",
                      "VRF to add the network to (default: the VRF named 'default')"});
   return options;
@@ -191,10 +198,12 @@ CommandResult network_add(Context& context) {
   for (auto& [name, value] : attributes_of(context.arguments, false)) body[name] = value;
   if (const auto vrf = context.arguments.get("vrf")) body["vrf"] = *vrf;
   if (auto put = put_named_vlan(context, body); !put) return put;
-  auto answer = context.client.post("/networks", with_dry_run(context.arguments, body));
+  auto answer = post_networks(context, "/networks", body);
   if (!answer) return base::fail(answer.error());
   report_placement(context, body, *answer);
-  auto printed = print_network(context, *answer, "Network added successfully");
+  const char* const message = "Network added successfully";
+  CommandResult printed = base::Ok{};
+  if (!print_copies(context, *answer, message)) printed = print_network(context, *answer, message);
   warn_about_inherited_site(context, *answer, true);
   return printed;
 }
@@ -287,8 +296,8 @@ CommandResult network_free(Context& context) {
 }
 
 CommandResult check_carve(const Arguments& arguments) {
-  if (!arguments.has("prefix-length"))
-    return base::fail(usage("'ipam network carve' needs --prefix-length"));
+  if (!arguments.has("prefix-length") && !arguments.has("like"))
+    return base::fail(usage("'ipam network carve' needs --prefix-length or --like"));
   if (auto checked = check_attributes(arguments, false); !checked) return checked;
   return check_blocks(arguments);
 }
@@ -310,13 +319,14 @@ CommandResult network_carve(Context& context) {
     if (!id) return base::fail(id.error());
     path = "/networks/" + *id + "/subnets";
   }
-  auto answer = context.client.post(path, with_dry_run(context.arguments, body));
+  auto answer = post_networks(context, path, body);
   if (!answer) return base::fail(answer.error());
   const char* message = "Networks added successfully";
   if (const auto subnets = context.client.list(*answer); subnets && !subnets->empty()) {
     report_placement(context, body, *answer);
     if (client::member(subnets->front(), "reused").is_bool()) message = "Existing networks reused";
   }
+  if (print_copies(context, *answer, message)) return base::Ok{};
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, message) << '\n';
   return print_returned_list(context, *answer, network_layout(context));
@@ -416,9 +426,10 @@ std::vector<Command> network_commands() {
       {{"network add",
         "Add a network.",
         {{"CIDR", "the network, such as 10.0.0.0/16 or 2001:db8::/48"}},
-        with_dry_run_option(with_vrf(attribute_options())),
+        with_dry_run_option(with_vrf_and_model(attribute_options())),
         {"ipam network add 192.168.1.0/24 -d \"Office network\" -t production,office",
-         "ipam network add 2001:db8::/64"}},
+         "ipam network add 2001:db8::/64",
+         "ipam network add 10.40.0.0/16 --like 10.10.0.0/16 --site Leeds --dry-run"}},
        check_network_add,
        network_add},
       {{"network list",
@@ -485,7 +496,8 @@ std::vector<Command> network_commands() {
         "Create subnets in the free space of a network.",
         {{"NETWORK", "the network, given as a CIDR or as an id such as net-1"}},
         with_dry_run_option(with_place_options({
-         {"prefix-length", 'p', "N", "prefix length of the new subnets"},
+         {"prefix-length", 'p', "N", "prefix length of the new subnets (default: that of --like)"},
+         like_option(),
          parent,
          {"count", 'k', "N", "number of subnets to create (default 1)"},
          {"strategy", 0, "first|best",
@@ -503,7 +515,8 @@ std::vector<Command> network_commands() {
           {"first", "last"}},
          metadata_option("custom key-value pairs to store with the subnets")})),
         {"ipam network carve 10.0.0.0/8 -p 24 -k 4",
-         "ipam network carve 10.0.0.0/8 -p 24 --site London --vlan 120 --gateway first"}},
+         "ipam network carve 10.0.0.0/8 -p 24 --site London --vlan 120 --gateway first",
+         "ipam network carve 10.10.0.0/16 --like 10.10.20.0/24 --vlan 21"}},
        check_carve,
        network_carve},
       {{"network split",

@@ -107,6 +107,7 @@ void look_up_objects(NewRecords& records, const boost::json::value& result) {
   // The metadata of a label or a VRF creates no record.
   if (has("cidr") || has("network_id") || has("vid"))
     records.look_up(placement_query(member(result, "metadata"), has("cidr")));
+  if (has("contents")) look_up_objects(records, member(member(result, "contents"), "networks"));
 }
 
 bool sets_metadata_key(const boost::json::object& body, const char* key) {
@@ -187,17 +188,20 @@ boost::json::value vlan_at_risk(Context& context, const std::string& id,
 void report_placement(Context& context, const boost::json::object& body,
                       const std::string& response, const boost::json::value& former_vlan) {
   const boost::json::value written = client::parse_or_null(response);
-  // All subnets of one request have the same metadata.
+  // All subnets of one request have the same metadata, unless they copy a model.
   const boost::json::array& subnets = client::elements_of(written);
   const boost::json::value& network = subnets.empty() ? written : subnets.front();
   const boost::json::value& metadata = member(network, "metadata");
   const bool may_warn =
       !former_vlan.is_null() || (may_change_vlan(body) && member(metadata, "vlan").is_string());
-  if (!may_warn) return name_new_records(context, response);
+  // The server warns about the VLAN that a copy gets from its model.
+  const bool is_copy = body.contains("like");
+  if (!may_warn || is_copy) name_new_records(context, response);
+  if (!may_warn || (is_copy && !body.contains("vlan"))) return;
   const boost::json::value placement = look_up_placement(context, placement_query(metadata, true));
   if (placement.is_null()) return;
   NewRecords records(context);
-  records.take(placement);
+  if (!is_copy) records.take(placement);
   records.print();
   const boost::json::value& vlan = member(placement, "vlan");
   // A string is the id of a VLAN, which leaves no doubt.

@@ -21,6 +21,7 @@ NETWORK_CALLS = {
     **dict.fromkeys(('export', 'grant list', 'whoami'), ['--network {}']),
     **dict.fromkeys(('release', 'allocation show'), ['10.0.0.1 -n {}', 'alloc-2 -n {}']),
     'stats': ['{}', '-n {}'], 'network edit': ['{} -d x'], 'network carve': ['{} -p 28'],
+    'network add': ['10.9.0.0/24 --like {}'],
     'network split': ['{} -p 25'], 'network merge': ['{} 10.0.1.0/24'],
     'network delete': ['{} --keep-allocations'], 'allocation edit': ['10.0.0.1 -d x -n {}'],
     'lease renew': ['10.0.0.1 -T 1d -n {}'], 'reservation add': ['{} 10.0.0.50'],
@@ -84,6 +85,8 @@ def check_notations(env, placeholder, calls, name, object_id):
             check(code == 0 or 'missing0' in by_name, by_name)
             check('had no effect' not in by_name, by_name)
             check_equal(run(object_id, 'vrf-2', code), by_name, f'{words} {template}')
+            if words == 'network add':  # Its --vrf is that of the copy, and not that of the model.
+                continue
             error = run(object_id, 'empty', EXIT_FAILED)
             check('is in the VRF lab, not in empty' in error, f'{words} {template}: {error}')
 

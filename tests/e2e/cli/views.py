@@ -132,6 +132,18 @@ token list --all
 token revoke deploy
 """.strip().split('\n')
 
+# Release 1.7.0 lacks these options, so compat/piped_output.py does not run them.
+COPYING = """
+network add 10.50.0.0/16 --like 10.10.0.0/16 --site York --dry-run
+network carve 10.0.0.0/8 --like 10.10.0.0/16 --site York -d York
+network carve 2001:db8::/32 --like 2001:db8:10::/48 --site York
+reservation add 10.10.20.0/24 10.10.20.250 10.10.20.254 -r Routers
+network carve 10.10.0.0/16 --like 10.10.20.0/24 --vlan 21 -d "Second floor"
+network add 10.10.20.0/24 --like 10.10.20.0/24 --vrf guests
+history 10.10.20.0/24 --vrf guests
+!network carve 10.10.0.0/16 --like 10.10.20.0/24 -p 26
+""".strip().split('\n')
+
 
 def start_fixed_demo(env: Environment, binary: str = './ipam') -> str:
     """Starts the demo at START, selects it for all commands, and returns its URL."""
@@ -207,7 +219,7 @@ def check_views(env: Environment, width: int) -> None:
     url = start_fixed_demo(env)
     reading = transcript_of(env, READING, width)
     report_services(url)
-    writing = transcript_of(env, WRITING, width)
+    writing = transcript_of(env, WRITING + COPYING, width)
     node = Cluster(env, size=1).form().start().leader()
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{node.http_port}'
     version = env.ipam('--version').stdout.split()[1]

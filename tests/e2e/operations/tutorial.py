@@ -114,10 +114,11 @@ def site_and_vlan_examples_build_on_each_other(env):
 
 @test()
 def subnet_guide_assigns_and_takes_back(env):
-    check_equal(follow(env, 'docs/use/subnets.md'), 2, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/subnets.md'), 4, 'outputs that were compared')
     env.ipam('transaction', 'apply', 'order.json')
     subnets = json.loads(
         env.ipam('network', 'list', '--where', 'status!=container', '--output', 'json').stdout)
+    subnets = [one for one in subnets if not one['cidr'].startswith('10.')]  # These show --like.
     check_equal([one['cidr'] for one in subnets], ['198.51.100.8/31', '2001:db8::/64'],
                 'the subnets after a repeated order')
     # The date in the guide is older than this database.

@@ -171,7 +171,7 @@ TEST_CASE("network show, edit, children, free and carve") {
           R"({"prefix_length":26,"count":2,"strategy":"best"})"},
          network_csv});
   check_failure({{"network", "carve", "net-1"}, {}, {},
-                 "'ipam network carve' needs --prefix-length"}, 2);
+                 "'ipam network carve' needs --prefix-length or --like"}, 2);
   check_failure({{"network", "edit", "net-1"}, {}, {},
                  "'ipam network edit' needs a field to change, such as --description"}, 2);
   check_failure({{"network", "edit", "net-1", "--threshold", "many"}, {}, {},

@@ -1,0 +1,198 @@
+"""Tests networks that start like an existing one (`like` and `--like`)."""
+import concurrent.futures
+import ipaddress
+import itertools
+import json
+import shlex
+import threading
+
+from cli.demo import start_demo
+from cli.standalone import EXIT_FAILED, EXIT_USAGE, start_server
+from cli.terminal import terminal_output
+from compat.rolling_update import add_node, install, released_program
+from harness import Cluster, check, check_equal, same_on_all, test, wait_until
+from network_services.dhcp import mac
+from network_services.dhcp_lab import Lab
+
+SETTINGS = ('status', 'tags', 'strategy', 'quarantine_seconds', 'threshold_percent', 'pool')
+COPIES, ALLOCATORS = 20, 6
+
+
+def use_demo(env):
+    client = start_demo(env)[1]
+    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
+    return client
+
+
+def written(env, line):
+    return json.loads(env.ipam(*shlex.split(line), '--output', 'json').stdout)
+
+
+def networks_in(client, block):
+    found = client.get(f'/networks?vrf=default&within={block}').json()
+    return sorted(found, key=lambda one: ipaddress.ip_network(one['cidr']))
+
+
+def layout_of(client, block):
+    """Returns what a copy shares with its model. Addresses are offsets from the block's start."""
+    def offset(address):
+        return address and int(ipaddress.ip_address(address)) - int(ipaddress.ip_network(block)[0])
+    layout = []
+    for network in networks_in(client, block):
+        start, length = network['cidr'].split('/')
+        metadata = network.get('metadata', {})
+        layout.append({
+            'place': (offset(start), length), 'gateway': offset(network.get('gateway')),
+            'description': network['cidr'] != block and network['description'],
+            **{name: network.get(name) for name in SETTINGS},
+            **{key: metadata.get(key) for key in ('vlan', 'role', 'environment')},
+            'reservations': [
+                (offset(one['start']), offset(one['end']), one['reason'], one['tags'])
+                for one in client.get(f'/networks/{network["id"]}/reservations').json()]})
+    return layout
+
+
+@test()
+def copy_of_london_serves_dhcp_and_can_be_undone(env):
+    lab = Lab(env, 'kea-dhcp4')
+    env.run('ip address flush dev lan'.split())
+    env.run('ip address add 10.40.20.1/24 dev lan'.split())
+    client = use_demo(env)
+    env.ipam('network', 'edit', '10.10.20.0/24', '--add-tag', 'dhcp')
+
+    def plan():
+        return [client.get('/networks').json(), client.get('/vlans').json(),
+                layout_of(client, '10.0.0.0/8')]
+    before, revisions = plan(), []
+    for block, model in (('10.40.0.0/16', '10.10.0.0/16'),
+                         ('2001:db8:40::/48', '2001:db8:10::/48')):
+        copy = written(env, f'network add {block} --like {model} --site Leeds')
+        revisions.append(copy['revision'])
+        check_equal(len(layout_of(client, block)), 5, f'networks in {block}')
+        check_equal(layout_of(client, block), layout_of(client, model), f'the tree of {block}')
+        check_equal({one['metadata']['site'] for one in networks_in(client, block)}, {'Leeds'},
+                    'sites')
+        check_equal(client.get(f'/allocations?within={block}').json(), [], 'hosts')
+    check_equal([(one['vid'], one['name'], sorted(network['cidr'] for network in one['networks']))
+                 for one in client.get('/vlans?group=Leeds').json()],
+                [(vid, name, [f'10.40.{vid}.0/24', f'2001:db8:40:{vid}::/64']) for vid, name in
+                 ((10, 'servers'), (20, 'office'), (30, 'voice'), (99, 'management'))], 'VLANs')
+
+    env.ipam(*lab.configure_kea(), '--once')
+    lab.start_kea()
+    check_equal(lab.lease(mac(1)), '10.40.20.180 10.40.20.1', 'the lease and its router')
+
+    for revision in reversed(revisions):
+        env.ipam('undo', str(revision))
+    check_equal(plan(), before, 'the networks, reservations and VLANs after the undo')
+    for ip, status in (('10.40.20.179', 'free'), ('10.40.20.180', 'quarantined'),
+                       ('10.40.30.239', 'quarantined'), ('10.40.30.240', 'free')):
+        check_equal(client.get(f'/addresses/{ip}').json()['status'], status, ip)
+
+
+@test()
+def copy_commands_send_only_the_given_options(env):
+    client = use_demo(env)
+    env.ipam('network', 'edit', '10.10.20.0/24', '--tags', 'dhcp', '--threshold', '80')
+    [floor] = written(env, 'network carve 10.10.0.0/16 --like 10.10.20.0/24 --vlan 21 '
+                           '--description "Second floor"')
+    [model], [copy] = layout_of(client, '10.10.20.0/24'), layout_of(client, floor['cidr'])
+    check_equal(copy, {**model, 'vlan': '21'}, 'the second floor')
+    bare = written(env, "network add 10.10.50.0/24 --like 10.10.20.0/24 --tags '' --gateway '' "
+                        "--quarantine 0 --threshold 0 --vlan 0")
+    check_equal([name for name in ('tags', 'gateway', 'quarantine_seconds', 'threshold_percent')
+                 if bare.get(name)], [], 'settings that were not cleared')
+    env.ipam('network', 'add', '10.10.51.0/24', '--quarantine', '0', expect=EXIT_USAGE)
+    check('--like' in env.ipam('network', 'carve', '10.0.0.0/8', expect=EXIT_USAGE).stderr, 'usage')
+
+    order = 'network carve 10.0.0.0/8 --like 10.10.0.0/16 --site Leeds --description Leeds'
+    piped = env.ipam(*order.split()).stdout.splitlines()
+    check_equal(piped[0], 'Networks added successfully', 'the piped message')
+    check_equal([line.split()[1] for line in piped[1:]], ['CIDR', '10.0.0.0/16'], 'the piped list')
+    reused = terminal_output(env, [*order.split(), '--reuse'], 80)
+    check(reused.startswith('Existing networks reused') and '10.0.0.0/16' in reused, reused)
+    env.ipam(*'network add 10.40.0.0/16 --like 10.10.0.0/16 --site Leeds --dry-run'.split())
+    check_equal(networks_in(client, '10.40.0.0/16'), [], 'networks after a dry run')
+
+
+@test()
+def concurrent_copies_never_overlap_or_leak_a_reserved_address(env):
+    cluster = Cluster(env).form().start()
+    first = cluster.leader()
+    parent = first.post('/networks', {'cidr': '10.0.0.0/16', 'status': 'container'}).json()['id']
+    # Each copy has three addresses for hosts, so the clients are always waiting for the next one.
+    model = first.post('/networks', {'cidr': '192.168.0.0/28', 'gateway': 'first', 'tags': ['lan'],
+                                     'vrf': first.post('/vrfs', {'name': 'models'}).json()['id']})
+    for start, end, tags in (2, 5, []), (9, 14, ['dhcp']):
+        first.post(f'/networks/{model.json()["id"]}/reservations',
+                   {'start': f'192.168.0.{start}', 'end': f'192.168.0.{end}', 'tags': tags})
+    start, copied = threading.Barrier(COPIES + ALLOCATORS), threading.Event()
+
+    def copy(node):
+        start.wait()
+        return node.post(f'/networks/{parent}/subnets', {'like': '192.168.0.0/28'}).json()[0]
+
+    def allocate(node):
+        addresses = []
+        with node.connected() as client:
+            for attempt in itertools.count():
+                is_last = copied.is_set()
+                response = client.request('POST', '/allocations',
+                                          {'where': {'vrf': 'default', 'tag': 'lan'}})
+                if attempt == 0:
+                    start.wait()
+                if response.status == 201:
+                    addresses.append(ipaddress.ip_address(response.json()['ip']))
+                    continue
+                check(response.reason() in ('NETWORK_NOT_FOUND', 'NETWORK_FULL'), response)
+                if is_last:
+                    return addresses
+    nodes = itertools.cycle(cluster.nodes)
+    with concurrent.futures.ThreadPoolExecutor(COPIES + ALLOCATORS) as pool:
+        clients = [pool.submit(allocate, next(nodes)) for _ in range(ALLOCATORS)]
+        try:
+            copies = list(pool.map(copy, itertools.islice(nodes, COPIES)))
+        finally:
+            copied.set()
+    blocks = sorted(ipaddress.ip_network(one['cidr']) for one in copies)
+    check_equal(blocks, list(ipaddress.ip_network('10.0.0.0/16').subnets(12))[:COPIES], 'copies')
+    check_equal(sorted(ip for client in clients for ip in client.result()),
+                [block[offset] for block in blocks for offset in (6, 7, 8)], 'allocated addresses')
+    check_equal(len(json.loads(same_on_all(cluster.nodes, '/allocations'))), 3 * COPIES, 'hosts')
+
+
+@test()
+def copy_is_refused_until_the_server_is_upgraded(env):
+    install(env, released_program(env, 'b43e95d'))
+    server, client = start_server(env)
+    install(env, env.binary)
+    env.ipam('network', 'add', '10.0.0.0/16')
+    env.ipam('network', 'carve', '10.0.0.0/16', '-p', '24', '--gateway', 'first')
+    lines = [f'network {words} --like 10.0.0.0/24'
+             for words in ('add 10.1.0.0/24', 'carve 10.0.0.0/16')]
+    for line in lines:
+        error = env.ipam(*line.split(), expect=EXIT_FAILED).stderr
+        check('nothing was changed. Upgrade the server to 1.8.0' in error, error)
+    check_equal(len(client.get('/networks').json()), 2, 'networks')
+    server.stop()
+    start_server(env)
+    check_equal([written(env, lines[0])['gateway'], written(env, lines[1])[0]['gateway']],
+                ['10.1.0.1', '10.0.1.1'], 'gateways after the upgrade')
+
+
+@test()
+def copy_is_refused_until_all_nodes_are_upgraded(env):
+    cluster, node = add_node(env, released_program(env, 'b43e95d'), env.binary)
+    node.wait_healthy()
+    body = {'cidr': '10.1.0.0/16', 'like': '10.0.0.0/16'}
+    check_equal(cluster.nodes[0].post('/networks', body, 400).reason(), 'UNKNOWN_FIELD', 'old node')
+    check_equal(node.post('/networks', body, 503).reason(), 'NOT_READY', 'new node')
+    error = env.ipam('network', 'add', body['cidr'], '--like', body['like'], '--server',
+                     f'http://127.0.0.1:{node.http_port}', expect=EXIT_FAILED).stderr
+    check('nothing was changed. Upgrade all nodes' in error, error)
+    check_equal(len(node.get('/networks').json()), 1, 'networks')
+    for old in cluster.nodes:
+        old.process.stop()
+        old.start().wait_healthy()
+    wait_until('the cluster uses the new commands', lambda: node.status()['command_version'] >= 10)
+    node.post('/networks', body)
