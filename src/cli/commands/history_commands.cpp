@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -80,8 +81,21 @@ bool is_evident(const boost::json::object& item, const std::string& key, const s
       base::split(name, " -"), std::string_view(value)) > 0);
 }
 
+using VrfNames = std::map<std::string, std::string>;  // The keys are IDs.
+
+// The names are read first, because no request can be sent while the history arrives.
+VrfNames read_vrf_names(Context& context) {
+  VrfNames names;
+  const auto take = [&names](const boost::json::object& vrf) {
+    names[text_of(vrf, "id")] = text_of(vrf, "name");
+  };
+  if (!is_for_terminal(context) || !read_rows(context.client, {"/vrfs"}, take, [] {})) return {};
+  return names;
+}
+
 // Returns one line for each changed field. The fields of a created or deleted object share a line.
-std::string change_lines(const boost::json::object& item) {
+// A VRF that has been deleted keeps its ID.
+std::string change_lines(const boost::json::object& item, const VrfNames& vrfs) {
   const std::string action = text_of(item, "action");
   const bool is_new = action.ends_with("_created") || action == "ip_allocated";
   const bool is_deleted = action.ends_with("_deleted");
@@ -91,13 +105,19 @@ std::string change_lines(const boost::json::object& item) {
   for (const boost::json::value& value : changes) {
     if (!value.is_object()) continue;
     const std::string key = text_of(value.get_object(), "field");
-    const std::string before = text_of(value.get_object(), "old");
-    const std::string after = text_of(value.get_object(), "new");
-    const std::string name = key.starts_with("metadata.") ? key.substr(key.find('.') + 1) : key;
+    const auto shown = [&](const char* side) {
+      const std::string text = text_of(value.get_object(), side);
+      return key == "vrf_id" && vrfs.contains(text) ? vrfs.at(text) : text;
+    };
+    const std::string before = shown("old");
+    const std::string after = shown("new");
+    const std::string name = key == "vrf_id"                ? "vrf"
+                             : key.starts_with("metadata.") ? key.substr(key.find('.') + 1)
+                                                            : key;
     if (!is_new && !is_deleted)
       parts.push_back(fmt::format("{}: {} -> {}", name, before.empty() ? "(none)" : before,
                                   after.empty() ? "(none)" : after));
-    else if (!is_evident(item, key, is_new ? after : before))
+    else if (!is_evident(item, key, text_of(value.get_object(), is_new ? "new" : "old")))
       parts.push_back(fmt::format("{}: {}", name, is_new ? after : before));
   }
   for (std::string& part : parts) part = printable(part);
@@ -105,9 +125,9 @@ std::string change_lines(const boost::json::object& item) {
 }
 
 // With `with_networks`, it also names the tenant, which may be that of the object's network.
-std::vector<Column> history_columns_for_people(bool with_networks) {
-  const auto changes = [with_networks](const boost::json::object& item) {
-    const std::string lines = change_lines(item);
+std::vector<Column> history_columns_for_people(bool with_networks, const VrfNames& vrfs) {
+  const auto changes = [with_networks, vrfs](const boost::json::object& item) {
+    const std::string lines = change_lines(item, vrfs);
     const std::string tenant = prefixed("tenant:", printable(changed_tenant(item)));
     const bool adds_tenant = with_networks && lines.find(tenant) == std::string::npos;
     return joined({lines, adds_tenant ? tenant : "",
@@ -138,10 +158,11 @@ CommandResult print_history(Context& context, Query query, bool with_networks) {
   columns.push_back({"Changes", with_networks ? address_changes_text : changes_text});
   columns.push_back(message_column(Shown::always));
   const std::uint64_t limit = limit_or(context.arguments, history_limit_default);
+  const VrfNames vrfs = read_vrf_names(context);
   return print_list(context, {"/history", query, limit},
                     {.columns = columns,
                      .if_empty = "No changes found",
-                     .for_people = history_columns_for_people(with_networks)});
+                     .for_people = history_columns_for_people(with_networks, vrfs)});
 }
 
 CommandResult list_changes(Context& context) {

@@ -175,14 +175,17 @@ CommandResult audit(Context& context) {
   const Column action{"Action", field("action")};
   const Column resource{"Resource", field("resource")};
   const Column message = message_column(Shown::table_only);
+  const auto details = [](const boost::json::object& entry) {
+    return joined({printable(text_of(entry, "details")),
+                   prefixed("Message:", printable(text_of(entry, "message")))}, "\n");
+  };
   return print_list(
       context, {"/audit", query, limit_or(context.arguments, audit_limit_default)},
       {.columns = {{"ID", field("id"), Shown::csv_only}, time, action, resource,
                    {"Details", field("details")}, {"User", field("user")}, message},
        .if_empty = "No audit entries found",
-       .for_people = {time, {"User", field("user"), Shown::always, true},
-                      required({"Details", field("details"), Shown::always, true}), message,
-                      secondary(action), secondary(resource)}});
+       .for_people = {time, {"User", field("user"), Shown::always, true}, action, resource,
+                      {.title = "Details", .text = details, .is_below = true}}});
 }
 
 CommandResult verify_audit(Context& context) {
