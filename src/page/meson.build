@@ -55,6 +55,7 @@ page_files = files(
   '../../web/map/map.js',
   '../../web/map/past.js',
   '../../web/networks/capacity.js',
+  '../../web/networks/copy.js',
   '../../web/networks/draft.js',
   '../../web/networks/levels.js',
   '../../web/networks/network-columns.js',

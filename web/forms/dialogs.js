@@ -281,7 +281,9 @@ export function form({button, fields, version, current, said, back, act, done, d
   const accepted = new Set();
   const message = hasMessage ? controlOf(messageField, '') : undefined;
   const inputs = new Inputs(fields, version, message);
-  const outlook = preview && livePreview(() => preview(inputs.changes()), inputs);
+  let derived = Promise.resolve();
+  const outlook = preview &&
+    livePreview(() => derived.then(() => preview(inputs.changes())), inputs);
   const problem = make('div', {class: 'problem', role: 'alert'});
   const paused = make('p', {class: 'paused small', role: 'status'});
   const submit = make('button', {class: `do first${isDanger ? ' danger' : ''}`});
@@ -296,7 +298,6 @@ export function form({button, fields, version, current, said, back, act, done, d
       [make('b', {class: 'warn'}, reason), ' Your entries are kept while you wait.'] : []));
   };
 
-  let derived = Promise.resolve();
   const deriveValues = () => (derived = derived.then(
       async () => derive && inputs.propose(await derive(inputs.values()))));
 
@@ -396,11 +397,13 @@ export function form({button, fields, version, current, said, back, act, done, d
  * @param {string} button
  * @param {Field[]} fields
  * @param {(values: Values, once: Once) => Promise<Result>} act
- * @param {Options<Result> & {text?: Node | string, subtitle?: Node | string, isWide?: boolean}}
- *   [options] `text` is shown above the fields
+ * @param {Options<Result> & {text?: Node | string, subtitle?: Node | string, isWide?: boolean,
+ *   isPreviewBeside?: boolean}} [options] `text` is shown above the fields. `isPreviewBeside` puts
+ *   the preview next to the fields if the window is wide enough.
  * @returns {Promise<Result | null>}
  */
-export function ask(title, button, fields, act, {text, subtitle, isWide, back, ...options} = {}) {
+export function ask(title, button, fields, act,
+    {text, subtitle, isWide, isPreviewBeside, back, ...options} = {}) {
   /** @type {Result | null} */
   let result = null;
   const close = () => dialog.close();
@@ -415,7 +418,8 @@ export function ask(title, button, fields, act, {text, subtitle, isWide, back, .
     result = given;
     close();
   }});
-  const dialog = make('dialog', {'aria-label': title, class: isWide ? 'ask wide' : 'ask'},
+  const layout = isWide ? ' wide' : isPreviewBeside ? ' beside' : '';
+  const dialog = make('dialog', {'aria-label': title, class: `ask${layout}`},
       make('div', {class: 'dialog-head'},
           make('div', {}, make('h2', {}, title), subtitle && make('p', {class: 'quiet'}, subtitle)),
           make('button', {class: 'plain icon', 'aria-label': 'Close', onclick: cancel},

@@ -6,8 +6,10 @@ import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
 const [{Objection, ask}, {cidrList, resizePreview},
-  {placementOf, staysInVlan, vlanField, vlanTitle, withVlan}] = await Promise.all(
-    [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field')]);
+  {placementOf, staysInVlan, vlanField, vlanTitle, withVlan},
+  {copyPreview, copyRequest, explainOlderServer, modelValues}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field'),
+      screenOf('networks/copy')]);
 const {bodyOf, fullAddress, halves, inheritedFrom, invalid, labelField, more, patchOf,
   readOptional, tagsField, textField, withMetadata} = await screenOf('forms/fields');
 
@@ -143,8 +145,9 @@ function parentFinder(usualVrf, within) {
  * Returns the fields of a new network. Some apply only to a size, and others only to a CIDR.
  * @param {string} vrf
  * @param {Api.Network} [within]
+ * @param {Api.Network} [model]
  */
-async function newFields(vrf, within) {
+async function newFields(vrf, within, model) {
   const forSize = {required: true, isExempt: hasCidr,
     isShown: (/** @type {Values} */ values) => !hasCidr(values)};
   const count = textField('count', 'Number of subnets', {...forSize, type: 'number', value: '1'});
@@ -159,6 +162,7 @@ async function newFields(vrf, within) {
     'Example: 10.0.0.0/16 or /24';
   return withMetadata([
     ...halves(textField('cidr', 'CIDR or size', {required: true, isMono: true, hint}),
+        model?.gateway ? {...gatewayField, hint: 'By default, it is placed as in the model.'} :
         gatewayField),
     ...vrfField, ...(within ? [count] : halves(parent, count)),
     textField('description', 'Description'), ...halves(labelField('site'), vlanField()),
@@ -215,6 +219,10 @@ function explainLackOfRoom(error, parent) {
   throw error;
 }
 
+/** @param {Api.Network[]} made */
+const createdText = (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
+  `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`);
+
 /**
  * Opens the dialog that creates a network from a CIDR, or subnets from a size.
  * @param {string} vrf
@@ -263,8 +271,46 @@ export async function makeNetwork(vrf, cidr, preset = {}, within) {
         .catch((error) => explainLackOfRoom(error, parent));
     return [data].flat();
   }, {subtitle: within && networkName(within), derive, preview, isPreviewBinding: true,
-    isPreviewBrief: true, said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
-      `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`)});
+    isPreviewBrief: true, said: createdText});
+}
+
+/**
+ * Opens the same dialog for networks that start like an existing one. It proposes the next free
+ * block beside the model.
+ * @param {Api.Network} model
+ * @returns {Promise<Api.Network[] | null>}
+ */
+export async function copyNetwork(model) {
+  const {vrf} = model;
+  const [usualParent, blank] =
+    await Promise.all([parentOf(vrf, model.cidr), newFields(vrf, undefined, model)]);
+  const initial = modelValues(model, blank);
+  /** @type {Values} */
+  const preset = {...initial, parent: usualParent?.cidr ?? ''};
+  const fields = blank.map((field) => ({...field, value: preset[field.name] ?? field.value}));
+  const findParent = parentFinder(vrf);
+  const derive = async (/** @type {Values} */ values) => {
+    if (usualParent) values.cidr ||= `/${model.cidr.split('/')[1]}`;
+    return {cidr: values.cidr, ...subnetValues(await findParent(values))};
+  };
+  /**
+   * @param {Values} values
+   * @param {import('../forms/dialogs.js').Once} [once] is missing in a dry run
+   */
+  const send = async (values, once) => {
+    const parent = await findParent(values);
+    const request = copyRequest(model, initial, values,
+        (own) => (hasCidr(own) ? cidrRequest({vrf, ...own}) : sizeRequest(own, parent)));
+    const body = await withVlan(request.body);
+    if (once) await confirmSharedVlan(request.cidr, body, once);
+    return write('POST', request.path, once ? body : {...body, dry_run: true}, once ?? {key: ''})
+        .catch(explainOlderServer).catch((error) => explainLackOfRoom(error, parent));
+  };
+  return ask(`New network like ${model.cidr}`, 'Create', fields,
+      async (values, once) => [(await send(values, once)).data].flat(),
+      {subtitle: networkName(model), derive, isPreviewBinding: true, isPreviewBeside: true,
+        said: createdText,
+        preview: async (values) => (values.cidr ? copyPreview(await send(values)) : null)});
 }
 
 /** @param {import('../forms/dialogs.js').Version} version the network that is being edited */

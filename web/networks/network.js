@@ -263,6 +263,7 @@ export class NetworkPane {
     return {primary: hasSubnets ? carve : allocate, others: hasSubnets ? [edit] : [reserve, edit],
       menu: [...(hasSubnets ? [allocate, reserve] : [carve]),
         !hasSubnets && {text: 'Paste hosts', needs: 'allocator', act: () => this.paste()},
+        {text: 'Add one like this', needs: 'editor', act: () => this.addCopy()},
         {text: 'Resize', needs: 'editor', act: () => this.resize()},
         {text: 'Split', needs: 'editor', act: () => this.split()},
         {text: 'Copy CIDR', key: 'y', act: () => copy(network.cidr)},
@@ -326,6 +327,10 @@ export class NetworkPane {
     const {makeNetwork} = await screenOf('networks/network-forms');
     await this.after(makeNetwork(this.network.vrf, '', {}, this.network),
         (made) => this.actions.choose(made.length === 1 ? made[0].cidr : this.network.cidr));
+  }
+  async addCopy() {
+    const {copyNetwork} = await screenOf('networks/network-forms');
+    await this.after(copyNetwork(this.network), ([{cidr, vrf}]) => this.actions.choose(cidr, vrf));
   }
   reserve = async (/** @type {string} */ start) =>
     this.after((await screenOf('addresses/address-forms')).reserve(this.network, start));
