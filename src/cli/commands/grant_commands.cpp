@@ -18,19 +18,6 @@
 namespace cli {
 namespace {
 
-using VrfNames = std::map<std::string, std::string>;
-
-// Returns a map from VRF ids to names. Grants refer to VRFs by id, but the output shows names.
-base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
-  VrfNames names;
-  if (context.format == OutputFormat::json) return names;
-  TRY(const auto body, context.client.get("/vrfs"));
-  TRY(const auto vrfs, context.client.list(body));
-  for (const boost::json::value& vrf : vrfs)
-    names.emplace(text_of(vrf.as_object(), "id"), text_of(vrf.as_object(), "name"));
-  return names;
-}
-
 std::string named_vrfs(const boost::json::object& object, const VrfNames& names) {
   std::vector<std::string> vrfs = split_list(text_of(object, "vrfs"));
   for (std::string& vrf : vrfs)

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -81,18 +80,6 @@ bool is_evident(const boost::json::object& item, const std::string& key, const s
       base::split(name, " -"), std::string_view(value)) > 0);
 }
 
-using VrfNames = std::map<std::string, std::string>;  // The keys are IDs.
-
-// The names are read first, because no request can be sent while the history arrives.
-VrfNames read_vrf_names(Context& context) {
-  VrfNames names;
-  const auto take = [&names](const boost::json::object& vrf) {
-    names[text_of(vrf, "id")] = text_of(vrf, "name");
-  };
-  if (!is_for_terminal(context) || !read_rows(context.client, {"/vrfs"}, take, [] {})) return {};
-  return names;
-}
-
 // Returns one line for each changed field. The fields of a created or deleted object share a line.
 // A VRF that has been deleted keeps its ID.
 std::string change_lines(const boost::json::object& item, const VrfNames& vrfs) {
@@ -158,7 +145,10 @@ CommandResult print_history(Context& context, Query query, bool with_networks) {
   columns.push_back({"Changes", with_networks ? address_changes_text : changes_text});
   columns.push_back(message_column(Shown::always));
   const std::uint64_t limit = limit_or(context.arguments, history_limit_default);
-  const VrfNames vrfs = read_vrf_names(context);
+  // The names are read first, because no request can be sent while the history arrives.
+  VrfNames vrfs;
+  if (is_for_terminal(context))
+    if (auto names = read_vrf_names(context)) vrfs = *std::move(names);
   return print_list(context, {"/history", query, limit},
                     {.columns = columns,
                      .if_empty = "No changes found",

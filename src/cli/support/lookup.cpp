@@ -163,6 +163,16 @@ base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& c
   return match.is_elsewhere() ? match.vrf : std::optional<std::string>();
 }
 
+base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
+  VrfNames names;
+  if (context.format == OutputFormat::json) return names;
+  TRY(const auto body, context.client.get("/vrfs"));
+  TRY(const auto vrfs, context.client.list(body));
+  for (const boost::json::value& vrf : vrfs)
+    names.emplace(text_of(vrf.as_object(), "id"), text_of(vrf.as_object(), "name"));
+  return names;
+}
+
 FoundObject get_object(Context& context, const std::string& path, Query query) {
   add_at(context.arguments, query);
   TRY(const auto body, context.client.get(path, query));

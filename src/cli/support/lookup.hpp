@@ -40,6 +40,10 @@ base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::strin
 base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
                                                                       const std::string& subject);
 
+using VrfNames = std::map<std::string, std::string>;  // The keys are IDs.
+// Returns no names for JSON output, which keeps the IDs.
+base::Result<VrfNames, CommandError> read_vrf_names(Context& context);
+
 // Points to `ipam search` if the server has refused `subject`, which may be a hostname.
 CommandError with_search_advice(CommandError error, const std::string& subject);
 

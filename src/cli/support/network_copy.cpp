@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/ascii.hpp"
+#include "base/stable_sort.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/drawing.hpp"
 #include "cli/support/dry_run.hpp"
@@ -46,7 +47,7 @@ std::vector<CopiedPart> parts_of_copy(const boost::json::value& copy) {
   for (const char* const key : {"networks", "reservations"}) {
     std::ranges::for_each(client::elements_of(client::member(contents, key)), add);
   }
-  std::ranges::stable_sort(parts, [](const CopiedPart& a, const CopiedPart& b) {
+  base::stable_sort(parts, [](const CopiedPart& a, const CopiedPart& b) {
     return a.first != b.first ? a.first < b.first : b.last < a.last;
   });
   return parts;
