@@ -181,11 +181,13 @@ void warn_about_inherited_site(Context& context, const std::string& response, bo
         "Warning: VLAN {0} has no group, because the network has no site of its own. To use VLAN "
         "{0} of the site {1}, also set the network's site with --site.", vid, site));
   const std::string option = shell_option("site", site);
+  std::string remedy = fmt::format("run `ipam network edit {}{}`", text_of(*network, "id"), option);
+  // An edit would give the site neither to the copied subnets nor to their VLANs.
+  if (network->contains("contents")) remedy = "undo the copy and repeat it with" + option;
+  if (context.arguments.has("dry-run")) remedy = "add" + option;
   print_message(context, fmt::format(
       "Note: the network has no site, although it lies in a network of {}. To set that site, {}",
-      site, context.arguments.has("dry-run")
-                ? "add" + option
-                : fmt::format("run `ipam network edit {}{}`", text_of(*network, "id"), option)));
+      site, remedy));
 }
 
 CommandResult check_network_add(const Arguments& arguments) {

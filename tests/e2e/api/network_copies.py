@@ -116,6 +116,18 @@ def copy_commands_send_only_the_given_options(env):
 
 
 @test()
+def copy_without_a_site_is_advised_to_start_again(env):
+    client = use_demo(env)
+    env.ipam('network', 'add', '10.40.0.0/15', '--site', 'Rome')
+    order = 'network add 10.40.0.0/16 --like 10.10.0.0/16'.split()
+    note = env.ipam(*order).stderr
+    check('undo the copy and repeat it with --site Rome' in note, note)
+    env.ipam('undo', str(networks_in(client, '10.40.0.0/16')[0]['revision']))
+    env.ipam(*order, '--site', 'Rome')
+    check_equal(len(client.get('/vlans?group=Rome').json()), 4, 'VLANs')
+
+
+@test()
 def concurrent_copies_never_overlap_or_leak_a_reserved_address(env):
     cluster = Cluster(env).form().start()
     first = cluster.leader()

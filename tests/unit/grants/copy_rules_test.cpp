@@ -144,12 +144,20 @@ TEST_CASE("a copy takes the model's settings, but not the metadata that identifi
         R"("stage":"test","vlan":"20","vlan_name":"office"})");
   CHECK(std::ranges::count(warnings, '\n') == 1);
   CHECK(has(warnings, "not copied: ansible_subnet."));
-  CHECK(has(warnings, "replace the model's: stage."));
   CHECK(has(warnings, ": dhcp.dns=9.9.9.9, 10.1.0.53, dns.domain=lon.example.com."));
 
   add(world, R"("cidr":"10.9.0.0/16","metadata":{"dns.domain":"york.example.com"})");
-  world.copy(R"("cidr":"10.9.1.0/24","like":"net-3")");
+  reserve(world, "net-3", "10.1.20.10", "10.1.20.11", R"("reason":"Peers of 10.1.20.1.")");
+  const std::string in_york = warnings_of(world.copy(R"("cidr":"10.9.1.0/24","like":"net-3")"));
   CHECK_FALSE(has(world.metadata_at("10.9.1.0/24"), "dns.domain"));
+  CHECK(has(in_york, "replace the model's: dns.domain."));
+  CHECK(has(in_york, "reason=Peers of 10.1.20.1."));
+
+  // Beside its model, a copy keeps what the model overrides.
+  succeed(world, patch("networks/net-3", R"({"metadata":{"stage":"lab"}})"));
+  world.copy(R"("cidr":"10.1.21.0/24","like":"net-3")");
+  CHECK(has(world.metadata_at("10.1.21.0/24"), R"("dhcp.lease":"600")"));
+  CHECK(has(world.metadata_at("10.1.21.0/24"), R"("stage":"lab")"));
 }
 
 TEST_CASE("a copy of another size keeps the distances from the start and the end") {
@@ -194,6 +202,7 @@ TEST_CASE("a copy needs an empty block and a model of its family") {
   check_refused(world, like("10.1.2.0/24", "net-3"), "has the reservation 10.1.2.5-10.1.2.6");
   check_refused(world, like("10.1.3.0/24", "net-3"), "has the subnet 10.1.3.64/26");
   check_refused(world, like("10.1.20.0/24", "net-3"), "already exists");
+  check_refused(world, post("networks/net-2/subnets", R"({"like":"net-2"})"), "a larger parent");
   check_refused(world, like("fd00::/120", "net-3"), "choose an IPv6 network as the model");
   check_refused(world, like("10.1.4.0/24", "10.1.99.0/24"), "10.1.99.0/24 does not exist");
   for (const char* invalid : {"", "net-0", "office", "10.1.20.0"})
@@ -240,7 +249,7 @@ TEST_CASE("each part of a copy needs a grant and its required fields") {
 
   succeed(world, post("custom-fields", R"({"key":"desk","kinds":["network"],"required":true})"));
   const auto with_desk = carve("net-4", R"(,"metadata":{"desk":"7"})");
-  check_refused(world, with_desk, R"("desk" is required (in the copy of 10.1.20.0/24))");
+  check_refused(world, with_desk, R"("desk" is required (in the copy of 10.1.20.0/24): correct)");
   succeed(world, patch("networks/net-3", R"({"metadata":{"desk":"1"}})"));
   succeed(world, with_desk);
 }

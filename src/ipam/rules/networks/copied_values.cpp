@@ -67,32 +67,33 @@ bool CopiedValues::takes(const std::string& key, const std::string& value) {
     omitted_keys_.insert(key);
     return false;
   }
-  const bool is_domain = (key == "dns.domain" || key == "dhcp.domain") && !value.empty();
-  if (is_domain || mentions_address_in(layout_.model().prefix, value))
-    doubtful_entries_.insert(fmt::format("{}={:.60}", key, value));
+  review_text(key, value);
   return true;
 }
 
 void CopiedValues::add_to_network(const ModelPart& part, VrfId vrf, const Prefix& copy,
                                   Metadata& metadata) {
   const Metadata inherited = inherited_values(decision_.plan, vrf, copy);
-  const bool is_outermost = part.network.id == layout_.model().id;
   for (const auto& [key, value] : metadata_of(part.network)) {
     if (metadata.contains(key) || names_vlan(key)) continue;
-    if (const std::string* const now = find_value(inherited, key)) {
-      // A subnet that differs from its parent in the model also does so under the same value here.
-      const std::string* const before = find_value(part.inherited, key);
-      if (*now == value) {
-        metadata.emplace(key, value);
-        continue;
-      }
-      if (is_outermost || before == nullptr || *before != *now) {
-        if (is_outermost || before == nullptr || *before != value) replaced_keys_.insert(key);
-        continue;
-      }
+    const std::string* const now = find_value(inherited, key);
+    const std::string* const before = find_value(part.inherited, key);
+    if (now != nullptr && *now == value) {
+      metadata.emplace(key, value);
+    } else if (now == nullptr || (before != nullptr && *before == *now)) {
+      // A network that overrides an inherited value also does so below the same value here.
+      if (takes(key, value)) metadata.emplace(key, value);
+    } else if (before == nullptr || *before != value) {
+      replaced_keys_.insert(key);
     }
-    if (takes(key, value)) metadata.emplace(key, value);
   }
+  if (part.network.id != layout_.model().id) review_text("description", part.network.description);
+}
+
+void CopiedValues::review_text(std::string_view name, const std::string& text) {
+  const bool is_domain = (name == "dns.domain" || name == "dhcp.domain") && !text.empty();
+  if (is_domain || mentions_address_in(layout_.model().prefix, text))
+    doubtful_entries_.insert(fmt::format("{}={:.60}", name, text));
 }
 
 bool CopiedValues::may_repeat(const VlanPlace& place, const std::string& name,
@@ -129,6 +130,7 @@ void CopiedValues::add_vlan(const Network& part, Metadata& metadata) {
 }
 
 Metadata CopiedValues::of_reservation(const Reservation& reservation, bool is_resized) {
+  review_text("reason", reservation.reason);
   Metadata metadata;
   for (const auto& [key, value] : reservation.metadata)
     if (key == "prefix_length" ? !is_resized : takes(key, value)) metadata.emplace(key, value);
@@ -140,8 +142,8 @@ void CopiedValues::warn() const {
     std::vector<std::string> names;
     for (const VlanPlace& place : lost_vlans_) names.push_back(to_string(place));
     decision_.warn(fmt::format(
-        "The copy has no VLAN where the model has {}. A VLAN is repeated only in another site, "
-        "and only if its number is free there. Set a VLAN where one is needed.",
+        "The copy has no VLAN where the model has {}. Only a VLAN of the model's site is repeated, "
+        "and only in another site where its number is free. Set a VLAN where one is needed.",
         shortened_list(names)));
   }
   std::vector<std::string> sentences;

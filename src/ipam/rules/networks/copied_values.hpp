@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ipam/rules/networks/model_layout.hpp"
@@ -31,6 +32,7 @@ class CopiedValues {
 
  private:
   bool takes(const std::string& key, const std::string& value);
+  void review_text(std::string_view name, const std::string& text);
   bool may_repeat(const VlanPlace& place, const std::string& name, const VlanPlace& target,
                   Family family) const;
 

@@ -53,10 +53,17 @@ std::optional<Error> check_block_is_unused(const VrfState& vrf, const AddressPla
   return std::nullopt;
 }
 
-// Returns the command that repeats a network's own settings, but none of its metadata.
-CreateNetwork with_settings_of(const Network& network, VrfId vrf) {
+// No field of the request reaches the parts inside a copy, so the error must not name one.
+Error blamed_on_model(Error error, const std::string& part) {
+  error.detail += fmt::format(" (in the copy of {})", part);
+  if (error.code != ErrorCode::invalid_field) return error;
+  return {ErrorCode::invalid_argument, error.detail + ": correct that part of the model"};
+}
+
+// Returns the command that repeats a network's own settings with other metadata.
+CreateNetwork with_settings_of(const Network& network, VrfId vrf, const Metadata& metadata) {
   NetworkExtras extras = network.extras.value_or_default();
-  extras.metadata.clear();
+  extras.metadata = metadata;
   extras.is_only_prefix = false;
   return {network.prefix,   network.description, network.tags, network.quarantine_seconds, vrf,
           std::move(extras)};
@@ -123,29 +130,30 @@ class ModelCopier {
     const auto parts = parts_in(layout_, request.prefix, is_pool);
     if (!parts) return parts.error();
     values_.begin_copy();
-    const ModelPart& outermost = parts->front();
-    if (auto error =
-            create(with_omitted_settings(request, like_, outermost.network), outermost, vrf))
-      return error;
     Metadata labels;
-    inherit_site_and_tenant(metadata_of(decision_.plan.network(vrf, request.prefix)->network),
-                            labels);
-    for (std::size_t i = 1; i < parts->size(); ++i) {
+    for (std::size_t i = 0; i < parts->size(); ++i) {
       const ModelPart& part = (*parts)[i];
-      CreateNetwork subnet = with_settings_of(part.network, vrf);
-      NetworkExtras extras = subnet.extras.value_or_default();
-      extras.metadata = labels;
-      subnet.extras.set(std::move(extras));
-      if (auto error = create(std::move(subnet), part, vrf)) {
-        error->detail +=
-            fmt::format(" (in the copy of {})", to_string(layout_.parts[i].network.prefix));
-        return error;
-      }
+      const Prefix& original = layout_.parts[i].network.prefix;
+      const auto made = create_network(i == 0 ? with_omitted_settings(request, like_, part.network)
+                                              : with_settings_of(part.network, vrf, labels),
+                                       part, vrf);
+      if (!made) return i == 0 ? made.error() : blamed_on_model(made.error(), to_string(original));
+      if (i == 0) inherit_site_and_tenant(metadata_of(**made), labels);
+      const NetworkId id = (*made)->id;
+      const bool is_resized = part.network.prefix.length != original.length;
+      for (const Reservation& one : part.reservations)
+        if (auto error =
+                decide_part(CreateReservation{id, one.first, one.last, one.reason, one.tags,
+                                              values_.of_reservation(one, is_resized)}))
+          return blamed_on_model(*std::move(error), "a reservation of " + to_string(original));
+      // Only now can it tell whether a gateway still needs a reservation of its own.
+      decision_.finish_operation();
     }
     return std::nullopt;
   }
 
-  std::optional<Error> create(CreateNetwork command, const ModelPart& part, VrfId vrf) {
+  base::Result<const Network*, Error> create_network(CreateNetwork command, const ModelPart& part,
+                                                     VrfId vrf) {
     const Prefix prefix = command.prefix;
     NetworkExtras extras = command.extras.value_or_default();
     values_.add_to_network(part, vrf, prefix, extras.metadata);
@@ -153,16 +161,8 @@ class ModelCopier {
     if (!(is_outermost && like_.has_own_vlan) && find_value(extras.metadata, vlan_key) == nullptr)
       values_.add_vlan(part.network, extras.metadata);
     command.extras.set(std::move(extras));
-    if (auto error = decide_part(std::move(command))) return error;
-    const NetworkId id = decision_.plan.network(vrf, prefix)->network.id;
-    const bool is_resized = is_outermost && prefix.length != layout_.model().prefix.length;
-    for (const Reservation& one : part.reservations)
-      if (auto error = decide_part(CreateReservation{id, one.first, one.last, one.reason, one.tags,
-                                                     values_.of_reservation(one, is_resized)}))
-        return error;
-    // Only now can it tell whether a gateway still needs a reservation of its own.
-    decision_.finish_operation();
-    return std::nullopt;
+    if (auto error = decide_part(std::move(command))) return base::fail(*std::move(error));
+    return &decision_.plan.network(vrf, prefix)->network;
   }
 
   std::optional<Error> decide_part(const CommandBody& body) {
@@ -242,6 +242,12 @@ Outcome carve_like(Decision& decision, CarveNetworks request) {
     request.where.set(std::move(selector));
   } else if (const NetworkState* const parent = decision.plan.network(request.parent)) {
     if (auto error = check_model_family(model, parent->network.prefix)) return *std::move(error);
+    if (request.prefix_length <= parent->network.prefix.length)
+      return Error{
+          ErrorCode::invalid_argument,
+          fmt::format("nothing was created, because a /{} cannot be a subnet of {}: choose "
+                      "a larger parent",
+                      request.prefix_length, to_string(parent->network.prefix))};
   }
   if (request.reuses)
     if (auto reused = reuse_subnets(decision, request)) return *std::move(reused);
