@@ -184,8 +184,11 @@ Done status(const Call& call, PlanClient& client) {
   if (!call.config.status_asks_server) return base::Ok{};
   for (const NetworkConfig& network : call.config.networks) {
     TRY(const auto is_full, client.is_full(network));
+    const std::string range = network.reservation.empty()
+                                  ? "the network "
+                                  : "the reservation " + network.reservation + " of ";
     if (is_full)
-      return base::fail(Error{Code::not_available, "the network " + network.name + " is full",
+      return base::fail(Error{Code::not_available, range + network.name + " is full",
                               "Run `ipam cni gc` on the nodes, or enlarge the network or range."});
   }
   return base::Ok{};
