@@ -325,7 +325,9 @@ void SimulatedNode::on_state_work() {
   const auto next = process_->replica->store().perform_due(moment(world_.now));
   world_.trace.record(world_.now, TraceKind::work, id_, disk_.calls());
   if (!next) return;
-  const auto due = std::chrono::duration_cast<std::chrono::microseconds>(next->time_since_epoch());
+  // A new task would wake the real thread, but waits for this event, so the event must come soon.
+  const state::Moment wake = std::min(*next, moment(world_.now) + state::commit_delay);
+  const auto due = std::chrono::duration_cast<std::chrono::microseconds>(wake.time_since_epoch());
   schedule_work(std::max<Time>(static_cast<Time>(due.count()), world_.now));
 }
 
