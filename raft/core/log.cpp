@@ -58,6 +58,12 @@ std::vector<Entry> Log::slice(Index from, Index last, std::size_t bytes_max) con
   return out;
 }
 
+Index Log::index_leaving(std::uint64_t bytes_max) const {
+  std::size_t count = 0;
+  for (std::uint64_t left = bytes_; left > bytes_max; ++count) left -= bytes_of(entries_[count]);
+  return compacted_.index + count;
+}
+
 void Log::append(Entry entry) {
   ASSERT(entry.index == last_index() + 1);
   ASSERT(entry.term >= last().term);

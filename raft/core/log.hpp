@@ -37,6 +37,8 @@ class Log {
   std::vector<Entry> slice(Index from, Index last, std::size_t bytes_max) const;
   // What all entries take in memory, about.
   std::uint64_t bytes() const { return bytes_; }
+  // Returns the lowest index whose compaction leaves at most `bytes_max`, as bytes() counts them.
+  Index index_leaving(std::uint64_t bytes_max) const;
 
   // REQUIRES: entry.index == last_index() + 1.
   void append(Entry entry);

@@ -607,16 +607,22 @@ void Driver::apply(const Entry& entry) {
 void Driver::compact_log() {
   const Log& log = core_.log();
   const Index compacted = log.compacted().index, last = log.last_index();
-  const std::uint64_t kept = options_.log_entries_kept;
+  const std::uint64_t kept = options_.log_entries_kept, bytes_kept = options_.log_bytes_kept;
   const bool is_large = log.bytes() > options_.log_bytes_max;
-  if (!is_large && last - compacted < 2 * kept) return;
+  const bool has_many_entries = last - compacted >= 2 * kept;
+  const bool has_many_bytes = bytes_kept != 0 && log.bytes() / 2 >= bytes_kept;
+  if (!is_large && !has_many_entries && !has_many_bytes) return;
   const Index possible = std::min(state_durable_, core_.applied());
   if (is_large) {
     const Index half = compacted + (last - compacted + 1) / 2;
     if (possible >= half) core_.compact(half);
     return;
   }
-  const Index target = std::min({possible, last - kept, needed_by_followers()});
+  const Index allowed = std::min(possible, needed_by_followers());
+  if (has_many_bytes && allowed >= log.index_leaving(log.bytes() - bytes_kept / 2))
+    return core_.compact(std::min(allowed, log.index_leaving(bytes_kept)));
+  if (!has_many_entries) return;
+  const Index target = std::min(allowed, last - kept);
   if (target >= compacted + kept / 2) core_.compact(target);
 }
 

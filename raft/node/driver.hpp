@@ -64,6 +64,9 @@ struct DriverOptions {
   // Works like disk_stall_ticks for an applied entry that Driver::on_state_durable has not covered
   // yet, and for a host that is behind. 0 turns this off, for hosts that save their state rarely.
   std::uint64_t state_stall_ticks = 0;
+  // Works like log_entries_kept for the memory that the entries take. The log is compacted at
+  // whichever limit it reaches first. 0 turns this off.
+  std::uint64_t log_bytes_kept = 0;
 };
 
 struct AppliedEntry {

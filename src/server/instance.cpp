@@ -42,6 +42,7 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   };
   out.driver.origin = origin;
   out.driver.log_entries_kept = options.log_entries_kept;
+  out.driver.log_bytes_kept = options.log_bytes_kept;
   out.driver.proposal_timeout_ticks = ticks(std::chrono::seconds(5));
   out.driver.read_timeout_ticks = ticks(std::chrono::seconds(5));
   out.driver.read_retry_ticks = ticks(options.election_timeout / 2);

@@ -34,6 +34,7 @@ struct InstanceOptions {
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds heartbeat{100};
   std::uint64_t log_entries_kept = 10000;
+  std::uint64_t log_bytes_kept = 16 << 20;  // 0 leaves only the limit of entries.
   GateOptions gate;
   std::optional<bool> requires_auth = false;  // If this is unset, the data decides.
   // It is called once, by start() or later, when the node knows whether it requires authentication.

@@ -57,6 +57,7 @@ InstanceOptions instance_options(const ServerOptions& options) {
   out.election_timeout = std::chrono::milliseconds(options.election_timeout_ms);
   out.heartbeat = std::chrono::milliseconds(options.heartbeat_ms);
   out.log_entries_kept = options.log_entries_kept;
+  if (options.origins.contains("log-entries-kept")) out.log_bytes_kept = 0;
   out.ignored_settings = options.ignored;
   out.shared_settings = shared_settings(options);
   out.requires_auth =

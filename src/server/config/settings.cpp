@@ -425,7 +425,8 @@ std::vector<Setting> make_settings() {
       {.option = "log-entries-kept", .value_name = "N", .variable = "IPAM_LOG_ENTRIES_KEPT",
        .kind = number(&ServerOptions::log_entries_kept, log_entries_min, log_entries_max),
        .help = "number of recent changes to keep in the replication (Raft) log, so that a node "
-               "that falls behind can catch up without copying the whole database"},
+               "that falls behind can catch up without copying the whole database. Unless you set "
+               "this option, only about 16 MiB of changes are kept"},
       {.option = "idempotency-retention", .value_name = "SECONDS",
        .variable = "IPAM_IDEMPOTENCY_RETENTION",
        .file_key = "idempotency_retention",

@@ -9,6 +9,7 @@ import time
 from cli.standalone import start_server
 from cluster.clocks import HOUR, allocate, form_with_clocks, hand_over, set_clock
 from cluster.histories import copy_of, set_back
+from cluster.preloads import build_preload
 from harness import Cluster, check, check_equal, same_on_all, test, wait_until
 
 
@@ -223,3 +224,43 @@ def writes_and_retries_go_on_during_a_verification(env):
     check(not env.full or max(waits) < 1, f'a retry took {max(waits):.1f} s')
     env.notes.append(f'{found["entries"]} entries in {time.monotonic() - started:.1f} s; the '
                      f'slowest of {len(waits)} retries took {max(waits) * 1000:.0f} ms')
+
+
+def write_megabytes(node, count):
+    network = node.post('/networks', {'cidr': '10.9.0.0/16'}).json()['id']
+    operation = {'op': 'allocation.create', 'network_id': network, 'description': 'd' * 1000}
+    for _ in range(count // 5):
+        node.post('/transactions', {'operations': [operation] * 5000}, expect=200)
+    node.get('/audit/verify')  # This commits state.db, so that the log could be compacted.
+
+
+@test()
+def large_writes_leave_the_log_unless_its_length_is_set(env):
+    env.variables['IPAM_LOG_ENTRIES_KEPT'] = '10000'
+    node = Cluster(env, size=1).form().start().leader()
+    write_megabytes(node, 40)
+    check_equal(node.status()['snapshot_index'], 0, 'the start of the log')
+    node.process.stop()
+    del env.variables['IPAM_LOG_ENTRIES_KEPT']
+    node.start().wait_healthy()
+    wait_until('the log is compacted', lambda: node.status()['snapshot_index'] > 0)
+
+
+@test()
+def a_downloaded_backup_is_synced_as_it_grows(env):
+    """The first sync of one download hangs, while a later download runs to its end."""
+    server = start_server(env)[1]
+    write_megabytes(server, 5)
+    with open(env.path('trigger'), 'w', encoding='utf-8') as file:
+        file.write('hang .part')
+    command = ['./ipam', 'backup', '--server', f'http://127.0.0.1:{server.port}']
+    held = env.start('held', [*command, 'held.db'], env={
+        **env.variables, 'LD_PRELOAD': build_preload(env, 'io_error'),
+        'IPAM_IO_ERROR': env.path('trigger')})
+    draft = env.path('held.db.part')
+    wait_until('2 MiB are written',
+               lambda: os.path.exists(draft) and os.path.getsize(draft) >= 2 << 20)
+    env.run([*command, 'later.db'])
+    check(os.path.getsize(draft) < 4 << 20 < os.path.getsize(env.path('later.db')), 'the sizes')
+    os.remove(env.path('trigger'))
+    check_equal(held.wait(), 0, 'the exit code of the held download')

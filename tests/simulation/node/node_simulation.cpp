@@ -72,6 +72,7 @@ NodeSettings draw_settings(std::uint64_t seed) {
     settings.tuning.busy_cache_pages = static_cast<int>(10 + random.below(40));
     settings.tuning.repeatable_changes_max = random.below(2000);
   }
+  if (random.chance(25)) driver.log_bytes_kept = 1000 + random.below(20'000);
   return settings;
 }
 
