@@ -110,8 +110,10 @@ std::vector<std::uint16_t> Cluster::ports_from(std::size_t node) const {
 // ---- ipam ----
 
 IpamCluster::IpamCluster(std::string binary, std::string folder, std::size_t count,
-                         std::vector<std::string> options, Security security)
-    : binary_(std::move(binary)), folder_(std::move(folder)), options_(std::move(options)) {
+                         std::vector<std::string> options, Security security,
+                         std::vector<std::string> launcher)
+    : binary_(std::move(binary)), folder_(std::move(folder)), options_(std::move(options)),
+      launcher_(std::move(launcher)) {
   if (security == Security::tls_and_tokens) secure();
   const std::vector<std::uint16_t> all = free_ports(2 * count);
   raft_ports_.assign(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(count));
@@ -168,6 +170,7 @@ void IpamCluster::start(std::size_t index, const std::string& members) {
   std::vector<std::string> words{binary_, "server", "--cluster", "--config",
                                  data + "/cluster.json", "--address",
                                  fmt::format("127.0.0.1:{}", ports_[index])};
+  words.insert(words.begin(), launcher_.begin(), launcher_.end());
   words.insert(words.end(), options_.begin(), options_.end());
   nodes_.push_back(std::make_unique<Process>(std::move(words), data + ".log"));
   nodes_.back()->start();

@@ -58,9 +58,11 @@ class Cluster {
 
 class IpamCluster : public Cluster {
  public:
-  // `options` go to `ipam server` of each node. Returns once there is a leader.
+  // `options` go to `ipam server` of each node, and `launcher` precedes that command. Returns once
+  // there is a leader.
   IpamCluster(std::string binary, std::string folder, std::size_t count,
-              std::vector<std::string> options, Security security = Security::none);
+              std::vector<std::string> options, Security security = Security::none,
+              std::vector<std::string> launcher = {});
 
   std::string name() const override { return "ipam"; }
   std::size_t leader() const override;
@@ -70,6 +72,7 @@ class IpamCluster : public Cluster {
   const net::TlsContext::Pointer& tls() const { return tls_; }  // It is null without TLS.
   // Sends a POST as an admin and returns the response body. Throws unless the status is 201.
   std::string create(std::size_t node, std::string_view target, std::string_view body) const;
+  std::optional<Answer> get(std::size_t node, std::string_view target) const;
 
   // A number of /cluster/status, such as "applied_index"; 0: no answer.
   std::uint64_t status(std::size_t node, std::string_view key) const;
@@ -86,11 +89,11 @@ class IpamCluster : public Cluster {
   void start(std::size_t index, const std::string& members);
   void wait_until_applied(std::size_t node, std::uint64_t index) const;
   Credentials admin_of(std::size_t node) const;
-  std::optional<Answer> get(std::size_t node, std::string_view target) const;
 
   const std::string binary_;
   const std::string folder_;
   std::vector<std::string> options_;
+  const std::vector<std::string> launcher_;
   net::TlsContext::Pointer tls_;
   std::vector<std::uint16_t> raft_ports_;
 };

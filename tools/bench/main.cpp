@@ -82,6 +82,10 @@ const cli::CommandSpec& spec() {
        {"late-age", 0, "N", "add a round to sustained after this many writes in total"},
        {"kills", 0, "N", "number of starts after kill -9 to time in sustained (default 0)"},
        {"tls", 0, "", "add a cluster with TLS and tokens to sustained"},
+       {"slow-disk", 0, "MB", "repeat each round of sustained on a modeled disk that writes this "
+                              "many megabytes per second"},
+       {"history", 0, "S", "after each round of sustained, read the history for this time beside "
+                           "300 writes per second"},
        {"retry-after", 0, "S", "duration of the load in retries (default 120)"},
        {"folder", 0, "DIR", "data directory, on the disk to be measured (default /var/tmp)"},
        {"nodes", 0, "N", "number of nodes in each cluster (default 3)"},
@@ -135,6 +139,8 @@ bench::SustainedSettings sustained_of(const cli::Arguments& arguments,
   out.late_age = number(arguments, "late-age", 0, 1, 10'000'000);
   out.kills = number(arguments, "kills", 0, 0, 100);
   out.has_tls = arguments.has("tls");
+  out.slow_disk_mb_s = number(arguments, "slow-disk", 0, 1, 100'000);
+  out.history_duration = std::chrono::seconds(number(arguments, "history", 0, 1, 3600));
   return out;
 }
 

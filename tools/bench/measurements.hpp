@@ -28,6 +28,8 @@ struct SustainedSettings {
   std::uint64_t late_age = 0;   // The number of writes before a further round, or 0 for none.
   std::size_t kills = 0;
   bool has_tls = false;  // A cluster with TLS and tokens takes part.
+  std::uint64_t slow_disk_mb_s = 0;  // Each round is repeated on a disk of this speed, unless 0.
+  std::chrono::seconds history_duration{0};  // Each round also times reads of the history.
 };
 
 struct Settings {

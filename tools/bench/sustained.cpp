@@ -5,17 +5,21 @@
 #include <cstdio>
 #include <deque>
 #include <filesystem>
+#include <future>
 #include <optional>
 #include <stdexcept>
 
 #include "bench/fixture.hpp"
 #include "bench/host_turnover.hpp"
 #include "bench/random_keys.hpp"
+#include "bench/slow_disk.hpp"
 
 namespace bench {
 namespace {
 
 constexpr unsigned recovery_seconds_max = 300;
+constexpr double writes_per_second_beside_reads = 300;
+constexpr std::chrono::milliseconds history_read_interval{10};
 
 // The work and the writes of a round are counted from its first request, so it has no warm-up.
 LoadOptions sustained_load(const Settings& settings) {
@@ -31,6 +35,7 @@ struct SustainedRounds {
   std::vector<double> resident_mib;  // The memory of the largest node.
   std::vector<double> pause_ms;      // The longest time without an acknowledged write.
   std::vector<double> leader_us;     // The processor time of the leader or primary for each write.
+  std::vector<double> history_ms;    // The slowest read of the history.
 
   void add_costs(const LoadResult& result, std::chrono::nanoseconds of_leader) {
     pause_ms.push_back(milliseconds_of(result.longest_gap));
@@ -40,15 +45,18 @@ struct SustainedRounds {
 
 class AgedCluster {
  public:
-  AgedCluster(const Settings& settings, std::string name, Security security)
+  AgedCluster(const Settings& settings, std::string name, Security security,
+              const std::optional<SlowDisk>& disk)
       : system(std::move(name)),
         load_(sustained_load(settings)),
         folder_(settings.parent),
-        ipam_(settings.ipam, folder_.path(), settings.nodes, settings.server_options, security),
+        ipam_(settings.ipam, folder_.path(), settings.nodes, settings.server_options, security,
+              disk ? disk->launcher() : std::vector<std::string>()),
         turnover_(settings.sustained.networks, load_.clients, ipam_.tls() ? create_token() : ""),
         keyed_(turnover_, load_.clients),
         hosts_(settings.sustained.networks * hosts_per_network) {
     const std::size_t leader = ipam_.leader();
+    if (disk) disk->require_in(ipam_.node(leader));
     for (std::size_t i = 0; i < settings.sustained.networks; ++i)
       ipam_.create(leader, "/api/v1/networks",
                    fmt::format(R"({{"cidr":"10.{}.{}.0/24"}})", i / 256, i % 256));
@@ -99,9 +107,33 @@ class AgedCluster {
     print_rounds(title, system, single);
     fmt::print(
         "  kB written each: {:.1f}; MiB resident: {:.0f}; leader: node {}; "
-        "deferred work: {:.2f} s; writes so far: {}\n",
-        fmt::join(written, " "), fmt::join(resident, " "), leader + 1, deferred_seconds, writes());
+        "deferred work: {:.2f} s; writes so far: {}; longest pause: {:.0f} ms\n",
+        fmt::join(written, " "), fmt::join(resident, " "), leader + 1, deferred_seconds, writes(),
+        into.pause_ms.back());
     std::fflush(stdout);
+  }
+
+  // Reads of the history use the thread of state.db, so they wait for its commits.
+  void time_history_reads(std::chrono::seconds duration, SustainedRounds& into) {
+    const std::size_t leader = ipam_.leader();
+    LoadOptions load = load_at(leader);
+    load.duration = duration;
+    load.rate = writes_per_second_beside_reads;
+    auto writer = std::async(std::launch::async, [&] { return run_load(load, keyed_); });
+    double slowest_ms = 0;
+    while (writer.wait_for(history_read_interval) == std::future_status::timeout) {
+      const auto began = std::chrono::steady_clock::now();
+      const auto answer = ipam_.get(leader, "/api/v1/history?ip=10.0.0.1");
+      if (!answer || answer->status != 200)
+        throw std::runtime_error("a read of the history failed: " +
+                                 (answer ? answer->body : "no response"));
+      slowest_ms = std::max(slowest_ms, 1000 * seconds_since(began));
+    }
+    into.history_ms.push_back(slowest_ms);
+    fmt::print("  slowest read of the history beside {:.0f} writes/s: {:.0f} ms\n",
+               writer.get().rate(), slowest_ms);
+    std::fflush(stdout);
+    finish_background_work(ipam_);
   }
 
   // Kills a follower as a load ends, and times its start until it has applied the whole log.
@@ -125,6 +157,7 @@ class AgedCluster {
 
   const std::string system;
   SustainedRounds measured;
+  SustainedRounds on_slow_disk;
   std::vector<double> start_seconds;
 
  private:
@@ -156,9 +189,23 @@ class AgedCluster {
   double filled_bytes_ = 0;
 };
 
+std::string at_slow_speed(const SustainedSettings& sustained) {
+  return fmt::format(" at {} MB/s", sustained.slow_disk_mb_s);
+}
+
+void measure_each_cluster(const SustainedSettings& sustained, const std::string& title,
+                          std::deque<AgedCluster>& clusters, SustainedRounds AgedCluster::*into) {
+  for (AgedCluster& cluster : clusters) {
+    cluster.measure(title, cluster.*into);
+    if (sustained.history_duration.count() > 0)
+      cluster.time_history_reads(sustained.history_duration, cluster.*into);
+  }
+}
+
 // Returns the rounds of PostgreSQL, which is stopped afterwards.
 SustainedRounds alternate_with_postgres(const Settings& settings, Report& report,
-                                        std::deque<AgedCluster>& clusters) {
+                                        std::deque<AgedCluster>& clusters,
+                                        std::optional<SlowDisk>& disk) {
   const SustainedSettings& sustained = settings.sustained;
   std::optional<Postgres> postgres;
   if (!settings.postgres.empty()) {
@@ -169,7 +216,13 @@ SustainedRounds alternate_with_postgres(const Settings& settings, Report& report
   SustainedRounds out;
   for (std::size_t round = 1; round <= settings.rounds; ++round) {
     const std::string title = fmt::format("round {}", round);
-    for (AgedCluster& cluster : clusters) cluster.measure(title, cluster.measured);
+    measure_each_cluster(sustained, title, clusters, &AgedCluster::measured);
+    if (disk) {
+      disk->set_slow(true);
+      measure_each_cluster(sustained, title + at_slow_speed(sustained), clusters,
+                           &AgedCluster::on_slow_disk);
+      disk->set_slow(false);
+    }
     if (!postgres) continue;
     const auto before = cpu_time_of_family(postgres->primary_pid());
     const LoadResult result = postgres->run(sustained_load(settings));
@@ -185,13 +238,24 @@ SustainedRounds alternate_with_postgres(const Settings& settings, Report& report
   return out;
 }
 
-void report_sustained(Report& report, const std::string& system, const SustainedRounds& measured) {
-  report.add("release and allocate", system, measured.rounds);
-  report.add("longest pause", system, "ms", measured.pause_ms);
-  report.add("leader's CPU time for each write", system, "us", measured.leader_us);
+// `disk` is appended to the name of each figure.
+void report_sustained(Report& report, const std::string& system, const SustainedRounds& measured,
+                      const std::string& disk = "") {
+  report.add("release and allocate" + disk, system, measured.rounds);
+  report.add("longest pause" + disk, system, "ms", measured.pause_ms);
+  report.add("leader's CPU time for each write" + disk, system, "us", measured.leader_us);
   if (measured.written_kb.empty()) return;  // PostgreSQL lacks the other figures.
-  report.add("written for each request", system, "kB", measured.written_kb);
-  report.add("the largest node", system, "MiB", measured.resident_mib);
+  report.add("written for each request" + disk, system, "kB", measured.written_kb);
+  report.add("the largest node" + disk, system, "MiB", measured.resident_mib);
+  if (!measured.history_ms.empty())
+    report.add("slowest read of the history" + disk, system, "ms", measured.history_ms);
+}
+
+void compare_with_baseline(Report& report, const SustainedRounds& ours,
+                           const SustainedRounds& baseline, const std::string& disk = "") {
+  report.add_round_ratios("ipam / baseline" + disk, ours.rounds.rates(), baseline.rounds.rates());
+  if (!ours.history_ms.empty())
+    report.add_round_ratios("slowest read / baseline" + disk, ours.history_ms, baseline.history_ms);
 }
 
 void measure_crashes(const SustainedSettings& sustained, Report& report, AgedCluster& cluster) {
@@ -221,20 +285,28 @@ void measure_sustained(const Settings& settings, Report& report) {
                       fmt::format("Sustained writes: {} hosts in {} networks, {}, {} nodes",
                                   sustained.networks * hosts_per_network, sustained.networks,
                                   connections(sustained.clients), settings.nodes));
+  std::optional<SlowDisk> disk;
+  if (sustained.slow_disk_mb_s > 0) disk.emplace(settings.parent, sustained.slow_disk_mb_s);
   std::deque<AgedCluster> clusters;
-  AgedCluster& ours = clusters.emplace_back(settings, "ipam", Security::none);
+  AgedCluster& ours = clusters.emplace_back(settings, "ipam", Security::none, disk);
   if (!settings.baseline.empty())
-    clusters.emplace_back(baseline_of(settings), "base", Security::none);
-  if (sustained.has_tls) clusters.emplace_back(settings, "tls", Security::tls_and_tokens);
-  const SustainedRounds postgres = alternate_with_postgres(settings, report, clusters);
+    clusters.emplace_back(baseline_of(settings), "base", Security::none, disk);
+  if (sustained.has_tls) clusters.emplace_back(settings, "tls", Security::tls_and_tokens, disk);
+  const SustainedRounds postgres = alternate_with_postgres(settings, report, clusters, disk);
 
   fmt::print("\nAll rounds\n");
   for (const AgedCluster& cluster : clusters)
     report_sustained(report, cluster.system, cluster.measured);
   if (!postgres.pause_ms.empty()) report_sustained(report, "pg", postgres);
   if (!settings.baseline.empty())
-    report.add_round_ratios("ipam / baseline", ours.measured.rounds.rates(),
-                            clusters[1].measured.rounds.rates());
+    compare_with_baseline(report, ours.measured, clusters[1].measured);
+  if (disk) {
+    const std::string speed = at_slow_speed(sustained);
+    for (const AgedCluster& cluster : clusters)
+      report_sustained(report, cluster.system, cluster.on_slow_disk, speed);
+    if (!settings.baseline.empty())
+      compare_with_baseline(report, ours.on_slow_disk, clusters[1].on_slow_disk, speed);
+  }
   if (sustained.has_tls) clusters.pop_back();
   for (AgedCluster& cluster : clusters) measure_crashes(sustained, report, cluster);
   if (sustained.late_age > 0) measure_late_round(sustained.late_age, report, ours);

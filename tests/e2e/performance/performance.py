@@ -168,6 +168,24 @@ def sustained_writes_are_compared_with_postgresql(env: Environment) -> None:
         check(all(float(cell.replace(',', '')) > 0 for cell in costs), f'{system} has {costs}')
 
 
+@test(seconds_max=180)
+def sustained_writes_are_repeated_on_a_slow_disk(env: Environment) -> None:
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    env.run([BENCH, 'sustained', '--ipam', env.binary, '--folder', env.directory, '--nodes', '1',
+             '--slow-disk', '1', '--history', '1', '--hosts', '128', '--age', '1', '--clients', '1',
+             '--seconds', '1', '--rounds', '1', '--json', env.path('results.json')],
+            seconds_max=150)
+    with open(env.path('results.json'), encoding='utf-8') as file:
+        results = {result['work']: result for result in json.load(file)['results']}
+    # Each write syncs at least one page of 4,096 bytes.
+    rate = results['release and allocate at 1 MB/s']['rates'][0]
+    check(0 < rate < 1e6 / 4096, f'{rate} writes per second at 1 MB/s')
+    for disk in '', ' at 1 MB/s':
+        for work in 'longest pause', 'slowest read of the history':
+            check(results[work + disk]['values'][0] > 0, results[work + disk])
+
+
 @test()
 def writes_are_compared_with_postgresql(env):
     # On a busy machine, pgbench can spend its whole run on opening many connections.
