@@ -233,11 +233,20 @@ std::string obstacle_to_a_stop(const boost::json::object& status) {
     return "this server does not report whether a voter can fail. Before you stop a node, check "
            "that /api/v1/health returns 200 on all others";
   const auto tolerated = base::parse_integer<std::uint64_t>(text_of(*view, "failures_tolerated"));
-  if (tolerated.value_or(0) > 0) return {};
-  const auto is_voter = [](const boost::json::value& node) {
-    return text_of(node.as_object(), "role") != "learner";
-  };
-  if (std::ranges::count_if(objects_under(*view, "nodes"), is_voter) < 3)
+  std::uint64_t voters = 0;
+  std::uint64_t unreported = 0;
+  for (const boost::json::value& value : objects_under(*view, "nodes")) {
+    const boost::json::object& node = value.as_object();
+    if (text_of(node, "role") == "learner") continue;
+    ++voters;
+    // A node that has just started is up until its first report says that it must catch up.
+    if (text_of(node, "state") == "up" && !node.contains("version")) ++unreported;
+  }
+  if (tolerated.value_or(0) > unreported) return {};
+  if (tolerated.value_or(0) > 0)
+    return "a voter has not reported its state yet, so it may still have to catch up. Check again "
+           "before you stop a node";
+  if (voters < 3)
     return "no voter can fail, because the cluster has fewer than three. Add nodes, or expect "
            "changes to pause while one is stopped";
   if (!tolerated)

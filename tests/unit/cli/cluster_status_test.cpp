@@ -69,6 +69,8 @@ TEST_CASE("cluster status --check passes only if a voter can fail") {
       {view(R"("failures_tolerated":1,)", "follower"), ""},
       {view(R"("failures_tolerated":0,)", "follower"), "no voter can fail now"},
       {view(R"("failures_tolerated":0,)", "learner"), "fewer than three"},
+      {view(R"("failures_tolerated":1,)", R"(follower","state":"up)"), "has not reported"},
+      {view(R"("failures_tolerated":2,)", R"(follower","state":"up)"), ""},
       {view("", "follower"), "no fresh view"},
       {"{}", "does not report"}};
   for (const auto& [body, error] : errors_of_bodies)
