@@ -118,12 +118,14 @@ std::string describe_members(const Opened& node, const raft::Recovery& plan) {
 std::string describe_effect(const Opened& node, const raft::Recovery& plan) {
   if (plan.dropped.empty()) return {};
   const MemberSurvey& survey = node.survey;
+  const std::string& address = plan.before.members.at(raft::NodeId(node.config.node_id)).address;
   std::string text =
-      fmt::format("The old nodes will stop serving when they reach the recovered node at {}.\n",
-                  plan.before.members.at(raft::NodeId(node.config.node_id)).address);
-  if (survey.has_other_address)
-    text += "This node has another address, so they do not reach it.\n";
-  else if (survey.is_original_running)
+      survey.has_other_address
+          ? fmt::format("The old nodes expect this node at {}, so they do not reach it.\n", address)
+          : fmt::format(
+                "The old nodes will stop serving when they reach the recovered node at {}.\n",
+                address);
+  if (survey.is_original_running && !survey.has_other_address)
     text += "Warning: this is a copy of the node that runs there. Never start it at that address.\n"
             "Change raft_addr in its cluster.json first.\n";
   if (survey.successor)
