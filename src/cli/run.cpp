@@ -335,7 +335,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   context.hints = std::move(hints);
   const auto done = command.perform(context);
   // A command that fails may have made some of its writes, such as the batches of an import.
-  for (const std::string& warning : client.warnings(done.ok()))
+  for (const std::string& warning : client.take_warnings(done.ok()))
     print_message(context, "Warning: " + warning);
   if (!done) {
     CommandError error = with_stale_advice(done.error(), command, context);

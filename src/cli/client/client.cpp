@@ -184,9 +184,10 @@ void Client::note_warning(const http::Response& response) {
   }
 }
 
-std::vector<std::string> Client::warnings(bool has_succeeded) const {
+std::vector<std::string> Client::take_warnings(bool has_succeeded) {
   std::vector<std::string> all = has_succeeded ? warnings_ : std::vector<std::string>();
-  all.insert(all.end(), server_warnings_.begin(), server_warnings_.end());
+  while (taken_warnings_ < server_warnings_.size())
+    all.push_back(server_warnings_[taken_warnings_++]);
   return all;
 }
 

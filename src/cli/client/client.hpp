@@ -96,9 +96,9 @@ class Client {
   }
   // Adds a warning that is printed only if the command succeeds.
   void warn(std::string text) { warnings_.push_back(std::move(text)); }
-  // Returns the texts of the Warning headers of all successful responses so far. After a success,
-  // the warnings of warn() precede them.
-  std::vector<std::string> warnings(bool has_succeeded) const;
+  // Returns the texts of the Warning headers of all successful responses so far, but each text
+  // only once. After a success, the warnings of warn() precede them.
+  std::vector<std::string> take_warnings(bool has_succeeded);
 
   // The revisions of the successful writes to the address plan, oldest first.
   const std::vector<std::string>& written_revisions() const { return written_revisions_; }
@@ -136,6 +136,7 @@ class Client {
   bool has_more_rows_ = false;
   std::vector<std::string> warnings_;
   std::vector<std::string> server_warnings_;
+  std::size_t taken_warnings_ = 0;
   std::vector<std::string> written_revisions_;
   std::vector<std::pair<std::string, std::string>> networks_;  // Each pair is an id and its CIDR.
 };

@@ -133,7 +133,7 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
                     words.verb, words.objects(count))));
   context.io.err << bulk_objects_table(context, words, report, confirmed_objects_shown_max);
   name_new_bulk_records(context, body, answer);
-  for (const std::string& warning : context.client.warnings(false))
+  for (const std::string& warning : context.client.take_warnings(false))
     print_message(context, "Warning: " + warning);
   context.io.err << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
                                 words.objects(count))

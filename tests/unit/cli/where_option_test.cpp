@@ -39,6 +39,18 @@ TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") 
   CHECK(world.out == "2 allocations released successfully\n");
 }
 
+TEST_CASE("a warning before the question of a bulk change is not repeated after it") {
+  World world;
+  world.has_user = true;
+  world.in = "y\n";
+  for (const char* const body : {R"({"count":1,"ids":["alloc-1"]})", R"({"count":1})"}) {
+    world.answer(200, body);
+    world.answers.back()->headers.push_back({"Warning", R"(199 ipam "Look first.")"});
+  }
+  CHECK(world.run({"release", "--where", "tag=old"}) == 0);
+  CHECK(world.err == "Warning: Look first.\nThis will release 1 allocation. Continue? [y/N] ");
+}
+
 TEST_CASE("a search is repeated without broad for a server of an earlier release") {
   World world;
   world.answer(400, R"({"detail":"unknown parameter"})");
