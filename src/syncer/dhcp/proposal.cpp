@@ -44,7 +44,10 @@ class Proposer {
     if (!around_.dhcpd.empty()) leave_out_declared_hosts(proposal);
     if (server_.format == transfer::ExportFormat::dhcpd)
       TRY_VOID(decide_boot_settings(proposal, state));
-    if (options_.is_dry_run || (proposal.is_takeover && !present_.empty()))
+    // A person who gives --force for another reason must learn that hosts boot differently.
+    const bool begins_booting = options_.is_forced && !state.has_boot_settings &&
+                                options_.has_boot_settings && has_boot_statements(proposal.text);
+    if (options_.is_dry_run || ((proposal.is_takeover || begins_booting) && !present_.empty()))
       proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
     if (server_.format == transfer::ExportFormat::kea) check_main_configuration(proposal);
     return proposal;

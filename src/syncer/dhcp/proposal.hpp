@@ -24,7 +24,7 @@ struct Proposal {
   std::string text;
   std::vector<std::string> warnings = {};
   std::string unserved = {};  // Why the server does not get a planned subnet, or an empty string.
-  // The files are compared only in a dry run, and before ipam replaces one that it did not write.
+  // The files are compared only in a dry run, in a takeover, and when boot settings begin.
   std::vector<Difference> differences = {};
   bool is_takeover = false;  // True if ipam did not write the present file.
   // True if the text lacks settings of the base file because an earlier release dropped them.

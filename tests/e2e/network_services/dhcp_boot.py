@@ -157,7 +157,7 @@ def dhcp_boot_settings_reach_a_running_dhcpd_only_when_confirmed(env: Environmen
         complains(done, 0, 'Review them with --dry-run --force, and apply them with --once --force')
     says(env.ipam(*SYNC, '--dry-run', '--force'), 'gains filename a.efi')
     check_equal(file.read_text(), plain, 'the file before the confirmation')
-    env.ipam(*SYNC, '--force')
+    complains(env.ipam(*SYNC, '--force'), 0, 'gains filename a.efi')
     check_equal(file.read_text(), env.ipam('export', '-f', 'dhcpd', '--boot-settings').stdout,
                 'the confirmed file')
     state.unlink()
