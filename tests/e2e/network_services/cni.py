@@ -148,7 +148,8 @@ def cni_keeps_containers_in_a_reservation_of_a_shared_lan(env):
                 [[{'address': f'192.168.20.{host}/24', 'gateway': '192.168.20.1'}]
                  for host in (225, 224)], 'the addresses')
     pods.call('ADD', 'c', code=101)
-    check('the reservation' in pods.call('STATUS', code=50)['msg'], 'the message')
+    message = pods.call('STATUS', code=50)['msg']
+    check('reservation pods of net-1 is full' in message, message)
     for name in '', 'servers':
         runtime(name).call('ADD', 'c', code=7)
     env.ipam('reservation', 'delete', 'net-1', 'res-1')
