@@ -44,6 +44,21 @@ Choice netbox_type_of(const ipam::CustomField& field) {
   return {"text", "Text"};
 }
 
+// Returns the first definition of the key, or nullptr, and the models in which it has that type.
+std::pair<const ipam::CustomField*, json::array> definition_of(const std::string& name,
+                                                               const ipam::StateMachine& state) {
+  const ipam::CustomField* field = nullptr;
+  json::array models;
+  for (const FieldModel& model : field_models) {
+    const ipam::CustomField* const own = state.catalog().custom_field(model.kind, name);
+    if (own == nullptr || !is_shown_as_custom(*own, model.kind)) continue;
+    if (field == nullptr) field = own;
+    if (own->type == field->type) models.emplace_back(model.name);
+  }
+  if (models.empty()) models = json::array{"ipam.ipaddress", "ipam.iprange", "ipam.prefix"};
+  return {field, std::move(models)};
+}
+
 class CustomFieldList {
  public:
   CustomFieldList(const api::Call& call, Page page)
@@ -121,12 +136,12 @@ class CustomFieldList {
     return true;
   }
 
-  bool has_wanted_type(const json::object& field) const {
+  bool has_wanted_type(const std::string& name, const ipam::StateMachine& state) const {
     const auto is_wanted = [this](const json::value& type) {
       return object_types_.contains(std::string(type.as_string()));
     };
     return object_types_.empty() ||
-           std::ranges::any_of(field.at("object_types").as_array(), is_wanted);
+           std::ranges::any_of(definition_of(name, state).second, is_wanted);
   }
 
   http::Response response(const ipam::StateMachine& state) {
@@ -137,9 +152,8 @@ class CustomFieldList {
       ordered.emplace(page_.start() || name != restoration_field, id_of_name(name), name);
     for (const auto& [is_later, id, name] : ordered) {
       if (id == wanted_id_) return answer(200, display_.custom_field(id, name, state));
-      if (wanted_id_) continue;
-      json::object field = display_.custom_field(id, name, state);
-      if (has_wanted_type(field) && page_.counts(id)) page_.add(std::move(field));
+      if (!wanted_id_ && has_wanted_type(name, state) && page_.counts(id))
+        page_.add(display_.custom_field(id, name, state));
     }
     return wanted_id_ ? not_found("custom field", *wanted_id_) : page_.response();
   }
@@ -162,15 +176,8 @@ class CustomFieldList {
 json::object Display::custom_field(std::uint64_t id, const std::string& name,
                                    const ipam::StateMachine& state) const {
   const ipam::CustomField undefined{};
-  const ipam::CustomField* field = &undefined;
-  json::array models;
-  for (const FieldModel& model : field_models) {
-    const ipam::CustomField* const own = state.catalog().custom_field(model.kind, name);
-    if (own == nullptr || !is_shown_as_custom(*own, model.kind)) continue;
-    if (models.empty()) field = own;
-    if (own->type == field->type) models.emplace_back(model.name);
-  }
-  if (models.empty()) models = json::array{"ipam.ipaddress", "ipam.iprange", "ipam.prefix"};
+  auto [field, models] = definition_of(name, state);
+  if (field == nullptr) field = &undefined;
   const Choice type = netbox_type_of(*field);
   json::object object =
       head("extras/custom-fields", id, field->label.empty() ? name : field->label);

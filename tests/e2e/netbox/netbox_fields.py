@@ -25,7 +25,7 @@ def netbox_filters_fields_by_object_type_and_objects_by_a_list_of_ids(env):
     own, box = start(env)
     define(own, {'key': 'claim', 'kinds': ['allocation']}, {'key': 'zone', 'kinds': ['network']})
     for kind, names in ('ipam.ipaddress', ['claim']), ('ipam.prefix', ['zone']), ('dcim.site', []):
-        found = box.all(f'{FIELDS}?name=claim&name=zone&object_type={kind}')
+        found = box.all(f'{FIELDS}?name=claim&name=zone&object_type={kind}&brief=1')
         check_equal([one['name'] for one in found], names, kind)
     ids = [box.post(PREFIXES, {'prefix': f'10.0.{number}.0/24'})['id'] for number in range(3)]
     found = box.all(f'{PREFIXES}?id__in={ids[0]}%2C{ids[2]}')
