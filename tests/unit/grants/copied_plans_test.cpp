@@ -42,7 +42,8 @@ class OfficeBuilder {
   json::object settings(const ipam::Prefix& prefix, int depth) {
     json::object body{{"cidr", to_string(prefix)}};
     json::object metadata{{"site", site_}};
-    if (depth > 0 || is_model_) body["description"] = body["comments"] = fmt::format("L{}", depth);
+    if (depth > 0 || is_model_)
+      for (const char* name : {"description", "comments"}) body[name] = fmt::format("L{}", depth);
     if (random_.chance(25)) body["status"] = "container";
     if (random_.chance(15) && depth > 0) body["status"] = "reserved";
     if (random_.chance(50)) body["gateway"] = "first";
