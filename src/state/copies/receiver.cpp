@@ -31,9 +31,6 @@ bool Receiver::write(std::uint64_t offset, base::BytesView data) {
   if (offset != received_bytes_) return false;
   file_->write_at(offset, data);
   received_bytes_ += data.size();
-  // The reason is in src/sqlite/README.md.
-  constexpr std::uint64_t piece_bytes = 2 << 20;
-  if (offset / piece_bytes != received_bytes_ / piece_bytes) file_->sync();
   return true;
 }
 

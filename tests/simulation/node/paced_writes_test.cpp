@@ -6,7 +6,6 @@
 #include "sqlite/paced_vfs.hpp"
 #include "sqlite/posix_file_system.hpp"
 #include "sqlite/sqlite.hpp"
-#include "state/copies/receiver.hpp"
 
 namespace {
 
@@ -113,17 +112,4 @@ TEST_CASE("the files of the operating system are paced") {
   const char* const name = sqlite::PosixFileSystem().vfs();
   const sqlite::PacedVfs paced("paced", nullptr);
   CHECK((sqlite3_vfs_find(name)->xOpen == sqlite3_vfs_find(paced.name())->xOpen));
-}
-
-TEST_CASE("a received snapshot is synced as it grows") {
-  simulation::SimulatedDisk disk(1);
-  simulation::SimulatedFiles files(disk, "receiver");
-  const std::string chunk(256 << 10, 'x');
-  state::Receiver receiver(files, "incoming.db", 64 * chunk.size());
-  for (std::size_t i = 0; i < 30; ++i) REQUIRE(receiver.write(i * chunk.size(), chunk));
-  files.open("incoming.db", sqlite::FileMode::write)->sync();
-  CHECK(disk.take_largest_sync() == paced_bytes_max);
-  disk.fail_sync(1);
-  REQUIRE(receiver.write(30 * chunk.size(), chunk));
-  CHECK_THROWS_AS(receiver.write(31 * chunk.size(), chunk), std::system_error);
 }
