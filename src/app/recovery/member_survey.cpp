@@ -52,8 +52,10 @@ MemberSurvey survey_members(const NodeSpec& spec, const NodeFiles& files,
   const auto runs = [&survey](raft::NodeId id) {
     return survey.responses.at(id) == MemberResponse::running;
   };
+  // The only voter has every committed write, and may be repeating an interrupted recovery.
   survey.has_majority_with_self =
-      raft::has_quorum(cluster, [&](raft::NodeId id) { return id == self || runs(id); });
+      raft::has_quorum(cluster, [&](raft::NodeId id) { return id == self || runs(id); }) &&
+      !raft::has_quorum(cluster, [&](raft::NodeId id) { return id == self; });
   survey.is_original_running = runs(self);
   survey.has_other_address = !raft::leads_to(cluster.members.at(self).address, spec.raft_addr);
   return survey;
