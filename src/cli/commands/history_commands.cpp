@@ -121,7 +121,7 @@ std::vector<Column> history_columns_for_people(bool with_networks, const VrfName
                    prefixed("Message:", printable(text_of(item, "message")))}, "\n");
   };
   return {{"Revision", field("revision")},
-          {"Time", field("timestamp")},
+          {"Time", [](const auto& item) { return aligned_time(text_of(item, "timestamp")); }},
           {.title = "User", .text = field("user"), .shrinks = true},
           {"Action", field("action")},
           required({.title = "Object", .text = field("name"), .shrinks = true}),

@@ -172,6 +172,7 @@ CommandResult audit(Context& context) {
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);
   const Column time{"Time", field("timestamp")};
+  const auto aligned = [](const auto& entry) { return aligned_time(text_of(entry, "timestamp")); };
   const Column action{"Action", field("action")};
   const Column resource{"Resource", field("resource")};
   const Column message = message_column(Shown::table_only);
@@ -184,8 +185,8 @@ CommandResult audit(Context& context) {
       {.columns = {{"ID", field("id"), Shown::csv_only}, time, action, resource,
                    {"Details", field("details")}, {"User", field("user")}, message},
        .if_empty = "No audit entries found",
-       .for_people = {time, {"User", field("user"), Shown::always, true}, action, resource,
-                      {.title = "Details", .text = details, .is_below = true}}});
+       .for_people = {{"Time", aligned}, {"User", field("user"), Shown::always, true}, action,
+                      resource, {.title = "Details", .text = details, .is_below = true}}});
 }
 
 CommandResult verify_audit(Context& context) {

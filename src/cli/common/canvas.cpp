@@ -211,4 +211,10 @@ std::string shown_time(std::string_view time, TimeDetail detail) {
                      time.substr(date_size + 1, detail == TimeDetail::minute ? 5 : 8));
 }
 
+std::string aligned_time(std::string time) {
+  if (time.ends_with('Z') && time.find('.') == std::string::npos)
+    time.insert(time.size() - 1, ".000");
+  return time;
+}
+
 }  // namespace cli
