@@ -2,8 +2,11 @@
 #include "copies.hpp"
 #include "tests/unit/rounds.hpp"
 
-namespace api_test::copies {
+namespace copy_tests {
 namespace {
+
+using namespace api_test;
+using namespace api_test::copies;
 
 namespace json = boost::json;
 
@@ -104,4 +107,4 @@ TEST_CASE("a copy of a generated plan equals the same objects created one by one
 }
 
 }  // namespace
-}  // namespace api_test::copies
+}  // namespace copy_tests

@@ -1,8 +1,11 @@
 // The rules of docs/reference/copies.md, one by one.
 #include "copies.hpp"
 
-namespace api_test::copies {
+namespace copy_tests {
 namespace {
+
+using namespace api_test;
+using namespace api_test::copies;
 
 struct OfficeWorld : GuardedWorld {
   OfficeWorld() {
@@ -301,4 +304,4 @@ TEST_CASE("a cluster with older members refuses a copy") {
 }
 
 }  // namespace
-}  // namespace api_test::copies
+}  // namespace copy_tests

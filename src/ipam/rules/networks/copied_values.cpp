@@ -140,6 +140,7 @@ Metadata CopiedValues::of_reservation(const Reservation& reservation, bool is_re
 void CopiedValues::warn() const {
   if (!lost_vlans_.empty()) {
     std::vector<std::string> names;
+    names.reserve(lost_vlans_.size());
     for (const VlanPlace& place : lost_vlans_) names.push_back(to_string(place));
     decision_.warn(fmt::format(
         "The copy has no VLAN where the model has {}. Only a VLAN of the model's site is repeated, "

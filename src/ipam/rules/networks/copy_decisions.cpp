@@ -191,6 +191,7 @@ class ModelCopier {
   void warn_of_skipped_subnets() {
     if (layout_.skipped.empty()) return;
     std::vector<std::string> names;
+    names.reserve(layout_.skipped.size());
     for (const Prefix& prefix : layout_.skipped) names.push_back(to_string(prefix));
     const bool is_one = names.size() == 1;
     decision_.warn(fmt::format(
