@@ -190,6 +190,7 @@ class Replica : public raft::Host {
   std::uint64_t migration_index_ = 0;  // This entry starts a long migration and is not durable yet.
   bool is_tidying_ = false;  // A command from replica_upkeep.cpp is in flight.
   ipam::TimeMs searched_for_cut_ = 0;  // The audit entries before this time have been cut.
+  ipam::TimeMs log_time_refreshed_at_ = 0;  // before a change of the voters
   bool is_replacing_state_ = false;
   AuditRecords records_;
   bool finds_client_record_ = false;  // state.db is being searched for it

@@ -92,7 +92,11 @@ bool Replica::refresh_log_time(ipam::TimeMs age_max_ms) {
 // The audit entry of a promotion or demotion gets the time of the command before it.
 void Replica::on_voter_change_expected() {
   constexpr ipam::TimeMs precision_ms = 1000;
-  if (!is_tidying_) refresh_log_time(precision_ms);
+  // A proposal schedules a turn, so one that fails at once must not be repeated in that turn.
+  constexpr ipam::TimeMs retry_ms = 50;
+  const ipam::TimeMs now = node_->time_ms();
+  if (is_tidying_ || std::abs(now - log_time_refreshed_at_) < retry_ms) return;
+  if (refresh_log_time(precision_ms)) log_time_refreshed_at_ = now;
 }
 
 void Replica::cut_audit_log() {

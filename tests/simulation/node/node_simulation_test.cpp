@@ -62,6 +62,11 @@ TEST_CASE("a power cut does not bring back a loss from which the log has recover
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
 }
 
+TEST_CASE("a leader that expects a change of voters does not repeat a failed write at once") {
+  const Outcome outcome = run(892860956, 120 * second);
+  if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
+}
+
 TEST_CASE("nodes that are rolled back apart from the others receive no earlier message") {
   const Outcome outcome = run(40, 120 * second);
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
