@@ -155,6 +155,15 @@ def make_list(client):
     return f'/allocations?network_id={network}'
 
 
+def flood_of(counts):
+    return sum(count for kind, count in counts.items() if kind in (
+        'bytes', 'tls', 'half', 'closed', 'form', 'raft bytes', 'raft tls', 'raft half'))
+
+
+def is_large_enough(env, flood):
+    return flood > (10_000 if env.full else 5000)
+
+
 def under_attack(env, victims, attackers):
     """[(requests a second without attackers, with them)], the median of what is left, and what was
     asked for."""
@@ -169,14 +178,18 @@ def under_attack(env, victims, attackers):
     def median():
         return statistics.median(attacked / quiet for quiet, attacked in pairs)
 
-    pairs_min = 12 if env.full else 3
+    def needs_more_pairs():
+        """A slow server, such as a sanitized one, takes fewer connections in each pair."""
+        return median() < wanted() or not is_large_enough(env, flood)
+
+    pairs_min, flood = 12 if env.full else 3, 0
     victims.per_second(1)
-    while len(pairs) < pairs_min or median() < wanted() and len(pairs) < 3 * pairs_min:
+    while len(pairs) < pairs_min or needs_more_pairs() and len(pairs) < 3 * pairs_min:
         quiet = victims.per_second(WINDOW_SECONDS)
         attackers.say('on')
         victims.per_second(2)  # each slow reader is sent what fits into the buffers between
         pairs.append((quiet, victims.per_second(2 * WINDOW_SECONDS)))
-        attackers.say('off')
+        flood = flood_of(attackers.say('off')['counts'])
         victims.per_second(1)  # and the server sees that they are gone
     return pairs, median(), wanted()
 
@@ -222,14 +235,13 @@ def garbage_at_both_ports(env):
     victims.close()
     grown = peak_bytes(node.process) - before
     counts = summary['counts']
-    flood = sum(count for kind, count in counts.items() if kind in (
-        'bytes', 'tls', 'half', 'closed', 'form', 'raft bytes', 'raft tls', 'raft half'))
+    flood = flood_of(counts)
     env.notes.append(
         f'{part:.0%} of the throughput, {wanted:.0%} asked for ({statistics.median(pair[0] for pair in pairs):.0f} '
         f'requests/s, {len(pairs)} pairs) beside {flood} connections of garbage; '
         f'{grown >> 20} MiB more at the peak; all closed after {emptied:.1f} s')
     check_equal(summary['failures'], [], f'what the server did wrong ({counts})')
-    check(flood > (10_000 if env.full else 5000), f'only {flood} connections of garbage')
+    check(is_large_enough(env, flood), f'only {flood} connections of garbage')
     check(counts.get('forms judged', 0) > 0.5 * counts['form'], f'judged: {counts}')
     env.check_memory(grown < MEMORY_BYTES_MAX, f'the server took {grown >> 20} MiB more')
     env.check_time(part >= wanted, f'victims had {part:.0%} of their throughput, {wanted:.0%} was '

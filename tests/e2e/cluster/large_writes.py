@@ -1,6 +1,7 @@
 """Tests writes that do not fit in one log entry, or that take long to replicate."""
 import subprocess
 
+import harness
 from harness import Cluster, check, check_equal, test, wait_until
 from harness.programs import need, need_root
 
@@ -43,6 +44,8 @@ def retried_import_crosses_a_slow_link_once(env):
     need('tc')
     rows = [f'10.{row // 256}.{row % 256}.0/24,' + 'x' * 900 for row in range(1000)]
     body = '\n'.join(['cidr,description', *rows]).encode()
+    # The import can stall a sanitized leader for over a second, and the distant node must not lead.
+    env.variables['IPAM_ELECTION_TIMEOUT_MS'] = str(1000 * harness.slower)
     cluster = Cluster(env).form().start()
     cluster.wait_healthy()
     distant = cluster.follower()
