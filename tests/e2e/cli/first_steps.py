@@ -4,17 +4,14 @@
 file, to which each test appends its transcript.
 """
 import contextlib
-import fcntl
 import os
-import pty
 import re
 import select
 import shlex
 import signal
-import struct
-import termios
 from pathlib import Path
 
+from cli.terminal import open_terminal
 from harness import Environment, check, check_equal, test, wait_until
 from operations.cluster_script import settings
 from operations.documents import read_document
@@ -38,8 +35,7 @@ class Terminal:
     """One Bash process, which keeps its variables and its directory between commands."""
 
     def __init__(self, env: Environment) -> None:
-        self.screen, device = pty.openpty()
-        fcntl.ioctl(device, termios.TIOCSWINSZ, struct.pack('HHHH', LINES_MAX, WIDTH, 0, 0))
+        self.screen, device = open_terminal(WIDTH)
         script, self.keyboard = os.pipe()
         path = ':'.join(folder for folder in env.variables['PATH'].split(':')
                         if not Path(folder, 'ipam').exists())

@@ -13,26 +13,38 @@ from cli.standalone import start_server
 from harness import Environment, check, check_equal, test
 
 
+def open_terminal(width):
+    """Returns the descriptors for reading the screen of a new terminal, and for writing to it."""
+    reader, writer = pty.openpty()
+    fcntl.ioctl(writer, termios.TIOCSWINSZ, struct.pack('HHHH', 24, width, 0, 0))
+    return reader, writer
+
+
+def read_terminal(reader):
+    """Returns all that a terminal shows, after the last process has closed it."""
+    output = b''
+    try:
+        while chunk := os.read(reader, 4096):
+            output += chunk
+    except OSError:  # Linux reports the end of the output as EIO.
+        pass
+    os.close(reader)
+    return output.decode().replace('\r\n', '\n')
+
+
 def terminal_output(env, arguments, width, has_notes=False, has_keyboard=False, expect=0,
                     **variables):
     """Runs ipam on a terminal, and returns what it shows. A variable that is None is removed."""
-    reader, writer = pty.openpty()
-    fcntl.ioctl(writer, termios.TIOCSWINSZ, struct.pack('HHHH', 24, width, 0, 0))
+    reader, writer = open_terminal(width)
     variables = {**env.variables, 'TERM': 'dumb', **variables}  # Colors need another TERM.
     variables = {name: value for name, value in variables.items() if value is not None}
-    output = b''
     with subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=variables,
                           stdin=writer if has_keyboard else subprocess.DEVNULL, stdout=writer,
                           stderr=writer if has_notes else None) as process:
         os.close(writer)
-        try:
-            while chunk := os.read(reader, 4096):
-                output += chunk
-        except OSError:  # Linux reports the end of the output as EIO.
-            pass
-        os.close(reader)
+        output = read_terminal(reader)
     check_equal(process.returncode, expect, f'exit code of {arguments} after {output[-500:]!r}')
-    return output.decode().replace('\r\n', '\n')
+    return output
 
 
 def on_terminal(env, *arguments):

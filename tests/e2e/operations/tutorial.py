@@ -1,17 +1,20 @@
 """Runs the pages that show commands with their output, and compares that output.
 
 The shell blocks of a page run in one Bash process, as they do for a reader. A `text` block directly
-after a shell block is the expected standard output. In it, `...` matches any text, and the amount
-of white space within a line does not matter. If a line begins with `Warning:` or `Error:`, the
-block includes the standard error, and with `Error:` the last command must fail.
+after a shell block is the expected standard output on a terminal of 80 columns. In it, `...`
+matches any text, and the amount of white space within a line does not matter. If a line begins with
+`Warning:` or `Error:`, the block includes the standard error, and with `Error:` the last command
+must fail.
 """
 import contextlib
 import json
 import os
 import re
 import signal
+from concurrent.futures import ThreadPoolExecutor
 
 from cli.pictures import in_terminal
+from cli.terminal import open_terminal, read_terminal
 from harness import check, check_equal, test
 from operations.documents import read_document, with_ipam_in_the_path
 from operations.guide import need_ports, start_server, wait_healthy
@@ -26,9 +29,9 @@ def matches(expected, output):
     return re.fullmatch(pattern, squeezed(output), re.S) is not None
 
 
-def shell_step(number: int, commands: str, expected: str) -> str:
-    """Returns the commands with their output sent to a file."""
-    step = f'{{\n{commands}}} > "$HOME/step{number}.txt"'
+def shell_step(commands: str, expected: str) -> str:
+    """Returns the commands, preceded by a form feed that separates their output."""
+    step = f'printf "\\f"\n{{\n{commands}}}'
     if re.search('^Error: ', expected, re.M):
         return f'if {step} 2>&1; then exit 1; fi\n'
     return f'{step} 2>&1\n' if re.search('^Warning: ', expected, re.M) else f'{step}\n'
@@ -39,22 +42,27 @@ def follow(env, page, text=None):
     the number of outputs that were compared."""
     with_ipam_in_the_path(env)
     steps = STEP.findall(read_document(page) if text is None else text)
+    screen, device = open_terminal(80)
     # The trace of the commands stays in the log if a step redirects its standard error.
-    script = 'exec 9>&2; BASH_XTRACEFD=9\n' + ''.join(
-        shell_step(number, *step) for number, step in enumerate(steps))
-    shell = env.start('shell', ['bash', '-e', '-x', '-c', script], start_new_session=True)
-    try:
-        check_equal(shell.wait(100), 0, f'exit code of the commands of {page}')
-    finally:
-        # Kill the servers that the page started, because a failure leaves them running.
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(shell.popen.pid, signal.SIGKILL)
+    script = f'exec >&{device} 9>&2; BASH_XTRACEFD=9\n' + ''.join(
+        shell_step(*step) for step in steps)
+    shell = env.start('shell', ['bash', '-e', '-x', '-c', script], start_new_session=True,
+                      env={**env.variables, 'TERM': 'dumb'}, pass_fds=[device])
+    os.close(device)
+    with ThreadPoolExecutor() as threads:
+        shown = threads.submit(read_terminal, screen)
+        try:
+            code = shell.wait(100)
+        finally:
+            # Kill the servers that the page started, because a failure leaves them running.
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(shell.popen.pid, signal.SIGKILL)
+    outputs = shown.result().split('\f')[1:]
+    check_equal(code, 0, f'exit code of the commands of {page} after {outputs[-1:]}')
     compared = 0
-    for number, (commands, expected) in enumerate(steps):
+    for (commands, expected), output in zip(steps, outputs, strict=True):
         if not expected:
             continue
-        with open(env.path(f'step{number}.txt'), encoding='utf-8') as file:
-            output = file.read()
         check(matches(expected, output),
               f'{page}:\n{commands}printed:\n{output}\nbut the page shows:\n{expected}')
         compared += 1
