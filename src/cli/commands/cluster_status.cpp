@@ -252,8 +252,8 @@ std::string obstacle_to_a_stop(const boost::json::object& status) {
   if (!tolerated)
     return "this node has no fresh view from a leader, so it cannot tell whether a voter can "
            "fail. Check again before you stop a node";
-  return "no voter can fail now. Start or repair the voters that are not up, and check again "
-         "before you stop a node";
+  return "no voter can fail now. Start or repair any voter that is down, wait until all have "
+         "caught up, and check again before you stop a node";
 }
 
 CommandResult print_cluster_status(Context& context, const std::string& body) {

@@ -105,9 +105,9 @@ std::vector<Column> observation_columns_for_people() {
           {"MAC", field("mac")},
           {"Hostname", observed_host, Shown::always, true},
           {"VRF", vrf},
+          {"Other MAC", field("other_mac")},
+          {"Planned MAC", planned_mac},
           secondary({"Last seen", field("last_seen")}),
-          secondary({"Other MAC", field("other_mac")}),
-          secondary({"Planned MAC", planned_mac}),
           secondary({"Network", field("network")}),
           secondary({"First seen", field("first_seen")}),
           secondary({"Allocation", field("allocation_id")})};
