@@ -215,7 +215,10 @@ def comparison_of(results):
 # title, {} is the number of samples.
 SIZING = {
     ('idle', 'the largest node'): ('Memory of an idle node', ' MiB'),
-    ('memory', 'memory for each, as they came'): ('Memory for each of {hosts:,} hosts', ' bytes'),
+    ('memory', 'memory for each, as they came'):
+        ('Memory for each of {hosts:,} hosts, directly after their creation', ' bytes'),
+    ('memory', 'memory for each, after a restart'):
+        ('Memory for each of these hosts after a restart', ' bytes'),
     ('memory', 'from the start of the process to ready'): ('Restart with {hosts:,} hosts', ' s'),
     ('sustained', 'start after kill -9'):
         ('Start after `kill -9` under sustained writes, {} kills', ' s'),
