@@ -219,7 +219,8 @@ def terminal_shows_utilization_if_the_server_has_no_capacity(env: Any) -> None:
     env.ipam('allocate', '10.0.0.0/28', '-k', '7')
     check_equal(on_terminal(env, 'network', 'fullest')[1],
                 ['net-1', '10.0.0.0/28', 'default', '50.0%', '7'], 'fullest')
-    check_equal(on_terminal(env, 'network', 'show', 'net-1')[-1], ['Utilization:', '50.0%'], 'show')
+    card = on_terminal(env, 'network', 'show', 'net-1')
+    check(['Utilization', '50.0%'] in card, f'the card lacks the utilization: {card}')
 
 
 @test()
