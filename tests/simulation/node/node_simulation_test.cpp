@@ -67,6 +67,11 @@ TEST_CASE("a leader that expects a change of voters does not repeat a failed wri
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
 }
 
+TEST_CASE("a node that is killed while it writes raft.last still notices flipped bits in its log") {
+  const Outcome outcome = run(848402884, 120 * second);
+  if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
+}
+
 TEST_CASE("nodes that are rolled back apart from the others receive no earlier message") {
   const Outcome outcome = run(40, 120 * second);
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);

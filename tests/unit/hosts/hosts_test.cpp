@@ -77,6 +77,12 @@ TEST_CASE("hosts keep their addresses and networks their VIDs under random reque
   report.run_seeds(unit::rounds(200U), "hosts*", run);
 }
 
+TEST_CASE("an undo may free a gateway that a subnet hid when the undone write added it") {
+  Driver driver(848402884, ipam::command_version_latest);
+  const std::optional<Violation> violation = first_violation(driver);
+  if (violation) FAIL(std::string(violation->what()));
+}
+
 TEST_CASE("delegates change only what their grants cover under random requests") {
   std::map<std::string, int> writes;
   std::uint64_t seeds = 0;

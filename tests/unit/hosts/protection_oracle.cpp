@@ -55,11 +55,18 @@ bool got_gateway_with_move(const Step& step, const Spot& spot) {
          old->gateway() != spot.address && edited->gateway() == spot.address;
 }
 
+// Returns true if the undone write made this address a gateway, which a subnet may have hidden.
+bool recorded_router(const Step& step, const Spot& spot) {
+  return !step.intent.undoes->before->protection_of(spot).has_router &&
+         step.intent.undoes->after->protection_of(spot).has_router;
+}
+
 bool was_requested(const Step& step, const Spot& spot, Kind kind) {
   // An undo is a request to end what the undone write added.
   if (const auto& undone = step.intent.undoes) {
     if (kind == Kind::gateway && is_obsolete_gateway(step, spot)) return true;
     if (kind == Kind::gateway && got_gateway_with_move(step, spot)) return true;
+    if (kind == Kind::gateway && recorded_router(step, spot)) return true;
     if (kind == Kind::reservation && came_from_other_vrf(step, spot)) return true;
     if (kind == Kind::pool && was_requested(step, spot, Kind::reservation)) return true;
     if (kind == Kind::period) {
