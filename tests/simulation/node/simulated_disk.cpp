@@ -67,7 +67,7 @@ int SimulatedDisk::write(Inode& inode, std::uint64_t offset, const char* bytes, 
   std::size_t done = size;
   // A write that fails or is cut off may have happened in part.
   if (error != 0 || cut) done = random_.chance(50) ? random_.below(size + 1) : 0;
-  // A killed process cannot tear a write within one sector. For a power cut, lose_power() does.
+  // A killed process cannot tear a write within one sector. Only lose_power() tears sectors.
   if (cut && done < size && sectors_of(offset + size) == offset / sector_bytes + 1) done = 0;
   const bool grows = offset + size > inode.cached.size();
   if (full_ && grows) {
