@@ -17,7 +17,7 @@ from compat.differences import Difference, differences, judge
 
 RELEASES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'releases')
 COMMAND_VERSIONS = {'fbfdfd0': 1, 'bb3df2f': 2, 'e8b47cd': 3, 'ade729a': 4, '05a12ea': 5,
-                    '7a524b8': 6, 'ea5902b': 7, 'd62fba5': 8, 'b43e95d': 9}
+                    '7a524b8': 6, 'ea5902b': 7, 'd62fba5': 8, 'b43e95d': 9, 'bea6765': 10}
 # The sections of corrected.json.
 PARTS = ('allowed', 'requests', 'commands', 'server', 'backup', 'cluster', 'log')
 KILLED_STARTS = 6

@@ -444,6 +444,19 @@ REQUESTS: List[Request] = [
     ask('PATCH /networks/10.83.0.0/24', {'gateway': 'last'}),
     ask('GET /stats/fullest?order=shown&limit=3'),
 
+    # Copies of networks and GET /placement were added in bea6765.
+    ask('GET /placement?site=Leeds&vlan=50'),
+    ask('POST /networks', {'cidr': '10.84.0.0/22', 'status': 'container',
+                           'metadata': {'site': 'York'}}),
+    ask('POST /networks', {'cidr': '10.84.0.0/24', 'gateway': 'last',
+                           'metadata': {'site': 'York', 'vlan': '50'}}),
+    ask('POST /networks/10.84.0.0/24/reservations',
+        {'start': '10.84.0.100', 'end': '10.84.0.199', 'tags': ['dhcp']}),
+    *(ask('POST /networks', {'cidr': '10.84.4.0/22', 'like': '10.84.0.0/22', 'dry_run': is_dry,
+                             'metadata': {'site': 'Leeds'}}) for is_dry in (True, False)),
+    ask('POST /networks/10.84.4.0/22/subnets', {'like': '10.84.0.0/24', 'prefix_length': 23}),
+    ask('GET /search?q=10.84.'),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -575,3 +588,9 @@ COMMANDS += [f'./ipam {words} --db eighth' for words in (
     'network add 10.14.0.0/24 --gateway first', 'network edit 10.14.0.0/24 --gateway last',
     'import <(printf "IP,Hostname\\n10.14.0.5,till\\n10.14.0.999,bad\\n") --omit 3',
     'list', 'network list', 'network fullest', 'tree', 'address show 10.14.0.5')]
+
+# These commands were added in bea6765.
+COMMANDS += [f'./ipam {words} --db ninth' for words in (
+    'network add 10.15.0.0/22 --status container', 'network add 10.15.0.0/24 --gateway first',
+    'network add 10.15.1.0/24 --like 10.15.0.0/24 --dry-run',
+    'network carve 10.15.0.0/22 --like 10.15.0.0/24', 'network list -o json')]

@@ -143,6 +143,24 @@ class RandomCommands : RandomValues {
     extras.metadata = metadata();
     it.extras = extras;
     if (chance(10)) it.vlan = id<Vlan>();
+    if (chance(50)) it.like = model();
+    if (!it.like || chance(15)) return;
+    // A copy needs a free block, and has the size of its model or twice that size.
+    it.prefix = {space_.base, prefix_of(it.like->id).length - pick<int>({0, 0, 1})};
+    it.prefix.base.value += 4096 * number(1, 15);
+    it.prefix.base.value &= it.prefix.mask();
+    NetworkExtras own;
+    own.metadata = metadata();
+    if (chance(80)) it.extras = own;
+  }
+  NetworkModel model() {
+    NetworkModel it{id<Network>()};
+    if (chance(15)) it = {.prefix = prefix_of(it.id)};
+    for (bool* const is_own :
+         {&it.has_own_tags, &it.has_own_gateway, &it.has_own_vlan, &it.has_own_status,
+          &it.has_own_strategy, &it.has_own_quarantine, &it.has_own_threshold, &it.has_own_pool})
+      *is_own = chance(10);
+    return it;
   }
   void fill_edit(auto& it, std::optional<std::string>& description) {
     if (chance(30)) description = text();
@@ -174,6 +192,8 @@ class RandomCommands : RandomValues {
     if (chance(20)) it.where = selector();
     if (it.where) it.parent = {};
     it.reuses = chance(50);
+    if (chance(30)) it.like = model();
+    if (it.like && chance(60)) it.prefix_length = 0;
   }
   void fill(SplitNetwork& it) {
     it.id = id<Network>();

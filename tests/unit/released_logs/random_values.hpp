@@ -121,6 +121,7 @@ class RandomValues {
     if (chance(8)) metadata["more_macs"] = "00:00:00:00:00:02";
     if (chance(5)) metadata["dns.sync"] = "off";
     if (chance(5)) metadata["dnsmasq"] = "set:lab";
+    if (chance(40)) metadata["dhcp.dns"] = pick({"10.0.0.53", "192.0.2.53"});
     if (chance(5)) metadata["vid_ranges"] = "2-3";
     if (chance(40)) metadata[field_key()] = field_value();
     return metadata;

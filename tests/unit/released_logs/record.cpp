@@ -8,7 +8,7 @@
 namespace released_logs {
 namespace {
 
-constexpr std::uint64_t runs_per_version = 8;  // Later versions have more rules to cover.
+constexpr std::uint64_t run_count = 26;  // The file then has about 500 kB.
 constexpr std::uint64_t entries_per_run = 400;
 constexpr std::uint64_t entries_before_upgrade = 100;
 
@@ -48,7 +48,7 @@ int main(int argc, char** argv) try {
     return 2;
   }
   std::vector<Entry> entries;
-  for (std::uint64_t run = 1; run <= runs_per_version * (version + 1); ++run)
+  for (std::uint64_t run = 1; run <= run_count; ++run)
     record_run(static_cast<CommandVersion>(version), 1000 * version + run, entries);
   write_log(argv[2], entries);
   fmt::print("recorded {} entries in {}\n", entries.size(), argv[2]);
