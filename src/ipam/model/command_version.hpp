@@ -9,6 +9,6 @@ namespace ipam {
 using CommandVersion = std::uint8_t;
 inline constexpr CommandVersion command_version_first = 1;
 // All earlier versions are released, so their rules must not change.
-inline constexpr CommandVersion command_version_latest = 10;
+inline constexpr CommandVersion command_version_latest = 11;
 
 }  // namespace ipam

@@ -185,6 +185,12 @@ struct Rules {
   bool choices_spare_hosts = version >= 10;
   bool imports_name_new_records = version >= 10;  // See rules/imports/new_records.hpp.
   bool networks_have_models = version >= 10;      // See rules/networks/copy_decisions.hpp.
+
+  // Version 11.
+  // In version 10, a subnet inside a copy loses an override if its new parent has another value.
+  bool copies_keep_inner_overrides = version >= 11;
+  // Reservations that adjoin a part at the end of a resized copy move with that part.
+  bool copies_move_end_groups = version >= 11;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
