@@ -58,6 +58,7 @@ Driver::Driver(const DriverOptions& options, DurableState durable)
       histories_(options.core.id, options.history_interval_ticks),
       commit_watch_(options.proposal_timeout_ticks, options.core.election_timeout_ticks),
       storage_watch_(core_, {options.disk_stall_ticks, options.state_stall_ticks, options.tick_ms}),
+      entry_ages_(options.log_bytes_age_ticks),
       applied_(core_.applied()),
       next_read_context_(options.origin + 1) {
   histories_.restore(options.stands_aside, options.undecided_forks);
@@ -66,6 +67,7 @@ Driver::Driver(const DriverOptions& options, DurableState durable)
 
 void Driver::tick(const ClockReading& now) {
   ++now_ticks_;
+  entry_ages_.tick(now_ticks_);
   time_.tick();
   time_.advance(now, output_.messages);
   storage_watch_.tick({applied_, state_durable_, host_behind_, sender_.active()}, output_.messages);
@@ -519,6 +521,7 @@ void Driver::take_ready() {
     installing_ = true;
   }
   if (!ready.entries.empty()) {
+    entry_ages_.on_appended(ready.entries.front().index, now_ticks_);
     auto& entries = gathered_.entries;
     // What gathered and was cut from the log since then must not be written after all.
     while (!entries.empty() && entries.back().index >= ready.entries.front().index)
@@ -610,7 +613,8 @@ void Driver::compact_log() {
   const std::uint64_t kept = options_.log_entries_kept, bytes_kept = options_.log_bytes_kept;
   const bool is_large = log.bytes() > options_.log_bytes_max;
   const bool has_many_entries = last - compacted >= 2 * kept;
-  const bool has_many_bytes = bytes_kept != 0 && log.bytes() / 2 >= bytes_kept;
+  const bool has_many_bytes =
+      bytes_kept != 0 && log.bytes() / 2 >= bytes_kept && last_aged_entry() > compacted;
   if (!is_large && !has_many_entries && !has_many_bytes) return;
   const Index possible = std::min(state_durable_, core_.applied());
   if (is_large) {
@@ -619,11 +623,18 @@ void Driver::compact_log() {
     return;
   }
   const Index allowed = std::min(possible, needed_by_followers());
-  if (has_many_bytes && allowed >= log.index_leaving(log.bytes() - bytes_kept / 2))
-    return core_.compact(std::min(allowed, log.index_leaving(bytes_kept)));
+  const Index aged = std::min(allowed, last_aged_entry());
+  if (has_many_bytes && aged >= log.index_leaving(log.bytes() - bytes_kept / 2))
+    return core_.compact(std::min(aged, log.index_leaving(bytes_kept)));
   if (!has_many_entries) return;
   const Index target = std::min(allowed, last - kept);
   if (target >= compacted + kept / 2) core_.compact(target);
+}
+
+Index Driver::last_aged_entry() const {
+  const std::optional<Index> young = entry_ages_.first_young();
+  const bool has_peers = core_.configuration().members.size() > 1;
+  return young && has_peers ? *young - 1 : core_.log().last_index();
 }
 
 void Driver::cut_log() {

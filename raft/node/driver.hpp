@@ -17,6 +17,7 @@
 #include "raft/core/node.hpp"
 #include "raft/node/commit_watch.hpp"
 #include "raft/node/digests.hpp"
+#include "raft/node/entry_ages.hpp"
 #include "raft/node/envelope.hpp"
 #include "raft/node/forwarded.hpp"
 #include "raft/node/histories.hpp"
@@ -67,6 +68,9 @@ struct DriverOptions {
   // Works like log_entries_kept for the memory that the entries take. The log is compacted at
   // whichever limit it reaches first. 0 turns this off.
   std::uint64_t log_bytes_kept = 0;
+  // On a node with peers, log_bytes_kept removes only entries that the node has had for this long.
+  // A follower does not know what the other followers need, but it may become their leader.
+  std::uint64_t log_bytes_age_ticks = 0;
 };
 
 struct AppliedEntry {
@@ -265,6 +269,7 @@ class Driver {
   void begin_persist();
   void apply(const Entry& entry);
   void compact_log();
+  Index last_aged_entry() const;
   Index needed_by_followers() const;
   void receive_chunk(const Message& message, const SnapshotChunk& chunk);
   void advance_snapshots();
@@ -292,6 +297,7 @@ class Driver {
   Histories histories_;
   CommitWatch commit_watch_;
   StorageWatch storage_watch_;
+  EntryAges entry_ages_;
   Index applied_;
   Index state_durable_;
   // While a member is outdated, it receives no entries up to this index. 0: none is outdated.

@@ -23,6 +23,8 @@ constexpr std::chrono::seconds upkeep_interval{1};
 
 // To members that catch up while clients write, whatever the heartbeat is: some 50,000 allocations.
 constexpr std::size_t catch_up_bytes_per_second = 2560u << 10;
+// At 8 Mbit/s, a follower receives the largest log (DriverOptions::log_bytes_max) in this time.
+constexpr std::chrono::seconds log_bytes_age_seconds{600};
 
 // The note cannot change later, so a new member says nothing about a mode that it has yet to learn.
 std::string note_for_peers(const InstanceOptions& options, AuthMode auth) {
@@ -43,6 +45,7 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   out.driver.origin = origin;
   out.driver.log_entries_kept = options.log_entries_kept;
   out.driver.log_bytes_kept = options.log_bytes_kept;
+  out.driver.log_bytes_age_ticks = ticks(log_bytes_age_seconds);
   out.driver.proposal_timeout_ticks = ticks(std::chrono::seconds(5));
   out.driver.read_timeout_ticks = ticks(std::chrono::seconds(5));
   out.driver.read_retry_ticks = ticks(options.election_timeout / 2);

@@ -426,7 +426,8 @@ std::vector<Setting> make_settings() {
        .kind = number(&ServerOptions::log_entries_kept, log_entries_min, log_entries_max),
        .help = "number of recent changes to keep in the replication (Raft) log, so that a node "
                "that falls behind can catch up without copying the whole database. Unless you set "
-               "this option, only about 16 MiB of changes are kept"},
+               "this option, only about 16 MiB of changes are kept. In a cluster, that size does "
+               "not apply to the changes of the last ten minutes"},
       {.option = "idempotency-retention", .value_name = "SECONDS",
        .variable = "IPAM_IDEMPOTENCY_RETENTION",
        .file_key = "idempotency_retention",

@@ -247,6 +247,21 @@ def large_writes_leave_the_log_unless_its_length_is_set(env):
 
 
 @test()
+def a_new_leader_has_the_large_writes_that_a_follower_missed(env):
+    cluster = Cluster(env).form().start()
+    leader = cluster.leader()
+    successor, behind = (node for node in cluster.nodes if node is not leader)
+    behind.process.stop()
+    write_megabytes(leader, 40)
+    successor.get('/audit/verify')
+    leader.process.kill()
+    behind.start().wait_healthy()
+    env.ipam('network', 'add', '10.10.0.0/24', '--server', f'http://127.0.0.1:{behind.http_port}')
+    for node in successor, behind:
+        check_equal(node.status()['snapshot_index'], 0, 'the start of the log')
+
+
+@test()
 def a_downloaded_backup_is_synced_as_it_grows(env):
     """The first sync of one download hangs, while a later download runs to its end."""
     server = start_server(env)[1]

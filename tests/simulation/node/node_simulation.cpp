@@ -73,6 +73,7 @@ NodeSettings draw_settings(std::uint64_t seed) {
     settings.tuning.repeatable_changes_max = random.below(2000);
   }
   if (random.chance(25)) driver.log_bytes_kept = 1000 + random.below(20'000);
+  if (random.chance(50)) driver.log_bytes_age_ticks = 1 + random.below(100);
   return settings;
 }
 

@@ -92,6 +92,7 @@ class TestCluster {
     options.log_entries_kept = log_entries_kept;
     options.log_bytes_max = log_bytes_max;
     options.log_bytes_kept = log_bytes_kept;
+    options.log_bytes_age_ticks = log_bytes_age_ticks;
     options.digest_interval_entries = 4;
     options.state_stall_ticks = state_stall_ticks;
     if (compares_histories) options.core.process.run = ++runs;
@@ -200,6 +201,7 @@ class TestCluster {
   std::uint64_t log_entries_kept = 10000;
   std::uint64_t log_bytes_max = 1 << 30;
   std::uint64_t log_bytes_kept = 0;
+  std::uint64_t log_bytes_age_ticks = 0;
   bool hold_snapshots = false;  // their chunks are lost
   std::function<bool(const Message&)> loses;  // selects further messages that are lost
   std::map<std::uint64_t, TestNode> nodes;
