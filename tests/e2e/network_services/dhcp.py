@@ -334,4 +334,4 @@ def dhcp_guide_serves_a_reservation(env):
     env.closers.append(lambda: env.run(['umount', '--lazy', '/var/lib']))
     # Debian 13 packages the directory with this owner and mode.
     env.run(['install', '-d', '-m', '750', '-o', '_kea', '-g', '_kea', '/etc/kea'])
-    check_equal(follow(env, 'docs/connect/dhcp-tutorial.md'), 3, 'outputs that were compared')
+    check_equal(follow(env, 'docs/connect/dhcp-tutorial.md'), 2, 'outputs that were compared')

@@ -4,7 +4,6 @@ import datetime
 import json
 import os
 import pty
-import re
 import shutil
 import socket
 import subprocess
@@ -14,7 +13,6 @@ from cli.standalone import complains, says, start_server
 from harness import Cluster, check, check_equal, same_on_all, test
 from network_services.dns_servers import REVERSE, Bind
 from network_services.scan_lab import OWN_MAC, PROXY_MAC, Lab
-from operations.documents import read_document, with_ipam_in_the_path
 
 NETWORK = '10.77.0.0/24'
 
@@ -335,14 +333,14 @@ def scan_shows_progress_on_a_terminal(env):
 
 
 @test()
-def tutorial_records_an_existing_network(env):
+def scan_and_adopt_record_an_existing_network(env):
     lab = Lab(env, '192.168.1.10/24')
     for last in (1, 20, 30):
         lab.add_host(mac(last), f'192.168.1.{last}/24')
-    with_ipam_in_the_path(env)
-    commands, expected = re.search(r'```shell\n(.*?)```.*?```text\n(.*?)```',
-                                   read_document('docs/start/tutorial.md'), re.S).groups()
-    says(env.run(['bash', '-e', '-c', commands]), expected)
+    env.ipam('network', 'add', '192.168.1.0/24', '--gateway', '192.168.1.1')
+    says(env.ipam('scan', '192.168.1.0/24'),
+         'Found 4 hosts: 4 recorded, 0 unchanged, 0 outside the address plan')
+    env.ipam('adopt', '192.168.1.0/24', '--all')
     allocations = json.loads(env.ipam('list', '--output', 'json').stdout)
     check_equal({row['ip']: row['mac'] for row in allocations},
                 {'192.168.1.10': OWN_MAC, '192.168.1.20': mac(20), '192.168.1.30': mac(30)},

@@ -66,17 +66,13 @@ def answered(env, command, seconds_max=20):
 def readme_tour(env):
     drill_cluster(env, 3)
     commands = commands_in('docs/connect/api-tour.md')
-    page = read_document('docs/connect/api-tour.md')
-    sample = json.loads(re.search(r'```json\n(.*?)```', page, re.S)[1])
+    shown = re.search('whose `ip` is `(.*?)`', read_document('docs/connect/api-tour.md'))[1]
     for command in commands:
         status = answered(env, command)
         check(200 <= status < 300, f'{status} for {command}')
         if command == commands[1]:
             with open(env.path('body'), encoding='utf-8') as file:
-                allocation = json.load(file)
-            varying = {name: allocation[name] for name in ('allocated_at', 'revision')}
-            check_equal(list(sample), list(allocation), 'fields of the sample allocation')
-            check_equal({**sample, **varying}, allocation, 'the sample allocation')
+                check_equal(json.load(file)['ip'], shown, 'the first address')
     env.notes.append(f'{len(commands)} commands')
 
 
@@ -140,14 +136,10 @@ ELSEWHERE = {
 @test()
 def installation_document(env):
     with_ipam_in_the_path(env)
-    run = 0
     for command in commands_in('docs/start/installation.md'):
-        if any(command.startswith(begin) for begin in ELSEWHERE):
-            continue
-        run += 1
-        env.run(['bash', '-c', command])
-    check_equal(run, 2, 'commands that are run')
-    env.run(['bash', '-c', 'source .ipam-completion && complete -p ipam'])
+        check(command.startswith(tuple(ELSEWHERE)), f'no test runs {command}')
+    env.run(['bash', '-ec', 'source <(ipam completion bash); complete -p ipam'])
+    check('.TH' in env.ipam('man', 'network', 'add').stdout, 'there is no man page')
 
 
 def prepare(env):

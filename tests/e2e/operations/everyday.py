@@ -64,8 +64,8 @@ def everyday_token_is_replaced_without_an_outage(env: Environment) -> None:
 @test(120)
 def everyday_second_login_keeps_the_first(env: Environment) -> None:
     cluster = one_node(env)
-    script, = blocks(QUESTIONS, 'How do I work with a second cluster?')
-    script = script.replace('https://lab.example.com:8080', recorder(env).url)
+    script = (f'ipam login {recorder(env).url} --ca-cert lab-ca.pem\n'
+              'ipam network list --server https://node1.example.com:8080')
     second = cluster.at_client(f'exec <<< lab\n{script}\nipam whoami --output json')
     check('"alice"' in second, second)
     first = cluster.at_client('ipam whoami --server https://node1.example.com:8080 --output json')

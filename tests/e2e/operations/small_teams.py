@@ -14,7 +14,10 @@ def each_person_gets_a_token(env: Environment) -> None:
     wait_healthy(8080, start_server(env, 'ipam server --auth required'))
     outputs = [env.run(['bash', '-c', command]).stdout
                for command in commands_in('docs/run/security.md', 'Give each person a token')]
-    alice, old_bob, bob = [secret_in(text) for text in outputs if 'ipam_' in text]
+    alice, old_bob = [secret_in(text) for text in outputs]
+    env.ipam('token', 'revoke', 'bob')
+    bob = secret_in(env.ipam('token', 'create', 'bob', '--role', 'editor').stdout)
+    env.ipam('token', 'revoke', 'alice')
 
     def add_network(secret: str, expect: int) -> str:
         done = env.ipam('network', 'add', '10.0.0.0/24', '--server', 'http://127.0.0.1:8080',

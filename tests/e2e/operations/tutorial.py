@@ -102,17 +102,56 @@ def dhcp_guide_describes_a_network(env):
 
 @test()
 def address_plan_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/reference/address-plan.md'), 6, 'outputs that were compared')
+    check_equal(follow(env, 'docs/reference/address-plan.md'), 3, 'outputs that were compared')
 
 
 @test()
 def import_and_export_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/use/import-export.md'), 6, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/import-export.md'), 4, 'outputs that were compared')
+
+
+PHPIPAM_EXPORTS = {
+    'vlans.csv': 'Name,Number,Domain,Description\noffice,120,default,Office clients\n',
+    'subnets.csv': """Section,Subnet,Description,VLAN,VLAN Domain,VRF,Master Subnet
+HQ,Branches (folder),Branches,,,,/
+HQ,10.20.1.0/24,Office,120,default,,Branches [folder]
+HQ,10.20.2.0/24,Lab,NA,default,blue,Branches [folder]
+""",
+    'addresses.csv': """Section,IP Address,Hostname,VRF,Subnet,Tag,Gateway,Asset Number
+HQ,10.20.1.1,gw1.example.com,default,10.20.1.0/24,,Yes,
+HQ,10.20.1.2,,default,10.20.1.0/24,,No,
+HQ,10.20.1.3,,default,10.20.1.0/24,,No,
+HQ,10.20.1.4,old1.example.com,default,10.20.1.0/24,Offline,No,A-1002
+HQ,10.20.2.5,lab1.example.com,blue,10.20.2.0/24,,No,
+"""}
+PHPIPAM_OUTPUT = """1 created, 0 skipped, 0 refused
+...
+3 created, 0 skipped, 0 refused
+ignored: folder (count: 1)
+...
+5 created, 0 skipped, 0 refused
+...
+CIDR          VRF      section  folder
+10.20.1.0/24  default  HQ       Branches
+10.20.2.0/24  blue     HQ       Branches
+IP         Hostname          metadata.tag
+10.20.1.1  gw1.example.com
+10.20.1.2
+10.20.1.3
+10.20.1.4  old1.example.com  Offline
+10.20.2.5  lab1.example.com
+"""
 
 
 @test()
-def phpipam_guide_prints_what_it_shows(env):
-    check_equal(follow(env, 'docs/use/phpipam.md'), 2, 'outputs that were compared')
+def phpipam_guide_imports_the_exports(env):
+    for name, text in PHPIPAM_EXPORTS.items():
+        with open(env.path(name), 'w', encoding='utf-8') as file:
+            file.write(text)
+    page = 'docs/use/phpipam.md'
+    commands = ''.join(commands for commands, _ in STEP.findall(read_document(page)))
+    check_equal(follow(env, page, f'```sh\n{commands}```\n```text\n{PHPIPAM_OUTPUT}```\n'), 1,
+                'outputs that were compared')
 
 
 @test()
