@@ -21,8 +21,8 @@ const Host* named_host_at(const Plan& plan, const ipam::Address& address) {
 // `host` is null if the host has no hostname.
 std::string unmanaged_name_reason(const Host* host) {
   if (host == nullptr) return "the name will not follow its host. Give the host this hostname";
-  return fmt::format("the name will not follow its host {}. Replace the record with dns.aliases, "
-                     "or change it after a move", host->name);
+  return fmt::format("the name will not follow its host {}. Change the record after a move",
+                     host->name);
 }
 
 }  // namespace

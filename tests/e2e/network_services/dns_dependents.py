@@ -111,6 +111,17 @@ def dns_lists_names_that_will_not_follow_their_host(env: Environment) -> None:
 
 
 @test()
+def dns_advises_no_alias_for_a_further_name(env: Environment) -> None:
+    dns = Bind(env, {FORWARD: '@ A 10.8.0.1\nlists A 10.8.0.1\nlists MX 10 web\n'}).start()
+    plan = Plan(env, '10.8.0.0/24')
+    plan.name({'10.8.0.1': 'web'})
+    preview = env.ipam(*Sync(dns, plan.port).arguments('--dry-run')).stdout
+    check_equal(sorted(re.findall(r'unknown +(\S+).* Change the record after a move', preview)),
+                sorted([FORWARD, f'lists.{FORWARD}']), 'the names to change after a move')
+    check_equal(re.findall('.*alias.*', preview), [], 'advice about aliases')
+
+
+@test()
 def dns_accepts_generic_names_of_released_pool_addresses(env: Environment) -> None:
     dns = Bind(env, {FORWARD: '$GENERATE 1-2 dhcp-$ A 10.8.0.$\n'}).start()
     plan = Plan(env, '10.8.0.0/24')
