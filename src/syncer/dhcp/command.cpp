@@ -275,11 +275,12 @@ class Synchronizer {
     for (const ipam::Prefix& prefix : ignored ? *ignored : std::set<ipam::Prefix>())
       omissions.push_back(fmt::format("left out {}: DHCPv6 is not supported. Remove the tag from "
                                       "this network.", ipam::to_string(prefix)));
-    auto proposal = propose_file(server_, *std::move(text),
+    auto proposal = propose_file(server_, *text,
                                  {.base_file = arguments_.get("base"),
                                   .find_allocations = plan_.allocation_finder(),
                                   .is_forced = arguments_.has("force"),
                                   .is_dry_run = arguments_.has("dry-run"),
+                                  .is_first_round = is_first_round_,
                                   .has_boot_settings = has_boot_settings});
     if (!proposal) return unchanged(cli::failed(proposal.error()));
     proposal->warnings.insert(proposal->warnings.end(), omissions.begin(), omissions.end());
@@ -292,14 +293,21 @@ class Synchronizer {
                                         pool_guard_for(proposal.text), objection_to(proposal));
     warn_of_new_omissions(std::move(proposal.warnings));
     log_losses(proposal);
+    if (installed || is_in_file(proposal)) print_differences(context_.io.err, proposal.differences);
     if (!installed) return base::fail(cli::failed(installed.error()));
-    print_differences(context_.io.err, proposal.differences);
+    is_first_round_ = false;
     record_state(proposal);
     if (!proposal.unserved.empty() && installed->is_in_sync())
       installed->outage = Outage{proposal.unserved};
     else if (!proposal.unserved.empty())
       warn(proposal.unserved);
     return *installed;
+  }
+
+  // A failed reload can leave the new file in place, and the next round then finds no difference.
+  bool is_in_file(const Proposal& proposal) const {
+    const auto text = read_file(server_.file);
+    return !proposal.is_takeover && text && *text == proposal.text;
   }
 
   std::optional<std::string> objection_to(const Proposal& proposal) const {
@@ -472,6 +480,7 @@ class Synchronizer {
   std::optional<std::string> postponement_;
   std::optional<std::chrono::milliseconds> poll_interval_;  // Unset while the server is in sync.
   bool has_failed_ = false;  // The last round ended with an error.
+  bool is_first_round_ = true;  // No round has succeeded yet.
   std::string stream_problem_;
   std::string bookmark_problem_;
 };

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "client/json.hpp"
+#include "syncer/dhcp/comparison/oversights.hpp"
 #include "syncer/dhcp/comparison/own_file.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/guard.hpp"
@@ -31,24 +32,30 @@ class Proposer {
     around_.read_file = read_file;
   }
 
-  base::Result<Proposal, std::string> run(std::string exported) {
+  base::Result<Proposal, std::string> run(const std::string& exported) {
     TRY_VOID(read_files());
     const SyncState state = read_sync_state(server_.file);
     const bool has_state = vouches_for_file(state);
     const bool is_current = has_state ? state.has_all_base_settings : is_merged_file(false);
     const bool is_earlier = !is_current && (has_state || is_merged_file(true));
-    Proposal proposal{.text = std::move(exported),
+    Proposal proposal{.text = exported,
                       .is_takeover = !is_current && !is_earlier && !is_exported_file(present_)};
     if (options_.base_file) TRY_VOID(add_base(proposal, is_earlier && !options_.is_forced));
     place(proposal);
-    if (!around_.dhcpd.empty()) leave_out_declared_hosts(proposal);
+    if (options_.base_file && proposal.text != present_) check_new_subnets(proposal, exported);
+    if (!around_.dhcpd.empty()) check_declared_hosts(proposal);
     if (server_.format == transfer::ExportFormat::dhcpd)
       TRY_VOID(decide_boot_settings(proposal, state));
     // A person who gives --force for another reason must learn that hosts boot differently.
     const bool begins_booting = options_.is_forced && !state.has_boot_settings &&
                                 options_.has_boot_settings && has_boot_statements(proposal.text);
-    if (options_.is_dry_run || ((proposal.is_takeover || begins_booting) && !present_.empty()))
+    if (options_.is_dry_run || ((proposal.is_takeover || begins_booting) && !present_.empty())) {
       proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
+    } else if (options_.is_first_round && !present_.empty() && proposal.text != present_) {
+      // An upgrade can change the file although the address plan is the same.
+      proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
+      std::erase_if(proposal.differences, [](const Difference& one) { return !one.is_loss; });
+    }
     if (server_.format == transfer::ExportFormat::kea) check_main_configuration(proposal);
     return proposal;
   }
@@ -138,13 +145,26 @@ class Proposer {
                              placed.warnings.end());
   }
 
+  void check_new_subnets(Proposal& proposal, std::string_view exported) const {
+    const KeaFiles files{
+        .present = present_, .wanted = proposal.text, .exported = exported, .base = base_text_};
+    if (auto warning = missing_entries_warning(files, *options_.base_file, around_))
+      proposal.warnings.push_back(*std::move(warning));
+  }
+
+  void check_declared_hosts(Proposal& proposal) const {
+    const auto outside = dhcpd_declarations("", around_);
+    if (!outside || outside->empty()) return;
+    leave_out_declared_hosts(proposal, *outside);
+    for (std::string& one : rival_address_warnings(proposal.text, server_.configuration, around_))
+      proposal.warnings.push_back(std::move(one));
+  }
+
   // A second declaration would hide the settings of a host in dhcpd's main configuration. A host
   // that the file already has stays.
-  void leave_out_declared_hosts(Proposal& proposal) const {
-    const auto outside = dhcpd_declarations("", around_);
-    if (!outside) return;
+  void leave_out_declared_hosts(Proposal& proposal, const Declarations& outside) const {
     std::set<FileHost> declared;
-    for (const Declaration& one : *outside)
+    for (const Declaration& one : outside)
       if (one.own.size() > one.own.count(address_setting) + one.own.count(hostname_setting))
         declared.insert(FileHost{one.name, one.place});
     if (declared.empty()) return;
@@ -208,9 +228,9 @@ class Proposer {
 
 }  // namespace
 
-base::Result<Proposal, std::string> propose_file(const Server& server, std::string exported,
+base::Result<Proposal, std::string> propose_file(const Server& server, const std::string& exported,
                                                  const ProposalOptions& options) {
-  return Proposer(server, options).run(std::move(exported));
+  return Proposer(server, options).run(exported);
 }
 
 }  // namespace syncer::dhcp

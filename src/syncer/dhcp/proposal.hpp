@@ -17,6 +17,7 @@ struct ProposalOptions {
   FindAllocations find_allocations;
   bool is_forced = false;
   bool is_dry_run = false;
+  bool is_first_round = false;     // True until a round of this process has succeeded.
   bool has_boot_settings = false;  // True if the export was made with that parameter.
 };
 
@@ -24,7 +25,8 @@ struct Proposal {
   std::string text;
   std::vector<std::string> warnings = {};
   std::string unserved = {};  // Why the server does not get a planned subnet, or an empty string.
-  // The files are compared only in a dry run, in a takeover, and when boot settings begin.
+  // The files are compared in a dry run, in a takeover, and when boot settings begin. Any other
+  // first round gets only the losses.
   std::vector<Difference> differences = {};
   bool is_takeover = false;  // True if ipam did not write the present file.
   // True if the text lacks settings of the base file because an earlier release dropped them.
@@ -34,7 +36,7 @@ struct Proposal {
   bool allows_boot_settings = false;
 };
 
-base::Result<Proposal, std::string> propose_file(const Server& server, std::string exported,
+base::Result<Proposal, std::string> propose_file(const Server& server, const std::string& exported,
                                                  const ProposalOptions& options);
 
 }  // namespace syncer::dhcp

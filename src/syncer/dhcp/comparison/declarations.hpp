@@ -39,6 +39,8 @@ struct Declaration {
   transfer::Range range = {};  // The addresses of a subnet or pool.
   // True for a host of the main configuration, which the file can override but not remove.
   bool is_outside = false;
+  // The subnet or shared network that has the address of a dhcpd host, or else an empty string.
+  std::string link = {};
 };
 using Declarations = std::vector<Declaration>;
 

@@ -180,6 +180,14 @@ class DhcpdScopes {
     return prefix.contains(*address) ? *scope : scopes_.front();
   }
 
+  // dhcpd treats all subnets of a shared network as one link.
+  std::string link_of(std::string_view address) const {
+    const Scope& subnet = subnet_of(address);
+    for (const Scope* one = &subnet; one != nullptr; one = one->parent)
+      if (one->keyword == "shared-network") return one->label;
+    return subnet.label;
+  }
+
   // Returns whether dhcpd sends the name of the declaration. The blocks around the host come first,
   // then classes and pools, and then the subnet of the address, even if the host is outside it.
   bool sends_label(const Scope& host, std::string_view address) const {
@@ -236,6 +244,7 @@ class DhcpdScopes {
       else if (is_switched_on(naming, "get-lease-hostnames"))
         one.own[hostname_setting] = "(from DNS)";
       if (!address.empty()) add_setting(one.own, address_setting, address);
+      one.link = link_of(address);
       one.place = std::move(address);
     };
     if (addresses.empty() || addresses.mapped().empty()) return add_at("");

@@ -109,6 +109,9 @@ class Comparison {
         // Any other new setting overrides a default of the server. IDs have their own guard.
         note(before, "gains " + shown_setting(name, *new_value),
              name == hostname_setting ? has_name_option(before) : name != id_setting);
+      } else if (before.is_outside && name == address_setting) {
+        // Both declarations remain, and their order and subnets decide which one dhcpd uses.
+        note(before, "gains the second address " + *new_value, true);
       } else {
         note(before,
              fmt::format("{} {} {} with {}", before.own.contains(name) ? "replaces" : "overrides",
