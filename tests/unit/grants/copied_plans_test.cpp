@@ -10,14 +10,20 @@ using namespace api_test::copies;
 
 namespace json = boost::json;
 
+constexpr const char* office_dns = "192.0.2.1";
+constexpr const char* new_office_dns = "192.0.2.2";
+
 // Creates a random office of 65,536 addresses. The same seed gives the same office in any block.
 class OfficeBuilder {
  public:
   OfficeBuilder(World& world, std::uint64_t seed, std::string site)
       : world_(world), random_(seed), site_(std::move(site)), is_model_(site_ == "London") {}
 
-  void build(const ipam::Prefix& prefix, int depth = 0, bool is_skipped = false) {
+  // `dns` is the server with which an enclosing subnet overrides that of the office, if one does.
+  void build(const ipam::Prefix& prefix, int depth = 0, bool is_skipped = false,
+             const std::string& dns = {}) {
     json::object body = settings(prefix, depth);
+    const std::string own_dns = add_dns(body.at("metadata").as_object(), depth, dns);
     if (depth > 0 && random_.chance(12)) {
       is_skipped = true;
       if (random_.chance(50))
@@ -32,7 +38,7 @@ class OfficeBuilder {
       ipam::Prefix part{prefix.base, prefix.length + 2};
       part.base.value += (part.last().value - part.base.value + 1) * quarter;
       if (depth < 4 && random_.chance(depth == 0 ? 80 : 35))
-        build(part, depth + 1, is_skipped);
+        build(part, depth + 1, is_skipped, own_dns);
       else if (random_.chance(50))
         add_reservation(prefix, part, exists);
     }
@@ -42,6 +48,17 @@ class OfficeBuilder {
   }
 
  private:
+  // Returns the override that applies to the network. In the new office, a subnet that only
+  // repeats the old office's server has none of its own.
+  std::string add_dns(json::object& metadata, int depth, const std::string& outer) {
+    if (depth == 0) metadata["dhcp.dns"] = is_model_ ? office_dns : new_office_dns;
+    if (depth == 0 || !random_.chance(40)) return outer;
+    const std::string own = one_of(random_, {office_dns, "198.51.100.1", "198.51.100.2"});
+    const bool follows_office = outer.empty() && own == office_dns;
+    if (is_model_ || !follows_office) metadata["dhcp.dns"] = own;
+    return follows_office ? "" : own;
+  }
+
   json::object settings(const ipam::Prefix& prefix, int depth) {
     json::object body{{"cidr", to_string(prefix)}};
     json::object metadata{{"site", site_}};
@@ -94,9 +111,10 @@ TEST_CASE("a copy of a generated plan equals the same objects created one by one
     OfficeBuilder(by_copy, seed, "London").build(model);
     OfficeBuilder(by_hand, seed, "London").build(model);
     OfficeBuilder(by_hand, seed, "Leeds").build(target);
-    const json::object request{{"cidr", to_string(target)},
-                               {"like", to_string(model)},
-                               {"metadata", json::object{{"site", "Leeds"}}}};
+    const json::object request{
+        {"cidr", to_string(target)},
+        {"like", to_string(model)},
+        {"metadata", json::object{{"site", "Leeds"}, {"dhcp.dns", new_office_dns}}}};
     const auto copy = json::parse(succeed(by_copy, post("networks", json::serialize(request))));
     copied += copy.at("contents").at("networks").as_array().size();
     CHECK(without_stamps(succeed(by_copy, get("export?format=csv"))) ==
@@ -104,6 +122,99 @@ TEST_CASE("a copy of a generated plan equals the same objects created one by one
   };
   for_each_seed(unit::rounds(200), run, "build/tests/unit/grants/test_grants -tc='a copy of a g*'");
   CHECK(copied > 0);
+}
+
+// A /27 with a gateway and short reservations, which often adjoin each other. It says where they
+// belong in another size by walking through its addresses.
+class GeneratedLan {
+ public:
+  explicit GeneratedLan(base::Random& random) {
+    if (random.chance(40)) gateway_ = random.chance(25) ? 1 : random.between(6, last_usable);
+    for (std::uint64_t first = 1; first <= last_usable;) {
+      const std::uint64_t last = std::min(first + random.below(4), last_usable);
+      if (random.chance(first < 5 || last > 22 ? 70 : 10))
+        ranges_.push_back({first, last, random.chance(15)});
+      first = last + 1;
+    }
+  }
+
+  void create(World& world) const {
+    add(world, fmt::format(R"("cidr":"10.1.0.0/27","gateway":"10.1.0.{}")", gateway_));
+    for (const Range& one : ranges_)
+      reserve(world, "net-1", fmt::format("10.1.0.{}", one.first),
+              fmt::format("10.1.0.{}", one.last), one.is_pool ? R"("tags":["dhcp"])" : "");
+  }
+
+  // Returns the layout of a copy at 10.2.0.0, or "refused".
+  std::string copied_to(int length, bool has_groups) const {
+    const std::uint64_t end = (std::uint64_t{1} << (32 - length)) - 2;
+    const std::uint64_t group = has_groups ? group_start() : last_usable;
+    const std::uint64_t gateway = gateway_ >= group ? gateway_ + end - last_usable : gateway_;
+    if (gateway < 1 || gateway > end) return "refused";
+    std::string layout = fmt::format("10.2.0.{}", gateway);
+    std::uint64_t previous = 0;
+    for (const Range& one : ranges_) {
+      Range copy = one;
+      if (!one.is_pool && one.last >= group) {
+        copy.first += end - last_usable;
+        copy.last += end - last_usable;
+      }
+      if (copy.first <= previous || copy.first > end || copy.last > end) return "refused";
+      if ((has_groups || one.is_pool) && copy.covers(gateway) && !one.covers(gateway_))
+        return "refused";
+      layout += fmt::format(" 10.2.0.{}-10.2.0.{}", copy.first, copy.last);
+      previous = copy.last;
+    }
+    return layout;
+  }
+
+ private:
+  static constexpr std::uint64_t last_usable = 30;
+
+  struct Range {
+    std::uint64_t first;
+    std::uint64_t last;
+    bool is_pool;
+
+    bool covers(std::uint64_t offset) const { return first <= offset && offset <= last; }
+  };
+
+  std::uint64_t group_start() const {
+    const auto can_move = [this](std::uint64_t offset) {
+      return offset == gateway_ || std::ranges::any_of(ranges_, [offset](const Range& one) {
+               return one.covers(offset) && !one.is_pool && one.first > 1;
+             });
+    };
+    std::uint64_t start = last_usable + 1;
+    while (start > 2 && can_move(start - 1)) --start;
+    return start;
+  }
+
+  std::uint64_t gateway_ = last_usable;
+  std::vector<Range> ranges_;
+};
+
+TEST_CASE("a copy of a generated LAN has the expected layout in each size and version") {
+  std::size_t changed = 0;
+  const auto run = [&changed](std::uint64_t seed) {
+    base::Random random(seed);
+    const GeneratedLan lan(random);
+    for (const int length : {25, 26, 28, 29}) {
+      for (ipam::CommandVersion version = 10; version <= 11; ++version) {
+        World world;
+        world.version = world.rules = version;
+        lan.create(world);
+        const http::Response response = world.perform(
+            post("networks", fmt::format(R"({{"cidr":"10.2.0.0/{}","like":"net-1"}})", length)));
+        INFO(layout_of(world, "net-1"), " in version ", version, ": ", response.body);
+        CHECK((response.status == 400 ? "refused" : layout_of(world, "net-2")) ==
+              lan.copied_to(length, version >= 11));
+      }
+      if (lan.copied_to(length, true) != lan.copied_to(length, false)) ++changed;
+    }
+  };
+  for_each_seed(unit::rounds(200), run, "build/tests/unit/grants/test_grants -tc='a copy of a g*'");
+  CHECK(changed > 0);
 }
 
 }  // namespace

@@ -193,6 +193,93 @@ TEST_CASE("a copy of another size keeps the distances from the start and the end
                 "has subnets, so its copy cannot be a /15: request a /16");
 }
 
+TEST_CASE("a subnet inside a copy keeps its overrides, which version 10 replaces") {
+  const auto copy_office = [](OfficeWorld& world) {
+    succeed(world, patch("networks/net-2", R"({"metadata":{"dhcp.dns":"10.1.1.53"}})"));
+    add(world, R"("cidr":"10.1.90.0/24","metadata":{"dhcp.dns":"192.0.2.53"})");
+    add(world, R"("cidr":"10.1.91.0/24","metadata":{"dhcp.dns":"10.1.1.53","dhcp.lease":"600"})");
+    return warnings_of(world.copy(R"("cidr":"10.2.0.0/16","like":"net-2",
+        "metadata":{"site":"Leeds","dhcp.dns":"10.2.1.53","dhcp.lease":"3600"})"));
+  };
+  OfficeWorld world;
+  CHECK(copy_office(world) == "");
+  CHECK(world.metadata_at("10.2.90.0/24") == R"({"dhcp.dns":"192.0.2.53","site":"Leeds"})");
+  CHECK(world.metadata_at("10.2.91.0/24") == R"({"dhcp.lease":"600","site":"Leeds"})");
+
+  OfficeWorld older;
+  older.version = older.rules = 10;
+  CHECK(has(copy_office(older), "replace the model's: dhcp.dns, dhcp.lease."));
+  CHECK(older.metadata_at("10.2.90.0/24") == R"({"site":"Leeds"})");
+  CHECK(older.metadata_at("10.2.91.0/24") == R"({"site":"Leeds"})");
+}
+
+// The model is in 10.5.0.0/24, and its copy begins at 10.6.0.0.
+struct ResizedCopy {
+  int model_length;
+  int gateway;
+  std::vector<std::pair<int, int>> reservations;
+  int length;
+  std::string more = {};  // These are further fields of the request.
+  bool has_pool = false;  // The first reservation is a DHCP pool.
+
+  // Returns the layout without the first two octets, or the error.
+  std::string result(ipam::CommandVersion version = ipam::command_version_latest) const {
+    World world;
+    world.version = world.rules = version;
+    const auto address = [](int offset) { return fmt::format("10.5.0.{}", offset); };
+    add(world,
+        fmt::format(R"("cidr":"10.5.0.0/{}","gateway":"{}")", model_length, address(gateway)));
+    for (const auto& range : reservations)
+      reserve(world, "net-1", address(range.first), address(range.second),
+              has_pool && range == reservations.front() ? R"("tags":["dhcp"])" : "");
+    const http::Response response = world.perform(post(
+        "networks", fmt::format(R"({{"cidr":"10.6.0.0/{}","like":"net-1"{}}})", length, more)));
+    if (response.status >= 400) return text_at(response, "detail");
+    std::string layout = layout_of(world, "net-2");
+    while (has(layout, "10.6.")) layout.erase(layout.find("10.6."), 5);
+    return layout;
+  }
+};
+
+TEST_CASE("the parts that adjoin the end of a model move with it, except in version 10") {
+  const ResizedCopy routers{24, 254, {{240, 248}, {250, 251}, {252, 253}}, 23};
+  CHECK(routers.result() == "1.254 0.240-0.248 1.250-1.251 1.252-1.253");
+  CHECK(routers.result(10) == "1.254 0.240-0.248 0.250-0.251 0.252-0.253");
+  const ResizedCopy smaller{24, 254, {{252, 253}}, 26};
+  CHECK(smaller.result() == "0.62 0.60-0.61");
+  CHECK(has(smaller.result(10), "10.5.0.252-10.5.0.253 does not fit into a /26"));
+  CHECK(ResizedCopy{24, 252, {{250, 251}, {253, 254}}, 23}.result() ==
+        "1.252 1.250-1.251 1.253-1.254");
+  CHECK(ResizedCopy{24, 254, {{252, 253}}, 23, R"(,"gateway":"last")"}.result() ==
+        "1.254 1.252-1.253");
+  CHECK(ResizedCopy{24, 254, {{252, 253}, {255, 255}}, 23, R"(,"pool":true)"}.result() ==
+        "1.254 1.252-1.253 1.255-1.255");
+  CHECK(has(ResizedCopy{24, 254, {{200, 253}}, 27}.result(), "does not fit into a /27"));
+}
+
+TEST_CASE("a DHCP pool and the parts at the start of a model do not move with its end") {
+  CHECK(ResizedCopy{24, 254, {{100, 251}, {252, 253}}, 23, "", true}.result() ==
+        "1.254 0.100-0.251 1.252-1.253");
+  CHECK(ResizedCopy{24, 254, {{1, 253}}, 23}.result() == "1.254 0.1-0.253");
+  CHECK(ResizedCopy{24, 1, {{1, 254}}, 23}.result() == "0.1 0.1-0.254");
+  CHECK(ResizedCopy{30, 1, {{2, 2}}, 29}.result() == "0.1 0.6-0.6");
+  CHECK(ResizedCopy{29, 3, {{1, 2}, {4, 6}}, 28}.result() == "0.3 0.1-0.2 0.12-0.14");
+}
+
+TEST_CASE("a copied gateway enters no other reservation, except in version 10") {
+  const ResizedCopy link{30, 1, {{2, 2}}, 31};
+  CHECK(has(link.result(), "the gateway beside the reservation 10.5.0.2 does not fit into a /31"));
+  CHECK(link.result(10) == "0.1 0.1-0.1");
+  CHECK(ResizedCopy{30, 1, {{2, 2}}, 31, R"(,"gateway":"first")"}.result() == "0.0 0.1-0.1");
+}
+
+TEST_CASE("the first address of a /31 becomes the first usable one, except in version 10") {
+  const ResizedCopy link{31, 0, {{1, 1}}, 24};
+  CHECK(link.result() == "0.1 0.254-0.254");
+  CHECK(has(link.result(10), "the gateway 10.5.0.0 does not fit into a /24"));
+  CHECK(ResizedCopy{31, 1, {{0, 0}}, 30}.result() == "0.2 0.1-0.1");
+}
+
 TEST_CASE("a copy needs an empty block and a model of its family") {
   OfficeWorld world;
   const auto like = [](const std::string& cidr, const std::string& model) {

@@ -74,20 +74,24 @@ bool CopiedValues::takes(const std::string& key, const std::string& value) {
 void CopiedValues::add_to_network(const ModelPart& part, VrfId vrf, const Prefix& copy,
                                   Metadata& metadata) {
   const Metadata inherited = inherited_values(decision_.plan, vrf, copy);
+  const bool is_subnet = part.network.id != layout_.model().id;
+  const bool keeps_overrides = is_subnet && decision_.rules.copies_keep_inner_overrides;
   for (const auto& [key, value] : metadata_of(part.network)) {
     if (metadata.contains(key) || names_vlan(key)) continue;
     const std::string* const now = find_value(inherited, key);
     const std::string* const before = find_value(part.inherited, key);
+    const bool is_override = before == nullptr || *before != value;
     if (now != nullptr && *now == value) {
       metadata.emplace(key, value);
-    } else if (now == nullptr || (before != nullptr && *before == *now)) {
-      // A network that overrides an inherited value also does so below the same value here.
+    } else if (now == nullptr || (is_override && keeps_overrides) ||
+               (before != nullptr && *before == *now)) {
+      // Even the outermost network keeps an override if it inherits the same value as its model.
       if (takes(key, value)) metadata.emplace(key, value);
-    } else if (before == nullptr || *before != value) {
+    } else if (is_override) {
       replaced_keys_.insert(key);
     }
   }
-  if (part.network.id != layout_.model().id) review_text("description", part.network.description);
+  if (is_subnet) review_text("description", part.network.description);
 }
 
 void CopiedValues::review_text(std::string_view name, const std::string& text) {

@@ -127,7 +127,7 @@ class ModelCopier {
   std::optional<Error> copy_one(const CreateNetwork& request, VrfId vrf) {
     const bool is_pool =
         like_.has_own_pool ? request.extras && request.extras->is_pool : layout_.model().is_pool();
-    const auto parts = parts_in(layout_, request.prefix, is_pool);
+    const auto parts = parts_in(layout_, request.prefix, is_pool, decision_.rules);
     if (!parts) return parts.error();
     values_.begin_copy();
     Metadata labels;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <string_view>
 #include <utility>
 
@@ -36,33 +37,62 @@ ModelPart model_part(AddressPlan& plan, const NetworkState& state) {
   return part;
 }
 
+bool may_join_end_group(const Reservation& reservation, const UsableRange& usable) {
+  return !is_dhcp_pool(reservation) && reservation.first > usable.first;
+}
+
+// Returns the range of the adjoining parts at the end of the model, such as a gateway and the
+// addresses of its two routers.
+std::optional<AddressRange> end_group_of(const ModelLayout& layout, const UsableRange& usable) {
+  std::vector<AddressRange> parts;
+  Address start_edge = usable.first;  // A gateway up to this address belongs to the start.
+  for (const Reservation& one : layout.parts.front().reservations) {
+    if (may_join_end_group(one, usable)) parts.push_back({one.first, one.last});
+    if (one.first <= usable.first) start_edge.value = one.last.value + 1;
+  }
+  if (const auto gateway = layout.gateway)
+    if (*gateway >= usable.last || *gateway > start_edge) parts.push_back({*gateway, *gateway});
+  std::ranges::sort(parts, std::greater(), &AddressRange::last);
+  if (parts.empty() || parts.front().last < usable.last) return std::nullopt;
+  AddressRange group = parts.front();
+  for (const AddressRange& part : parts)
+    if (part.last >= group.first || part.last.value + 1 == group.first.value)
+      group.first = std::min(group.first, part.first);
+  return group;
+}
+
 // Moves ranges of addresses from a model to a block.
 class BlockShift {
  public:
-  BlockShift(const Network& model, const Prefix& block, bool is_pool)
-      : from_(model.prefix),
+  BlockShift(const ModelLayout& layout, const Prefix& block, bool is_pool, const Rules& rules)
+      : from_(layout.model().prefix),
         to_(block),
-        usable_from_(usable_range(from_, model.is_pool())),
-        usable_to_(usable_range(to_, is_pool)) {}
+        usable_from_(usable_range(from_, layout.model().is_pool())),
+        usable_to_(usable_range(to_, is_pool)),
+        moves_end_group_(rules.copies_move_end_groups) {
+    if (!resizes() || !moves_end_group_) return;
+    end_group_ = end_group_of(layout, usable_from_);
+    // A /31 or a pool can have a part at its network address, which the block may be unable to use.
+    const ModelPart& model = layout.parts.front();
+    if (usable_from_.first == from_.base &&
+        (model.network.gateway() == from_.base ||
+         (!model.reservations.empty() && model.reservations.front().first == from_.base)))
+      start_gap_ = usable_to_.first.value - to_.base.value;
+  }
 
   bool resizes() const { return from_.length != to_.length; }
+  bool moves_end_group() const { return moves_end_group_; }
   Address from_start(const Address& address) const {
     return {address.family, to_.base.value + (address.value - from_.base.value)};
   }
 
-  // Returns nullopt if the range would leave the block, or cover an address that is not usable.
-  std::optional<AddressRange> moved(const AddressRange& range, bool may_stay_at_end) const {
-    if (!resizes()) return AddressRange{from_start(range.first), from_start(range.last)};
-    const U128 width = range.last.value - range.first.value;
-    const Address& lowest = range.first < usable_from_.first ? to_.base : usable_to_.first;
-    const Address highest = range.last > usable_from_.last ? to_.last() : usable_to_.last;
-    U128 last = highest.value;
-    if (!may_stay_at_end || range.last < usable_from_.last) {
-      if (range.last.value - from_.base.value > highest.value - to_.base.value) return std::nullopt;
-      last = from_start(range.last).value;
-    }
-    if (last < lowest.value || last - lowest.value < width) return std::nullopt;
-    return AddressRange{{highest.family, last - width}, {highest.family, last}};
+  // These return nullopt if the part would leave the block, or cover an address that is not usable.
+  std::optional<AddressRange> moved_gateway(const Address& gateway) const {
+    return moved({gateway, gateway}, true);
+  }
+  std::optional<AddressRange> moved_reservation(const Reservation& one) const {
+    return moved({one.first, one.last},
+                 moves_end_group_ ? may_join_end_group(one, usable_from_) : !is_dhcp_pool(one));
   }
 
   Error misfit(std::string_view what) const {
@@ -73,10 +103,30 @@ class BlockShift {
   }
 
  private:
+  std::optional<AddressRange> moved(const AddressRange& range, bool may_stay_at_end) const {
+    if (!resizes()) return AddressRange{from_start(range.first), from_start(range.last)};
+    const bool is_in_group = may_stay_at_end && end_group_ && range.first >= end_group_->first;
+    const Address& end = is_in_group ? end_group_->last : range.last;
+    const Address& lowest = range.first < usable_from_.first ? to_.base : usable_to_.first;
+    const Address highest = end > usable_from_.last ? to_.last() : usable_to_.last;
+    const U128 room = highest.value - to_.base.value;
+    const bool stays_at_end = may_stay_at_end && end >= usable_from_.last;
+    const U128 distance = stays_at_end ? end.value - range.last.value
+                                       : range.last.value - from_.base.value + start_gap_;
+    if (distance > room) return std::nullopt;
+    const U128 last = stays_at_end ? highest.value - distance : to_.base.value + distance;
+    const U128 width = range.last.value - range.first.value;
+    if (last < lowest.value || last - lowest.value < width) return std::nullopt;
+    return AddressRange{{highest.family, last - width}, {highest.family, last}};
+  }
+
   Prefix from_;
   Prefix to_;
   UsableRange usable_from_;
   UsableRange usable_to_;
+  bool moves_end_group_;
+  std::optional<AddressRange> end_group_;
+  U128 start_gap_ = 0;  // It is added to each distance from the start.
 };
 
 std::string model_range_name(const Reservation& reservation) {
@@ -95,7 +145,8 @@ std::optional<Error> check_moved_ranges(const BlockShift& shift, const ModelPart
     if (i > 0 && after.reservations[i].first <= after.reservations[i - 1].last)
       return shift.misfit(model_range_name(old) + " after " +
                           model_range_name(before.reservations[i - 1]));
-    if (is_dhcp_pool(old) && covers(after.reservations[i], after.network.gateway()) &&
+    if ((is_dhcp_pool(old) || shift.moves_end_group()) &&
+        covers(after.reservations[i], after.network.gateway()) &&
         !covers(old, before.network.gateway()))
       return shift.misfit("the gateway beside " + model_range_name(old));
   }
@@ -106,14 +157,14 @@ base::Result<ModelPart, Error> shifted_part(const BlockShift& shift, const Model
   ModelPart copy = part;
   copy.network.prefix.base = shift.from_start(part.network.prefix.base);
   if (const auto gateway = part.network.gateway()) {
-    const auto moved = shift.moved({*gateway, *gateway}, true);
+    const auto moved = shift.moved_gateway(*gateway);
     if (!moved) return base::fail(shift.misfit("the gateway " + to_string(*gateway)));
     NetworkExtras extras = *part.network.extras;
     extras.gateway = moved->first;
     copy.network.extras.set(std::move(extras));
   }
   for (Reservation& one : copy.reservations) {
-    const auto moved = shift.moved({one.first, one.last}, !is_dhcp_pool(one));
+    const auto moved = shift.moved_reservation(one);
     if (!moved) return base::fail(shift.misfit(model_range_name(one)));
     one.first = moved->first;
     one.last = moved->last;
@@ -156,7 +207,7 @@ base::Result<const Network*, Error> find_model(Decision& decision, const Network
 
 ModelLayout read_layout(Decision& decision, const Network& model) {
   AddressPlan& plan = decision.plan;
-  ModelLayout layout{.site = nearest_label(plan, model, site_key)};
+  ModelLayout layout{.site = nearest_label(plan, model, site_key), .gateway = model.gateway()};
   const std::string tenant = nearest_label(plan, model, tenant_key);
   plan.vrf(model.vrf)->tree.visit_within(model.prefix, [&](const NetworkState& state) {
     const Network& one = state.network;
@@ -176,9 +227,9 @@ ModelLayout read_layout(Decision& decision, const Network& model) {
 }
 
 base::Result<std::vector<ModelPart>, Error> parts_in(const ModelLayout& layout, const Prefix& block,
-                                                     bool is_pool) {
+                                                     bool is_pool, const Rules& rules) {
   const Prefix& whole = layout.model().prefix;
-  const BlockShift shift(layout.model(), block, is_pool);
+  const BlockShift shift(layout, block, is_pool, rules);
   if (shift.resizes() && layout.parts.size() > 1)
     return base::fail(Error{ErrorCode::invalid_argument,
                             fmt::format("nothing was created, because the model {} has subnets, so "

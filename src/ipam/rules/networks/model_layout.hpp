@@ -19,9 +19,10 @@ struct ModelPart {
 
 // What a copy repeats. It is read before anything is created, because a copy can lie in its model.
 struct ModelLayout {
-  std::vector<ModelPart> parts = {};  // The model comes first, and its subnets in address order.
-  std::string site = {};              // This is the site of the model or of a network around it.
-  std::vector<Prefix> skipped = {};   // These subnets are left out with their contents.
+  std::vector<ModelPart> parts = {};    // The model comes first, and its subnets in address order.
+  std::string site = {};                // This is the site of the model or of a network around it.
+  std::vector<Prefix> skipped = {};     // These subnets are left out with their contents.
+  std::optional<Address> gateway = {};  // This is the model's, even if a request replaces it.
   std::size_t object_count = 0;
 
   const Network& model() const { return parts.front().network; }
@@ -39,6 +40,6 @@ ModelLayout read_layout(Decision& decision, const Network& model);
 // `is_pool` is the setting of the outermost copy.
 // REQUIRES: `block` has the model's family.
 base::Result<std::vector<ModelPart>, Error> parts_in(const ModelLayout& layout, const Prefix& block,
-                                                     bool is_pool);
+                                                     bool is_pool, const Rules& rules);
 
 }  // namespace ipam
