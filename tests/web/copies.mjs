@@ -17,13 +17,15 @@ await api('networks', {vrf, cidr: '10.0.0.0/8', status: 'container'});
 await api('networks', {vrf, cidr: '10.0.0.0/16', status: 'container', metadata: {site: 'Bath'}});
 await api('vlans', {vid: 20, name: 'office', metadata: {site: 'Bath'}});
 const office = await api('networks', {vrf, cidr: '10.0.0.0/24', description: '<b>Office', vlan: 20,
-  gateway: 'first', tags: ['dhcp'], metadata: {site: 'Bath', role: 'users', circuit: 'C-17'}});
+  gateway: 'first', tags: ['dhcp'], metadata: {site: 'Bath', role: 'users', circuit: 'C-17',
+    'dhcp.dns': '192.0.2.53'}});
 await api(`networks/${office.id}/reservations`,
-    {start: '10.0.0.2', end: '10.0.0.3', reason: 'Routers'});
+    {start: '10.0.0.2', end: '10.0.0.3', reason: 'Routers', tags: ['hsrp']});
 await api(`networks/${office.id}/reservations`,
     {start: '10.0.0.100', end: '10.0.0.199', tags: ['dhcp']});
 
-const contents = (start) => `Gateway ${start}.1; Reserved ${start}.2 – ${start}.3 (Routers); ` +
+const contents = (start) => 'tags: dhcp; dhcp.dns: 192.0.2.53; role: users; ' +
+  `Gateway ${start}.1; Reserved ${start}.2 – ${start}.3 (Routers); tags: hsrp; ` +
   `DHCP pool ${start}.100 – ${start}.199`;
 
 await flow('a site is copied to the next free block, or to a typed CIDR', async (page) => {

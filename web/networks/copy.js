@@ -57,11 +57,23 @@ export function explainOlderServer(error) {
 
 const mono = (/** @type {string} */ text) => make('span', {class: 'mono'}, text);
 
+// The form or another line of the preview shows these metadata keys.
+const shownKeys = ['site', 'tenant', 'vlan', 'vlan_name'];
+
+/** @param {string[]} tags @param {Record<string, string>} metadata */
+function valuesLine(tags, metadata = {}) {
+  const text = [['tags', tags.join(', ')], ...Object.entries(metadata)]
+      .filter(([key, value]) => value && !shownKeys.includes(key))
+      .map(([key, value]) => `${key}: ${value}`).join('; ');
+  return text && make('div', {class: 'quiet values'}, text);
+}
+
 /** @param {Api.Reservation} reservation */
-function reservationLine({start, end, reason, tags}) {
+function reservationLine({start, end, reason, tags, metadata}) {
   const kind = tags.includes('dhcp') ? 'DHCP pool' : 'Reserved';
   return make('div', {}, `${kind} `, mono(start), ...(start === end ? [] : [' – ', mono(end)]),
-      reason && reason.toLowerCase() !== kind.toLowerCase() && ` (${reason})`);
+      reason && reason.toLowerCase() !== kind.toLowerCase() && ` (${reason})`,
+      valuesLine(tags.filter((tag) => tag !== 'dhcp'), metadata));
 }
 
 /** Returns a row for each network of a copy. @param {Api.Network} copy */
@@ -76,6 +88,7 @@ function rowsOf(copy) {
     return make('tr', {style: {'--depth': String(depth)}},
         make('td', {}, mono(cidr), make('div', {class: 'quiet'}, networkName(network))),
         make('td', {}, vlan && make('div', {}, `VLAN ${vlan}`, name && ` (${name})`),
+            valuesLine(network.tags, network.metadata),
             gateway && make('div', {}, 'Gateway ', mono(gateway)),
             ...reservations.filter((one) => one.network_id === id).map(reservationLine)));
   });

@@ -16,7 +16,6 @@ namespace {
 
 constexpr std::size_t long_bar_cells = 20;
 constexpr std::size_t short_bar_cells = 10;  // This leaves room for a figure.
-constexpr std::size_t branch_width = 3;
 constexpr std::size_t map_lines = 16;
 constexpr std::size_t map_row_cells_max = 64;
 constexpr std::size_t map_row_cells_min = 8;  // On a narrower terminal, the lines wrap.

@@ -24,6 +24,8 @@ struct Use {
   double observed = 0;   // the share that is free, but where hosts were recently seen
 };
 
+inline constexpr std::size_t branch_width = 3;  // Each level of a tree is indented by this much.
+
 struct TreeRow {
   std::size_t depth = 0;  // at most one more than the depth of the previous row
   std::string name;       // A row without a name is a remark, whose text is never cut.

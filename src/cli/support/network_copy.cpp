@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "base/ascii.hpp"
@@ -86,6 +87,46 @@ std::string copied_reservation_text(const boost::json::object& reservation, cons
   return joined({prefixed(kind, start == end ? start : start + "-" + end), reason});
 }
 
+// Returns the tags and the metadata that the row of a network or a reservation does not show.
+std::vector<std::string> copied_values(const boost::json::object& part) {
+  constexpr auto shown_keys =
+      std::to_array<std::string_view>({"site", "tenant", "vlan", "vlan_name"});
+  std::vector<std::string> tags;
+  for (const boost::json::value& tag : client::elements_of(client::member(part, "tags"))) {
+    if (part.contains("cidr") || client::string_of(tag) != ipam::dhcp_pool_tag) {
+      tags.push_back(client::string_of(tag));
+    }
+  }
+  std::vector<std::string> values;
+  if (!tags.empty()) {
+    values.push_back("tags: " + joined(tags));
+  }
+  if (const boost::json::object* const metadata = client::member(part, "metadata").if_object()) {
+    for (const auto& entry : *metadata) {
+      const std::string key(entry.key());
+      const std::string value = client::string_of(entry.value());
+      if (!value.empty() && std::ranges::count(shown_keys, key) == 0) {
+        values.push_back(printable(fmt::format("{}: {}", key, value)));
+      }
+    }
+  }
+  return values;
+}
+
+// Values share a row as long as they fit into it, and none is cut.
+void add_rows_of_values(std::vector<TreeRow>& rows, std::size_t depth,
+                        const boost::json::object& part, const Canvas& canvas) {
+  const std::size_t first_row = rows.size();
+  for (const std::string& value : copied_values(part)) {
+    const std::string longer = rows.back().text + "; " + value;
+    if (rows.size() > first_row && branch_width * depth + width_of(longer) <= canvas.width) {
+      rows.back().text = longer;
+    } else {
+      rows.push_back({depth, "", {}, value});
+    }
+  }
+}
+
 void add_rows_of_copy(std::vector<TreeRow>& rows, const boost::json::value& copy,
                       const Canvas& canvas) {
   std::vector<ipam::Address> ends;  // The last addresses of the enclosing networks.
@@ -96,11 +137,13 @@ void add_rows_of_copy(std::vector<TreeRow>& rows, const boost::json::value& copy
     const boost::json::object& object = *part.object;
     if (!object.contains("cidr")) {
       rows.push_back({ends.size(), "", {}, copied_reservation_text(object, canvas)});
+      add_rows_of_values(rows, ends.size() + 1, object, canvas);
       continue;
     }
     const std::string text = copied_network_text(object, ends.empty(), canvas);
     rows.push_back({ends.size(), text_of(object, "cidr"), {}, text});
     ends.push_back(part.last);
+    add_rows_of_values(rows, ends.size(), object, canvas);
     if (const std::string gateway = text_of(object, "gateway"); !gateway.empty()) {
       rows.push_back({ends.size(), "", {}, prefixed("gateway", gateway)});
     }

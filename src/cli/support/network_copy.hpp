@@ -15,8 +15,8 @@ OptionSpec like_option();
 // finds the model, so that the lookup and the copy are one write.
 ResponseBody post_networks(Context& context, const std::string& path, boost::json::object& body);
 
-// Prints the message and the new networks with their gateways, reservations and subnets. Returns
-// false and prints nothing if the output is not for a terminal, or if the response has no new copy.
+// Prints the message and the new networks with their values and contents. Returns false and prints
+// nothing if the output is not for a terminal, or if the response has no new copy.
 bool print_copies(Context& context, const std::string& response, std::string_view message);
 
 }  // namespace cli

@@ -116,6 +116,23 @@ def copy_commands_send_only_the_given_options(env):
 
 
 @test()
+def copy_preview_shows_tags_and_metadata(env):
+    start_server(env)
+    for line in ('network add 10.10.20.0/24 --site London --tags dhcp,london --metadata '
+                 'dhcp.dns=10.10.1.53,dhcp.ntp=10.10.1.123,role=office,vpc=vpc-1',
+                 'reservation add 10.10.20.0/24 10.10.20.10 10.10.20.99 --tags dhcp,phones '
+                 '--metadata dhcp.lease=600'):
+        env.ipam(*line.split())
+    order = 'network add 10.40.20.0/24 --like 10.10.20.0/24 --site Leeds --dry-run'
+    check_equal(terminal_output(env, order.split(), 60).splitlines()[1:],
+                ['10.40.20.0/24  site Leeds',
+                 '├─ tags: dhcp, london; dhcp.dns: 10.10.1.53',
+                 '├─ dhcp.ntp: 10.10.1.123; role: office',
+                 '└─ DHCP pool 10.40.20.10-10.40.20.99',
+                 '   └─ tags: phones; dhcp.lease: 600'], 'the preview')
+
+
+@test()
 def copy_without_a_site_is_advised_to_start_again(env):
     client = use_demo(env)
     env.ipam('network', 'add', '10.40.0.0/15', '--site', 'Rome')
