@@ -24,7 +24,7 @@ struct MemberSurvey {
 
   // The others dial another address or another process, so they do not learn of this recovery.
   bool is_copy() const { return is_original_running || has_other_address; }
-  bool forbids_recovery() const { return has_majority_with_self && !is_copy(); }
+  bool forbids_recovery() const { return (has_majority_with_self || successor) && !is_copy(); }
 };
 
 // Blocks for up to a few seconds. `tls` is the node's context for dialing its peers, or null.

@@ -252,7 +252,9 @@ cli::CommandSpec recover_spec() {
             "configuration file (cluster.json) of the surviving node, which must be stopped "
             "(required)"},
            {"yes", 0, "", "perform the recovery; without this option, only show what would happen"},
-           {"force", 0, "", "recover although this node and the running voters are a majority"},
+           {"force", 0, "",
+            "recover although this node and the running voters are a majority, or another member "
+            "has already been recovered or restored"},
            gap_option(),
            grace_option()},
           {"ipam cluster recover --config node2-data/cluster.json",

@@ -222,3 +222,20 @@ def stale_backup_doubts_no_committed_write_and_refuses_an_empty_node(env):
     stop_all(cluster.nodes)
     check('acknowledged' not in env.ipam(*backup).stderr, 'a committed write is in doubt')
     check_equal(restored_hosts(env, 'ipam.db'), names, 'the saved hosts')
+
+
+@test()
+def recovery_is_refused_beside_a_recovered_member_of_five(env):
+    cluster = Cluster(env, size=5).form().start()
+    first, second = cluster.nodes[:2]
+    stop_all(cluster.nodes)
+    recover(first, '--yes')
+    first.start().wait_healthy()
+    check(preview(second)['needs_force'], 'the preview permits the recovery')
+    refusal = recover(second, '--yes', expect=1).stderr
+    check('already been recovered' in refusal and 'nothing was changed' in refusal, refusal)
+    copy = copy_of(second)
+    edit_config(copy, second.directory, copy.directory)
+    edit_config(copy, second.address, '127.0.0.1:1')
+    check('is now its only member' in recover(copy, '--yes').stdout, 'the drill is refused')
+    check('is now its only member' in recover(second, '--yes', '--force').stdout, 'not forced')
