@@ -4,6 +4,7 @@
 #include "cli/commands.hpp"
 #include "cli/shared_options.hpp"
 #include "client/event_stream.hpp"
+#include "client/json.hpp"
 
 namespace cli {
 
@@ -39,12 +40,14 @@ class Printer {
   bool finished() const { return left_ == 0 && error_.empty(); }
   // Whether the stream had begun, and ended for a reason that another node may not have.
   bool can_resume() const { return has_id_ && error_.empty(); }
+  bool has_ended_with_503() const { return has_ended_with_503_; }
   const std::string& last_id() const { return last_id_; }
   // Discards the incomplete event of the previous stream.
   void begin_stream() {
     events_ = {};
     server_error_.clear();
     has_id_ = false;
+    has_ended_with_503_ = false;
   }
   // The text that says why it ended, and how to go on.
   std::string ended(std::string why) const {
@@ -64,6 +67,8 @@ class Printer {
       has_id_ = !event->id.empty();
       if (event->type == "error") {
         server_error_ = printable(client::reason_of_error_event(event->data));
+        const boost::json::value problem = client::parse_or_null(event->data);
+        has_ended_with_503_ = client::member(problem, "status") == boost::json::value(503);
         return false;
       }
       if (event->data.empty()) {
@@ -142,6 +147,7 @@ class Printer {
   bool has_id_ = false;       // The current stream has sent an id.
   std::string error_;
   std::string server_error_;  // The explanation in an `error` event.
+  bool has_ended_with_503_ = false;
   bool headed_ = false;
 };
 
@@ -152,7 +158,7 @@ CommandResult watch(Context& context) {
   if (const auto text = context.arguments.get("count"))
     count = *parse_number("--count", *text, 1, UINT64_MAX);
   Printer printer(context, count);
-  bool is_interrupted = false;  // The latest stream broke, rather than being ended by its server.
+  bool has_begun = false;
   bool has_warned = false;
   while (true) {
     const std::string began_at = printer.last_id();
@@ -161,13 +167,14 @@ CommandResult watch(Context& context) {
     const auto streamed = context.client.stream(
         "/watch", query, [&printer](std::string_view bytes) { return printer.take(bytes); });
     if (printer.finished()) return base::Ok{};
-    const bool is_unavailable = !streamed && context.client.is_unavailable();
-    bool resumes = is_interrupted && is_unavailable;
+    const bool is_unavailable =
+        printer.has_ended_with_503() || (!streamed && context.client.is_unavailable());
+    bool resumes = has_begun && is_unavailable;
     if (printer.can_resume()) {
-      is_interrupted = is_unavailable;
+      has_begun = true;
       has_warned = false;
-      resumes = context.client.connection().leave_streaming_node() || is_interrupted;
-    } else if (resumes && !std::exchange(has_warned, true)) {
+      resumes = context.client.connection().leave_streaming_node() || is_unavailable;
+    } else if (resumes && !streamed && !std::exchange(has_warned, true)) {
       context.io.err << "warning: the watch is interrupted and keeps reconnecting: "
                      << streamed.error().message << '\n' << std::flush;
     }

@@ -305,7 +305,7 @@ def short_outage_ends_no_command(env: Environment) -> None:
 
 
 @test()
-def watch_with_one_url_outlasts_a_crash_but_not_a_refusal(env: Environment) -> None:
+def watch_with_one_url_outlasts_a_crash_and_a_restart_but_not_a_refusal(env: Environment) -> None:
     server, client = start_server(env)
     prepare_plan(env)
     watch = env.start('watch', ['./ipam', 'watch', '--since', '0', '--output', 'json',
@@ -317,6 +317,11 @@ def watch_with_one_url_outlasts_a_crash_but_not_a_refusal(env: Environment) -> N
     wait_until('the server is back', lambda: client.request('GET', '/health').status == 200)
     add_host(env, 2)
     wait_until('the watch resumes', lambda: 'host-2' in watch.log())
+    server.stop()
+    server = env.start('restarted-cleanly', server.popen.args)
+    wait_until('the server is back', lambda: client.request('GET', '/health').status == 200)
+    add_host(env, 3)
+    wait_until('the watch resumes after the restart', lambda: 'host-3' in watch.log())
     server.kill()
     env.start('secured', [*server.popen.args, '--auth', 'required'])
     check_equal(watch.wait(), 1, 'the exit code')

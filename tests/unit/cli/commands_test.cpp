@@ -633,6 +633,11 @@ TEST_CASE("watch") {
   world.answer(200, "id: 4\n\nevent: error\ndata: {\"detail\":\"too slow\"}\n\n");
   CHECK(world.run({"watch"}) == 1);
   CHECK(world.err == "Error: too slow (resume with: ipam watch --since 4)\n");
+  // A 503 is retried both at the end of a stream and as its first event.
+  const std::string unavailable = "event: error\ndata: {\"status\":503}\n\n";
+  check({{"watch", "--count", "1"},
+         {{200, "id: 4\n\n" + unavailable}, {200, unavailable}, {200, body}},
+         {"GET /api/v1/watch", "GET /api/v1/watch?since=4", "GET /api/v1/watch?since=4"}, line});
   // The greeting and what cannot be printed come at once.
   world.is_output_full = true;
   world.answer(200, body);
