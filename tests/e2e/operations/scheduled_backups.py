@@ -9,6 +9,7 @@ from harness import check, check_equal, free_port, metric, test
 from harness.probes import without_probes
 from operations.deployed import blocks
 from operations.drills import drill_cluster
+from operations.services import Unit
 
 LAST_BACKUP = 'ipam_last_backup_timestamp_seconds'
 
@@ -94,3 +95,20 @@ def time_of_the_last_backup_follows_the_node_and_survives_a_restart(env):
     check_equal(len(os.listdir(env.path('backups'))), 2, 'backups')
     second.start().wait_healthy()
     check_equal(time_on(second), first_time, 'the time after a restart')
+
+
+@test()
+def backup_unit_reaches_its_start_limit_and_runs_in_the_next_night(env):
+    """systemd marks a unit with Restart= as failed only when it refuses a start."""
+    unit = Unit('ipam-backup')
+
+    def minutes(key):
+        number, suffix = re.fullmatch(r'(\d+)(min|h)', *unit.words(key)).groups()
+        return int(number) * (60 if suffix == 'h' else 1)
+    attempts, pause = int(*unit.words('StartLimitBurst')), minutes('RestartSec')
+    check((attempts - 1) * pause >= 30, 'an outage below 30 minutes costs a backup')
+    check(attempts * pause < 60, 'the unit does not fail within an hour')
+    check(60 <= minutes('StartLimitIntervalSec') < 23 * 60,
+          'the limit must cover all attempts, and end before the next night')
+    check_equal(unit.words('ExecStartPost')[1:], ['reset-failed', '%n'],
+                'the command that keeps successful starts from counting')
