@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "api/core/token_secret.hpp"
 #include "base/character_set.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -27,6 +28,8 @@ Complaint check_utf8_and_size(std::string_view field, std::string_view text,
 }  // namespace
 
 std::string Quoted::operator()(std::string_view text) const {
+  if (const std::string_view secret = find_secret(text); !secret.empty())
+    return (*this)(fmt::format("{}…", text.substr(0, text.find(secret))));
   if (text.size() <= quoted_bytes_max) return fmt::format("\"{}\"", text);
   std::size_t size = quoted_bytes_max;
   while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;

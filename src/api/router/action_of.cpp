@@ -3,6 +3,7 @@
 // X-Ipam-Message.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
+#include "api/core/token_secret.hpp"
 #include "api/router/idempotency.hpp"
 #include "api/router/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
@@ -95,6 +97,20 @@ base::Result<Query, http::Response> read_query(const Route& route, const http::R
   return Query::parse(request.query, known, route.filters, is_other_filter);
 }
 
+// Refuses a token's secret wherever a URL names a token or a user. A command would carry the secret
+// into the Raft log and the stored outcomes, and the link to a list's next page would repeat it.
+std::optional<http::Response> refuse_secret_as_name(const Route& route, std::string_view id,
+                                                    const Query& query) {
+  const auto is_secret_name = [](const auto& parameter) {
+    const auto& [name, value] = parameter;
+    return (name == "user" || name == "actor" || name == "resource") && has_secret(value);
+  };
+  const bool is_in_path = has_secret(id) && route.pattern.ends_with("/tokens/{id}");
+  if (!is_in_path && std::ranges::none_of(query.pairs(), is_secret_name)) return std::nullopt;
+  return invalid_parameter(
+      secret_refusal(route.method == http::Method::delete_, "GET /api/v1/whoami"));
+}
+
 // Returns the command in the action, or nullptr if the action has none.
 ipam::Command* command_in_action(Body& body) {
   if (auto* const write = std::get_if<Write>(&body)) return &write->command;
@@ -154,6 +170,7 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
                     std::optional<ipam::TimeMs> now, bool is_netbox_strict) {
   const auto query = read_query(route, request);
   if (!query) return Answer{query.error()};
+  if (auto refused = refuse_secret_as_name(route, id, *query)) return Answer{*std::move(refused)};
   const auto consistency = query->consistency();
   if (!consistency) return Answer{consistency.error()};
   const auto conditions = Conditions::read(request);

@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/token_secret.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace api {
@@ -93,6 +94,8 @@ std::string read_token_name(Fields& fields, bool is_personal) {
   std::string name = fields.unchecked_text("name").value_or("");
   if (const auto complaint = check_tag("name", name))
     fields.complain(Problem::invalid_field, *complaint);
+  else if (has_secret(name))
+    fields.complain(Problem::invalid_field, "name must not contain a token's secret");
   else if (name.size() > ipam::token_name_bytes_max)
     fields.complain(Problem::invalid_field, "name must have at most 128 bytes");
   else if (name.find('/') != std::string::npos)

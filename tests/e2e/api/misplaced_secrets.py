@@ -1,0 +1,60 @@
+"""Tests that a token's secret is neither stored nor repeated if it is given in place of a name."""
+import json
+from pathlib import Path
+
+from harness import Client, check, check_equal, free_port, test, wait_until
+
+
+@test()
+def secret_in_place_of_a_name_is_neither_stored_nor_repeated(env):
+    admin, secret = (
+        json.loads(env.ipam('token', 'create', name, '--role', 'admin', '-o', 'json').stdout)
+        ['secret'] for name in ('root', 'leaked'))
+    digits = secret[5:50]
+    port = free_port()
+    server = env.start('server', ['./ipam', 'server', '--host', '127.0.0.1', '--port', str(port),
+                                  '--auth', 'required', '--log-level', 'debug'])
+    client = Client(port)
+    wait_until('the server is healthy', lambda: client.request('GET', '/health').status == 200)
+
+    def refusal(status, method, path, body=None):
+        headers = {'Authorization': f'Bearer {admin}'}
+        if method == 'DELETE':
+            headers['Idempotency-Key'] = 'once'
+        response = client.request(method, path, body, headers)
+        check_equal(response.status, status, f'the status of {method} {path}')
+        text = f'{response.headers} {response.body}'
+        check(digits not in text, f'{method} {path} repeats the secret')
+        return text
+
+    def run(token, *words, expect=0):
+        return env.ipam(*words, '--server', f'127.0.0.1:{port}', '--token', token, expect=expect)
+
+    for given in (secret, secret[:-1], f'Bearer%20{secret}%0A', 'ipam_' * 30 + secret,
+                  secret.replace('_', '%5F')):
+        for path in ('/tokens/', '/whoami/tokens/', '/people/tokens?user='):
+            check('nothing was revoked' in refusal(400, 'DELETE', path + given), path)
+        for path in ('/tokens/', '/people/tokens?user=', '/audit?actor=root&actor=',
+                     '/audit?resource=', '/history?actor=', '/history?resource=', '/tokens?'):
+            refusal(400, 'GET', path + given)
+        refusal(404, 'DELETE', f'/token/{given}')
+    check('secret' in refusal(400, 'POST', '/tokens', {'name': secret, 'role': 'viewer'}), 'name')
+    check('secret' in refusal(400, 'POST', '/whoami/tokens', {'name': secret}), 'personal name')
+    for words in (('revoke', secret), ('revoke', '--user', secret)):
+        error = run(admin, 'token', *words, expect=1).stderr
+        check('nothing was revoked' in error and '`ipam whoami`' in error, error)
+        check(digits not in error, 'the command repeats the secret')
+    client.root = '/api'
+    refusal(404, 'DELETE', f'/users/tokens/{secret}/')
+
+    run(admin, 'backup', 'copy.db')
+    for file in (Path(env.path('copy.db')), *Path(env.path('ipam-data')).glob('*.db*')):
+        check(digits.encode() not in file.read_bytes(), f'{file.name} holds the secret')
+    check(digits not in server.log(), 'the log holds the secret')
+
+    name = json.loads(run(secret, 'whoami', '-o', 'json').stdout)['user']
+    run(admin, 'token', 'revoke', name)
+    run(secret, 'whoami', expect=1)
+    similar = 'ipam_' + 'a1' * 20
+    run(admin, 'token', 'create', similar, '--role', 'viewer')
+    run(admin, 'token', 'revoke', similar)
