@@ -67,7 +67,8 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::certificate_expiring, "certificate_expiring", Effect::warning, renewal_advice},
     {Condition::certificate_invalid, "certificate_invalid", Effect::warning, renewal_advice},
     {Condition::certificate_not_reloaded, "certificate_not_reloaded", Effect::known_warning,
-     "Correct the files, because a restart would use them as they are"},
+     "Check the files, because a restart would use them as they are. If they are correct and "
+     "systemd passes one with LoadCredential=, restart the service"},
     {Condition::sign_in_failing, "sign_in_failing", Effect::warning,
      "Sessions and tokens keep working (see docs/run/troubleshooting.md)"},
     {Condition::directory_incomplete, "directory_incomplete", Effect::warning,
