@@ -109,7 +109,8 @@ def follow(site: Site, *headings: str,
             if started[1] == 'dns':
                 site.records.update(*(records_of(*host) for host in WITHOUT_PTR.items()))
             else:
-                site.leases['phone']['hostname'] = 'phone'
+                domain = '' if site.server == 'dnsmasq' else '.example.com'
+                site.leases['phone']['hostname'] = f'phone{domain}'
         site.check_service(step)
 
 

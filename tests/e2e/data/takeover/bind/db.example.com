@@ -1,4 +1,5 @@
 ; Increase the serial number after every change.
+$ORIGIN example.com.
 $TTL 3600
 @            SOA    ns1 hostmaster 2026010100 3600 600 604800 60
 @            NS     ns1
