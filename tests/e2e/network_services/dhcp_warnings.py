@@ -132,6 +132,5 @@ def dhcp_warns_in_the_first_round_of_changes_for_existing_clients(env):
     check_equal(lab.lease(mac(1)), '10.77.0.100 10.77.0.254', 'the lease after the upgrade')
     env.ipam('release', '10.77.0.11')
     report_when_ok(client, 2)
-    check_equal(re.findall('^[!+] (.*)', service.log(), re.M),
-                [f'host {mac(1)} (10.77.0.100) overrides option routers 10.77.0.1 with 10.77.0.254'],
-                'the logged differences')
+    loss = f'host {mac(1)} (10.77.0.100) overrides option routers 10.77.0.1 with 10.77.0.254'
+    check_equal(re.findall('^[!+] (.*)', service.log(), re.M), [loss], 'the logged differences')
