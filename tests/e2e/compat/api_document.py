@@ -116,15 +116,19 @@ class Documents:
         if 'items' in old and 'items' in new:
             yield from self.narrowed(old['items'], new['items'], f'{place}[]')
 
-    def lessened(self, old: Schema, new: Schema, place: str) -> Iterator[Difference]:
+    def lessened(self, old: Schema, new: Schema, place: str,
+                 outer: tuple[tuple[int, int], ...] = ()) -> Iterator[Difference]:
         """Yields a Difference for each guarantee of the old response schema that the new one
-        lacks."""
+        lacks. `outer` has the enclosing pairs of schemas, because a schema may contain itself."""
         old, new = self.resolved(self.old, old), self.resolved(self.new, new)
+        if (id(old), id(new)) in outer:
+            return
+        outer += ((id(old), id(new)),)
         if self.types(old) and not self.types(new) <= self.types(old):
             yield Difference(place, f'may be {sorted(self.types(new) - self.types(old))} now')
         for name, field in old.get('properties', {}).items():
             if name in new.get('properties', {}):
-                yield from self.lessened(field, new['properties'][name], f'{place}.{name}')
+                yield from self.lessened(field, new['properties'][name], f'{place}.{name}', outer)
             else:
                 yield Difference(f'{place}.{name}', 'is gone')
         for name in sorted(set(old.get('required', [])) - set(new.get('required', []))):
@@ -132,9 +136,9 @@ class Documents:
                 yield Difference(f'{place}.{name}', 'may be missing now')
         for word in ('anyOf', 'oneOf', 'allOf'):
             for number, (one, other) in enumerate(zip(old.get(word, []), new.get(word, []))):
-                yield from self.lessened(one, other, f'{place} ({number})')
+                yield from self.lessened(one, other, f'{place} ({number})', outer)
         if 'items' in old and 'items' in new:
-            yield from self.lessened(old['items'], new['items'], f'{place}[]')
+            yield from self.lessened(old['items'], new['items'], f'{place}[]', outer)
 
 
 def document_breaks(old: Schema, new: Schema) -> Iterator[Difference]:
