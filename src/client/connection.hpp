@@ -85,6 +85,8 @@ class Connection {
   // Returns as soon as the headers of a 200 have arrived. By default, it waits for the whole body.
   virtual base::Result<OpenResponse, ConnectionError> open(const http::Request& request);
 
+  // Closes a connection that was kept for the next request. Call it before waiting for a person.
+  virtual void disconnect() {}
   // Applies `limits` to all later requests, if this connection waits for a network.
   virtual void limit_waits(WaitLimits /*limits*/) {}
   // Applies `policy` to all later requests, if this connection repeats requests.
