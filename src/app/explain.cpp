@@ -97,9 +97,9 @@ std::string explain_config(const ServerOptions& options, cli::OutputFormat forma
   if (options.cluster) add_cluster(options, rows);
   if (format == cli::OutputFormat::json)
     return json::serialize(json::object{{"settings", std::move(rows)}}) + "\n";
-  const std::vector<cli::Column> columns = {
-      {"SETTING", cli::field("setting")}, {"VALUE", cli::field("value")},
-      {"FROM", cli::field("from")}};
+  const std::vector<cli::Column> columns = {{.title = "SETTING", .text = cli::field("setting")},
+                                            {.title = "VALUE", .text = cli::field("value")},
+                                            {.title = "FROM", .text = cli::field("from")}};
   return format == cli::OutputFormat::csv ? cli::render_csv(columns, rows)
                                           : cli::render_table(columns, rows);
 }

@@ -36,7 +36,11 @@ CommandResult use_message(const Arguments& arguments, Client& client) {
 }
 
 Column message_column(Shown shown) {
-  return {"Message", field("message"), shown, true, false, true};
+  return {.title = "Message",
+          .text = field("message"),
+          .shown = shown,
+          .shrinks = true,
+          .hidden_if_empty = true};
 }
 
 }  // namespace cli

@@ -73,17 +73,17 @@ CollectOptions options_of(const cli::Arguments& arguments, std::uint64_t min_age
 }
 
 void print_report(const json::array& rows, cli::OutputFormat format, cli::Io& io) {
-  const std::vector<cli::Column> columns = {{"Network", cli::field("network")},
-                                            {"Action", cli::field("action")},
-                                            {"IP", cli::field("ip")},
-                                            {"Hostname", cli::field("hostname")},
-                                            {"Owner", cli::field("owner")}};
+  const std::vector<cli::Column> columns = {{.title = "Network", .text = cli::field("network")},
+                                            {.title = "Action", .text = cli::field("action")},
+                                            {.title = "IP", .text = cli::field("ip")},
+                                            {.title = "Hostname", .text = cli::field("hostname")},
+                                            {.title = "Owner", .text = cli::field("owner")}};
   const std::vector<cli::Column> for_people = {
-      {"IP", cli::field("ip")},
-      {"Action", cli::field("action")},
-      {"Hostname", cli::field("hostname"), cli::Shown::always, true},
-      {"Network", cli::field("network"), cli::Shown::always, true},
-      cli::secondary({"Owner", cli::field("owner")})};
+      {.title = "IP", .text = cli::field("ip")},
+      {.title = "Action", .text = cli::field("action")},
+      {.title = "Hostname", .text = cli::field("hostname"), .shrinks = true},
+      {.title = "Network", .text = cli::field("network"), .shrinks = true},
+      cli::secondary({.title = "Owner", .text = cli::field("owner")})};
   if (format == cli::OutputFormat::json)
     io.out << json::serialize(rows) << '\n';
   else if (format == cli::OutputFormat::csv)

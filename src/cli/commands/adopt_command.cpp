@@ -59,10 +59,10 @@ boost::json::object adoption_of(const boost::json::object& seen, const std::stri
 }
 
 std::vector<Column> adoption_columns() {
-  return {{"IP", field("ip")},
-          {"MAC", field("mac")},
-          {"Hostname", host_text, Shown::always, true},
-          {"ID", field("id")}};
+  return {{.title = "IP", .text = field("ip")},
+          {.title = "MAC", .text = field("mac")},
+          {.title = "Hostname", .text = host_text, .shrinks = true},
+          {.title = "ID", .text = field("id")}};
 }
 
 bool has_dhcp_tag(const boost::json::object& record) {

@@ -252,8 +252,8 @@ std::vector<Column> address_list_columns() {
   };
   std::vector<Column> columns = allocation_columns();
   for (Column& column : columns)
-    if (column.title == "Network") column = {"Network", field("network")};
-  columns.push_back({"VRF", field("vrf")});
+    if (column.title == "Network") column = {.title = "Network", .text = field("network")};
+  columns.push_back({.title = "VRF", .text = field("vrf")});
   columns.push_back({.title = "Discovery", .text = observed("status"), .hidden_if_empty = true});
   columns.push_back({.title = "Last seen", .text = observed("last_seen"), .hidden_if_empty = true});
   return columns;
@@ -270,21 +270,23 @@ bool may_list_ended_hosts(const Arguments& arguments) {
 
 std::vector<Column> host_columns_for_people(const Arguments& arguments, bool is_one_network) {
   const bool has_ended = may_list_ended_hosts(arguments);
-  std::vector<Column> columns = {{"IP", field("ip")},
-                                 secondary({"End IP", field("end_ip")}),
-                                 {"Hostname", host_text, Shown::always, true}};
+  std::vector<Column> columns = {{.title = "IP", .text = field("ip")},
+                                 secondary({.title = "End IP", .text = field("end_ip")}),
+                                 {.title = "Hostname", .text = host_text, .shrinks = true}};
   if (has_ended) columns.push_back({.title = "Status", .text = field("status"), .is_state = true});
   if (arguments.has("subnets") || !is_arranged(arguments))  // Otherwise, `vrf` names metadata.
-    columns.push_back(required({"VRF", text_unless("vrf", "default"), Shown::always, true}));
+    columns.push_back(
+        required({.title = "VRF", .text = text_unless("vrf", "default"), .shrinks = true}));
   if (arguments.has("subnets")) {
     const Column discovery = column_named(address_list_columns(), "Discovery");
-    columns.push_back(secondary({"Network", field("network")}));
+    columns.push_back(secondary({.title = "Network", .text = field("network")}));
     columns.push_back({.title = discovery.title, .text = discovery.text, .is_state = true});
     columns.push_back(secondary(column_named(address_list_columns(), "Last seen")));
   } else if (!is_one_network) {
     columns.push_back(secondary(network_id_column()));
   }
-  columns.push_back(secondary({"Description", field("description"), Shown::always, true}));
+  columns.push_back(
+      secondary({.title = "Description", .text = field("description"), .shrinks = true}));
   columns.push_back(secondary(time_column("Expires", "expires_at")));
   // An allocation that has ended can be named only by its ID.
   columns.push_back({.title = "ID", .text = field("id"), .is_secondary = !has_ended});
@@ -297,7 +299,7 @@ CommandResult print_hosts_by_address(Context& context, const ListRequest& reques
                                      const ListLayout& layout) {
   ListLayout plain = layout;
   for (Column& column : plain.for_people)
-    if (column.holds_ids) column = secondary({"Network", field("network")});
+    if (column.holds_ids) column = secondary({.title = "Network", .text = field("network")});
   if (context.arguments.has("columns"))  // These members would hide metadata of the same names.
     plain.prepare = [](boost::json::object& host) {
       for (const char* const key : {"network", "vrf", "observation"}) host.erase(key);

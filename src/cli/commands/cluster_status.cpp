@@ -52,16 +52,22 @@ std::vector<Column> member_columns() {
     return [key](const boost::json::object& member) { return or_dash(member, key); };
   };
   return {
-      {"Node", field("node_id")},
-      {"Address", field("addr")},
-      {"Role", field("role")},
-      {"Voter", voter_text},
-      {"Match", dashed("match_index"), Shown::table_only, false, true},
-      {"Match", field("match_index"), Shown::csv_only},
-      {"Lag", dashed("lag"), Shown::table_only, false, true},
-      {"Lag", field("lag"), Shown::csv_only},
-      {"Last heard", last_heard_text, Shown::table_only, false, true},
-      {"Last heard ms", field("last_heard_ms"), Shown::csv_only},
+      {.title = "Node", .text = field("node_id")},
+      {.title = "Address", .text = field("addr")},
+      {.title = "Role", .text = field("role")},
+      {.title = "Voter", .text = voter_text},
+      {.title = "Match",
+       .text = dashed("match_index"),
+       .shown = Shown::table_only,
+       .right_aligned = true},
+      {.title = "Match", .text = field("match_index"), .shown = Shown::csv_only},
+      {.title = "Lag", .text = dashed("lag"), .shown = Shown::table_only, .right_aligned = true},
+      {.title = "Lag", .text = field("lag"), .shown = Shown::csv_only},
+      {.title = "Last heard",
+       .text = last_heard_text,
+       .shown = Shown::table_only,
+       .right_aligned = true},
+      {.title = "Last heard ms", .text = field("last_heard_ms"), .shown = Shown::csv_only},
   };
 }
 
@@ -91,15 +97,21 @@ std::vector<Column> view_columns() {
     return text.empty() ? "-" : text + " ms ago";
   };
   return {
-      {"Node", field("id")},
-      {"Address", field("addr")},
-      {"Role", field("role")},
-      {"Voter",
-       [](Node node) { return std::string(text_of(node, "role") == "learner" ? "no" : "yes"); }},
-      {"State", field("state")},
-      {"Version", [](Node node) { return or_dash(node, "version"); }},
-      {"Lag", [](Node node) { return or_dash(node, "lag"); }, Shown::table_only, false, true},
-      {"Last heard", contact, Shown::table_only, false, true},
+      {.title = "Node", .text = field("id")},
+      {.title = "Address", .text = field("addr")},
+      {.title = "Role", .text = field("role")},
+      {.title = "Voter",
+       .text =
+           [](Node node) {
+             return std::string(text_of(node, "role") == "learner" ? "no" : "yes");
+           }},
+      {.title = "State", .text = field("state")},
+      {.title = "Version", .text = [](Node node) { return or_dash(node, "version"); }},
+      {.title = "Lag",
+       .text = [](Node node) { return or_dash(node, "lag"); },
+       .shown = Shown::table_only,
+       .right_aligned = true},
+      {.title = "Last heard", .text = contact, .shown = Shown::table_only, .right_aligned = true},
   };
 }
 
@@ -193,12 +205,12 @@ std::vector<Column> node_columns_for_people(bool has_view) {
     const bool is_learner = text_of(node, "role") == "learner" || text_of(node, "voter") == "false";
     return std::string(is_learner ? "no" : "yes");
   };
-  return {{"Node", field(has_view ? "id" : "node_id")},
-          {"Address", field("addr")},
-          required({"Role", field("role")}),
-          {"Voter", voter},
+  return {{.title = "Node", .text = field(has_view ? "id" : "node_id")},
+          {.title = "Address", .text = field("addr")},
+          required({.title = "Role", .text = field("role")}),
+          {.title = "Voter", .text = voter},
           required({.title = "State", .text = field("state"), .is_state = true}),
-          {"Version", field("version")},
+          {.title = "Version", .text = field("version")},
           {.title = "Lag", .text = field("lag"), .right_aligned = true},
           {.title = "Last heard", .text = last_heard, .right_aligned = true}};
 }

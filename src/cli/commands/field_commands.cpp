@@ -55,21 +55,22 @@ Card definition_card(Context& /*context*/, const boost::json::object& definition
 }
 
 RecordLayout definition_layout() {
-  return {"field",
-          {{"ID", field("id")},
-           {"Key", field("key")},
-           {"Label", field("label"), Shown::always, true, false, true},
-           {"For", field("kinds")},
-           {"Type", field("type")},
-           {"Choices", choices_as_option, Shown::always, true, false, true},
-           {"Required", field("required")},
-           {"Default", field("default"), Shown::always, true, false, true},
-           {"Column", field("column"), Shown::csv_only},
-           {"Description", field("description"), Shown::csv_only},
-           {"Revision", field("revision"), Shown::csv_only},
-           {"Inherited", inherited_or_empty, Shown::always, false, false, true}},
-          {},
-          definition_card};
+  return {
+      "field",
+      {{.title = "ID", .text = field("id")},
+       {.title = "Key", .text = field("key")},
+       {.title = "Label", .text = field("label"), .shrinks = true, .hidden_if_empty = true},
+       {.title = "For", .text = field("kinds")},
+       {.title = "Type", .text = field("type")},
+       {.title = "Choices", .text = choices_as_option, .shrinks = true, .hidden_if_empty = true},
+       {.title = "Required", .text = field("required")},
+       {.title = "Default", .text = field("default"), .shrinks = true, .hidden_if_empty = true},
+       {.title = "Column", .text = field("column"), .shown = Shown::csv_only},
+       {.title = "Description", .text = field("description"), .shown = Shown::csv_only},
+       {.title = "Revision", .text = field("revision"), .shown = Shown::csv_only},
+       {.title = "Inherited", .text = inherited_or_empty, .hidden_if_empty = true}},
+      {},
+      definition_card};
 }
 
 RecordPath definition_path(Context& context) {
@@ -122,14 +123,14 @@ CommandResult field_list(Context& context) {
   if (const auto kind = context.arguments.get("for")) query.emplace_back("for", *kind);
   add_at(context.arguments, query);
   ListLayout layout{definition_layout().columns, "No custom fields found"};
-  layout.for_people = {{"Key", field("key")},
-                       {"Label", field("label"), Shown::always, true},
-                       {"For", field("kinds")},
-                       {"Type", field("type")},
-                       {"Rules", definition_rules},
-                       {"Choices", choices_as_option, Shown::always, true},
-                       {"Default", field("default"), Shown::always, true},
-                       secondary({"ID", field("id")})};
+  layout.for_people = {{.title = "Key", .text = field("key")},
+                       {.title = "Label", .text = field("label"), .shrinks = true},
+                       {.title = "For", .text = field("kinds")},
+                       {.title = "Type", .text = field("type")},
+                       {.title = "Rules", .text = definition_rules},
+                       {.title = "Choices", .text = choices_as_option, .shrinks = true},
+                       {.title = "Default", .text = field("default"), .shrinks = true},
+                       secondary({.title = "ID", .text = field("id")})};
   return print_list(context, {"/custom-fields", query}, layout);
 }
 

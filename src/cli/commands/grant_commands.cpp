@@ -43,14 +43,15 @@ std::string grant_scope(const boost::json::object& grant, const VrfNames& names)
 
 std::vector<Column> grant_columns(const VrfNames& names) {
   return {
-      {"ID", field("id")},
-      {"Group", field("group")},
-      {"Role", field("role")},
-      {"VRFs", [names](const boost::json::object& grant) { return named_vrfs(grant, names); }},
-      {"Within", field("within")},
-      {"Site", field("site")},
-      {"Tenant", field("tenant")},
-      {"Created", field("created_at"), Shown::csv_only},
+      {.title = "ID", .text = field("id")},
+      {.title = "Group", .text = field("group")},
+      {.title = "Role", .text = field("role")},
+      {.title = "VRFs",
+       .text = [names](const boost::json::object& grant) { return named_vrfs(grant, names); }},
+      {.title = "Within", .text = field("within")},
+      {.title = "Site", .text = field("site")},
+      {.title = "Tenant", .text = field("tenant")},
+      {.title = "Created", .text = field("created_at"), .shown = Shown::csv_only},
       {.title = "Note", .text = group_note, .shown = Shown::table_only, .hidden_if_empty = true},
   };
 }
@@ -59,10 +60,10 @@ std::vector<Column> grant_columns(const VrfNames& names) {
 std::vector<Column> grant_columns_for_people(const VrfNames& names) {
   const auto scope = [names](const boost::json::object& one) { return grant_scope(one, names); };
   return {{.title = "Group", .text = field("group"), .shrinks = true},
-          {"Role", field("role")},
+          {.title = "Role", .text = field("role")},
           required({.title = "Applies to", .text = scope}),
           {.title = "Note", .text = group_note, .shrinks = true},
-          required({"ID", field("id")})};
+          required({.title = "ID", .text = field("id")})};
 }
 
 Card grant_card(const boost::json::object& grant, const VrfNames& names) {

@@ -120,29 +120,32 @@ std::vector<Column> history_columns_for_people(bool with_networks, const VrfName
     return joined({lines, adds_tenant ? tenant : "",
                    prefixed("Message:", printable(text_of(item, "message")))}, "\n");
   };
-  return {{"Revision", field("revision")},
-          {"Time", [](const auto& item) { return aligned_time(text_of(item, "timestamp")); }},
+  return {{.title = "Revision", .text = field("revision")},
+          {.title = "Time",
+           .text = [](const auto& item) { return aligned_time(text_of(item, "timestamp")); }},
           {.title = "User", .text = field("user"), .shrinks = true},
-          {"Action", field("action")},
+          {.title = "Action", .text = field("action")},
           required({.title = "Object", .text = field("name"), .shrinks = true}),
-          secondary({"ID", field("resource")}),
+          secondary({.title = "ID", .text = field("resource")}),
           {.title = "Changes", .text = changes, .is_below = true}};
 }
 
 // With `with_networks`, the history of an address includes the networks around it.
 CommandResult print_history(Context& context, Query query, bool with_networks) {
-  std::vector<Column> columns = {{"Revision", field("revision"), Shown::always, false, true},
-                                 {"Time", field("timestamp")},
-                                 {"User", field("user")},
-                                 {"Action", field("action")},
-                                 {"ID", field("resource")},
-                                 {"Object", field("name")}};
+  std::vector<Column> columns = {
+      {.title = "Revision", .text = field("revision"), .right_aligned = true},
+      {.title = "Time", .text = field("timestamp")},
+      {.title = "User", .text = field("user")},
+      {.title = "Action", .text = field("action")},
+      {.title = "ID", .text = field("resource")},
+      {.title = "Object", .text = field("name")}};
   if (with_networks) {
     query.emplace_back("enclosing", "true");
     query.emplace_back("objects", "true");
-    columns.push_back({"Tenant", changed_tenant, Shown::always, false, false, true});
+    columns.push_back({.title = "Tenant", .text = changed_tenant, .hidden_if_empty = true});
   }
-  columns.push_back({"Changes", with_networks ? address_changes_text : changes_text});
+  columns.push_back(
+      {.title = "Changes", .text = with_networks ? address_changes_text : changes_text});
   columns.push_back(message_column(Shown::always));
   const std::uint64_t limit = limit_or(context.arguments, history_limit_default);
   // The names are read first, because no request can be sent while the history arrives.
@@ -218,11 +221,11 @@ CommandResult send_undo(Context& context, const std::string& revision, bool dry_
       rows.resize(undo_rows_on_terminal_max);
   }
   print_rows(context,
-             {{"Action", field("action")},
-              {"Kind", field("kind")},
-              required({"Object", field("name"), Shown::always, true}),
-              {"ID", field("id")},
-              {"Former ID", field("former_id"), Shown::always, false, false, true}},
+             {{.title = "Action", .text = field("action")},
+              {.title = "Kind", .text = field("kind")},
+              required({.title = "Object", .text = field("name"), .shrinks = true}),
+              {.title = "ID", .text = field("id")},
+              {.title = "Former ID", .text = field("former_id"), .hidden_if_empty = true}},
              rows);
   if (rows.size() < count) context.io.out << "and " << count - rows.size() << " more\n";
   if (const auto* const warnings = report.if_contains("warnings"); warnings != nullptr)

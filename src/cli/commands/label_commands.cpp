@@ -19,15 +19,18 @@ constexpr std::string_view label_kind_names = "site, tenant, role, vlan_group or
 
 std::vector<Column> label_columns() {
   return {
-      {"ID", field("id")},
-      {"Kind", field("kind")},
-      {"Name", field("name"), Shown::always, true},
-      {"Slug", field("slug"), Shown::always, true},
-      {"Uses", field("use_count"), Shown::always, false, true},
-      {"Description", field("description"), Shown::always, true, false, true},
-      {"Metadata", field("metadata"), Shown::csv_only},
-      {"Implicit", field("implicit"), Shown::csv_only},
-      {"Revision", field("revision"), Shown::csv_only},
+      {.title = "ID", .text = field("id")},
+      {.title = "Kind", .text = field("kind")},
+      {.title = "Name", .text = field("name"), .shrinks = true},
+      {.title = "Slug", .text = field("slug"), .shrinks = true},
+      {.title = "Uses", .text = field("use_count"), .right_aligned = true},
+      {.title = "Description",
+       .text = field("description"),
+       .shrinks = true,
+       .hidden_if_empty = true},
+      {.title = "Metadata", .text = field("metadata"), .shown = Shown::csv_only},
+      {.title = "Implicit", .text = field("implicit"), .shown = Shown::csv_only},
+      {.title = "Revision", .text = field("revision"), .shown = Shown::csv_only},
   };
 }
 
@@ -132,12 +135,13 @@ CommandResult label_list(Context& context) {
   for (const std::string& kind : context.arguments.positionals()) query.emplace_back("kind", kind);
   ListLayout layout{label_columns(), "No labels found"};
   if (is_for_terminal(context)) layout.order = {"kind", "name"};
-  layout.for_people = {{"Name", field("name")},
-                       {"Objects", field("use_count"), Shown::always, false, true},
-                       {"Description", field("description"), Shown::always, true},
-                       secondary({"Slug", own_slug}),
-                       secondary({"ID", field("id")})};
-  if (query.empty()) layout.for_people.insert(layout.for_people.begin(), {"Kind", field("kind")});
+  layout.for_people = {{.title = "Name", .text = field("name")},
+                       {.title = "Objects", .text = field("use_count"), .right_aligned = true},
+                       {.title = "Description", .text = field("description"), .shrinks = true},
+                       secondary({.title = "Slug", .text = own_slug}),
+                       secondary({.title = "ID", .text = field("id")})};
+  if (query.empty())
+    layout.for_people.insert(layout.for_people.begin(), {.title = "Kind", .text = field("kind")});
   return print_list(context, limited_list(context.arguments, "/labels", std::move(query)), layout);
 }
 
@@ -177,10 +181,10 @@ CommandResult label_merge(Context& context) {
   return print_record(context, answer,
                       {"label",
                        {{"Merged into", name},
-                        {"Networks", field("networks")},
-                        {"Allocations", field("allocations")},
-                        {"Reservations", field("reservations")},
-                        {"VLANs", field("vlans")}},
+                        {.title = "Networks", .text = field("networks")},
+                        {.title = "Allocations", .text = field("allocations")},
+                        {.title = "Reservations", .text = field("reservations")},
+                        {.title = "VLANs", .text = field("vlans")}},
                        {},
                        label_merge_card},
                       "Labels merged successfully");

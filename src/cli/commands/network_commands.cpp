@@ -22,40 +22,53 @@ namespace {
 
 std::vector<Column> network_columns() {
   return {
-      {"ID", field("id")},
-      {"CIDR", field("cidr")},
-      {"Description", description_or_name, Shown::table_only, true},
-      {"Description", field("description"), Shown::csv_only, true},
-      {"Tags", field("tags"), Shown::always, true},
-      {"VRF", text_unless("vrf", "default"), Shown::table_only, false, false, true},
-      {"VRF", field("vrf"), Shown::csv_only},
-      {"Status", text_unless("status", "active"), Shown::table_only, false, false, true},
-      {"Status", field("status"), Shown::csv_only},
-      {"Created", field("created_at")},
-      {"Updated", field("updated_at"), Shown::csv_only},
+      {.title = "ID", .text = field("id")},
+      {.title = "CIDR", .text = field("cidr")},
+      {.title = "Description",
+       .text = description_or_name,
+       .shown = Shown::table_only,
+       .shrinks = true},
+      {.title = "Description",
+       .text = field("description"),
+       .shown = Shown::csv_only,
+       .shrinks = true},
+      {.title = "Tags", .text = field("tags"), .shrinks = true},
+      {.title = "VRF",
+       .text = text_unless("vrf", "default"),
+       .shown = Shown::table_only,
+       .hidden_if_empty = true},
+      {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
+      {.title = "Status",
+       .text = text_unless("status", "active"),
+       .shown = Shown::table_only,
+       .hidden_if_empty = true},
+      {.title = "Status", .text = field("status"), .shown = Shown::csv_only},
+      {.title = "Created", .text = field("created_at")},
+      {.title = "Updated", .text = field("updated_at"), .shown = Shown::csv_only},
   };
 }
 
 CommandResult print_network(Context& context, const std::string& answer,
                             std::string_view message) {
-  const RecordLayout layout{"network",
-                            network_columns(),
-                            {{"ID", field("id")},
-                             {"CIDR", field("cidr")},
-                             {"VRF", text_unless("vrf", "default")},
-                             {"Description", field("description")},
-                             {"Tags", field("tags")},
-                             {"Status", text_unless("status", "active")},
-                             {"Gateway", field("gateway")},
-                             {"Strategy", field("strategy")},
-                             {"Quarantine", field("quarantine_seconds")},
-                             {"Threshold", field("threshold_percent")},
-                             {"Pool", field("pool")},
-                             {"Comments", field("comments")},
-                             {"Metadata", field("metadata")},
-                             network_id_column("Parent", "parent_id"),
-                             {"Allocations that moved into it", field("moved_allocations")}},
-                            network_card};
+  const RecordLayout layout{
+      "network",
+      network_columns(),
+      {{.title = "ID", .text = field("id")},
+       {.title = "CIDR", .text = field("cidr")},
+       {.title = "VRF", .text = text_unless("vrf", "default")},
+       {.title = "Description", .text = field("description")},
+       {.title = "Tags", .text = field("tags")},
+       {.title = "Status", .text = text_unless("status", "active")},
+       {.title = "Gateway", .text = field("gateway")},
+       {.title = "Strategy", .text = field("strategy")},
+       {.title = "Quarantine", .text = field("quarantine_seconds")},
+       {.title = "Threshold", .text = field("threshold_percent")},
+       {.title = "Pool", .text = field("pool")},
+       {.title = "Comments", .text = field("comments")},
+       {.title = "Metadata", .text = field("metadata")},
+       network_id_column("Parent", "parent_id"),
+       {.title = "Allocations that moved into it", .text = field("moved_allocations")}},
+      network_card};
   return print_record(context, answer, layout, message);
 }
 
@@ -284,10 +297,11 @@ CommandResult network_free(Context& context) {
   Query query;
   if (const auto length = context.arguments.get("prefix-length"))
     query.emplace_back("prefix_length", *length);
-  ListLayout layout{{Column{"CIDR", field("cidr")}}, "No free blocks found"};
+  ListLayout layout{{Column{.title = "CIDR", .text = field("cidr")}}, "No free blocks found"};
   const auto subnets = [](const auto& block) { return subnets_64_in(text_of(block, "cidr")); };
   if (counts_subnets_64(context))
-    layout.columns.push_back({"/64s", subnets, Shown::always, false, true, true});
+    layout.columns.push_back(
+        {.title = "/64s", .text = subnets, .right_aligned = true, .hidden_if_empty = true});
   if (is_for_terminal(context) && context.arguments.get("prefix-length") == "32" &&
       context.arguments.positional(0).find(':') == std::string::npos)
     print_message(context, fmt::format("Note: these blocks are free for subnets, and may include "

@@ -100,17 +100,17 @@ std::vector<Column> observation_columns_for_people() {
   const auto vrf = [](const boost::json::object& finding) {
     return text_of(finding, "vrf") == "default" ? "" : text_of(finding, "vrf");
   };
-  return {{"IP", field("ip")},
+  return {{.title = "IP", .text = field("ip")},
           {.title = "Status", .text = observation_status, .is_state = true},
-          {"MAC", field("mac")},
-          {"Hostname", observed_host, Shown::always, true},
-          {"VRF", vrf},
-          {"Other MAC", field("other_mac")},
-          {"Planned MAC", planned_mac},
-          secondary({"Last seen", field("last_seen")}),
-          secondary({"Network", field("network")}),
-          secondary({"First seen", field("first_seen")}),
-          secondary({"Allocation", field("allocation_id")})};
+          {.title = "MAC", .text = field("mac")},
+          {.title = "Hostname", .text = observed_host, .shrinks = true},
+          {.title = "VRF", .text = vrf},
+          {.title = "Other MAC", .text = field("other_mac")},
+          {.title = "Planned MAC", .text = planned_mac},
+          secondary({.title = "Last seen", .text = field("last_seen")}),
+          secondary({.title = "Network", .text = field("network")}),
+          secondary({.title = "First seen", .text = field("first_seen")}),
+          secondary({.title = "Allocation", .text = field("allocation_id")})};
 }
 
 CommandResult observation_list(Context& context) {
@@ -133,23 +133,24 @@ CommandResult observation_list(Context& context) {
     return Column{
         .title = std::move(title), .text = field(std::move(key)), .hidden_if_empty = true};
   };
-  ListLayout layout{{{"IP", field("ip")},
-                     {"Status", is_for_terminal(context) ? observation_status : field("status")},
-                     {"MAC", field("mac")},
-                     optional_column("Other MAC", "other_mac"),
-                     optional_column("Planned MAC", "planned_mac"),
-                     {"Hostname", observed_host, Shown::table_only, true},
-                     {"Hostname", field("hostname"), Shown::csv_only, true},
-                     {"First seen", field("first_seen")},
-                     {"Last seen", field("last_seen")},
-                     optional_column("Allocation", "allocation_id")},
-                    "No observations found"};
+  ListLayout layout{
+      {{.title = "IP", .text = field("ip")},
+       {.title = "Status", .text = is_for_terminal(context) ? observation_status : field("status")},
+       {.title = "MAC", .text = field("mac")},
+       optional_column("Other MAC", "other_mac"),
+       optional_column("Planned MAC", "planned_mac"),
+       {.title = "Hostname", .text = observed_host, .shown = Shown::table_only, .shrinks = true},
+       {.title = "Hostname", .text = field("hostname"), .shown = Shown::csv_only, .shrinks = true},
+       {.title = "First seen", .text = field("first_seen")},
+       {.title = "Last seen", .text = field("last_seen")},
+       optional_column("Allocation", "allocation_id")},
+      "No observations found"};
   layout.for_people = observation_columns_for_people();
   const ListRequest request{(own_id.empty() ? "" : "/networks/" + own_id) + "/observations", query,
                             limit};
   if (!own_id.empty()) return print_own_list(context, own_id, request, std::move(layout));
-  layout.columns.push_back({"Network", field("network")});
-  layout.columns.push_back({"VRF", field("vrf")});
+  layout.columns.push_back({.title = "Network", .text = field("network")});
+  layout.columns.push_back({.title = "VRF", .text = field("vrf")});
   return print_list(context, request, layout);
 }
 
@@ -173,7 +174,8 @@ CommandResult observation_forget(Context& context) {
   }
   const auto body = context.client.remove("/observations", query);
   if (!body || context.format != OutputFormat::table)
-    return print_record(context, body, {"report", {{"Forgotten", field("forgotten")}}});
+    return print_record(context, body,
+                        {"report", {{.title = "Forgotten", .text = field("forgotten")}}});
   TRY(const auto response, context.client.object(*body));
   const std::string count = printable(text_of(response, "forgotten"));
   context.io.out << fmt::format("Forgot {} observation{}\n", count, count == "1" ? "" : "s");

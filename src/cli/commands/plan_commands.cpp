@@ -81,14 +81,18 @@ CommandResult map(Context& context) {
   if (context.format == OutputFormat::table) {
     context.io.out << draw_map(drawn, context.io.canvas());
   } else if (drawn.states.empty()) {
-    std::vector<Column> columns = {{"First", field("first")},
-                                   {"Allocated", field("allocated")},
-                                   {"Delegated", field("delegated")},
-                                   {"Reserved", field("reserved")}};
-    if (cells.contains("observed")) columns.push_back({"Observed", field("observed")});
+    std::vector<Column> columns = {{.title = "First", .text = field("first")},
+                                   {.title = "Allocated", .text = field("allocated")},
+                                   {.title = "Delegated", .text = field("delegated")},
+                                   {.title = "Reserved", .text = field("reserved")}};
+    if (cells.contains("observed"))
+      columns.push_back({.title = "Observed", .text = field("observed")});
     print_rows(context, columns, map_rows(drawn));
   } else {
-    print_rows(context, {{"Address", field("first")}, {"State", field("state")}}, map_rows(drawn));
+    print_rows(
+        context,
+        {{.title = "Address", .text = field("first")}, {.title = "State", .text = field("state")}},
+        map_rows(drawn));
   }
   return base::Ok{};
 }

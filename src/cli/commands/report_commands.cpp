@@ -52,18 +52,23 @@ Column address_count(const Context& context, std::string title, const std::strin
 std::vector<Column> stats_columns(const Context& context) {
   const bool for_terminal = is_for_terminal(context);
   std::vector<Column> columns = {
-      {"Network", field("cidr")},
+      {.title = "Network", .text = field("cidr")},
       address_count(context, "Total IPs", "total_ips"),
-      {"Allocated", field("allocated_ips"), Shown::always, false, true},
+      {.title = "Allocated", .text = field("allocated_ips"), .right_aligned = true},
       address_count(context, "Available", "available_ips"),
       address_count(context, "Reserved", "reserved_ips"),
-      {"Utilization", for_terminal ? used_share : utilization, Shown::always, false, true},
-      {"Network ID", field("network_id"), Shown::csv_only},
+      {.title = "Utilization",
+       .text = for_terminal ? used_share : utilization,
+       .right_aligned = true},
+      {.title = "Network ID", .text = field("network_id"), .shown = Shown::csv_only},
   };
   for (Column& column : columns) column.is_required = true;
   if (for_terminal || context.arguments.has("columns"))
-    columns.push_back(
-        secondary({"Observed", field("observed_ips"), Shown::table_only, false, true, true}));
+    columns.push_back(secondary({.title = "Observed",
+                                 .text = field("observed_ips"),
+                                 .shown = Shown::table_only,
+                                 .right_aligned = true,
+                                 .hidden_if_empty = true}));
   return columns;
 }
 
@@ -171,22 +176,29 @@ CommandResult audit(Context& context) {
   Query query;
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);
-  const Column time{"Time", field("timestamp")};
+  const Column time{.title = "Time", .text = field("timestamp")};
   const auto aligned = [](const auto& entry) { return aligned_time(text_of(entry, "timestamp")); };
-  const Column action{"Action", field("action")};
-  const Column resource{"Resource", field("resource")};
+  const Column action{.title = "Action", .text = field("action")};
+  const Column resource{.title = "Resource", .text = field("resource")};
   const Column message = message_column(Shown::table_only);
   const auto details = [](const boost::json::object& entry) {
     return joined({printable(text_of(entry, "details")),
                    prefixed("Message:", printable(text_of(entry, "message")))}, "\n");
   };
-  return print_list(
-      context, {"/audit", query, limit_or(context.arguments, audit_limit_default)},
-      {.columns = {{"ID", field("id"), Shown::csv_only}, time, action, resource,
-                   {"Details", field("details")}, {"User", field("user")}, message},
-       .if_empty = "No audit entries found",
-       .for_people = {{"Time", aligned}, {"User", field("user"), Shown::always, true}, action,
-                      resource, {.title = "Details", .text = details, .is_below = true}}});
+  return print_list(context, {"/audit", query, limit_or(context.arguments, audit_limit_default)},
+                    {.columns = {{.title = "ID", .text = field("id"), .shown = Shown::csv_only},
+                                 time,
+                                 action,
+                                 resource,
+                                 {.title = "Details", .text = field("details")},
+                                 {.title = "User", .text = field("user")},
+                                 message},
+                     .if_empty = "No audit entries found",
+                     .for_people = {{.title = "Time", .text = aligned},
+                                    {.title = "User", .text = field("user"), .shrinks = true},
+                                    action,
+                                    resource,
+                                    {.title = "Details", .text = details, .is_below = true}}});
 }
 
 CommandResult verify_audit(Context& context) {

@@ -16,26 +16,26 @@ namespace {
 
 std::vector<Column> reservation_columns() {
   return {
-      {"ID", field("id")},
+      {.title = "ID", .text = field("id")},
       network_id_column(),
-      {"Start", field("start")},
-      {"End", field("end")},
-      {"Reason", field("reason"), Shown::always, true},
-      {"Tags", field("tags"), Shown::always, true, false, true},
-      {"Created", field("created_at")},
+      {.title = "Start", .text = field("start")},
+      {.title = "End", .text = field("end")},
+      {.title = "Reason", .text = field("reason"), .shrinks = true},
+      {.title = "Tags", .text = field("tags"), .shrinks = true, .hidden_if_empty = true},
+      {.title = "Created", .text = field("created_at")},
   };
 }
 
 RecordLayout reservation_layout() {
   return {"reservation",
           reservation_columns(),
-          {{"ID", field("id")},
+          {{.title = "ID", .text = field("id")},
            network_id_column(),
-           {"Start", field("start")},
-           {"End", field("end")},
-           {"Reason", field("reason")},
-           {"Tags", field("tags")},
-           {"Metadata", field("metadata")}},
+           {.title = "Start", .text = field("start")},
+           {.title = "End", .text = field("end")},
+           {.title = "Reason", .text = field("reason")},
+           {.title = "Tags", .text = field("tags")},
+           {.title = "Metadata", .text = field("metadata")}},
           reservation_card};
 }
 
@@ -122,12 +122,12 @@ CommandResult reservation_list(Context& context) {
   add_at(context.arguments, query);
   if (auto added = add_where(context, query); !added) return added;
   ListLayout layout{reservation_columns(), "No reservations found"};
-  layout.for_people = {{"Start", field("start")},
-                       secondary({"End", field("end")}),
-                       {"Reason", field("reason"), Shown::always, true},
-                       secondary({"Tags", field("tags"), Shown::always, true}),
+  layout.for_people = {{.title = "Start", .text = field("start")},
+                       secondary({.title = "End", .text = field("end")}),
+                       {.title = "Reason", .text = field("reason"), .shrinks = true},
+                       secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
                        secondary(time_column("Created", "created_at", TimeDetail::day)),
-                       {"ID", field("id")}};
+                       {.title = "ID", .text = field("id")}};
   return print_list(context, {*path, query}, with_field_columns(context, "reservation", layout));
 }
 

@@ -245,13 +245,17 @@ ListLayout search_layout(const Context& context) {
     return is_for_people && row.contains("cidr") ? description_or_name(row)
                                                  : text_of(row, "description");
   };
-  ListLayout layout{{{"Type", field("type")},
-                     {"ID", field("id")},
-                     {"Address", field("address")},
-                     {"Hostname", field("name"), Shown::always, true},
-                     {"Description", description, Shown::always, true, false, true},
-                     {"Tags", field("tags"), Shown::always, true, false, true},
-                     {"Match", field("match"), Shown::table_only, false, false, true}}};
+  ListLayout layout{
+      {{.title = "Type", .text = field("type")},
+       {.title = "ID", .text = field("id")},
+       {.title = "Address", .text = field("address")},
+       {.title = "Hostname", .text = field("name"), .shrinks = true},
+       {.title = "Description", .text = description, .shrinks = true, .hidden_if_empty = true},
+       {.title = "Tags", .text = field("tags"), .shrinks = true, .hidden_if_empty = true},
+       {.title = "Match",
+        .text = field("match"),
+        .shown = Shown::table_only,
+        .hidden_if_empty = true}}};
   if (!is_for_people) return layout;
   const auto address = [](const boost::json::object& row) {
     const std::string text = text_of(row, "address");
@@ -266,14 +270,15 @@ ListLayout search_layout(const Context& context) {
   const auto details = [description](const boost::json::object& row) {
     return text_of(row, "name").empty() ? "" : description(row);
   };
-  layout.columns.push_back({"Name", field("name")});  // In --columns, it means the field.
-  layout.for_people = {{"Address", address},
-                       {"Type", field("type")},
-                       {"Name", name, Shown::always, true},
-                       secondary({"Description", details, Shown::always, true}),
-                       secondary({"Tags", field("tags"), Shown::always, true}),
-                       {"Match", field("match")},
-                       {"ID", field("id")}};
+  layout.columns.push_back(
+      {.title = "Name", .text = field("name")});  // In --columns, it means the field.
+  layout.for_people = {{.title = "Address", .text = address},
+                       {.title = "Type", .text = field("type")},
+                       {.title = "Name", .text = name, .shrinks = true},
+                       secondary({.title = "Description", .text = details, .shrinks = true}),
+                       secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
+                       {.title = "Match", .text = field("match")},
+                       {.title = "ID", .text = field("id")}};
   return layout;
 }
 

@@ -24,16 +24,16 @@ std::string last_service_success(const boost::json::object& service) {
 }
 
 std::vector<Column> service_columns() {
-  return {{"ID", field("id"), Shown::csv_only},
-          {"Name", field("name")},
-          {"Kind", field("kind"), Shown::csv_only},
-          {"State", field("state")},
+  return {{.title = "ID", .text = field("id"), .shown = Shown::csv_only},
+          {.title = "Name", .text = field("name")},
+          {.title = "Kind", .text = field("kind"), .shown = Shown::csv_only},
+          {.title = "State", .text = field("state")},
           {.title = "Token", .text = field("token"), .hidden_if_empty = true},
-          {"VRF", field("vrf"), Shown::csv_only},
-          {"Target", field("target"), Shown::csv_only},
-          {"Last success", last_service_success, Shown::table_only},
-          {"Last success", field("last_success_at"), Shown::csv_only},
-          {"Last report", field("reported_at"), Shown::csv_only},
+          {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
+          {.title = "Target", .text = field("target"), .shown = Shown::csv_only},
+          {.title = "Last success", .text = last_service_success, .shown = Shown::table_only},
+          {.title = "Last success", .text = field("last_success_at"), .shown = Shown::csv_only},
+          {.title = "Last report", .text = field("reported_at"), .shown = Shown::csv_only},
           {.title = "Message", .text = first_service_message, .shrinks = true}};
 }
 
@@ -43,7 +43,7 @@ std::vector<Column> service_columns_for_people() {
   };
   return {{.title = "Name", .text = field("name"), .shrinks = true},
           {.title = "State", .text = field("state"), .is_state = true},
-          {"Last success", last_success},
+          {.title = "Last success", .text = last_success},
           secondary({.title = "Token", .text = field("token"), .shrinks = true}),
           required({.title = "Message", .text = first_service_message, .shrinks = true})};
 }

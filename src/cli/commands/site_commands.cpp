@@ -28,14 +28,15 @@ std::vector<Column> totals_columns(const Context& context, const std::string& ti
     return Column{
         .title = std::move(heading), .text = field(std::move(key)), .right_aligned = true};
   };
-  return {{title, name, Shown::table_only, true},
-          {title, field("name"), Shown::csv_only},
+  return {{.title = title, .text = name, .shown = Shown::table_only, .shrinks = true},
+          {.title = title, .text = field("name"), .shown = Shown::csv_only},
           number("Networks", "networks"),
           secondary(number("VLANs", "vlans")),
           secondary(number("IPv4 total", "ipv4_total")),
           number("IPv4 allocated", "ipv4_allocated"),
           number("IPv4 available", "ipv4_available"),
-          {.title = "IPv4 used", .text = ipv4_used_text,
+          {.title = "IPv4 used",
+           .text = ipv4_used_text,
            .shown = is_for_terminal(context) ? Shown::csv_only : Shown::always,
            .right_aligned = true},
           secondary(number("IPv6 networks", "ipv6_networks")),
@@ -143,10 +144,12 @@ CommandResult show_site(Context& context) {
   if (site.at("vlans").as_array().empty()) return base::Ok{};
   context.io.out << '\n';
   print_rows(context,
-             {{is_for_terminal(context) ? "VLAN" : "VID", field("vid"), Shown::always, false, true},
-              {"Name", field("name"), Shown::always, true},
-              {"Status", field("status")},
-              {"Networks", field("network_count"), Shown::always, false, true}},
+             {{.title = is_for_terminal(context) ? "VLAN" : "VID",
+               .text = field("vid"),
+               .right_aligned = true},
+              {.title = "Name", .text = field("name"), .shrinks = true},
+              {.title = "Status", .text = field("status")},
+              {.title = "Networks", .text = field("network_count"), .right_aligned = true}},
              site.at("vlans").as_array());
   return base::Ok{};
 }

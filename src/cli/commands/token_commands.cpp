@@ -46,29 +46,29 @@ std::vector<Column> token_columns() {
     return [key](const boost::json::object& token) { return or_never(token, key); };
   };
   return {
-      {"ID", field("id")},
-      {"Name", field("name")},
-      {"Role", field("role")},
+      {.title = "ID", .text = field("id")},
+      {.title = "Name", .text = field("name")},
+      {.title = "Role", .text = field("role")},
       {.title = "VRFs", .text = vrfs_text, .holds_ids = true},
-      {"Expires", time("expires_at"), Shown::table_only},
-      {"Expires", field("expires_at"), Shown::csv_only},
-      {"Last used", time("last_used_at"), Shown::table_only},
-      {"Last used", field("last_used_at"), Shown::csv_only},
-      {"Created", field("created_at"), Shown::csv_only},
+      {.title = "Expires", .text = time("expires_at"), .shown = Shown::table_only},
+      {.title = "Expires", .text = field("expires_at"), .shown = Shown::csv_only},
+      {.title = "Last used", .text = time("last_used_at"), .shown = Shown::table_only},
+      {.title = "Last used", .text = field("last_used_at"), .shown = Shown::csv_only},
+      {.title = "Created", .text = field("created_at"), .shown = Shown::csv_only},
       {.title = "Groups", .text = field("groups"), .hidden_if_empty = true},
   };
 }
 
 std::vector<Column> person_token_columns() {
   return {
-      {"ID", field("id")},
-      {"Kind", field("kind")},
-      {"Name", field("name")},
-      {"Subject", field("subject")},
-      {"Read-only", field("read_only")},
-      {"Groups", field("groups")},
-      {"Expires", field("expires_at")},
-      {"Last used", field("last_used_at")},
+      {.title = "ID", .text = field("id")},
+      {.title = "Kind", .text = field("kind")},
+      {.title = "Name", .text = field("name")},
+      {.title = "Subject", .text = field("subject")},
+      {.title = "Read-only", .text = field("read_only")},
+      {.title = "Groups", .text = field("groups")},
+      {.title = "Expires", .text = field("expires_at")},
+      {.title = "Last used", .text = field("last_used_at")},
       {.title = "User", .text = field("user"), .hidden_if_empty = true},
       account_column(),
   };
@@ -77,7 +77,7 @@ std::vector<Column> person_token_columns() {
 // Derives the columns for people from those of any list of tokens.
 std::vector<Column> token_columns_for_people(const std::vector<Column>& all) {
   const auto time = [](const std::string& title, const std::string& key, TimeDetail detail) {
-    return Column{title, [key, detail](const boost::json::object& token) {
+    return Column{.title = title, .text = [key, detail](const boost::json::object& token) {
                     return shown_time(or_never(token, key), detail);
                   }};
   };
@@ -95,7 +95,8 @@ std::vector<Column> token_columns_for_people(const std::vector<Column>& all) {
   columns.push_back(secondary(time("Last used", "last_used_at", TimeDetail::day)));
   for (const std::string_view title : {"Kind", "Read-only", "Created by", "Subject"})
     add(title, true);
-  columns.push_back(required({"ID", field("id")}));  // Only the ID identifies a session.
+  columns.push_back(
+      required({.title = "ID", .text = field("id")}));  // Only the ID identifies a session.
   return columns;
 }
 
@@ -184,7 +185,8 @@ CommandResult token_create(Context& context) {
   if (!token) return base::fail(token.error());
   if (context.format == OutputFormat::csv) {
     auto columns = token_columns();
-    columns.insert(columns.end() - 1, {"Secret", field("secret")});  // It keeps its position.
+    columns.insert(columns.end() - 1,
+                   {.title = "Secret", .text = field("secret")});  // It keeps its position.
     print_rows(context, columns, {*token});
     return base::Ok{};
   }
@@ -279,20 +281,22 @@ std::vector<Column> access_columns() {
     return text_of(token, "read_only") == "true" ? "read-only" : "by grants";
   };
   return {
-      {"ID", field("id")},
-      {"Kind", kind},
-      {"Name", field("name")},
+      {.title = "ID", .text = field("id")},
+      {.title = "Kind", .text = kind},
+      {.title = "Name", .text = field("name")},
       {.title = "User", .text = field("user"), .hidden_if_empty = true},
-      {"Role", role},
+      {.title = "Role", .text = role},
       {.title = "VRFs",
        .text = [](const Token& token) { return token.contains("kind") ? "" : vrfs_text(token); },
        .holds_ids = true},
       {.title = "Groups", .text = field("groups"), .hidden_if_empty = true},
-      {"Created by", field("created_by")},
-      {"Expires", [](const Token& one) { return or_never(one, "expires_at"); }, Shown::table_only},
-      {"Expires", field("expires_at"), Shown::csv_only},
-      {"Last used", field("last_used_at")},
-      {"Subject", field("subject"), Shown::csv_only},
+      {.title = "Created by", .text = field("created_by")},
+      {.title = "Expires",
+       .text = [](const Token& one) { return or_never(one, "expires_at"); },
+       .shown = Shown::table_only},
+      {.title = "Expires", .text = field("expires_at"), .shown = Shown::csv_only},
+      {.title = "Last used", .text = field("last_used_at")},
+      {.title = "Subject", .text = field("subject"), .shown = Shown::csv_only},
       account_column(),
   };
 }

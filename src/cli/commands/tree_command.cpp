@@ -36,15 +36,15 @@ std::vector<Column> tree_columns() {
       return stats != nullptr && stats->is_object() ? text_of(stats->get_object(), key) : "";
     };
   };
-  return {{"ID", field("id")},
-          {"CIDR", field("cidr")},
-          {"Parent ID", field("parent_id")},
-          {"VRF", field("vrf")},
-          {"Description", field("description")},
-          {"Total IPs", stat("total_ips")},
-          {"Allocated", stat("allocated_ips")},
-          {"Available", stat("available_ips")},
-          {"Reserved", stat("reserved_ips")}};
+  return {{.title = "ID", .text = field("id")},
+          {.title = "CIDR", .text = field("cidr")},
+          {.title = "Parent ID", .text = field("parent_id")},
+          {.title = "VRF", .text = field("vrf")},
+          {.title = "Description", .text = field("description")},
+          {.title = "Total IPs", .text = stat("total_ips")},
+          {.title = "Allocated", .text = stat("allocated_ips")},
+          {.title = "Available", .text = stat("available_ips")},
+          {.title = "Reserved", .text = stat("reserved_ips")}};
 }
 
 std::optional<Use> use_of(const boost::json::object& network) {

@@ -16,11 +16,15 @@ namespace {
 constexpr std::uint64_t fullest_limit_default = 20;
 
 Column metadata_column(const std::string& title) {
-  return {title, column_named({}, "metadata." + title).text, Shown::always, true};
+  return {.title = title, .text = column_named({}, "metadata." + title).text, .shrinks = true};
 }
 
 Column unusual_vrf_column() {
-  return required({"VRF", text_unless("vrf", "default"), Shown::table_only, true, false, true});
+  return required({.title = "VRF",
+                   .text = text_unless("vrf", "default"),
+                   .shown = Shown::table_only,
+                   .shrinks = true,
+                   .hidden_if_empty = true});
 }
 
 std::string exhaustion_text(const boost::json::object& network) {
@@ -78,20 +82,35 @@ std::string usage_sparkline(const boost::json::object& network) {
 
 // The hidden columns remain available to --sort and --columns.
 ListLayout capacity_layout() {
-  return {{{"ID", field("network_id"), Shown::csv_only},
-           {"CIDR", field("cidr")},
+  return {{{.title = "ID", .text = field("network_id"), .shown = Shown::csv_only},
+           {.title = "CIDR", .text = field("cidr")},
            unusual_vrf_column(),
-           {"VRF", field("vrf"), Shown::csv_only},
-           {"Supply", supply_title, Shown::csv_only},
+           {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
+           {.title = "Supply", .text = supply_title, .shown = Shown::csv_only},
            usage_column(),
            capacity_column(),
-           secondary({"Year", usage_sparkline, Shown::always, false, true, true}),
-           {"State", capacity_state_text, Shown::csv_only},
-           {"Full by", supply_full_by},
-           {"Available", field("available_ips"), Shown::csv_only, false, true},
-           {"Observed", field("observed_ips"), Shown::csv_only, false, true},
-           {"Growth per day", field("growth_per_day"), Shown::csv_only, false, true},
-           {"Description", description_or_name, Shown::always, true, false, true}},
+           secondary({.title = "Year",
+                      .text = usage_sparkline,
+                      .right_aligned = true,
+                      .hidden_if_empty = true}),
+           {.title = "State", .text = capacity_state_text, .shown = Shown::csv_only},
+           {.title = "Full by", .text = supply_full_by},
+           {.title = "Available",
+            .text = field("available_ips"),
+            .shown = Shown::csv_only,
+            .right_aligned = true},
+           {.title = "Observed",
+            .text = field("observed_ips"),
+            .shown = Shown::csv_only,
+            .right_aligned = true},
+           {.title = "Growth per day",
+            .text = field("growth_per_day"),
+            .shown = Shown::csv_only,
+            .right_aligned = true},
+           {.title = "Description",
+            .text = description_or_name,
+            .shrinks = true,
+            .hidden_if_empty = true}},
           "No networks are running out"};
 }
 
@@ -109,16 +128,26 @@ CommandResult network_fullest(Context& context) {
   }
   return print_unpaged_list(
       context, {"/stats/fullest", query}, fullest_limit_default,
-      {{{"ID", field("network_id")},
-        {"CIDR", field("cidr")},
-        {"VRF", field("vrf")},
-        {"Utilization", used_share, Shown::always, false, true},
-        {"Available", field("available_ips"), Shown::always, false, true},
-        {"Observed", field("observed_ips"), Shown::table_only, false, true, true},
-        {"Growth per day", field("growth_per_day"), Shown::always, false, true, true},
-        {"Full by", exhaustion_text, Shown::table_only},
-        {"Full by", field("exhaustion_date"), Shown::csv_only},
-        {"Description", field("description"), Shown::always, true, false, true}},
+      {{{.title = "ID", .text = field("network_id")},
+        {.title = "CIDR", .text = field("cidr")},
+        {.title = "VRF", .text = field("vrf")},
+        {.title = "Utilization", .text = used_share, .right_aligned = true},
+        {.title = "Available", .text = field("available_ips"), .right_aligned = true},
+        {.title = "Observed",
+         .text = field("observed_ips"),
+         .shown = Shown::table_only,
+         .right_aligned = true,
+         .hidden_if_empty = true},
+        {.title = "Growth per day",
+         .text = field("growth_per_day"),
+         .right_aligned = true,
+         .hidden_if_empty = true},
+        {.title = "Full by", .text = exhaustion_text, .shown = Shown::table_only},
+        {.title = "Full by", .text = field("exhaustion_date"), .shown = Shown::csv_only},
+        {.title = "Description",
+         .text = field("description"),
+         .shrinks = true,
+         .hidden_if_empty = true}},
        "No networks with used addresses found"});
 }
 
@@ -151,34 +180,41 @@ ListLayout network_overview(const Context& context) {
   const bool for_terminal = is_for_terminal(context);
   auto description = field("description");
   if (for_terminal) description = description_or_name;
-  const Column vrf{"VRF", field("vrf"), for_terminal ? Shown::csv_only : Shown::always, true};
-  const Column utilization{"Utilization", used_share, Shown::always, false, true, true};
+  const Column vrf{.title = "VRF",
+                   .text = field("vrf"),
+                   .shown = for_terminal ? Shown::csv_only : Shown::always,
+                   .shrinks = true};
+  const Column utilization{
+      .title = "Utilization", .text = used_share, .right_aligned = true, .hidden_if_empty = true};
   std::vector<Column> columns = {
-      {"ID", field("id")},
-      {"CIDR", field("cidr")},
+      {.title = "ID", .text = field("id")},
+      {.title = "CIDR", .text = field("cidr")},
       for_terminal ? unusual_vrf_column() : vrf,
       metadata_column("VLAN"),
       metadata_column("Site"),
       for_terminal ? usage_column() : utilization,
-      {"Status", text_unless("status", "active"), Shown::table_only, false, false, true},
-      {"Status", field("status"), Shown::csv_only},
-      {"Description", description, Shown::always, true},
-      secondary({"Tags", field("tags"), Shown::always, true, false, true}),
-      {"Created", field("created_at"), Shown::csv_only},
-      {"Updated", field("updated_at"), Shown::csv_only}};
+      {.title = "Status",
+       .text = text_unless("status", "active"),
+       .shown = Shown::table_only,
+       .hidden_if_empty = true},
+      {.title = "Status", .text = field("status"), .shown = Shown::csv_only},
+      {.title = "Description", .text = description, .shrinks = true},
+      secondary({.title = "Tags", .text = field("tags"), .shrinks = true, .hidden_if_empty = true}),
+      {.title = "Created", .text = field("created_at"), .shown = Shown::csv_only},
+      {.title = "Updated", .text = field("updated_at"), .shown = Shown::csv_only}};
   if (for_terminal) columns.insert(columns.end(), {vrf, capacity_column()});
-  return {.columns = columns,
-          .order = {"cidr", "vrf"},
-          .for_people = {{"CIDR", field("cidr")},
-                         unusual_vrf_column(),
-                         {"Description", description_or_name, Shown::always, true},
-                         usage_column(),
-                         metadata_column("Site"),
-                         metadata_column("VLAN"),
-                         {.title = "Status", .text = text_unless("status", "active"),
-                          .is_state = true},
-                         secondary({"Tags", field("tags"), Shown::always, true}),
-                         secondary({"ID", field("id")})}};
+  return {
+      .columns = columns,
+      .order = {"cidr", "vrf"},
+      .for_people = {{.title = "CIDR", .text = field("cidr")},
+                     unusual_vrf_column(),
+                     {.title = "Description", .text = description_or_name, .shrinks = true},
+                     usage_column(),
+                     metadata_column("Site"),
+                     metadata_column("VLAN"),
+                     {.title = "Status", .text = text_unless("status", "active"), .is_state = true},
+                     secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
+                     secondary({.title = "ID", .text = field("id")})}};
 }
 
 std::vector<Command> utilization_commands() {

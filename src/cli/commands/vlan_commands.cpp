@@ -47,21 +47,24 @@ std::vector<Column> vlan_columns() {
     return joined_objects(vlan, "networks", field("cidr"));
   };
   return {
-      {"ID", field("id")},
-      {"Group", field("group"), Shown::always, true, false, true},
-      {"VID", field("vid"), Shown::always, false, true},
-      {"Name", field("name"), Shown::always, true},
-      {"Status", field("status")},
-      {"Site", metadata_field("site"), Shown::always, true, false, true},
-      {"Tenant", metadata_field("tenant"), Shown::csv_only},
-      {"Role", metadata_field("role"), Shown::csv_only},
-      {"Networks", networks, Shown::always, true},
-      {"Network count", field("network_count"), Shown::csv_only},
-      {"Description", field("description"), Shown::always, true, false, true},
-      {"Tags", field("tags"), Shown::csv_only},
-      {"Metadata", field("metadata"), Shown::csv_only},
-      {"Implicit", field("implicit"), Shown::csv_only},
-      {"Revision", field("revision"), Shown::csv_only},
+      {.title = "ID", .text = field("id")},
+      {.title = "Group", .text = field("group"), .shrinks = true, .hidden_if_empty = true},
+      {.title = "VID", .text = field("vid"), .right_aligned = true},
+      {.title = "Name", .text = field("name"), .shrinks = true},
+      {.title = "Status", .text = field("status")},
+      {.title = "Site", .text = metadata_field("site"), .shrinks = true, .hidden_if_empty = true},
+      {.title = "Tenant", .text = metadata_field("tenant"), .shown = Shown::csv_only},
+      {.title = "Role", .text = metadata_field("role"), .shown = Shown::csv_only},
+      {.title = "Networks", .text = networks, .shrinks = true},
+      {.title = "Network count", .text = field("network_count"), .shown = Shown::csv_only},
+      {.title = "Description",
+       .text = field("description"),
+       .shrinks = true,
+       .hidden_if_empty = true},
+      {.title = "Tags", .text = field("tags"), .shown = Shown::csv_only},
+      {.title = "Metadata", .text = field("metadata"), .shown = Shown::csv_only},
+      {.title = "Implicit", .text = field("implicit"), .shown = Shown::csv_only},
+      {.title = "Revision", .text = field("revision"), .shown = Shown::csv_only},
   };
 }
 
@@ -105,16 +108,16 @@ RecordLayout vlan_layout() { return {"VLAN", vlan_columns(), {}, vlan_card}; }
 ListLayout vlan_list_layout() {
   return {.columns = vlan_columns(),
           .if_empty = "No VLANs found",
-          .for_people = {{"VID", field("vid"), Shown::always, false, true},
-                         {"Name", field("name"), Shown::always, true},
-                         {"Site", metadata_field("site"), Shown::always, true},
-                         required({"Group", group_unless_site, Shown::always, true}),
-                         {.title = "Status", .text = text_unless("status", "active"),
-                          .is_state = true},
-                         {.title = "Networks", .text = vlan_networks_text, .is_list = true},
-                         {"Description", field("description"), Shown::always, true},
-                         secondary({"Tenant", metadata_field("tenant"), Shown::always, true}),
-                         secondary({"ID", field("id")})}};
+          .for_people = {
+              {.title = "VID", .text = field("vid"), .right_aligned = true},
+              {.title = "Name", .text = field("name"), .shrinks = true},
+              {.title = "Site", .text = metadata_field("site"), .shrinks = true},
+              required({.title = "Group", .text = group_unless_site, .shrinks = true}),
+              {.title = "Status", .text = text_unless("status", "active"), .is_state = true},
+              {.title = "Networks", .text = vlan_networks_text, .is_list = true},
+              {.title = "Description", .text = field("description"), .shrinks = true},
+              secondary({.title = "Tenant", .text = metadata_field("tenant"), .shrinks = true}),
+              secondary({.title = "ID", .text = field("id")})}};
 }
 
 CommandResult check_vlan_name(const Arguments& arguments) {
@@ -302,8 +305,8 @@ CommandResult vlan_free(Context& context) {
   };
   Query query;
   if (const auto group = context.arguments.get("group")) query.emplace_back("group", *group);
-  ListLayout layout{{{"Group", field("group")},
-                     {"VLANs", field("vlan_count"), Shown::always, false, true},
+  ListLayout layout{{{.title = "Group", .text = field("group")},
+                     {.title = "VLANs", .text = field("vlan_count"), .right_aligned = true},
                      {.title = "Used", .text = ranges("used"), .is_list = true},
                      {.title = "Free", .text = ranges("free"), .is_list = true}},
                     "No VLAN groups found"};

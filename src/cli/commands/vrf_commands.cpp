@@ -11,12 +11,12 @@ namespace {
 
 std::vector<Column> vrf_columns() {
   return {
-      {"ID", field("id")},
-      {"Name", field("name")},
-      {"Networks", field("network_count"), Shown::always, false, true},
-      {"Description", field("description"), Shown::always, true},
-      {"Created", field("created_at")},
-      {"Updated", field("updated_at"), Shown::csv_only},
+      {.title = "ID", .text = field("id")},
+      {.title = "Name", .text = field("name")},
+      {.title = "Networks", .text = field("network_count"), .right_aligned = true},
+      {.title = "Description", .text = field("description"), .shrinks = true},
+      {.title = "Created", .text = field("created_at")},
+      {.title = "Updated", .text = field("updated_at"), .shown = Shown::csv_only},
   };
 }
 
@@ -27,7 +27,9 @@ Card vrf_card(Context& /*context*/, const boost::json::object& vrf) {
 RecordLayout vrf_layout() {
   return {"VRF",
           vrf_columns(),
-          {{"ID", field("id")}, {"Name", field("name")}, {"Description", field("description")}},
+          {{.title = "ID", .text = field("id")},
+           {.title = "Name", .text = field("name")},
+           {.title = "Description", .text = field("description")}},
           vrf_card};
 }
 
@@ -40,11 +42,11 @@ CommandResult vrf_add(Context& context) {
 
 CommandResult vrf_list(Context& context) {
   ListLayout layout{vrf_columns()};
-  layout.for_people = {{"Name", field("name")},
-                       {"Networks", field("network_count"), Shown::always, false, true},
-                       {"Description", field("description"), Shown::always, true},
+  layout.for_people = {{.title = "Name", .text = field("name")},
+                       {.title = "Networks", .text = field("network_count"), .right_aligned = true},
+                       {.title = "Description", .text = field("description"), .shrinks = true},
                        secondary(time_column("Created", "created_at", TimeDetail::day)),
-                       secondary({"ID", field("id")})};
+                       secondary({.title = "ID", .text = field("id")})};
   // The default VRF has no creation time, which the API reports as the start of 1970.
   if (is_for_terminal(context))
     layout.prepare = [](boost::json::object& vrf) {

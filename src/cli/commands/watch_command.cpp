@@ -102,12 +102,12 @@ class Printer {
       for (const boost::json::value& row : rows) print_for_people(row.as_object());
       return true;
     }
-    const std::vector<Column> columns{{"Revision", field("revision")},
-                                      {"Time", field("timestamp")},
-                                      {"Action", field("action")},
-                                      {"Resource", field("resource")},
-                                      {"Details", field("details")},
-                                      {"User", field("user")}};
+    const std::vector<Column> columns{{.title = "Revision", .text = field("revision")},
+                                      {.title = "Time", .text = field("timestamp")},
+                                      {.title = "Action", .text = field("action")},
+                                      {.title = "Resource", .text = field("resource")},
+                                      {.title = "Details", .text = field("details")},
+                                      {.title = "User", .text = field("user")}};
     if (context_.format == OutputFormat::table) {
       for (const boost::json::value& row : rows)
         context_.io.out << fmt::format("{:<8}  {}  {:<16}  {:<10}  {} ({})\n",

@@ -125,7 +125,8 @@ std::string used_share(const boost::json::object& row) {
 }
 
 Column column_named(const std::vector<Column>& columns, const std::string& name) {
-  if (means_used_share(name)) return {"Utilization", used_share, Shown::always, false, true};
+  if (means_used_share(name))
+    return {.title = "Utilization", .text = used_share, .right_aligned = true};
   // If two columns have this title, prefer the one that CSV output uses, because a table-only
   // column may leave common values blank.
   const Column* found = nullptr;
@@ -136,7 +137,7 @@ Column column_named(const std::vector<Column>& columns, const std::string& name)
   if (found != nullptr)
     return {.title = found->title, .text = found->text, .shrinks = found->shrinks,
             .right_aligned = found->right_aligned, .sort_text = found->sort_text};
-  return {name, [name](const boost::json::object& row) {
+  return {.title = name, .text = [name](const boost::json::object& row) {
             const boost::json::value* const value = value_named(row, name);
             return value != nullptr ? value_text(*value) : "";
           }};

@@ -150,20 +150,23 @@ bool put_attributes(const Arguments& arguments, boost::json::object& body) {
 
 std::vector<Column> allocation_columns() {
   return {
-      {"ID", field("id")},
-      {"IP", address_text, Shown::table_only},
-      {"IP", field("ip"), Shown::csv_only},
-      {"End IP", field("end_ip"), Shown::csv_only},
+      {.title = "ID", .text = field("id")},
+      {.title = "IP", .text = address_text, .shown = Shown::table_only},
+      {.title = "IP", .text = field("ip"), .shown = Shown::csv_only},
+      {.title = "End IP", .text = field("end_ip"), .shown = Shown::csv_only},
       network_id_column(),
-      {"Hostname", host_text, Shown::table_only, true},
-      {"Hostname", field("hostname"), Shown::csv_only, true},
-      {"Status", field("status")},
-      {"Expires", field("expires_at"), Shown::always, false, false, true},
-      {"Description", field("description"), Shown::always, true, false, true},
-      {"Tags", field("tags"), Shown::csv_only},
-      {"Allocated", field("allocated_at"), Shown::csv_only},
-      {"Released", field("released_at"), Shown::csv_only},
-      {"Name", field("name"), Shown::csv_only},
+      {.title = "Hostname", .text = host_text, .shown = Shown::table_only, .shrinks = true},
+      {.title = "Hostname", .text = field("hostname"), .shown = Shown::csv_only, .shrinks = true},
+      {.title = "Status", .text = field("status")},
+      {.title = "Expires", .text = field("expires_at"), .hidden_if_empty = true},
+      {.title = "Description",
+       .text = field("description"),
+       .shrinks = true,
+       .hidden_if_empty = true},
+      {.title = "Tags", .text = field("tags"), .shown = Shown::csv_only},
+      {.title = "Allocated", .text = field("allocated_at"), .shown = Shown::csv_only},
+      {.title = "Released", .text = field("released_at"), .shown = Shown::csv_only},
+      {.title = "Name", .text = field("name"), .shown = Shown::csv_only},
   };
 }
 

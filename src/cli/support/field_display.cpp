@@ -69,8 +69,12 @@ ListLayout with_field_columns(Context& context, const std::string& kind, ListLay
       if (!is_taken(name)) layout.choices[base::lower_case(name)] = choices;
     if (!is_for_terminal(context) || text_of(value.as_object(), "column") != "true") continue;
     const std::string type = text_of(value.as_object(), "type");
-    layout.columns.push_back({title, metadata_field(key), Shown::table_only,
-                              type == "text" || type == "choice", type == "integer", true});
+    layout.columns.push_back({.title = title,
+                              .text = metadata_field(key),
+                              .shown = Shown::table_only,
+                              .shrinks = type == "text" || type == "choice",
+                              .right_aligned = type == "integer",
+                              .hidden_if_empty = true});
     add_field_for_people(layout.for_people, layout.columns.back(), key);
   }
   return layout;

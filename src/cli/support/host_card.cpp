@@ -201,11 +201,11 @@ std::vector<Column> earlier_holder_columns() {
   const auto if_expired = [](const boost::json::object& host) {
     return text_of(host, "status") == "expired" ? "expired" : "";
   };
-  return {{"ID", field("id")},
-          {"Hostname", host_text, Shown::always, true},
+  return {{.title = "ID", .text = field("id")},
+          {.title = "Hostname", .text = host_text, .shrinks = true},
           time_column("From", "allocated_at"),
-          {"Until", until},
-          secondary({"Status", if_expired})};
+          {.title = "Until", .text = until},
+          secondary({.title = "Status", .text = if_expired})};
 }
 
 }  // namespace
@@ -236,7 +236,8 @@ Card hosts_card(Context& context, const boost::json::array& hosts) {
   KnownAddress known{network_of_record(context, first), first};
   for (const char* const key : {"id", "ip"}) known.host.erase(key);
   Card card = known_host_card(context, known, fmt::format("{} addresses", hosts.size()));
-  card.table("", {{"IP", address_text}, {"ID", field("id")}}, hosts);
+  card.table("", {{.title = "IP", .text = address_text}, {.title = "ID", .text = field("id")}},
+             hosts);
   return card;
 }
 

@@ -66,7 +66,7 @@ std::string bulk_objects_table(const Context& context, const BulkWords& words,
       {.title = "ID", .text = field("id"), .hidden_if_empty = true},
       {.title = title, .text = field("title"), .hidden_if_empty = true},
       {.title = "New IP", .text = field("new_ip"), .hidden_if_empty = true},
-      {"Name", field("name"), Shown::always, true, false, true}};
+      {.title = "Name", .text = field("name"), .shrinks = true, .hidden_if_empty = true}};
   if (is_for_terminal(context)) std::ranges::rotate(columns, columns.begin() + 1);  // ID is last.
   const std::string table = render_table(columns, shown, context.io.canvas());
   if (shown.size() == all.size()) return table;
@@ -84,7 +84,10 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
   const std::string count = text_of(report, "count");
   const std::string revision = text_of(report, "revision");
   if (context.format == OutputFormat::csv) {
-    print_rows(context, {{"Count", field("count")}, {"Revision", field("revision")}}, {report});
+    print_rows(context,
+               {{.title = "Count", .text = field("count")},
+                {.title = "Revision", .text = field("revision")}},
+               {report});
   } else if (count == "0") {
     context.io.out << fmt::format("No {}s match, so nothing was changed\n", words.noun);
   } else if (revision.empty()) {

@@ -12,7 +12,7 @@ TEST_CASE("a card begins with its subject and what needs attention, and omits wh
   card.gap();
   card.gap();
   card.fact("Comments", "first\nsecond");
-  card.table("Earlier holders:", {{"ID", cli::field("id")}}, {});
+  card.table("Earlier holders:", {{.title = "ID", .text = cli::field("id")}}, {});
   card.alert("Another host responded.");
   CHECK(card.render({80}) ==
         "10.0.0.5  printer  allocated (alloc-1)\n"
@@ -52,7 +52,7 @@ TEST_CASE("a card shows no control character of its texts, and colors do not mov
   card.alert(text);
   card.fact(text, text, cli::Tone::bad);
   card.note(text, text);
-  card.table(text, {{text, cli::field("t")}}, {{{"t", text}}});
+  card.table(text, {{.title = text, .text = cli::field("t")}}, {{{"t", text}}});
   for (const std::size_t width : {0U, 20U, 80U}) {
     const std::string plain = card.render({width});
     CHECK(plain.find_first_of("\x1b\x07") == std::string::npos);

@@ -52,7 +52,8 @@ struct BreakingConnection : client::Connection {
     const cli::Environment environment{};
     cli::Context context{*arguments, client, format, io, hooks, environment};
     return cli::print_list(context, {"/allocations"},
-                           {{{"ID", cli::field("id")}, {"Note", cli::field("note")}}});
+                           {{{.title = "ID", .text = cli::field("id")},
+                             {.title = "Note", .text = cli::field("note")}}});
   }
 };
 

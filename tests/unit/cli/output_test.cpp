@@ -14,9 +14,10 @@ boost::json::array rows(std::string_view text) { return boost::json::parse(text)
 }  // namespace
 
 TEST_CASE("a table aligns its columns") {
-  const std::vector<Column> columns = {{"ID", field("id")},
-                                       {"Count", field("n"), Shown::always, false, true},
-                                       {"Text", field("t")}};
+  const std::vector<Column> columns = {
+      {.title = "ID", .text = field("id")},
+      {.title = "Count", .text = field("n"), .right_aligned = true},
+      {.title = "Text", .text = field("t")}};
   const boost::json::array two = rows(R"([{"id":"net-1","n":5,"t":"é"},{"id":"n","n":1234567}])");
   CHECK(render_table(columns, two, {80}) ==
         "ID       Count  Text\n"
@@ -26,9 +27,9 @@ TEST_CASE("a table aligns its columns") {
 }
 
 TEST_CASE("shrinking columns give way until the table fits") {
-  const std::vector<Column> columns = {{"ID", field("id")},
-                                       {"A", field("a"), Shown::always, true},
-                                       {"B", field("b"), Shown::always, true}};
+  const std::vector<Column> columns = {{.title = "ID", .text = field("id")},
+                                       {.title = "A", .text = field("a"), .shrinks = true},
+                                       {.title = "B", .text = field("b"), .shrinks = true}};
   const std::string wide = R"([{"id":"12345","a":")" + std::string(50, 'x') + R"(","b":")" +
                            std::string(40, 'y') + R"("}])";
   const std::string fitted = render_table(columns, rows(wide), {60});
@@ -45,11 +46,11 @@ TEST_CASE("shrinking columns give way until the table fits") {
 }
 
 TEST_CASE("a line below a table names the columns that do not fit") {
-  const std::vector<Column> columns = {{"ID", field("id")},
-                                       {"Name", field("name"), Shown::always, true},
-                                       cli::secondary({"Site", field("site")}),
-                                       {"Empty", field("none")},
-                                       {"Address", field("ip")}};
+  const std::vector<Column> columns = {{.title = "ID", .text = field("id")},
+                                       {.title = "Name", .text = field("name"), .shrinks = true},
+                                       cli::secondary({.title = "Site", .text = field("site")}),
+                                       {.title = "Empty", .text = field("none")},
+                                       {.title = "Address", .text = field("ip")}};
   const std::string name(28, 'n');
   const std::string site(30, 's');
   const boost::json::array one = {
@@ -62,27 +63,28 @@ TEST_CASE("a line below a table names the columns that do not fit") {
 }
 
 TEST_CASE("a list in a cell is cut only between its items, and a required column stays") {
-  const std::vector<Column> columns = {{"ID", field("id")},
+  const std::vector<Column> columns = {{.title = "ID", .text = field("id")},
                                        {.title = "CIDRs", .text = field("all"), .is_list = true},
-                                       cli::required({"VRF", field("vrf")})};
+                                       cli::required({.title = "VRF", .text = field("vrf")})};
   const auto one = rows(R"([{"id":1,"all":"2001:db8:1::/64, 10.0.0.0/24, 10.1.0.0/24","vrf":2}])");
   CHECK(render_table(columns, one, {45}).ends_with(" 2001:db8:1::/64, 10.0.0.0/24, …       2\n"));
   CHECK(render_table(columns, one, {10}).ends_with(" 2001:db8:1::/64, … 2\n"));
 }
 
 TEST_CASE("a column that may be hidden is shown once a row has it") {
-  const std::vector<Column> columns = {
-      {"A", field("a")}, {"B", field("b"), Shown::always, false, false, true}};
+  const std::vector<Column> columns = {{.title = "A", .text = field("a")},
+                                       {.title = "B", .text = field("b"), .hidden_if_empty = true}};
   CHECK(render_table(columns, rows(R"([{"a":1},{"a":2,"b":""}])"), {80}) == "A\n1\n2\n");
   CHECK(render_table(columns, rows(R"([{"a":1},{"a":2,"b":3}])"), {80}) == "A  B\n1\n2  3\n");
   CHECK(render_csv(columns, rows(R"([{"a":1}])")) == "A,B\r\n1,\r\n");
 }
 
 TEST_CASE("csv quotes as RFC 4180 says and knows columns that tables leave out") {
-  const std::vector<Column> columns = {{"ID", field("id")},
-                                       {"Only table", field("id"), Shown::table_only},
-                                       {"Text, long", field("t"), Shown::csv_only, true},
-                                       {"Tags", field("tags")}};
+  const std::vector<Column> columns = {
+      {.title = "ID", .text = field("id")},
+      {.title = "Only table", .text = field("id"), .shown = Shown::table_only},
+      {.title = "Text, long", .text = field("t"), .shown = Shown::csv_only, .shrinks = true},
+      {.title = "Tags", .text = field("tags")}};
   CHECK(render_csv(columns, rows(R"([{"id":1,"t":"say \"hi\"","tags":["a","b"]},
                                      {"id":2,"t":"two\nlines"},{"id":3,"t":null,"tags":[]}])")) ==
         "ID,\"Text, long\",Tags\r\n"
@@ -92,7 +94,7 @@ TEST_CASE("csv quotes as RFC 4180 says and knows columns that tables leave out")
 }
 
 TEST_CASE("control characters do not reach the terminal") {
-  const std::vector<Column> columns = {{"T", field("t")}};
+  const std::vector<Column> columns = {{.title = "T", .text = field("t")}};
   CHECK(render_table(columns, rows(R"([{"t":"a\u001b[31mb\u0007\u009bc\u007f\n"}])"), {80}) ==
         "T\na?[31mb??c??\n");
 }
@@ -112,8 +114,8 @@ TEST_CASE("fields are shown as users read them") {
 TEST_CASE("an address is never cut") {
   CHECK(cli::cut("Released 10.10.20.21 for web", 19) == "Released …");
   CHECK(cli::cut("Released 10.10.20.21 for web", 21) == "Released 10.10.20.21…");
-  const std::vector<Column> columns = {{"A", field("a"), Shown::always, true},
-                                       {"B", field("b"), Shown::always, true}};
+  const std::vector<Column> columns = {{.title = "A", .text = field("a"), .shrinks = true},
+                                       {.title = "B", .text = field("b"), .shrinks = true}};
   const auto one = rows(R"([{"a":"2001:db8:1234:5678::/64","b":"A long description of it"}])");
   CHECK(render_table(columns, one, {37}).ends_with("\n2001:db8:1234:5678::/64  A long desc…\n"));
 }

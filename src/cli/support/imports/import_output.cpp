@@ -247,13 +247,14 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
 }
 
 void print_refused_as_csv(Context& context, const boost::json::array& refused) {
-  std::vector<Column> columns = {
-      {"Position", field("position")}, {"Reason", field("reason")}, {"Detail", field("detail")}};
+  std::vector<Column> columns = {{.title = "Position", .text = field("position")},
+                                 {.title = "Reason", .text = field("reason")},
+                                 {.title = "Detail", .text = field("detail")}};
   const auto has_source = [](const boost::json::value& row) {
     return row.as_object().contains("source");
   };
   if (std::any_of(refused.begin(), refused.end(), has_source))
-    columns.push_back({"Source", field("source")});
+    columns.push_back({.title = "Source", .text = field("source")});
   print_rows(context, columns, refused);
 }
 
@@ -457,10 +458,12 @@ void print_import_report(Context& context, ImportTotals totals, const transfer::
   if (!totals.changes.empty() || !totals.outcomes.empty())
     print_rows(context,
                {{.title = "Source", .text = field("source"), .hidden_if_empty = true},
-                {"At", field("position")},
-                required({"Action", field("action")}),
-                required({"Object", field("object")}),
-                {.title = "Changes", .text = changes, .hidden_if_empty = true,
+                {.title = "At", .text = field("position")},
+                required({.title = "Action", .text = field("action")}),
+                required({.title = "Object", .text = field("object")}),
+                {.title = "Changes",
+                 .text = changes,
+                 .hidden_if_empty = true,
                  .is_below = context.io.is_terminal}},
                described_changes(totals));
   const WrappedOutput wrapping(context.io.out, context.io.is_terminal, context.io.canvas());
