@@ -232,6 +232,7 @@ def start_servers(run, parts):
                 (start_second_demo, env, {'agreement'}),
                 (functools.partial(start_own, 'filters'), env, {'filters'}),
                 (functools.partial(start_own, 'fields'), env, {'fields'}),
+                (functools.partial(start_own, 'traffic'), env, {'traffic'}),
                 (form_relayed, relayed_env, {'relayed'}),
                 (start_wordless, env, {'wordless'}),
                 (start_disposable, disposable_env, {'outage', 'empty'})]

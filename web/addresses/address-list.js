@@ -189,6 +189,8 @@ export class AddressList {
     /** @type {{data: Api.Observation[], rest: string}} */
     this.seen = {data: [], rest: ''};
     this.isReading = false;
+    /** Counts the reloads for which more than allocations may have changed. */
+    this.version = 0;
     /** @type {number | undefined} */
     this.total = undefined;
     /** @type {Promise<unknown>} */
@@ -233,10 +235,12 @@ export class AddressList {
   /** @returns {import('../table/table.js').List} */
   list() {
     const {scope: {vrf, network}, observations, source} = this;
-    if (!observations) return {...source, join: (hosts) => addNetworks(hosts, {vrf, network})};
+    const version = isPast() ? undefined : `${this.version} ${observations?.version}`;
+    if (!observations)
+      return {...source, version, join: (hosts) => addNetworks(hosts, {vrf, network})};
     // GET /addresses includes the observation of each allocation.
     const query = {vrf, within: network?.cidr};
-    return {path: 'addresses', query,
+    return {path: 'addresses', query, version,
       others: {path: 'observations', query: {...query, status: 'conflict,unknown,reserved'},
         keep: (one) => !one.allocation_id},
       join: async (allocations, hosts) => {
@@ -265,15 +269,16 @@ export class AddressList {
   /**
    * @param {Scope} scope
    * @param {string | undefined} from the first address; undefined keeps the current position
-   * @param {{mapped: Promise<unknown>, reserved: Promise<Reserved[]>,
+   * @param {{mapped: Promise<unknown>, reserved: Promise<Reserved[]>, isPlanSame: boolean,
    *   observed: Promise<import('./observations.js').Observations | null>}} reading
    *   `mapped` resolves when the map has been read
    */
-  async show(scope, from, {mapped, reserved, observed}) {
+  async show(scope, from, {mapped, reserved, observed, isPlanSame}) {
     const before = this.scope;
     const isOther = scope.vrf !== before.vrf || scope.network?.id !== before.network?.id ||
       isWide(scope) !== isWide(before);
     [this.scope, this.reserving] = [scope, reserved];
+    if (!isPlanSame) ++this.version;
     if (isOther || from !== undefined) {
       [this.from, this.allocations, this.next] = [from ?? '', [], null];
       [this.total, this.sample, this.columns] = [undefined, null, columnsOf(scope)];
@@ -304,7 +309,7 @@ export class AddressList {
       read(path, {...query, from: path === 'addresses' || !isWide(scope) ? from : '', limit}),
       this.reserving, this.mapped]);
     await addNetworks(data, scope);
-    const seen = await this.observations?.pageFrom(from) ?? {data: [], rest: ''};
+    const seen = await this.readSeen(from, {data, next});
     if (scope.network?.id !== this.scope.network?.id || scope.vrf !== this.scope.vrf ||
         from !== this.from) return;
     [this.allocations, this.next] = [inOrder(data), next];
@@ -314,15 +319,27 @@ export class AddressList {
     this.map.names = new Map(data.map((one) => [one.ip, hostName(one) || one.description]));
   }
 
+  /**
+   * Reads the observations from an address to the end of a page of allocations.
+   * @param {string} from
+   * @param {{data: Listed[], next: string | null}} page
+   */
+  async readSeen(from, {data, next}) {
+    const last = next ? data.at(-1) : undefined;
+    return await this.observations?.pageFrom(from, last?.end_ip ?? last?.ip) ??
+      {data: [], rest: ''};
+  }
+
   async more() {
     if (!this.next || this.isReading) return;
     this.isReading = true;
     const {allocations} = this;
-    const {data, next} = await readNext(this.next)
-        .then(async (page) => ({...page, data: await addNetworks(page.data, this.scope)}))
+    const {data, next, seen} = await readNext(this.next)
+        .then(async (page) => ({...page, data: await addNetworks(page.data, this.scope),
+          seen: await this.readSeen(this.from, page)}))
         .finally(() => (this.isReading = false));
     if (allocations === this.allocations) {
-      [this.allocations, this.next] = [inOrder(allocations.concat(data)), next];
+      [this.allocations, this.next, this.seen] = [inOrder(allocations.concat(data)), next, seen];
       if (!isPast() &&
           this.allocations.splice(0, this.allocations.length - allocationsMax).length > 0)
         this.from = this.allocations[0].ip;

@@ -85,7 +85,7 @@ export class Observations {
   /**
    * @param {string} path
    * @param {import('../core/api.js').Query} query that lists all observations
-   * @param {import('../core/api.js').Answer} page the response to that query
+   * @param {import('../core/api.js').Answer} page the first page of that list
    */
   constructor(path, query, page) {
     this.path = path;
@@ -96,11 +96,18 @@ export class Observations {
   /**
    * Returns one page for the table. `rest` is the address at which the next page starts, or empty.
    * @param {string} from
+   * @param {string} [to] the last address that the table has loaded, if there are more
    */
-  async pageFrom(from) {
-    const {data, next} = this.page.next && from ?
-      await read(this.path, {...this.query, from}) : this.page;
+  async pageFrom(from, to) {
+    const {data, next} =
+      this.page.next ? await read(this.path, {...this.query, from, to}) : this.page;
     return next ? {data: data.slice(0, -1), rest: data.at(-1).ip} : {data, rest: ''};
+  }
+
+  /** A string that changes with what scans have found, if that fits on the first page. */
+  get version() {
+    return this.page.next ? '' : this.page.data.map((/** @type {Api.Observation} */ one) =>
+      [one.ip, one.mac, one.other_mac, one.hostname, one.last_seen]).join();
   }
 
   /**

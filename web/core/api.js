@@ -194,8 +194,8 @@ export function onReadTimeout(listener) {
   checkQuorum = listener;
 }
 
-/** The number of requests so far. Live updates use it to limit their request rate. */
-export let requests = 0;
+/** The totals so far, by which live updates limit their rate. A character counts as a byte. */
+export const traffic = {requests: 0, bytes: 0};
 // The latest revision whose changes the web UI has seen. The change stream reports later ones.
 let revision = '';
 
@@ -238,7 +238,7 @@ export function newKey() {
  * @param {AbortSignal} [signal]
  */
 function ask(method, path, headers, body, signal) {
-  ++requests;
+  ++traffic.requests;
   const secret = token();
   if (secret) headers = {...headers, Authorization: `Bearer ${secret}`};
   return fetch(new URL(path, root), {method, headers, body, signal, redirect: 'manual'});
@@ -279,6 +279,7 @@ async function send(method, path, headers, body, signal) {
   } catch {
     throw noAnswer();
   }
+  traffic.bytes += text.length;
   if (!response.ok) throw refusalOf(response, text);
   const isJson = (response.headers.get('Content-Type') ?? '').includes('json');
   const data = isJson && text ? JSON.parse(text) : text;

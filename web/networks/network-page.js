@@ -56,7 +56,7 @@ export async function show(element, context) {
   }
   if (view === 'addresses') {
     tree.table.element.remove();
-    return pane.showAll(element, listedVrf(context.place));
+    return pane.showAll(element, listedVrf(context.place), context.changes instanceof Set);
   }
   await readTree(context, element);
   void tree.reveal([]);

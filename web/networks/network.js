@@ -15,6 +15,7 @@ import {earlierTimeAction, facts, networkLink, pageHeader, siteLink,
 // The query lists every status except `unseen`. The table shows `unseen` for an allocation without
 // an observation.
 const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', limit: 2500};
+const firstObservedMax = 256; // Every reload and every poll reads this many. A whole /24 fits.
 const blockLengthMax = 20;
 
 /**
@@ -59,7 +60,7 @@ const observationsOf = (scope) => (isWide(scope) ?
 async function readObservations(/** @type {Scope} */ scope) {
   const {path, query} = observationsOf(scope);
   try {
-    return await read(path, query);
+    return await read(path, {...query, limit: firstObservedMax});
   } catch (error) {
     if (error instanceof Refusal && [404, 405].includes(error.status)) return null;
     throw error;
@@ -151,12 +152,17 @@ export class NetworkPane {
     const from = isMoved ? this.map.path.at(-1)?.[0] ?? '' : undefined;
     await Promise.all([marked, completed,
       hasSubnets ? this.subnets.show(network.vrf, network, from, isPlanSame) :
-      this.addresses.show(scope, from, {mapped, reserved, observed})]);
+      this.addresses.show(scope, from, {mapped, reserved, observed, isPlanSame})]);
     return undefined;
   }
 
-  /** Shows the addresses of one or all VRFs. @param {Element} holder @param {string} vrf */
-  async showAll(holder, vrf) {
+  /**
+   * Shows the addresses of one or all VRFs.
+   * @param {Element} holder
+   * @param {string} vrf
+   * @param {boolean} isPlanSame
+   */
+  async showAll(holder, vrf, isPlanSame) {
     const {element} = this.addresses.table;
     const isMoved = element.parentElement !== holder;
     const scope = (this.scope = {vrf, network: null});
@@ -166,8 +172,8 @@ export class NetworkPane {
       element.removeAttribute('data-permission');
       holder.append(element);
     }
-    await this.addresses.show(scope, isMoved ? '' : undefined,
-        {mapped: Promise.resolve(), reserved: readReserved(null), observed: this.observe(scope)});
+    await this.addresses.show(scope, isMoved ? '' : undefined, {mapped: Promise.resolve(),
+      reserved: readReserved(null), observed: this.observe(scope), isPlanSame});
   }
 
   /**

@@ -1,11 +1,14 @@
 // Live updates. The change stream names the networks that changed, and the visible screen is read
 // again, at a limited rate.
-import {Refusal, isPast, readOnlyReason, requests, watch} from '../core/api.js';
+import {Refusal, isPast, readOnlyReason, traffic, watch} from '../core/api.js';
 import {showStream} from './health.js';
 
 // The page may send four requests per second. Reloads get three, because health checks come on top,
 // and because a reload sends its requests before the pause that makes up for them.
 const requestsPerSecond = 3;
+// The page may read 100 kB per second, including its polls, and may lag by 30 seconds for that.
+const bytesPerSecond = 60_000;
+const pauseMsMax = 25_000;
 const retryMs = 3000;
 const pollMs = 30_000; // the interval between checks for changes that the stream does not report
 
@@ -25,6 +28,7 @@ let unread = new Set();
 let isReading = false;
 let haveGrantsChanged = false;
 let hasMissedRead = false;
+let isReported = false; // whether the stream, and not only a poll, has found the unread changes
 
 /** Records that a read has failed, so that everything is reloaded when the stream reconnects. */
 export function noteMissedRead() {
@@ -45,7 +49,7 @@ async function follow(
   try {
     while (unread === 'all' || unread.size > 0) {
       const pauseMs = await readChanges();
-      await new Promise((done) => setTimeout(done, pauseMs));
+      if (pauseMs > 0) await new Promise((done) => setTimeout(done, pauseMs));
     }
   } finally {
     isReading = false;
@@ -57,9 +61,9 @@ async function follow(
  * reload.
  */
 async function readChanges() {
-  const [changes, isWhoStale] = [unread, haveGrantsChanged];
-  const [before, begin] = [requests, Date.now()];
-  [unread, haveGrantsChanged] = [new Set(), false];
+  const [changes, isWhoStale, isPaced] = [unread, haveGrantsChanged, isReported];
+  const [before, begin] = [{...traffic}, Date.now()];
+  [unread, haveGrantsChanged, isReported] = [new Set(), false, false];
   try {
     if (isWhoStale) await page.readWho();
     if (changes === 'all' || page.shows(changes)) await page.show(changes);
@@ -70,10 +74,18 @@ async function readChanges() {
     haveGrantsChanged ||= isWhoStale;
     return retryMs;
   }
-  // Pause longer after a slow reload, such as that of a large sorted table, to limit the server's
-  // load.
-  return Math.max(Math.min(2500, ((requests - before) * 1000) / requestsPerSecond),
+  // Polls have their own interval, and must not delay the first change after a quiet time.
+  if (!isPaced) return 0;
+  // The pause grows with the requests, the bytes and the duration of the reload.
+  return Math.max(Math.min(2500, ((traffic.requests - before.requests) * 1000) / requestsPerSecond),
+      Math.min(pauseMsMax, ((traffic.bytes - before.bytes) * 1000) / bytesPerSecond),
       Math.min(retryMs, Date.now() - begin));
+}
+
+/** @param {import('../core/api.js').Touched} event */
+function onEvent(event) {
+  isReported = true;
+  void follow(event);
 }
 
 const followAll = () => void follow({networks: [], more: true, grants: true});
@@ -106,8 +118,7 @@ function watchWhileVisible() {
   if (isVisible === (watching !== null)) return;
   watching?.abort();
   watching = isVisible ? new AbortController() : null;
-  if (watching)
-    void watch({changed: (event) => void follow(event), live: onStream}, watching.signal);
+  if (watching) void watch({changed: onEvent, live: onStream}, watching.signal);
 }
 
 /** Starts the live updates. @param {Page} given */

@@ -6,6 +6,11 @@ import {metadataColumn} from './table-layout.js';
 // The maximum number of objects that the browser reads. POST /bulk has the same limit.
 export const objectsMax = 10_000;
 const pageSize = 2500; // Each page is small enough to be parsed without a noticeable pause.
+// A longer list of allocations is kept, and a reload reads only those that have changed.
+const keptRowsMin = 500;
+const keptMs = 300_000; // The list is then read again, because observations have no history.
+const changesMax = 100;
+const idsPerRead = 16; // A filter can have 32 terms, and the user's filter needs some.
 
 /**
  * @typedef {import('./table.js').Column} Column
@@ -14,7 +19,13 @@ const pageSize = 2500; // Each page is small enough to be parsed without a notic
  *   refusal?: string, hints?: string[]}} Found
  *   `all` is the list without the filter. `warning` says why the result is incomplete, and
  *   `refusal` says why the server has not accepted the filter. `hints` are its warnings about it.
+ * @typedef {{objects: any[], warning: string, hints: string[], revision: number,
+ *   last?: Api.Allocation & {vrf?: string}}} Read
+ *   `last` is the object at which an incomplete list ends.
  */
+
+/** @type {{key: string, expiry: number, list: Read} | null} */
+let kept = null;
 
 /**
  * Returns the sort key of an address or a CIDR, or null for any other text.
@@ -53,16 +64,18 @@ function sorted(objects, column, direction) {
  * @param {string} filter
  * @param {number} max
  * @param {() => boolean} isObsolete
- * @returns {Promise<{objects: any[], warning: string, hints: string[]}>}
+ * @returns {Promise<Read>}
  */
 async function readList({path, query, keep = () => true, fullest}, filter, max, isObsolete) {
   const parameters = {...query, filter, limit: pageSize};
-  let {data: objects, next, warnings: hints} = await read(path, parameters);
+  const first = await read(path, parameters);
+  const known = {hints: first.warnings, revision: Number(first.header('X-Ipam-Revision'))};
+  let {data: objects, next} = first;
   while (next && objects.length < max && !isObsolete()) {
     const answer = await readNext(next);
     [objects, next] = [objects.concat(answer.data), answer.next];
   }
-  if (!next || isObsolete()) return {objects: objects.filter(keep), warning: '', hints};
+  if (!next || isObsolete()) return {...known, objects: objects.filter(keep), warning: ''};
   const cidr = await fullest?.() ?? [];
   const warning = `Only the first ${objects.length.toLocaleString('en')} ` +
     `${cidr.length > 0 ? `and the ${cidr.length} fullest ` : ''}are included. Narrow the filter.`;
@@ -70,7 +83,50 @@ async function readList({path, query, keep = () => true, fullest}, filter, max, 
     const all = [...objects, ...(await read(path, {...parameters, cidr})).data];
     objects = [...new Map(all.map((one) => [one.id, one])).values()];
   }
-  return {objects: objects.filter(keep), warning, hints};
+  return {...known, objects: objects.filter(keep), warning, last: objects.at(-1)};
+}
+
+/**
+ * Returns a list of allocations with the changes since its revision, or null if there are too many.
+ * @param {Read} list
+ * @param {import('./table.js').List} source
+ * @param {string} filter
+ * @returns {Promise<Read | null>}
+ */
+async function updated(list, {path, query}, filter) {
+  /** @type {{data: {revision: number, kind: string, resource: string}[]}} */
+  const {data: history} = await read('history', {limit: changesMax});
+  const changes = history.filter(({revision}) => revision > list.revision);
+  if (changes.length === history.length) return null;
+  const ids = new Set(changes.filter(({kind}) => kind === 'allocation').map((one) => one.resource));
+  const {last} = list;
+  const vrfs = new Set(list.objects.map(({vrf}) => vrf));
+  const isIncluded = (/** @type {{ip: string, vrf?: string}} */ {ip, vrf}) => !last ||
+    (vrf === last.vrf ? (addressOrder(ip) ?? 0n) <= (addressOrder(last.ip) ?? 0n) : vrfs.has(vrf));
+  const objects = list.objects.filter(({id}) => !ids.has(id));
+  for (const terms = [...ids].map((id) => `id=${id}`); terms.length > 0;) {
+    const both = [filter, terms.splice(0, idsPerRead).join(' ')].filter(Boolean);
+    objects.push(...(await read(path, {...query, filter: both})).data.filter(isIncluded));
+  }
+  return {...list, objects, revision: changes[0]?.revision ?? list.revision};
+}
+
+/** Like readList(), but updates the kept list if it can. @type {typeof readList} */
+async function readOrUpdate(source, filter, max, isObsolete) {
+  const key = JSON.stringify([source.path, source.query, source.version, filter, max]);
+  const before = kept;
+  if (before?.key === key && Date.now() < before.expiry) {
+    const list = await updated(before.list, source, filter).catch((error) => {
+      if (!(error instanceof Refusal)) throw error; // Otherwise, the complete list is read.
+    });
+    if (list) return Object.assign(before, {list}).list;
+  }
+  const list = await readList(source, filter, max, isObsolete);
+  // Further IDs would widen a filter that has one.
+  const isKept = source.version && list.objects.length > keptRowsMin && !/\bid\b/i.test(filter);
+  if (!isObsolete() && max === objectsMax)
+    kept = isKept ? {key, expiry: Date.now() + keptMs, list} : null;
+  return list;
 }
 
 /**
@@ -89,7 +145,7 @@ async function readMatches({list, objects: given, columns}, filter, max, isObsol
     return {filter, objects: matches || all, all, total: all.length, warning: '', hints};
   }
   const source = list();
-  const [own, others] = await Promise.all([readList(source, filter, max, isObsolete),
+  const [own, others] = await Promise.all([readOrUpdate(source, filter, max, isObsolete),
     source.others && readList(source.others, filter, max, isObsolete)]);
   const objects = await source.join?.(own.objects, others?.objects ?? []) ?? own.objects;
   return {filter, objects: sorted(objects, columns[0], 1), hints: filter ? own.hints : [],

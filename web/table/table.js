@@ -27,9 +27,10 @@ const paper = matchMedia('print');
  *   a network, an allocation, a reservation or a VLAN
  * @typedef {{filter: string, sort: string, columns: string, free: string}} State
  * @typedef {{path: string, query: import('../core/api.js').Query, keep?: (object: any) => boolean,
- *   fullest?: () => Promise<string[]>, others?: List,
+ *   fullest?: () => Promise<string[]>, others?: List, version?: string,
  *   join?: (objects: any[], others: any[]) => Promise<any[]>}} List
- *   `others` is read with the same filter, and `join` combines the two results.
+ *   `others` is read with the same filter, and `join` combines the two results. A list of
+ *   allocations keeps its `version` while the history names all of its changes.
  * @typedef {{name: string, label: string, noun: string, type?: string, columns: Column[],
  *   open: (object: any) => unknown, changed: () => Promise<void>, keyOf?: (object: any) => string,
  *   list?: () => List, countOthers?: (objects: any[]) => string,
