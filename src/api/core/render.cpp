@@ -260,6 +260,12 @@ void write_network(JsonWriter& json, const ipam::Network& network,
   write_context(json, context);
   if (free.before) json.prefix("free_before", *free.before);
   if (free.after) json.prefix("free_after", *free.after);
+  if (free.inside) {
+    json.key("free_blocks");
+    json.begin_array();
+    for (const ipam::Prefix& block : *free.inside) json.text(ipam::to_string(block));
+    json.end_array();
+  }
   if (current != nullptr && current->network(network.id) != nullptr) {
     json.key("stats");
     write_stats(json, current->stats_within(network.id), *current);

@@ -22,9 +22,10 @@ void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_cou
 // As it was stored: vrf_id in place of what its surroundings say of it.
 void write_network_record(JsonWriter& json, const ipam::Network& network);
 // The largest free blocks between a network and its neighbours: before it, and, of the last one
-// alone, after it.
+// alone, after it. `inside` has the network's own free blocks.
 struct FreeAround {
   std::optional<ipam::Prefix> before, after;
+  std::optional<std::vector<ipam::Prefix>> inside;
 };
 // If `current` is given and still has the network, its statistics are included.
 void write_network(JsonWriter& json, const ipam::Network& network,

@@ -108,6 +108,7 @@ const SchemaText schemas[] = {
 "threshold_percent":{"type":"integer","minimum":1,"maximum":100},
 "stats":{"$ref":"#/components/schemas/Stats"},
 "free_before":{"type":"string"},"free_after":{"type":"string"},
+"free_blocks":{"type":"array","items":{"type":"string"}},
 "pool":{"type":"boolean"},"comments":{"type":"string"},
 "metadata":{"type":"object","additionalProperties":{"type":"string"}}}})"},
     {"CopiedContents", R"({"type":"object","required":["networks","reservations"],"properties":{

@@ -450,6 +450,8 @@ const FieldText parameters[] = {
     {"free", R"({"type":"boolean","default":false})",
      "Include the largest free block before each network and after the last one. Free blocks "
      "always reflect the current data", "true"},
+    {"free_blocks", R"({"type":"integer","minimum":1,"maximum":1000})",
+     "Include up to this many current free blocks of each network that has children", "16"},
     {"from", R"({"type":"string"})",
      "Return only results that start at or above this address. This works for the children of a "
      "network, with parent=none, or with network_id", ""},

@@ -11,12 +11,15 @@
 #include "api/filter/prefix_search.hpp"
 #include "api/filter/vrf_counts.hpp"
 #include "api/query/past_plan.hpp"
+#include "base/try.hpp"
 
 namespace api {
 namespace {
 
 // If a filter by prefix covers more networks than this, the list walks the ids in several steps.
 constexpr std::size_t tree_visits_max = 5000;
+// A row with this many free blocks is still smaller than one step of a list.
+constexpr std::uint64_t free_blocks_per_row_max = 1000;
 
 // The objects of a list, which are VRFs or networks.
 template <class Object>
@@ -97,7 +100,7 @@ Task<http::Response> read_vrf_page(Steps& steps, const Caller& caller, const Pag
 }
 
 Task<http::Response> read_network_page(Steps& steps, const Caller& caller, Filter filter,
-                                       const std::vector<std::string>& vrfs, bool has_stats,
+                                       const std::vector<std::string>& vrfs, NetworkDetails details,
                                        const PageRequest& page, std::optional<Moment> moment) {
   const ipam::Revision at = co_await revision_of_page(steps, page, moment);
   PlanAt plan = co_await plan_at(steps, at);
@@ -123,9 +126,13 @@ Task<http::Response> read_network_page(Steps& steps, const Caller& caller, Filte
       if (network->id.value() >= from && !take(*network)) break;
   };
   networks.write = [&](JsonWriter& json, const ipam::Network& network) {
-    if (networks.are_few || (caller.may_see(network.vrf) && filter.admits(network)))
-      write_network(json, network, plan->context(network),
-                    has_stats ? &steps.state() : nullptr);
+    if (!networks.are_few && !(caller.may_see(network.vrf) && filter.admits(network))) return;
+    const ipam::NetworkContext context = plan->context(network);
+    FreeAround free;
+    if (details.free_blocks_max > 0 && context.children_count > 0 &&
+        caller.network(steps.state(), network.id) != nullptr)
+      free.inside = steps.state().free_blocks(network.id, std::nullopt, details.free_blocks_max);
+    write_network(json, network, context, details.has_stats ? &steps.state() : nullptr, free);
   };
   const ListWalk walk = [&](ListBody& body) { return walk_by_id(steps, plan, networks, body); };
   co_return co_await read_page(steps, at, page, walk, count);
@@ -139,11 +146,11 @@ Body vrf_list(const Call& call, const PageRequest& page, std::optional<Moment> m
              }};
 }
 
-Body network_list(const Call& call, const Filter& filter, bool has_stats, const PageRequest& page,
-                  std::optional<Moment> moment) {
+Body network_list(const Call& call, const Filter& filter, NetworkDetails details,
+                  const PageRequest& page, std::optional<Moment> moment) {
   return Run{call.consistency,
              [=, caller = call.caller, vrfs = call.query.all("vrf")](Steps& steps) {
-               return read_network_page(steps, caller, filter, vrfs, has_stats, page, moment);
+               return read_network_page(steps, caller, filter, vrfs, details, page, moment);
              }};
 }
 
@@ -153,6 +160,18 @@ Refusable<bool> read_has_stats(const Query& query) {
     return base::fail(invalid_parameter("stats are available only for the current state: omit "
                                         "either the stats or the at parameter"));
   return has_stats;
+}
+
+Refusable<NetworkDetails> read_network_details(const Query& query) {
+  NetworkDetails details;
+  TRY(details.has_stats, read_has_stats(query));
+  TRY(details.free_blocks_max, query.whole_number("free_blocks", free_blocks_per_row_max, 0));
+  // Free blocks have no history, and only the default order ends a step after a number of bytes.
+  for (const char* const other : {"at", "sort", "parent"})
+    if (details.free_blocks_max > 0 && query.find(other))
+      return base::fail(
+          invalid_parameter(fmt::format("free_blocks and {} cannot be used together", other)));
+  return details;
 }
 
 }  // namespace api

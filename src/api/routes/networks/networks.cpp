@@ -127,19 +127,19 @@ Body list_outermost(const Call& call) {
 }
 
 Body list_networks(const Call& call) {
+  const auto details = read_network_details(call.query);
+  if (!details) return Answer{details.error()};
   if (call.query.find("parent")) return list_outermost(call);
   if (call.query.find("from"))
     return Answer{invalid_parameter("the from parameter requires parent=none. Without parent=none, "
                                     "networks are ordered by id instead of by address")};
-  const auto has_stats = read_has_stats(call.query);
-  if (!has_stats) return Answer{has_stats.error()};
   const auto filter = read_filter(call.query.pairs(), call.catalog, ipam::Table::networks);
   if (!filter) return Answer{filter.error()};
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
   const auto page = PageRequest::read(call, list_sorts);
   if (!page) return Answer{page.error()};
-  return network_list(call, *filter, *has_stats, *page, *moment);
+  return network_list(call, *filter, *details, *page, *moment);
 }
 
 Body create_network(const Call& call) {
@@ -256,7 +256,8 @@ Routes network_routes() {
                 .access = for_viewers,
                 .traits = Trait::reads_data,
                 .parameters = {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q",
-                               "limit", "cursor", "sort", "at", "parent", "from", "stats", "count"},
+                               "limit", "cursor", "sort", "at", "parent", "from", "stats", "count",
+                               "free_blocks"},
                 .filters = {"vrf", "cidr", "within", "contains", "family", "tag", "status", "q"},
                 .group = "networks",
                 .summary = "List networks, sorted by ID",
