@@ -22,9 +22,10 @@ using Nodes = std::vector<client::FailoverConnection::Node>;
 
 // Every request passes through this connection, which adds idempotency keys and retries.
 Target target_of(const Hooks& hooks, Nodes nodes, std::string name) {
-  return {std::make_unique<client::FailoverConnection>(
-              std::move(nodes), client::FailoverOptions{.clock = hooks.retry_clock}),
-          std::move(name)};
+  auto connection = std::make_unique<client::FailoverConnection>(
+      std::move(nodes), client::FailoverOptions{.clock = hooks.retry_clock});
+  connection->keep_open(true);
+  return {std::move(connection), std::move(name)};
 }
 
 // Creates `context` from `tls` if it is null and a URL needs it.

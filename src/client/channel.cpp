@@ -134,14 +134,12 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
       connect_error = socket.error();
       continue;
     }
-    if (dialing.alternatives) {
-      const bool can_leave = dialing.alternatives->has_other_host || candidates.size() > 1;
-      enable_liveness_checks(socket->get(),
-                             can_leave ? unacknowledged_seconds_max : outage_seconds_max);
-    }
     Channel channel(std::move(*socket), endpoint, limits);
     channel.alternatives_ = dialing.alternatives;
     channel.address_ = sockaddr_bytes(*address);
+    channel.can_leave_ =
+        candidates.size() > 1 || (dialing.alternatives && dialing.alternatives->has_other_host);
+    channel.wait_out_outages(false);
     if (proxy) {
       if (auto reason = channel.tunnel(*proxy, timeout)) return base::fail(hop + *reason);
     }
@@ -156,8 +154,10 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
   return base::fail(handshake_error.value_or(hop + connect_error));
 }
 
-void Channel::wait_out_outages() {
-  if (checks_liveness()) enable_liveness_checks(socket_.get(), outage_seconds_max);
+void Channel::wait_out_outages(bool waits) {
+  if (!checks_liveness()) return;
+  enable_liveness_checks(socket_.get(),
+                         can_leave_ && !waits ? unacknowledged_seconds_max : outage_seconds_max);
 }
 
 std::optional<Channel::Timeout> Channel::note_outage() {

@@ -59,8 +59,8 @@ class Channel {
   // Replaces the limits, for the next request on a connection that stays open.
   void limit_waits(WaitLimits limits) { limits_ = limits; }
 
-  // From now on, the channel waits for a silent machine as if there were no other address.
-  void wait_out_outages();
+  // Sets whether the channel waits for a silent machine as if there were no other address.
+  void wait_out_outages(bool waits);
   // Returns for how long the machine has been unreachable, if it is. Later channels then prefer the
   // host's other addresses.
   std::optional<Timeout> note_outage();
@@ -85,6 +85,7 @@ class Channel {
   std::unique_ptr<net::TlsEngine> tls_;
   std::shared_ptr<Alternatives> alternatives_;
   std::string address_;  // The bytes of the peer's sockaddr.
+  bool can_leave_ = false;  // There is another address or host to try.
   bool has_received_ = false;
   bool refused_ = false;
 };

@@ -39,6 +39,8 @@ struct ConnectionError {
   std::vector<NodeFailure> failures = {};  // A FailoverConnection lists the nodes that it tried.
   // For how long the server's machine had been unreachable, if that broke the connection.
   std::optional<std::chrono::milliseconds> outage = {};
+  // The other side closed a connection that was kept from an earlier request.
+  bool lost_kept_connection = false;
 };
 
 // Returns the error's message with each server's explanation as `reword` gives it. A program uses
@@ -85,6 +87,8 @@ class Connection {
   // Returns as soon as the headers of a 200 have arrived. By default, it waits for the whole body.
   virtual base::Result<OpenResponse, ConnectionError> open(const http::Request& request);
 
+  // Sets whether a request may use the connection of the previous one. By default, it may not.
+  virtual void keep_open(bool /*keeps*/) {}
   // Closes a connection that was kept for the next request. Call it before waiting for a person.
   virtual void disconnect() {}
   // Applies `limits` to all later requests, if this connection waits for a network.

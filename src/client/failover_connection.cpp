@@ -56,6 +56,7 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
                                                          const bool& has_delivered) {
   if (honors_idempotency_key(request) && request.header("Idempotency-Key") == nullptr)
     request.headers.push_back({"Idempotency-Key", random_idempotency_key()});
+  if (!is_read_only(request) && !honors_idempotency_key(request)) disconnect();
   Attempts attempts(request, nodes_.size(), options_.retry);
   const RetryClock& clock = options_.clock;
   const RetryClock::TimePoint start = clock.now();
@@ -70,7 +71,6 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
         current_ = choose_node(untried, request);
       while (std::ranges::count(untried, current_) == 0) current_ = (current_ + 1) % nodes_.size();
       if (limits_.are_reached()) return base::fail(attempts.error());
-      std::erase(untried, current_);
       avoided_.reset();
       const Node& node = nodes_[current_];
       const Attempts::Duration began = clock.now() - start;
@@ -80,6 +80,10 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
       const Attempts::Next next = attempts.note(current_, node.name, began, answer);
       has_working_node_ = next == Attempts::Next::accept;
       if (has_working_node_) return answer;
+      // A load balancer may choose another node for a new connection.
+      node.connection->disconnect();
+      // A healthy node may have closed an idle connection, so it gets another try in this round.
+      if (answer || !answer.error().lost_kept_connection) std::erase(untried, current_);
       current_ = (current_ + 1) % nodes_.size();
       if (next == Attempts::Next::give_up || has_delivered) return base::fail(attempts.error());
     }
@@ -108,7 +112,7 @@ std::size_t FailoverConnection::choose_node(std::vector<std::size_t> candidates,
     // Only a node behind a socket can be silent.
     const auto* const remote = dynamic_cast<const HttpConnection*>(nodes_[index].connection.get());
     if (remote == nullptr) return candidates.front();
-    probed.push_back(*remote);
+    probed.push_back(remote->sibling());
   }
   using Duration = WaitLimits::Clock::duration;
   const auto now = WaitLimits::Clock::now();
@@ -154,12 +158,21 @@ base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http:
   return OpenResponse{std::move(head), std::move(body)};
 }
 
+void FailoverConnection::keep_open(bool keeps) {
+  for (const Node& node : nodes_) node.connection->keep_open(keeps);
+}
+
+void FailoverConnection::disconnect() {
+  for (const Node& node : nodes_) node.connection->disconnect();
+}
+
 void FailoverConnection::limit_waits(WaitLimits limits) {
   limits_ = {std::min(limits.deadline, options_.deadline), limits.interrupt};
   for (const Node& node : nodes_) node.connection->limit_waits(limits_);
 }
 
 bool FailoverConnection::leave_streaming_node() {
+  disconnect();  // A single URL may belong to a load balancer.
   if (current_ == streaming_) {
     avoided_ = current_;
     current_ = (current_ + 1) % nodes_.size();

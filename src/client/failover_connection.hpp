@@ -7,6 +7,9 @@
 // A write gets a random Idempotency-Key if its route supports the header and the caller has not set
 // it. A write without an idempotency key is retried only if it was certainly not applied. A request
 // is never retried after part of its response has been passed to the caller.
+//
+// After keep_open(), a read or a write with a key uses the connection of the previous request.
+// Other writes get a new one, because they could not be repeated if the server had just closed it.
 #pragma once
 
 #include <chrono>
@@ -61,6 +64,8 @@ class FailoverConnection : public Connection {
                                                        const TakeBytes& take) override;
   base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
 
+  void keep_open(bool keeps) override;
+  void disconnect() override;
   void limit_waits(WaitLimits limits) override;
   void set_retry_policy(RetryPolicy policy) override { options_.retry = policy; }
   void keep_streaming_node() override { nodes_[streaming_].connection->keep_streaming_node(); }

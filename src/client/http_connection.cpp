@@ -7,6 +7,7 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "base/assert.hpp"
 #include "http/response_parser.hpp"
@@ -25,25 +26,12 @@ ConnectionError unreachable_host(const std::string& server, const std::string& r
   return {ConnectionError::Kind::not_reachable, fmt::format("cannot reach {}: {}", server, reason)};
 }
 
+}  // namespace
+
 // One request and its response. It owns the connection while they are in flight.
 class HttpExchange : public BodyReader {
  public:
   using Clock = WaitLimits::Clock;
-
-  static base::Result<std::unique_ptr<HttpExchange>, ConnectionError> begin(
-      const ServerUrl& url, const net::TlsContext::Pointer& tls, const Timeouts& timeouts,
-      WaitLimits wait_limits, TlsSettingNames names, const Dialing& dialing,
-      const http::Request& request, std::size_t body_bytes_max) {
-    auto channel = Channel::open(url.endpoint, url.tls ? tls : nullptr, timeouts.connect,
-                                 wait_limits, names, dialing);
-    if (!channel) return base::fail(unreachable_host(to_string(url), channel.error()));
-    http::Limits limits;
-    limits.body_bytes_max = body_bytes_max;
-    auto exchange = std::make_unique<HttpExchange>(std::move(*channel), to_string(url), limits,
-                                                   timeouts.silence);
-    exchange->send(request.method, serialize_request(request, url), timeouts.idle);
-    return exchange;
-  }
 
   HttpExchange(Channel channel, std::string server, const http::Limits& limits,
                std::chrono::milliseconds silence)
@@ -107,7 +95,7 @@ class HttpExchange : public BodyReader {
   bool is_complete() const { return is_complete_; }
   bool has_head_of_200() const { return parser_.has_head() && parser_.head().status == 200; }
   bool awaits_unreachable_machine() { return !unsent_ && channel_.note_outage().has_value(); }
-  void wait_out_outages() { channel_.wait_out_outages(); }
+  void wait_out_outages() { channel_.wait_out_outages(true); }
   http::ResponseParser& parser() { return parser_; }
 
   ConnectionError failure(const std::string& reason) {
@@ -128,7 +116,22 @@ class HttpExchange : public BodyReader {
   bool is_complete_ = false;
 };
 
-}  // namespace
+void IdleChannel::keep(std::optional<Channel> channel) {
+  channel_ = std::move(channel);
+  idle_since_ = WaitLimits::Clock::now();
+}
+
+std::optional<Channel> IdleChannel::take(WaitLimits limits) {
+  std::optional<Channel> channel = std::exchange(channel_, std::nullopt);
+  if (!channel || WaitLimits::Clock::now() >= idle_since_ + idle_time_max) return std::nullopt;
+  channel->limit_waits(limits);
+  channel->wait_out_outages(false);
+  // A host that has closed the connection, or has sent something unrequested, makes it readable.
+  std::array<char, 1> byte{};
+  const auto received = channel->receive(byte, std::chrono::milliseconds(0));
+  if (received || received.error() != wait_timed_out) return std::nullopt;
+  return channel;
+}
 
 std::string serialize_request(const http::Request& request, const ServerUrl& url,
                               AfterResponse after) {
@@ -146,10 +149,29 @@ std::string serialize_request(const http::Request& request, const ServerUrl& url
   return bytes + "\r\n" + request.body;
 }
 
+base::Result<std::unique_ptr<HttpExchange>, ConnectionError> HttpConnection::begin(
+    std::optional<Channel> channel, const http::Request& request, std::size_t body_bytes_max) {
+  if (!channel) {
+    auto opened = Channel::open(url_.endpoint, url_.tls ? tls_ : nullptr, timeouts_.connect,
+                                limits_, names_, dialing_);
+    if (!opened) return base::fail(unreachable_host(to_string(url_), opened.error()));
+    channel.emplace(*std::move(opened));
+  }
+  http::Limits limits;
+  limits.body_bytes_max = body_bytes_max;
+  auto exchange = std::make_unique<HttpExchange>(*std::move(channel), to_string(url_), limits,
+                                                 timeouts_.silence);
+  const AfterResponse after = keeps_open_ ? AfterResponse::keep_open : AfterResponse::close;
+  exchange->send(request.method, serialize_request(request, url_, after), timeouts_.idle);
+  return exchange;
+}
+
 base::Result<http::Response, ConnectionError> HttpConnection::exchange(
     const http::Request& request, Wait wait, const TakeBytes& take) {
-  const auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, dialing_, request,
-                                         take ? streamed_bytes_max : body_bytes_max_);
+  // The exchange owns the connection, so a request that `take` sends gets another one.
+  std::optional<Channel> kept = idle_.take(limits_);
+  const bool is_reused = kept.has_value();
+  const auto begun = begin(std::move(kept), request, take ? streamed_bytes_max : body_bytes_max_);
   if (!begun) return base::fail(begun.error());
   HttpExchange& current = **begun;
   const auto idle = wait == Wait::long_work ? timeouts_.idle_of_long_work : timeouts_.idle;
@@ -162,17 +184,21 @@ base::Result<http::Response, ConnectionError> HttpConnection::exchange(
     const auto reason = current.receive(idle);
     // The idle timeout is meant for a stuck server. The liveness checks limit an outage.
     if (reason == wait_timed_out && !has_deadline && current.awaits_unreachable_machine()) continue;
-    if (reason) return base::fail(current.failure(*reason));
+    if (reason) {
+      ConnectionError error = current.failure(*reason);
+      error.lost_kept_connection = is_reused && reason != wait_timed_out && !error.outage;
+      return base::fail(std::move(error));
+    }
     const bool kept_node = keeps_node_;
     if (take && current.has_head_of_200() && !take(current.parser().take_body_so_far())) break;
     if (keeps_node_ && !kept_node) current.wait_out_outages();
   }
+  if (keeps_open_) idle_.keep(current.release_channel());
   return current.parser().take_response();
 }
 
 base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Request& request) {
-  auto begun = HttpExchange::begin(url_, tls_, timeouts_, limits_, names_, dialing_, request,
-                                   streamed_bytes_max);
+  auto begun = begin(std::nullopt, request, streamed_bytes_max);
   if (!begun) return base::fail(begun.error());
   HttpExchange& current = **begun;
   while (!current.is_complete() && !current.has_head_of_200()) {
@@ -187,15 +213,6 @@ base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Req
   return opened;
 }
 
-// A host that has closed the connection, or has sent something unrequested, makes it readable.
-bool PersistentConnection::can_reuse_channel(WaitLimits limits) {
-  if (!channel_ || WaitLimits::Clock::now() >= idle_since_ + idle_time_max) return false;
-  channel_->limit_waits(limits);
-  std::array<char, 1> byte{};
-  const auto received = channel_->receive(byte, std::chrono::milliseconds(0));
-  return !received && received.error() == wait_timed_out;
-}
-
 base::Result<http::Response, ConnectionError> PersistentConnection::perform(
     const http::Request& request, WaitLimits limits) {
   ASSERT(request.path.empty() && limits.deadline != WaitLimits::Clock::time_point::max());
@@ -203,21 +220,19 @@ base::Result<http::Response, ConnectionError> PersistentConnection::perform(
   const std::string bytes = serialize_request(request, url_, AfterResponse::keep_open);
   http::Limits sizes;
   sizes.body_bytes_max = streamed_bytes_max;
-  for (bool is_reused = can_reuse_channel(limits);; is_reused = false) {
-    if (!is_reused) {
-      channel_.reset();
+  while (true) {
+    std::optional<Channel> channel = idle_.take(limits);
+    const bool is_reused = channel.has_value();
+    if (!channel) {
       auto opened = Channel::open(url_.endpoint, url_.tls ? tls_ : nullptr, Timeouts().connect,
                                   limits, names_, dialing_);
       if (!opened) return base::fail(unreachable_host(server, opened.error()));
-      channel_.emplace(*std::move(opened));
+      channel.emplace(*std::move(opened));
     }
-    ASSERT(channel_.has_value());
-    HttpExchange exchange(*std::move(channel_), server, sizes, wait_until_deadline);
-    channel_.reset();
+    HttpExchange exchange(*std::move(channel), server, sizes, wait_until_deadline);
     exchange.send(request.method, bytes, wait_until_deadline);
     auto response = exchange.receive_start(limits);
-    if (auto channel = exchange.release_channel()) channel_.emplace(*std::move(channel));
-    idle_since_ = WaitLimits::Clock::now();
+    idle_.keep(exchange.release_channel());
     if (response || !is_reused || limits.are_reached()) return response;
   }
 }

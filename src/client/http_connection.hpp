@@ -1,9 +1,10 @@
-// A Connection to a server over TCP or TLS: HTTP/1.1 on blocking calls with deadlines. Each request
-// has a connection of its own: a command makes one to three of them, and a kept connection that the
-// server has just closed would leave a write in doubt. Asio would bring an event loop for nothing.
+// A Connection to a server over TCP or TLS: HTTP/1.1 on blocking calls with deadlines. It sends a
+// request exactly once, even if a kept connection breaks, because only the caller knows whether a
+// write may be repeated. Asio would bring an event loop for nothing.
 #pragma once
 
 #include <chrono>
+#include <memory>
 #include <optional>
 
 #include "client/channel.hpp"
@@ -25,6 +26,23 @@ struct Timeouts {
   std::chrono::milliseconds silence{45000};
 };
 
+// Holds a connection between two requests.
+class IdleChannel {
+ public:
+  // An idle connection is not used after this time, because a firewall may have forgotten it.
+  static constexpr std::chrono::seconds idle_time_max{30};
+
+  void keep(std::optional<Channel> channel);
+  // Returns the connection if it can still carry a request, and closes it otherwise.
+  std::optional<Channel> take(WaitLimits limits);
+
+ private:
+  std::optional<Channel> channel_;
+  WaitLimits::Clock::time_point idle_since_;
+};
+
+class HttpExchange;
+
 class HttpConnection : public Connection {
  public:
   // REQUIRES: `tls`, a client's, where the URL is https.
@@ -40,13 +58,24 @@ class HttpConnection : public Connection {
     return exchange(request, wait, take);
   }
   base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
+  void keep_open(bool keeps) override {
+    keeps_open_ = keeps;
+    disconnect();
+  }
+  void disconnect() override { idle_.keep(std::nullopt); }
   void limit_waits(WaitLimits limits) override { limits_ = limits; }
   void keep_streaming_node() override { keeps_node_ = true; }
   // A larger body is an error. This does not apply to a body that is streamed.
   void limit_response(std::size_t bytes_max) { body_bytes_max_ = bytes_max; }
   void set_dialing(Dialing dialing) { dialing_ = std::move(dialing); }
+  // Returns a separate connection to the same server.
+  HttpConnection sibling() const { return HttpConnection(url_, tls_, timeouts_, names_); }
 
  private:
+  // Sends the request on `channel`, or on a new connection if there is none.
+  base::Result<std::unique_ptr<HttpExchange>, ConnectionError> begin(std::optional<Channel> channel,
+                                                                     const http::Request& request,
+                                                                     std::size_t body_bytes_max);
   base::Result<http::Response, ConnectionError> exchange(const http::Request& request, Wait wait,
                                                          const TakeBytes& take);
 
@@ -56,6 +85,8 @@ class HttpConnection : public Connection {
   const TlsSettingNames names_;
   WaitLimits limits_;
   Dialing dialing_;
+  IdleChannel idle_;
+  bool keeps_open_ = false;
   bool keeps_node_ = false;  // It applies to the stream in flight.
   std::size_t body_bytes_max_ = std::size_t{1} << 30;  // A list of ten million records fits.
 };
@@ -68,8 +99,6 @@ class PersistentConnection {
   // The body of a response is truncated after this many bytes, or this long after its headers.
   static constexpr std::size_t body_bytes_max = 64 * 1024;
   static constexpr std::chrono::seconds body_time_max{1};
-  // An idle connection is not used after this time, because a firewall may have forgotten it.
-  static constexpr std::chrono::seconds idle_time_max{30};
 
   // The URL's prefix is sent as the path, without any encoding. REQUIRES: `tls` if it is https.
   PersistentConnection(ServerUrl url, net::TlsContext::Pointer tls, TlsSettingNames names,
@@ -82,14 +111,11 @@ class PersistentConnection {
                                                         WaitLimits limits);
 
  private:
-  bool can_reuse_channel(WaitLimits limits);
-
   const ServerUrl url_;
   const net::TlsContext::Pointer tls_;
   const TlsSettingNames names_;
   const Dialing dialing_;
-  std::optional<Channel> channel_;
-  WaitLimits::Clock::time_point idle_since_;
+  IdleChannel idle_;
 };
 
 enum class AfterResponse : unsigned char { close, keep_open };

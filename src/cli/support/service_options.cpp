@@ -47,6 +47,8 @@ CommandResult check_service_options(const CommandSpec& spec, const Arguments& ar
 
 ServiceSettings service_settings(Context& context) {
   const Arguments& arguments = context.arguments;
+  // A service runs for long, so each request must follow changes of DNS and of load balancers.
+  context.client.connection().keep_open(false);
   ServiceSettings settings{.client = context.client,
                            .log = context.io.err,
                            .name = arguments.get("name"),
@@ -59,6 +61,7 @@ ServiceSettings service_settings(Context& context) {
         choose_target(context.arguments, context.environment, context.hooks, context.login,
                       /*cluster_command=*/false, /*needs_server=*/true, DataUse::read);
     if (!target) return target.error();
+    target->connection->keep_open(false);
     const auto token = choose_token(context.arguments, context.environment);
     Client client(*target->connection, target->name,
                   token && !token->empty() ? *token : target->token);

@@ -318,6 +318,7 @@ class Notifier {
 
 cli::CommandResult run(cli::Context& context, const Options& options) {
   ASSERT(!options.state_file.empty());
+  context.client.connection().keep_open(false);  // service_settings() is called only later.
   TRY(const auto receiver, Receiver::open(options.receiver, context.environment));
   auto state = StateFile::lock(options.state_file);
   if (!state) return base::fail(cli::usage(state.error()));

@@ -7,12 +7,14 @@ PROBE = b'GET /api/v1/health '
 
 
 def read_request(reader):
-    """Returns the bytes of one request. They are empty if the client has abandoned it."""
+    """Returns the bytes of one request, changed so that the server closes the connection after its
+    response. They are empty if the client has abandoned the request."""
     head = b''
     while not head.endswith(b'\r\n\r\n'):
         if not (line := reader.readline()):
             return b''
         head += line
+    head = head.replace(b'Connection: keep-alive', b'Connection: close')
     _, has_body, rest = head.partition(b'Content-Length: ')
     return head + reader.read(int(rest.split()[0]) if has_body else 0)
 
