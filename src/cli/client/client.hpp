@@ -94,6 +94,8 @@ class Client {
   void remember_network(std::string id, std::string cidr) {
     networks_.emplace_back(std::move(id), std::move(cidr));
   }
+  // The networks that a lookup has read, by ID, so that a card need not request them again.
+  boost::json::object& known_networks() { return known_networks_; }
   // Adds a warning that is printed only if the command succeeds.
   void warn(std::string text) { warnings_.push_back(std::move(text)); }
   // Returns the texts of the Warning headers of all successful responses so far, but each text
@@ -139,6 +141,7 @@ class Client {
   std::size_t taken_warnings_ = 0;
   std::vector<std::string> written_revisions_;
   std::vector<std::pair<std::string, std::string>> networks_;  // Each pair is an id and its CIDR.
+  boost::json::object known_networks_;
 };
 
 }  // namespace cli

@@ -14,6 +14,7 @@
 #include "cli/support/lookup.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/supplies.hpp"
+#include "client/json.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
@@ -91,11 +92,52 @@ TreeRow unpack_tree_row(std::string_view packed) {
   return row;
 }
 
+struct FreeBlocks {
+  std::vector<ipam::Prefix> shown;  // sorted by address
+  std::size_t others = 0;
+  bool are_all = true;  // False if the network has more free blocks than were requested.
+};
+
+base::Result<FreeBlocks, CommandError> choose_free_blocks(const boost::json::array& cidrs) {
+  FreeBlocks free;
+  for (const boost::json::value& cidr : cidrs) {
+    const auto prefix = ipam::parse_prefix(client::view_of(cidr));
+    if (!prefix) return base::fail(failed(prefix.error()));
+    free.shown.push_back(*prefix);
+  }
+  free.are_all = free.shown.size() < free_blocks_asked;
+  if (free.shown.size() <= free_blocks_shown) return free;
+  std::sort(free.shown.begin(), free.shown.end(),
+            [](const ipam::Prefix& a, const ipam::Prefix& b) {
+              return a.length != b.length ? a.length < b.length : a < b;
+            });
+  free.others = free.shown.size() - free_blocks_shown;
+  free.shown.resize(free_blocks_shown);
+  std::sort(free.shown.begin(), free.shown.end());
+  return free;
+}
+
+void pack_free_blocks(std::string& out, const FreeBlocks& free) {
+  pack_value(out, free.shown.size());
+  for (const ipam::Prefix& block : free.shown) pack_value(out, block);
+  pack_value(out, free.others);
+  pack_value(out, free.are_all);
+}
+
+FreeBlocks unpack_free_blocks(std::string_view packed) {
+  FreeBlocks free;
+  free.shown.resize(unpack_value<std::size_t>(packed));
+  for (ipam::Prefix& block : free.shown) block = unpack_value<ipam::Prefix>(packed);
+  free.others = unpack_value<std::size_t>(packed);
+  free.are_all = unpack_value<bool>(packed);
+  return free;
+}
+
 struct PlanNetwork {
   std::string vrf;
   ipam::Prefix prefix;
   // The text to print for the network. Depending on the output format, it is a CSV line, a JSON
-  // object, or the packed id and TreeRow.
+  // object, or the packed id, FreeBlocks and TreeRow.
   std::string output;
 
   bool contains(const PlanNetwork& other) const {
@@ -110,16 +152,11 @@ class SortedPlan {
       : format_(context.format), is_terminal_(context.io.is_terminal), depth_(depth) {}
 
   CommandResult read(Client& client, const ListRequest& request) {
-    const auto discard = [this] {
-      sorter_ = std::make_unique<Sorter>();
-      first_vrf_.reset();
-      has_several_vrfs_ = false;
-    };
-    auto done = read_rows(client, request, [this](boost::json::object& row) { add(row); }, discard);
-    if (!done) return done;
-    if (!error_.empty()) return base::fail(failed(error_));
-    advance();
-    return base::Ok{};
+    if (format_ != OutputFormat::table || depth_ == 1) return read_list(client, request);
+    ListRequest with_blocks = request;
+    with_blocks.query.emplace_back("free_blocks", std::to_string(free_blocks_asked));
+    auto done = read_list(client, with_blocks);
+    return done || done.error().reason != "UNKNOWN_PARAMETER" ? done : read_list(client, request);
   }
 
   // Returns the network that take() returns next, or nullptr at the end.
@@ -133,6 +170,19 @@ class SortedPlan {
   bool has_failed() const { return sorter_->has_failed(); }
 
  private:
+  CommandResult read_list(Client& client, const ListRequest& request) {
+    const auto discard = [this] {
+      sorter_ = std::make_unique<Sorter>();
+      first_vrf_.reset();
+      has_several_vrfs_ = false;
+    };
+    auto done = read_rows(client, request, [this](boost::json::object& row) { add(row); }, discard);
+    if (!done) return done;
+    if (!error_.empty()) return base::fail(failed(error_));
+    advance();
+    return base::Ok{};
+  }
+
   void add(const boost::json::object& row) {
     const auto prefix = ipam::parse_prefix(text_of(row, "cidr"));
     if (!prefix) {
@@ -153,9 +203,19 @@ class SortedPlan {
     if (format_ == OutputFormat::csv) append_csv_row(value_, columns_, row);
     if (format_ == OutputFormat::table) {
       pack(value_, text_of(row, "id"));
+      pack(value_, packed_free_blocks(row));
       pack_tree_row(value_, tree_row_of(row, *prefix, is_terminal_));
     }
     sorter_->add(key_, value_);
+  }
+
+  // Returns an empty string if the server has not included the free blocks.
+  static std::string packed_free_blocks(const boost::json::object& row) {
+    std::string packed;
+    const auto* const cidrs = row.if_contains("free_blocks");
+    if (cidrs == nullptr || !cidrs->is_array()) return packed;
+    if (const auto free = choose_free_blocks(cidrs->get_array())) pack_free_blocks(packed, *free);
+    return packed;
   }
 
   void advance() {
@@ -189,32 +249,13 @@ class SortedPlan {
   bool has_next_ = false;
 };
 
-struct FreeBlocks {
-  std::vector<ipam::Prefix> shown;  // sorted by address
-  std::size_t others = 0;
-  bool are_all = true;  // False if the network has more free blocks than were requested.
-};
-
-base::Result<FreeBlocks, CommandError> free_blocks(Client& client, const std::string& id) {
+// A server up to 1.8.0 needs one request for each parent.
+base::Result<FreeBlocks, CommandError> request_free_blocks(Client& client, const std::string& id) {
   TRY(auto answer,
       client.get("/networks/" + id + "/free", {{"limit", std::to_string(free_blocks_asked)}}));
-  TRY(auto list, client.list(answer));
-  FreeBlocks free;
-  for (const boost::json::value& block : list) {
-    const auto prefix = ipam::parse_prefix(text_of(block.as_object(), "cidr"));
-    if (!prefix) return base::fail(failed(prefix.error()));
-    free.shown.push_back(*prefix);
-  }
-  free.are_all = free.shown.size() < free_blocks_asked;
-  if (free.shown.size() <= free_blocks_shown) return free;
-  std::sort(free.shown.begin(), free.shown.end(),
-            [](const ipam::Prefix& a, const ipam::Prefix& b) {
-              return a.length != b.length ? a.length < b.length : a < b;
-            });
-  free.others = free.shown.size() - free_blocks_shown;
-  free.shown.resize(free_blocks_shown);
-  std::sort(free.shown.begin(), free.shown.end());
-  return free;
+  TRY(auto cidrs, client.list(answer));
+  for (boost::json::value& block : cidrs) block = text_of(block.as_object(), "cidr");
+  return choose_free_blocks(cidrs);
 }
 
 // Builds the rows of the tree. A pipe gets the free blocks between the networks, and people get
@@ -258,11 +299,13 @@ class TreePrinter {
     const PlanNetwork network = plan_.take();
     std::string_view packed = network.output;
     const std::string id(unpack(packed));
+    const std::string_view listed = unpack(packed);
     TreeRow row = unpack_tree_row(packed);
     row.depth = depth;
     add_row(row);
     if (!has_next_in(network)) return base::Ok{};
-    TRY(auto free, free_blocks(context_.client, id));
+    TRY(auto free,
+        listed.empty() ? request_free_blocks(context_.client, id) : unpack_free_blocks(listed));
     if (context_.io.is_terminal) {
       while (has_next_in(network)) TRY_VOID(add_network(depth + 1));
       add_largest_block(depth + 1, free);

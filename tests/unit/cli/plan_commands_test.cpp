@@ -27,8 +27,9 @@ TEST_CASE("ipam tree nests networks, with free blocks between them") {
   world.answer(200, R"([{"cidr":"10.0.1.0/24"},{"cidr":"10.0.3.0/24"}])");
   CHECK(world.run({"tree", "10.0.0.0/8", "--vrf", "default"}) == 0);
   CHECK(world.requests ==
-        std::vector<std::string>{"GET /api/v1/networks?stats=true&within=10.0.0.0%2F8&vrf=default",
-                                 "GET /api/v1/networks/net-1/free?limit=1000"});
+        std::vector<std::string>{
+            "GET /api/v1/networks?stats=true&within=10.0.0.0%2F8&vrf=default&free_blocks=1000",
+            "GET /api/v1/networks/net-1/free?limit=1000"});
   CHECK(world.out == "10.0.0.0/16     " + half +      //
                          "├─ 10.0.0.0/24  " + half +  //
                          "├─ 10.0.1.0/24  free\n"     //
