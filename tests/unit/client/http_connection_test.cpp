@@ -5,7 +5,9 @@
 
 #include <string>
 #include <thread>
+#include <vector>
 
+#include "client/failover_connection.hpp"
 #include "client/http_connection.hpp"
 
 using client::ConnectionError;
@@ -47,6 +49,23 @@ class Listener {
       for (std::size_t i = 0; i < bytes.size(); i += step)
         ::send(peer, bytes.data() + i, std::min(step, bytes.size() - i), MSG_NOSIGNAL);
       ::close(peer);
+    });
+  }
+  // Responds to one request on each of `count` connections, with the connection's number as the
+  // body. If `drops` is set, it then closes the connection when the next request arrives.
+  void serve_numbers(int count, bool drops) {
+    thread_ = std::thread([this, count, drops] {
+      std::vector<int> peers;
+      for (int number = 1; number <= count; ++number) {
+        const int peer = peers.emplace_back(::accept(descriptor_, nullptr, nullptr));
+        const std::string bytes =
+            "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n" + std::to_string(number);
+        char buffer[4096];
+        if (::recv(peer, buffer, sizeof buffer, 0) > 0)
+          ::send(peer, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+        if (drops && ::recv(peer, buffer, sizeof buffer, 0) > 0) ::shutdown(peer, SHUT_RDWR);
+      }
+      for (const int peer : peers) ::close(peer);
     });
   }
   const std::string& received() {
@@ -191,4 +210,54 @@ TEST_CASE("a proxy gets a CONNECT request, and its refusal is reported") {
   CHECK(response.error().kind == ConnectionError::Kind::not_reachable);
   CHECK(response.error().message.ends_with("CONNECT was refused with status 407"));
   CHECK(proxy.received() == "CONNECT localhost:1 HTTP/1.1\r\nHost: localhost:1\r\n\r\n");
+}
+
+TEST_CASE("a request on a kept connection that breaks is in doubt, and is not sent again") {
+  Listener listener;
+  listener.serve_numbers(1, true);
+  HttpConnection connection(listener.url());
+  connection.keep_open(true);
+  REQUIRE(connection.perform(get("/")));
+  const auto response = connection.perform(get("/"));
+  REQUIRE_FALSE(response);
+  CHECK(response.error().kind == ConnectionError::Kind::no_answer);
+  CHECK(response.error().lost_kept_connection);
+}
+
+TEST_CASE("the retry after a kept connection broke has no pause") {
+  Listener listener;
+  listener.serve_numbers(2, true);
+  int pauses = 0;
+  client::FailoverOptions options;
+  options.clock.wait_until = [&pauses](const client::WaitLimits&, client::RetryClock::TimePoint) {
+    return ++pauses > 0;
+  };
+  client::FailoverConnection connection({listener.url()}, nullptr, {}, options);
+  connection.keep_open(true);
+  for (const char* const number : {"1", "2"}) {
+    const auto response = connection.perform(get("/"));
+    REQUIRE(response);
+    CHECK(response->body == number);
+  }
+  CHECK(pauses == 0);
+}
+
+TEST_CASE("a request during a stream or after disconnect() gets a new connection") {
+  Listener listener;
+  listener.serve_numbers(3, false);
+  client::FailoverConnection connection({listener.url()}, nullptr, {});
+  connection.keep_open(true);
+  std::string bodies;
+  const auto request = [&] {
+    const auto response = connection.perform(get("/"));
+    if (response) bodies += response->body;
+  };
+  REQUIRE(connection.stream(get("/"), client::Connection::Wait::usual, [&](std::string_view bytes) {
+    bodies += bytes;
+    request();
+    return true;
+  }));
+  connection.disconnect();
+  request();
+  CHECK(bodies == "123");
 }
