@@ -31,6 +31,7 @@ constexpr std::array advice_phrases{
     Translation{"named by ip", "named by --ip"},
     Translation{"send it as Authorization: Bearer TOKEN", "use --token or set IPAM_TOKEN"},
     Translation{"GET /api/v1/cluster/status", "`ipam cluster status`"},
+    Translation{"GET /api/v1/whoami", "`ipam whoami`"},
     Translation{" or POST /api/v1/cluster/nodes", ""},
 };
 

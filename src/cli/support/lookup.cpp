@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "api/core/token_secret.hpp"
 #include "base/shell_quoting.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -86,6 +87,7 @@ bool narrows_allocation(const Arguments& arguments) {
 }
 
 std::string search_advice(const std::string& name) {
+  if (api::has_secret(name)) return "";
   return fmt::format("; to find the address of a host, run `ipam search {}`",
                      base::shell_quoted(printable(name)));
 }

@@ -44,6 +44,10 @@ def secret_in_place_of_a_name_is_neither_stored_nor_repeated(env):
         error = run(admin, 'token', *words, expect=1).stderr
         check('nothing was revoked' in error and '`ipam whoami`' in error, error)
         check(digits not in error, 'the command repeats the secret')
+    for words in (('history', secret), ('audit', '--actor', secret)):
+        error = run(admin, *words, expect=1).stderr
+        check('`ipam whoami' in error and digits not in error, error)
+    check('nothing was revoked' in refusal(404, 'DELETE', '/tokens/' + secret[5:]), 'no prefix')
     client.root = '/api'
     refusal(404, 'DELETE', f'/users/tokens/{secret}/')
 
@@ -55,6 +59,6 @@ def secret_in_place_of_a_name_is_neither_stored_nor_repeated(env):
     name = json.loads(run(secret, 'whoami', '-o', 'json').stdout)['user']
     run(admin, 'token', 'revoke', name)
     run(secret, 'whoami', expect=1)
-    similar = 'ipam_' + 'a1' * 20
-    run(admin, 'token', 'create', similar, '--role', 'viewer')
-    run(admin, 'token', 'revoke', similar)
+    for similar in ('ipam_' + 'a1' * 20, 'a1' * 32):
+        run(admin, 'token', 'create', similar, '--role', 'viewer')
+        run(admin, 'token', 'revoke', similar)

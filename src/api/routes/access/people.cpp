@@ -111,8 +111,7 @@ Body create_own_token(const Call& call) {
 
 Body revoke_own_token(const Call& call) {
   if (call.caller.identity.empty()) return needs_credential("a session or a personal token");
-  if (call.id.size() > ipam::token_name_bytes_max) return Answer{token_not_found(call.id)};
-  return Write{{.body = ipam::RevokeOwnToken{parse_token(call.id)}}, render_revoked_token};
+  return revocation(call.id, {.body = ipam::RevokeOwnToken{parse_token(call.id)}});
 }
 
 base::Result<std::string, http::Response> read_user_parameter(const Call& call) {

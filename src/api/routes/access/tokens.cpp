@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/write.hpp"
 #include "api/core/token_secret.hpp"
 #include "ipam/rules/limits.hpp"
 
@@ -88,6 +89,23 @@ http::Response render_created_token(const ipam::Outcome& outcome, const std::str
 http::Response render_revoked_token(const ipam::Outcome& outcome) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
   return no_content();
+}
+
+Body revocation(std::string_view id, ipam::Command command) {
+  if (id.size() > ipam::token_name_bytes_max) return Answer{token_not_found(id)};
+  Write write{std::move(command), render_revoked_token};
+  // A secret without its prefix is a valid name, so it is proposed only if a token has that name.
+  if (has_secret("ipam_" + std::string(id)))
+    write.run = [name = std::string(id)](Steps& steps, Write& self) {
+      bool is_name = false;
+      steps.state().for_each_token([&](const ipam::Token& one) { is_name |= one.name == name; });
+      if (!is_name)
+        self.early_response = problem(Problem::token_not_found,
+                                      "token not found, so nothing was revoked. Give the token's "
+                                      "name or ID, not its secret");
+      return propose_and_render(steps, self);
+    };
+  return write;
 }
 
 std::string read_token_name(Fields& fields, bool is_personal) {
@@ -173,8 +191,7 @@ Body get_token(const Call& call) {
 }
 
 Body revoke_token(const Call& call) {
-  if (call.id.size() > ipam::token_name_bytes_max) return Answer{token_not_found(call.id)};
-  return Write{{.body = ipam::RevokeToken{parse_token(call.id)}}, render_revoked_token};
+  return revocation(call.id, {.body = ipam::RevokeToken{parse_token(call.id)}});
 }
 
 }  // namespace

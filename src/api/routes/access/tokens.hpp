@@ -19,6 +19,8 @@ void write_token(JsonWriter& json, const ipam::Token& token, std::string_view se
 http::Response render_created_token(const ipam::Outcome& outcome, const std::string& secret);
 http::Response render_revoked_token(const ipam::Outcome& outcome);
 http::Response token_not_found(std::string_view id);
+// Returns the write of a command that revokes the token with this ID or name.
+Body revocation(std::string_view id, ipam::Command command);
 
 // Lists the matching tokens by id. It takes several steps, because people can have 100,000 tokens.
 // A token that is created or revoked meanwhile may be listed or not.
