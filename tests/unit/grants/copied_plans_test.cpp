@@ -130,10 +130,11 @@ class GeneratedLan {
  public:
   explicit GeneratedLan(base::Random& random) {
     if (random.chance(40)) gateway_ = random.chance(25) ? 1 : random.between(6, last_usable);
-    for (std::uint64_t first = 1; first <= last_usable;) {
+    const bool is_full = random.chance(30);
+    for (std::uint64_t first = is_full && gateway_ == 1 ? 2 : 1; first <= last_usable;) {
       const std::uint64_t last = std::min(first + random.below(4), last_usable);
-      if (random.chance(first < 5 || last > 22 ? 70 : 10))
-        ranges_.push_back({first, last, random.chance(15)});
+      if (is_full || random.chance(first < 5 || last > 22 ? 70 : 10))
+        ranges_.push_back({first, last, !is_full && random.chance(15)});
       first = last + 1;
     }
   }
@@ -182,12 +183,15 @@ class GeneratedLan {
   std::uint64_t group_start() const {
     const auto can_move = [this](std::uint64_t offset) {
       return offset == gateway_ || std::ranges::any_of(ranges_, [offset](const Range& one) {
-               return one.covers(offset) && !one.is_pool && one.first > 1;
+               return one.covers(offset) && !one.is_pool;
              });
     };
     std::uint64_t start = last_usable + 1;
-    while (start > 2 && can_move(start - 1)) --start;
-    return start;
+    while (start > 1 && can_move(start - 1)) --start;
+    if (start > 1) return start;
+    for (const Range& one : ranges_)
+      if (one.first >= 16 && one.first <= gateway_) return one.first;
+    return last_usable;
   }
 
   std::uint64_t gateway_ = last_usable;

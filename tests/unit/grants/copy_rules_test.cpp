@@ -176,7 +176,7 @@ TEST_CASE("a copy of another size keeps the distances from the start and the end
   CHECK(layout_of(world, "10.5.2.0/23") == "10.5.3.254 10.5.2.1-10.5.2.3 10.5.3.250-10.5.3.254");
   succeed(world, like_model("10.5.4.0/28"));
   CHECK(layout_of(world, "10.5.4.0/28") == "10.5.4.14 10.5.4.1-10.5.4.3 10.5.4.10-10.5.4.14");
-  check_refused(world, like_model("10.5.5.0/29"), "10.5.0.250-10.5.0.254 after the reservation");
+  check_refused(world, like_model("10.5.5.0/29"), "10.5.0.250-10.5.0.254 would overlap the");
   check_refused(world, like_model("10.5.5.0/30"), "10.5.0.1-10.5.0.3 does not fit into a /30");
 
   const std::string lan = add(world, R"("cidr":"10.6.0.0/24","gateway":"last")");
@@ -186,7 +186,7 @@ TEST_CASE("a copy of another size keeps the distances from the start and the end
                 fmt::format(R"({{"like":"10.6.0.0/24","prefix_length":{}{}}})", length, more));
   };
   check_refused(world, like_lan(27), "the DHCP pool 10.6.0.20-10.6.0.62 does not fit");
-  check_refused(world, like_lan(26), "the gateway beside the DHCP pool");
+  check_refused(world, like_lan(26), "the gateway would lie inside the DHCP pool");
   succeed(world, like_lan(26, R"(,"gateway":"first")"));
   CHECK(layout_of(world, "10.0.0.0/26") == "10.0.0.1 10.0.0.20-10.0.0.62");
   check_refused(world, post("networks", R"({"cidr":"10.8.0.0/15","like":"net-2"})"),
@@ -262,20 +262,35 @@ TEST_CASE("a DHCP pool and the parts at the start of a model do not move with it
         "1.254 0.100-0.251 1.252-1.253");
   CHECK(ResizedCopy{24, 254, {{1, 253}}, 23}.result() == "1.254 0.1-0.253");
   CHECK(ResizedCopy{24, 1, {{1, 254}}, 23}.result() == "0.1 0.1-0.254");
-  CHECK(ResizedCopy{30, 1, {{2, 2}}, 29}.result() == "0.1 0.6-0.6");
+  CHECK(ResizedCopy{30, 1, {{2, 2}}, 29}.result() == "0.1 0.2-0.2");
   CHECK(ResizedCopy{29, 3, {{1, 2}, {4, 6}}, 28}.result() == "0.3 0.1-0.2 0.12-0.14");
+}
+
+TEST_CASE("parts that connect both ends of a model move only with a gateway at the end") {
+  CHECK(ResizedCopy{29, 1, {{2, 3}, {4, 6}}, 28}.result() == "0.1 0.2-0.3 0.12-0.14");
+  CHECK(ResizedCopy{24, 1, {{2, 9}, {10, 199}, {200, 249}, {250, 254}}, 23}.result() ==
+        "0.1 0.2-0.9 0.10-0.199 0.200-0.249 1.250-1.254");
+  CHECK(ResizedCopy{24, 254, {{1, 9}, {10, 251}, {252, 253}}, 23}.result() ==
+        "1.254 0.1-0.9 0.10-0.251 1.252-1.253");
+}
+
+TEST_CASE("version 10 keeps its words for parts that collide") {
+  CHECK(has(ResizedCopy{24, 254, {{1, 3}, {250, 254}}, 29}.result(10),
+            "254 after the reservation 10.5.0.1-10.5.0.3 does not fit into a /29: choose a"));
+  CHECK(has(ResizedCopy{24, 254, {{2, 14}}, 28, "", true}.result(10),
+            "the gateway beside the DHCP pool 10.5.0.2-10.5.0.14 does not fit into a /28"));
 }
 
 TEST_CASE("a copied gateway enters no other reservation, except in version 10") {
   const ResizedCopy link{30, 1, {{2, 2}}, 31};
-  CHECK(has(link.result(), "the gateway beside the reservation 10.5.0.2 does not fit into a /31"));
+  CHECK(has(link.result(), "the gateway would lie inside the reservation 10.5.0.2 in a /31:"));
   CHECK(link.result(10) == "0.1 0.1-0.1");
   CHECK(ResizedCopy{30, 1, {{2, 2}}, 31, R"(,"gateway":"first")"}.result() == "0.0 0.1-0.1");
 }
 
 TEST_CASE("the first address of a /31 becomes the first usable one, except in version 10") {
   const ResizedCopy link{31, 0, {{1, 1}}, 24};
-  CHECK(link.result() == "0.1 0.254-0.254");
+  CHECK(link.result() == "0.1 0.2-0.2");
   CHECK(has(link.result(10), "the gateway 10.5.0.0 does not fit into a /24"));
   CHECK(ResizedCopy{31, 1, {{0, 0}}, 30}.result() == "0.2 0.1-0.1");
 }

@@ -37,28 +37,27 @@ ModelPart model_part(AddressPlan& plan, const NetworkState& state) {
   return part;
 }
 
-bool may_join_end_group(const Reservation& reservation, const UsableRange& usable) {
-  return !is_dhcp_pool(reservation) && reservation.first > usable.first;
-}
-
 // Returns the range of the adjoining parts at the end of the model, such as a gateway and the
 // addresses of its two routers.
 std::optional<AddressRange> end_group_of(const ModelLayout& layout, const UsableRange& usable) {
+  const std::vector<Reservation>& reservations = layout.parts.front().reservations;
   std::vector<AddressRange> parts;
-  Address start_edge = usable.first;  // A gateway up to this address belongs to the start.
-  for (const Reservation& one : layout.parts.front().reservations) {
-    if (may_join_end_group(one, usable)) parts.push_back({one.first, one.last});
-    if (one.first <= usable.first) start_edge.value = one.last.value + 1;
-  }
-  if (const auto gateway = layout.gateway)
-    if (*gateway >= usable.last || *gateway > start_edge) parts.push_back({*gateway, *gateway});
+  for (const Reservation& one : reservations)
+    if (!is_dhcp_pool(one)) parts.push_back({one.first, one.last});
+  if (const auto gateway = layout.gateway) parts.push_back({*gateway, *gateway});
   std::ranges::sort(parts, std::greater(), &AddressRange::last);
   if (parts.empty() || parts.front().last < usable.last) return std::nullopt;
   AddressRange group = parts.front();
   for (const AddressRange& part : parts)
     if (part.last >= group.first || part.last.value + 1 == group.first.value)
       group.first = std::min(group.first, part.first);
-  return group;
+  if (group.first > usable.first) return group;
+  // The parts connect both ends, so only the gateway's neighbors in the upper half count.
+  const Address middle{usable.first.family,
+                       usable.first.value + ((usable.last.value - usable.first.value) >> 1)};
+  const auto upper = std::ranges::upper_bound(reservations, middle, {}, &Reservation::first);
+  if (upper == reservations.end() || layout.gateway < upper->first) return std::nullopt;
+  return AddressRange{upper->first, group.last};
 }
 
 // Moves ranges of addresses from a model to a block.
@@ -69,9 +68,12 @@ class BlockShift {
         to_(block),
         usable_from_(usable_range(from_, layout.model().is_pool())),
         usable_to_(usable_range(to_, is_pool)),
-        moves_end_group_(rules.copies_move_end_groups) {
+        moves_end_group_(rules.copies_move_end_groups),
+        start_edge_(usable_from_.first) {
     if (!resizes() || !moves_end_group_) return;
     end_group_ = end_group_of(layout, usable_from_);
+    // The second address of a /30 fits into a /31 only as its last one.
+    if (layout.gateway == start_edge_ && to_.length < from_.length) start_edge_.value += 1;
     // A /31 or a pool can have a part at its network address, which the block may be unable to use.
     const ModelPart& model = layout.parts.front();
     if (usable_from_.first == from_.base &&
@@ -92,14 +94,18 @@ class BlockShift {
   }
   std::optional<AddressRange> moved_reservation(const Reservation& one) const {
     return moved({one.first, one.last},
-                 moves_end_group_ ? may_join_end_group(one, usable_from_) : !is_dhcp_pool(one));
+                 !is_dhcp_pool(one) && (!moves_end_group_ || one.first > start_edge_));
   }
 
   Error misfit(std::string_view what) const {
+    return refusal(fmt::format("{} does not fit into", what));
+  }
+  // The problem is a clause that the size of the block completes.
+  Error refusal(std::string_view problem) const {
     return {ErrorCode::invalid_argument,
-            fmt::format("nothing was created, because {} does not fit into a /{}: choose a larger "
-                        "size, or a model with another layout than {}",
-                        what, to_.length, to_string(from_))};
+            fmt::format("nothing was created, because {} a /{}: choose a larger size, or a model "
+                        "with another layout than {}",
+                        problem, to_.length, to_string(from_))};
   }
 
  private:
@@ -125,6 +131,7 @@ class BlockShift {
   UsableRange usable_from_;
   UsableRange usable_to_;
   bool moves_end_group_;
+  Address start_edge_;  // A reservation that begins up to this address stays at the start.
   std::optional<AddressRange> end_group_;
   U128 start_gap_ = 0;  // It is added to each distance from the start.
 };
@@ -142,13 +149,18 @@ std::optional<Error> check_moved_ranges(const BlockShift& shift, const ModelPart
   };
   for (std::size_t i = 0; i < after.reservations.size(); ++i) {
     const Reservation& old = before.reservations[i];
-    if (i > 0 && after.reservations[i].first <= after.reservations[i - 1].last)
-      return shift.misfit(model_range_name(old) + " after " +
-                          model_range_name(before.reservations[i - 1]));
-    if ((is_dhcp_pool(old) || shift.moves_end_group()) &&
-        covers(after.reservations[i], after.network.gateway()) &&
-        !covers(old, before.network.gateway()))
-      return shift.misfit("the gateway beside " + model_range_name(old));
+    if (i > 0 && after.reservations[i].first <= after.reservations[i - 1].last) {
+      const std::string name = model_range_name(old);
+      const std::string previous = model_range_name(before.reservations[i - 1]);
+      return shift.moves_end_group() ? shift.refusal(name + " would overlap " + previous + " in")
+                                     : shift.misfit(name + " after " + previous);
+    }
+    if (!covers(after.reservations[i], after.network.gateway()) ||
+        covers(old, before.network.gateway()))
+      continue;
+    if (shift.moves_end_group())
+      return shift.refusal("the gateway would lie inside " + model_range_name(old) + " in");
+    if (is_dhcp_pool(old)) return shift.misfit("the gateway beside " + model_range_name(old));
   }
   return std::nullopt;
 }
