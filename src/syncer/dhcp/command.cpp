@@ -293,7 +293,7 @@ class Synchronizer {
                                         pool_guard_for(proposal.text), objection_to(proposal));
     warn_of_new_omissions(std::move(proposal.warnings));
     log_losses(proposal);
-    if (installed || is_in_file(proposal)) print_differences(context_.io.err, proposal.differences);
+    if (installed || is_in_file(proposal)) log_changes(proposal);
     if (!installed) return base::fail(cli::failed(installed.error()));
     is_first_round_ = false;
     record_state(proposal);
@@ -302,6 +302,15 @@ class Synchronizer {
     else if (!proposal.unserved.empty())
       warn(proposal.unserved);
     return *installed;
+  }
+
+  // The changes of a first round are results, but they must not get between lines of JSON.
+  void log_changes(const Proposal& proposal) {
+    print_differences(context_.io.err, proposal.differences);
+    auto& log = context_.format == cli::OutputFormat::json ? context_.io.err : context_.io.out;
+    for (const std::string& change : proposal.changes)
+      log << "Change for existing clients: " << cli::printable(change) << '\n';
+    log.flush();
   }
 
   // A failed reload can leave the new file in place, and the next round then finds no difference.

@@ -53,8 +53,9 @@ class Proposer {
       proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
     } else if (options_.is_first_round && !present_.empty() && proposal.text != present_) {
       // An upgrade can change the file although the address plan is the same.
-      proposal.differences = compare_files(server_.format, present_, proposal.text, around_);
-      std::erase_if(proposal.differences, [](const Difference& one) { return !one.is_loss; });
+      for (const Difference& one : compare_files(server_.format, present_, proposal.text, around_))
+        if (one.is_loss && one.is_certain)
+          proposal.changes.push_back(one.object + ' ' + one.change);
     }
     if (server_.format == transfer::ExportFormat::kea) check_main_configuration(proposal);
     return proposal;
@@ -148,8 +149,8 @@ class Proposer {
   void check_new_subnets(Proposal& proposal, std::string_view exported) const {
     const KeaFiles files{
         .present = present_, .wanted = proposal.text, .exported = exported, .base = base_text_};
-    if (auto warning = missing_entries_warning(files, *options_.base_file, around_))
-      proposal.warnings.push_back(*std::move(warning));
+    for (std::string& one : missing_entries_warnings(files, *options_.base_file, around_))
+      proposal.warnings.push_back(std::move(one));
   }
 
   void check_declared_hosts(Proposal& proposal) const {

@@ -25,9 +25,9 @@ struct Proposal {
   std::string text;
   std::vector<std::string> warnings = {};
   std::string unserved = {};  // Why the server does not get a planned subnet, or an empty string.
-  // The files are compared in a dry run, in a takeover, and when boot settings begin. Any other
-  // first round gets only the losses.
+  // The files are compared in a dry run, in a takeover, and when boot settings begin.
   std::vector<Difference> differences = {};
+  std::vector<std::string> changes = {};  // What any other first round changes for clients.
   bool is_takeover = false;  // True if ipam did not write the present file.
   // True if the text lacks settings of the base file because an earlier release dropped them.
   bool withholds_base_settings = false;

@@ -32,7 +32,7 @@ def dhcp_warns_of_another_address_in_dhcpds_main_configuration(env):
     lab = Lab(env, 'dhcpd')
     _, client = start_plan(env)
     declare = 'host own{0} {{ hardware ethernet 2:0:0:0:0:{0}; fixed-address {1}; }}\n'.format
-    # Only the hosts from 14 on have no other address on the link.
+    # Only the hosts 11 and 12 are known to have another address on the link.
     lab.write('own.conf', declare(11, '10.77.0.31') + declare(12, '10.79.0.32, 10.78.0.32') +
               declare(13, 'localhost') + declare(14, '10.79.0.34') + declare(15, '10.77.0.15'))
     lab.write('dhcpd.conf', f'''subnet 10.79.0.0 netmask 255.255.255.0 {{ }}
@@ -44,9 +44,9 @@ def dhcp_warns_of_another_address_in_dhcpds_main_configuration(env):
             '--reload', 'true')
 
     def check_warnings(log):
-        check_equal(re.findall(r'declares (\S+) with (\S+), .* instead of (\S+)\. ', log),
+        check_equal(re.findall(r'declares (\S+) with (\S+), .* instead of (\S+)\. Remove', log),
                     [(mac(number), other, f'10.77.0.{number}') for number, other in
-                     ((11, '10.77.0.31'), (12, '10.78.0.32'), (13, 'localhost'))], 'the warnings')
+                     ((11, '10.77.0.31'), (12, '10.78.0.32'))], 'the warnings')
 
     def served_address():
         dhcpd = env.start('dhcpd', 'dhcpd -d --no-pid -cf dhcpd.conf -lf leases lan'.split())
@@ -54,6 +54,8 @@ def dhcp_warns_of_another_address_in_dhcpds_main_configuration(env):
         dhcpd.stop()
         return address
 
+    add_host(client, 10)
+    env.ipam(*sync, '--once')
     for number in range(11, 16):
         add_host(client, number)
     preview = env.ipam(*sync, '--dry-run')
@@ -61,15 +63,25 @@ def dhcp_warns_of_another_address_in_dhcpds_main_configuration(env):
     check_warnings(preview.stderr)
     service = start_service(env, sync)
     add_host(client, 16)
-    check('10.77.0.31' in report_when_ok(client, 6), 'the report lacks the warning')
+    check('10.77.0.31' in report_when_ok(client, 7), 'the report lacks the warning')
+    check('second address' not in service.log(), 'a host is reported twice')
     check_warnings(service.log())
     check_equal((service.stop(), served_address()), (0, '10.77.0.31'), 'exit code and address')
     check_warnings(env.ipam(*sync, '--once').stderr)
 
-    env.ipam('allocation', 'edit', '10.77.0.12', '--metadata', 'dhcp.sync=off')
-    lab.write('own.conf', declare(12, '10.78.0.32'))
+    lab.write('own.conf', '')
     check('declares' not in env.ipam(*sync, '--once').stderr, 'the advice did not help')
     check_equal(served_address(), '10.77.0.11', 'the address without the other declaration')
+
+    env.ipam('release', '10.77.0.16')
+    result = env.ipam(*sync, '--once')
+    says(result, f'Change for existing clients: host {mac(16)} (10.77.0.16) is removed')
+    check('10.77.0.16' not in result.stderr, 'an ordinary release is on standard error')
+    env.ipam('release', '10.77.0.15')
+    check_equal(json.loads(env.ipam(*sync, '--once', '-o', 'json').stdout)['hosts'], 5, 'hosts')
+    lab.write(lab.file, lab.read(lab.file) + 'host broken {')
+    result = env.ipam(*sync, '--once')
+    check('parsed' not in result.stdout + result.stderr, 'a repaired file reads like a failure')
 
 
 @test()
@@ -87,6 +99,7 @@ def dhcp_warns_once_of_a_new_subnet_without_a_base_entry(env):
 
     model['option-data'] += option('tftp-server-name', 'private.test')['option-data']
     model['pools'][0]['client-class'] = 'KNOWN'
+    model['relay'] = {'ip-addresses': []}
     lab.write('base.json', json.dumps([model]))
     service = start_service(env, sync)
     env.ipam('network', 'add', '10.78.0.0/24', '--like', '10.76.0.0/24')
@@ -103,6 +116,12 @@ def dhcp_warns_once_of_a_new_subnet_without_a_base_entry(env):
     complains(env.ipam(*sync, '--dry-run'), 0, 'new subnets 10.79.0.0/24, 10.80.0.0/24.')
     lab.write('base.json', json.dumps([model, {'subnet': '10.79.0.0/24'}]))
     complains(env.ipam(*sync, '--once'), 0, 'new subnet 10.80.0.0/24.')
+
+    # Only the second subnet lacks a lease time.
+    lab.write('base.json', json.dumps([{'id': 1, 'subnet': '10.76.0.0/24', 'valid-lifetime': 900}]))
+    env.ipam('network', 'add', '10.81.0.0/24', '-t', 'dhcp', '--metadata', 'dhcp.lease=600')
+    env.ipam('network', 'add', '10.82.0.0/24', '-t', 'dhcp')
+    complains(env.ipam(*sync, '--dry-run'), 0, 'new subnet 10.82.0.0/24.')
 
 
 @test()
@@ -133,4 +152,4 @@ def dhcp_warns_in_the_first_round_of_changes_for_existing_clients(env):
     env.ipam('release', '10.77.0.11')
     report_when_ok(client, 2)
     loss = f'host {mac(1)} (10.77.0.100) overrides option routers 10.77.0.1 with 10.77.0.254'
-    check_equal(re.findall('^[!+] (.*)', service.log(), re.M), [loss], 'the logged differences')
+    check_equal(re.findall('existing clients: (.*)', service.log()), [loss], 'the logged changes')

@@ -111,7 +111,7 @@ class Comparison {
              name == hostname_setting ? has_name_option(before) : name != id_setting);
       } else if (before.is_outside && name == address_setting) {
         // Both declarations remain, and their order and subnets decide which one dhcpd uses.
-        note(before, "gains the second address " + *new_value, true);
+        note(before, "gains the second address " + *new_value, true, /*is_certain=*/false);
       } else {
         note(before,
              fmt::format("{} {} {} with {}", before.own.contains(name) ? "replaces" : "overrides",
@@ -173,14 +173,14 @@ class Comparison {
     note(one, std::move(change), is_loss);
   }
 
-  void note(const Declaration& one, std::string change, bool is_loss) {
+  void note(const Declaration& one, std::string change, bool is_loss, bool is_certain = true) {
     static constexpr std::array kinds{"subnet", "pool", "host", "statement"};
     std::string object =
         fmt::format("{} {}", kinds.at(static_cast<std::size_t>(one.kind)), one.name);
     if (one.kind == Kind::host && !one.place.empty()) object += fmt::format(" ({})", one.place);
     if (one.is_outside) object += " of the main configuration";
     if (noted_.emplace(object, change).second)
-      found_.push_back({std::move(object), std::move(change), is_loss});
+      found_.push_back({std::move(object), std::move(change), is_loss, is_certain});
   }
 
   Unmatched removed_;
@@ -202,10 +202,13 @@ std::vector<Difference> compare_files(transfer::ExportFormat format, std::string
     if (format == transfer::ExportFormat::dhcpd) return dhcpd_declarations(text, around);
     return dnsmasq_declarations(text);
   };
+  const auto unparsable = [](const char* file, const std::string& error) {
+    return Difference{.object = file, .change = "cannot be parsed: " + error, .is_certain = false};
+  };
   const auto before = parse(present);
-  if (!before) return {Difference{"the present file", "cannot be parsed: " + before.error()}};
+  if (!before) return {unparsable("the present file", before.error())};
   const auto after = parse(wanted);
-  if (!after) return {Difference{"the new file", "cannot be parsed: " + after.error()}};
+  if (!after) return {unparsable("the new file", after.error())};
   return Comparison().run(*before, *after);
 }
 

@@ -16,6 +16,7 @@ struct Difference {
   std::string change;  // For example, "loses filename pxelinux.0".
   // True if something is removed, changed or overridden, or cannot be parsed.
   bool is_loss = true;
+  bool is_certain = true;  // False if the comparison cannot tell what clients will get.
 
   friend bool operator==(const Difference&, const Difference&) = default;
 };

@@ -19,7 +19,8 @@
 namespace syncer::dhcp {
 namespace {
 
-// Returns a value without comments and with sorted keys. The parser bounds the recursion.
+// Returns a value with sorted keys, and without comments and members that are empty lists. The
+// parser bounds the recursion.
 std::string opaque_text(const boost::json::value& json) {
   if (json.is_string()) return client::string_of(json);
   if (json.is_primitive()) return boost::json::serialize(json);
@@ -27,8 +28,8 @@ std::string opaque_text(const boost::json::value& json) {
   for (const auto& element : client::elements_of(json)) parts.push_back(opaque_text(element));
   if (json.is_array()) return fmt::format("[{}]", fmt::join(parts, ", "));
   for (const auto& one : json.get_object())
-    if (one.key() != "comment")
-      parts.push_back(std::string(one.key()) + ": " + opaque_text(one.value()));
+    if (const auto text = opaque_text(one.value()); one.key() != "comment" && text != "[]")
+      parts.push_back(std::string(one.key()) + ": " + text);
   std::ranges::sort(parts);
   return fmt::format("{{{}}}", fmt::join(parts, ", "));
 }

@@ -19,6 +19,10 @@ Declarations subnets_and_pools(std::string_view text, const Surroundings& around
   return *std::move(parsed);
 }
 
+std::string setting_label(const Declaration& owner, const std::string& name) {
+  return owner.kind == Declaration::Kind::pool ? name + " of a pool" : name;
+}
+
 // Returns the names of the settings that subnets and pools get only from their `entries`.
 std::set<std::string> further_settings(const Declarations& entries, const Declarations& exported) {
   std::map<std::string_view, const Declaration*> planned;
@@ -33,7 +37,7 @@ std::set<std::string> further_settings(const Declarations& entries, const Declar
       if (transfer::is_one_of(name, {id_setting, "pool-id", "user-context"})) continue;
       // Each subnet has a router of its own, which is the network's gateway.
       if (name == routers_setting && !is_pool) continue;
-      if (value != otherwise[name]) names.insert(is_pool ? name + " of a pool" : name);
+      if (value != otherwise[name]) names.insert(setting_label(entry, name));
     }
   }
   return names;
@@ -55,38 +59,46 @@ std::vector<std::string> rival_address_warnings(std::string_view wanted,
     std::set<std::string> rivals;
     for (auto [one, end] = outside.equal_range(host.name); one != end; ++one) {
       const Declaration& other = *one->second;
-      // A domain name can resolve to an address on any link.
-      if (other.link == host.link || !ipam::parse_address(other.place)) rivals.insert(other.place);
+      // A domain name may resolve to the host's own address.
+      if (other.link == host.link && ipam::parse_address(other.place)) rivals.insert(other.place);
     }
     rivals.erase(host.place);
     if (rivals.empty()) continue;
     warnings.push_back(
         fmt::format("{} also declares {} with {}, which dhcpd may serve instead of {}. Remove that "
-                    "declaration, or set dhcp.sync=off on the allocation",
+                    "declaration",
                     configuration_file, host.name, fmt::join(rivals, " and "), host.place));
   }
   return warnings;
 }
 
-std::optional<std::string> missing_entries_warning(const KeaFiles& files,
-                                                   std::string_view base_file,
-                                                   const Surroundings& around) {
+std::vector<std::string> missing_entries_warnings(const KeaFiles& files, std::string_view base_file,
+                                                  const Surroundings& around) {
   const Declarations entries = subnets_and_pools(files.base, around);
   const auto further = further_settings(entries, subnets_and_pools(files.exported, around));
-  if (further.empty()) return std::nullopt;
+  if (further.empty()) return {};
   transfer::RangeSet known;
   for (const Declaration& one : entries) known.add(one.range);
   for (const Declaration& one : subnets_and_pools(files.present, around)) known.add(one.range);
-  std::vector<std::string> subnets;
-  for (const Declaration& one : subnets_and_pools(files.wanted, around))
-    if (one.kind == Declaration::Kind::subnet && !known.overlaps(one.range))
-      subnets.push_back(one.name);
-  if (subnets.empty()) return std::nullopt;
-  return fmt::format(
-      "{} has no entry for the new subnet{} {}. Add {} if you need settings of the other entries: "
-      "{}",
-      base_file, subnets.size() == 1 ? "" : "s", fmt::join(subnets, ", "),
-      subnets.size() == 1 ? "one" : "entries", fmt::join(further, ", "));
+  std::map<std::string, std::set<std::string>> lacking;
+  for (const Declaration& one : subnets_and_pools(files.wanted, around)) {
+    const bool is_subnet = one.kind == Declaration::Kind::subnet;
+    if (is_subnet && !known.overlaps(one.range)) lacking[one.name] = further;
+    if (const auto names = lacking.find(is_subnet ? one.name : one.place); names != lacking.end())
+      for (const auto& setting : one.own) names->second.erase(setting_label(one, setting.first));
+  }
+  std::map<std::set<std::string>, std::vector<std::string>> alike;
+  for (const auto& [subnet, names] : lacking)
+    if (!names.empty()) alike[names].push_back(subnet);
+  std::vector<std::string> warnings;
+  warnings.reserve(alike.size());
+  for (const auto& [names, subnets] : alike)
+    warnings.push_back(fmt::format(
+        "{} has no entry for the new subnet{} {}. Add {} if you need settings of the other "
+        "entries: {}",
+        base_file, subnets.size() == 1 ? "" : "s", fmt::join(subnets, ", "),
+        subnets.size() == 1 ? "one" : "entries", fmt::join(names, ", ")));
+  return warnings;
 }
 
 }  // namespace syncer::dhcp

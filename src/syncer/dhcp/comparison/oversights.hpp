@@ -3,7 +3,6 @@
 // gives no warning. This code does no I/O.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,9 +25,8 @@ struct KeaFiles {
   std::string_view base;
 };
 
-// Warns of new subnets without an entry in the base file, if its entries have further settings.
-std::optional<std::string> missing_entries_warning(const KeaFiles& files,
-                                                   std::string_view base_file,
-                                                   const Surroundings& around);
+// Warns of new subnets without an entry in the base file, if they lack settings of its entries.
+std::vector<std::string> missing_entries_warnings(const KeaFiles& files, std::string_view base_file,
+                                                  const Surroundings& around);
 
 }  // namespace syncer::dhcp
