@@ -52,8 +52,13 @@ struct Io {
   Hints err_hints() const { return is_err_terminal ? invocation : Hints(); }
   // Prints an error, a warning or a note on `err`. On a terminal, its lines are wrapped.
   void print_note(std::string_view text) const {
-    if (is_err_terminal) err << wrapped("", text, 0, canvas());
+    if (is_err_terminal) err << wrapped("", with_escaped_directions(text), 0, canvas());
     else err << text << '\n';
+  }
+  // Prints complete lines on `err`. On a terminal, each is wrapped and continues with an indent.
+  void print_notes(std::string_view lines) const {
+    if (is_err_terminal) err << wrapped_report(with_escaped_directions(lines), canvas());
+    else err << lines;
   }
   // Prints text that suggests commands which already name their target.
   void print_steps(std::string_view text) const {

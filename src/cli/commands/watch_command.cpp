@@ -135,7 +135,7 @@ class Printer {
     for (const std::string_view word : base::split(details, " "))
       text += shown_time(word, TimeDetail::second) + " ";
     text += fmt::format("({})", text_of(entry, "user"));
-    context_.io.out << wrapped(start, printable(text), width_of(start), context_.io.canvas());
+    context_.io.out << wrapped_value(start, printable(text), width_of(start), context_.io.canvas());
   }
 
   Context& context_;

@@ -11,7 +11,8 @@
 namespace cli {
 
 struct Canvas {
-  std::size_t width = 0;  // The width of a line in characters. With 0, nothing is cut or wrapped.
+  // The columns of the terminal. A pipe has 0, and its text is not cut, wrapped or escaped.
+  std::size_t width = 0;
   bool has_colors = false;
 };
 
@@ -23,11 +24,15 @@ std::string paint(std::string_view text, Tone tone, const Canvas& canvas);
 Tone tone_of_state(std::string_view state);
 
 // Shows control characters as '?', so that names and descriptions cannot control the terminal.
-std::string printable(std::string_view text);
+// For a terminal, it also escapes the characters that change the direction of text, as in "\u202e".
+std::string printable(std::string_view text, const Canvas& canvas = {});
+std::string with_escaped_directions(std::string_view text);
 // Like printable(), but keeps line breaks and indents the lines after the first.
 std::string printable_lines(std::string_view text, std::size_t indent);
-std::size_t width_of(std::string_view text);  // Counts characters, but not the codes of paint().
-// A shortened text ends with "…". It never ends inside an address, which would look like another.
+// Counts the columns on a terminal, or the characters in a pipe, but not the codes of paint().
+std::size_t width_of(std::string_view text, const Canvas& canvas = {});
+// Shortens a text to so many columns. It then ends with "…", and never inside an address, which
+// would look like another.
 std::string cut(std::string_view text, std::size_t width);
 bool is_address_word(std::string_view word);  // This includes CIDRs and ranges.
 
@@ -41,6 +46,11 @@ std::string fill_lines(std::string line, const std::vector<std::string_view>& wo
 // backticks or on an indented line.
 std::string wrapped(std::string start, std::string_view text, std::size_t indent,
                     const Canvas& canvas, Tone tone = Tone::plain);
+// Like wrapped(), but for a text that a user has entered. It may be split at every space.
+std::string wrapped_value(std::string start, std::string_view text, std::size_t indent,
+                          const Canvas& canvas, Tone tone = Tone::plain);
+// Wraps each line of a report on its own, and indents its continuation.
+std::string wrapped_report(std::string_view lines, const Canvas& canvas);
 
 // Wraps the paragraphs of a text again if their fixed line breaks do not suit the canvas.
 std::string reflowed(std::string_view text, const Canvas& canvas);

@@ -48,39 +48,43 @@ std::string Card::render(const Canvas& canvas) const {
 }
 
 std::string Card::render_heading(const Canvas& canvas) const {
-  const std::string subject = paint(printable(heading_.subject), Tone::strong, canvas);
-  const std::string id = heading_.id.empty() ? "" : "(" + printable(heading_.id) + ")";
-  const std::string state = printable(heading_.state);
+  const std::string subject = paint(printable(heading_.subject, canvas), Tone::strong, canvas);
+  const std::string id = heading_.id.empty() ? "" : "(" + printable(heading_.id, canvas) + ")";
+  const std::string state = printable(heading_.state, canvas);
   const std::string end =
       joined({paint(state, tone_of_state(state), canvas), paint(id, Tone::quiet, canvas)}, " ");
-  const std::string line = joined({subject, printable(heading_.name), end}, "  ");
-  const bool fits = canvas.width == 0 || width_of(line) <= canvas.width;
+  const std::string line = joined({subject, printable(heading_.name, canvas), end}, "  ");
+  const bool fits = canvas.width == 0 || width_of(line, canvas) <= canvas.width;
   if (fits && heading_.name.find('\n') == std::string::npos) return line + '\n';
   // The state stays in the first line, so a long name moves to the second.
   std::string first = joined({subject, end}, "  ");
-  if (canvas.width > 0 && width_of(first) > canvas.width)
-    first = wrapped("", heading_.subject, card_gap, canvas, Tone::strong) + end;
+  if (canvas.width > 0 && width_of(first, canvas) > canvas.width)
+    first = wrapped_value("", heading_.subject, card_gap, canvas, Tone::strong) + end;
   if (!first.ends_with('\n')) first += '\n';
-  return heading_.name.empty() ? first : first + wrapped("", heading_.name, 0, canvas);
+  if (heading_.name.empty()) return first;
+  return first + wrapped_value("", heading_.name, canvas.width == 0 ? 0 : card_gap, canvas);
 }
 
 std::string Card::render_part(const Facts& facts, const Canvas& canvas) {
   std::size_t column = 0;
-  for (const Fact& one : facts)
-    if (const std::size_t width = width_of(printable(one.title)); width <= card_title_width_max)
-      column = std::max(column, width);
+  for (const Fact& one : facts) {
+    const std::size_t width = width_of(printable(one.title, canvas), canvas);
+    if (width <= card_title_width_max) column = std::max(column, width);
+  }
   column += card_gap;
   std::string out;
   for (const Fact& one : facts) {
-    std::string title = paint(printable(one.title), Tone::quiet, canvas);
-    title.append(std::max(column, width_of(title) + card_gap) - width_of(title), ' ');
+    std::string title = paint(printable(one.title, canvas), Tone::quiet, canvas);
+    const std::size_t used = width_of(title, canvas);
+    const std::size_t start = std::max(column, used + card_gap);
+    title.append(start - used, ' ');
     // A long word, such as a URL or a secret, gets a line of its own if it fits only there.
-    const std::size_t word = width_of(one.value.substr(0, one.value.find_first_of(" \n")));
-    if (canvas.width == 0 || width_of(title) + word <= canvas.width) {
-      out += wrapped(std::move(title), one.value, column, canvas, one.tone);
+    const std::string word = one.value.substr(0, one.value.find_first_of(" \n"));
+    if (canvas.width == 0 || start + width_of(printable(word, canvas), canvas) <= canvas.width) {
+      out += wrapped_value(std::move(title), one.value, column, canvas, one.tone);
     } else {
-      out += wrapped("", one.title, 0, canvas, Tone::quiet);
-      out += wrapped(std::string(card_gap, ' '), one.value, card_gap, canvas, one.tone);
+      out += wrapped_value("", one.title, 0, canvas, Tone::quiet);
+      out += wrapped_value(std::string(card_gap, ' '), one.value, card_gap, canvas, one.tone);
     }
   }
   return out;
@@ -93,7 +97,8 @@ std::string Card::render_part(const Table& table, const Canvas& canvas) {
 
 std::string Card::render_part(const Note& note, const Canvas& canvas) {
   const std::string text = wrapped("", note.text, 0, canvas);
-  return note.command.empty() ? text : fmt::format("{}  {}\n", text, printable(note.command));
+  if (note.command.empty()) return text;
+  return fmt::format("{}  {}\n", text, printable(note.command, canvas));
 }
 
 std::string joined(const std::vector<std::string>& texts, std::string_view separator) {

@@ -24,7 +24,7 @@ constexpr std::string_view cut_list_mark = ", …";
 
 std::string cut_cell(const Column& column, std::string_view cell, std::size_t width) {
   if (!column.is_list) return cut(cell, width);
-  while (width_of(cell) + width_of(cut_list_mark) > width && cell.rfind(',') != cell.npos)
+  while (width_of(cell, {width}) + width_of(cut_list_mark) > width && cell.rfind(',') != cell.npos)
     cell = cell.substr(0, cell.rfind(','));
   return fmt::format("{}{}", cell, cut_list_mark);
 }
@@ -76,24 +76,25 @@ TableLayout::TableLayout(const std::vector<Column>& columns, const Canvas& canva
     : canvas_(canvas), keeps_columns_(keeps_columns) {
   for (const Column& column : columns)
     if (column.shown != Shown::csv_only)
-      columns_.push_back({column, width_of(column.title)});
+      columns_.push_back({column, width_of(printable(column.title, canvas), canvas)});
   ASSERT(!columns_.empty());
 }
 
 void TableLayout::pack_cells(std::string& cells, const boost::json::object& row) const {
   for (const MeasuredColumn& measured : columns_) {
     const std::string text = measured.column.text(row);
-    pack(cells, measured.column.is_below ? text : printable(text));
+    pack(cells, measured.column.is_below ? text : printable(text, canvas_));
   }
 }
 
 void TableLayout::measure(std::string_view cells) {
   for (MeasuredColumn& measured : columns_) {
     const std::string_view cell = unpack(cells);
-    if (cell.size() > measured.width) measured.width = std::max(measured.width, width_of(cell));
+    if (cell.size() > measured.width)
+      measured.width = std::max(measured.width, width_of(cell, canvas_));
     if (measured.column.is_list)
       measured.first_item_width =
-          std::max(measured.first_item_width, width_of(cell.substr(0, cell.find(','))));
+          std::max(measured.first_item_width, width_of(cell.substr(0, cell.find(',')), canvas_));
     if (measured.column.shrinks && cell.size() > measured.address_width &&
         cell.find_first_of(" ,") == std::string_view::npos && is_address_word(cell))
       measured.address_width = width_of(cell);
@@ -109,7 +110,8 @@ std::size_t TableLayout::MeasuredColumn::shrunk_to(std::size_t cell_width) const
   if (!column.shrinks && !column.is_list) return width;
   if (column.is_required && cell_width > cell_width_min) return width;
   const std::size_t item = first_item_width + width_of(cut_list_mark);
-  return std::min(width, std::max({cell_width, width_of(column.title), item, address_width}));
+  const std::size_t title = width_of(column.title, {width});
+  return std::min(width, std::max({cell_width, title, item, address_width}));
 }
 
 // Returns the width of a line if the shrinking columns are cut to `cell_width`.
@@ -155,7 +157,7 @@ void TableLayout::append_header(std::string& out) {
   for (MeasuredColumn& measured : columns_) {
     const Column& column = measured.column;
     measured.is_hidden = column.is_below || (column.hidden_if_empty && !measured.has_values);
-    pack(titles, column.is_below ? "" : printable(column.title));
+    pack(titles, column.is_below ? "" : printable(column.title, canvas_));
   }
   if (canvas_.width > 0 && !keeps_columns_) leave_out_columns();
   if (canvas_.width > 0) shrink_columns();
@@ -178,13 +180,13 @@ void TableLayout::append_line(std::string& out, std::string_view cells, bool is_
     if (measured.is_left_out && !column.is_secondary && !is_header && !cell.empty())
       moved.append(cell).append(column_gap, ' ');
     while (column.is_below && !(cell.empty() && moved.empty()))
-      below += wrapped(std::string(column_gap, ' ') + std::exchange(moved, ""),
-                       base::take_until(cell, '\n'), 2 * column_gap, canvas_);
+      below += wrapped_value(std::string(column_gap, ' ') + std::exchange(moved, ""),
+                             base::take_until(cell, '\n'), 2 * column_gap, canvas_);
     if (measured.is_hidden) continue;
-    const bool is_cut = width_of(cell) > measured.width;
+    const bool is_cut = width_of(cell, canvas_) > measured.width;
     const std::string shortened = is_cut ? cut_cell(column, cell, measured.width) : std::string();
     if (is_cut) cell = shortened;
-    const std::size_t used = width_of(cell);
+    const std::size_t used = width_of(cell, canvas_);
     const std::size_t padding = measured.width - std::min(measured.width, used);
     const Tone tone = is_header         ? Tone::strong
                       : column.is_state ? tone_of_state(cell)
@@ -205,7 +207,7 @@ void TableLayout::append_footer(std::string& out) const {
   for (const MeasuredColumn& measured : columns_)
     if (measured.is_left_out && measured.has_values &&
         (measured.column.is_secondary || !has_lines_below))
-      titles.push_back(printable(measured.column.title));
+      titles.push_back(printable(measured.column.title, canvas_));
   if (titles.empty()) return;
   // The line names as many of the columns as it can.
   const std::size_t count = titles.size();
@@ -214,7 +216,7 @@ void TableLayout::append_footer(std::string& out) const {
     const std::size_t more = count - titles.size();
     line = fmt::format("No room for {}{}. For all, add `-o wide | less -S`.",
                        fmt::join(titles, ", "), more > 0 ? fmt::format(" and {} more", more) : "");
-    if (width_of(line) <= canvas_.width) break;
+    if (width_of(line, canvas_) <= canvas_.width) break;
   }
   if (titles.empty())
     line = fmt::format("No room for {} more column{}.", count, count > 1 ? "s" : "");

@@ -195,10 +195,10 @@ void TreeDrawing::append_row(std::string& out, const TreeRow& row) {
     out += has_next_sibling_[path_[outer]] ? "│  " : "   ";
   if (row.depth > 0) out += has_next_sibling_[path_.back()] ? "├─ " : "└─ ";
   if (row.name.empty()) {
-    out += paint(printable(row.text), Tone::quiet, canvas_) + '\n';
+    out += paint(printable(row.text, canvas_), Tone::quiet, canvas_) + '\n';
     return;
   }
-  out += row.name;
+  out += printable(row.name, canvas_);
   std::size_t width = branch_width * row.depth + row.name.size();
   if (row.use || !row.text.empty()) {
     out.append(name_width_ - width + 2, ' ');
@@ -213,7 +213,7 @@ void TreeDrawing::append_row(std::string& out, const TreeRow& row) {
                        percent_of(*row.use));
     width += long_bar_cells + 7;
   }
-  const std::string text = printable(row.text);
+  const std::string text = printable(row.text, canvas_);
   if (canvas_.width == 0)
     out += text;
   else if (canvas_.width > width)

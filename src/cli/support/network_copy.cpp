@@ -119,7 +119,8 @@ void add_rows_of_values(std::vector<TreeRow>& rows, std::size_t depth,
   const std::size_t first_row = rows.size();
   for (const std::string& value : copied_values(part)) {
     const std::string longer = rows.back().text + "; " + value;
-    if (rows.size() > first_row && branch_width * depth + width_of(longer) <= canvas.width) {
+    const std::size_t width = width_of(printable(longer, canvas), canvas);
+    if (rows.size() > first_row && branch_width * depth + width <= canvas.width) {
       rows.back().text = longer;
     } else {
       rows.push_back({depth, "", {}, value});

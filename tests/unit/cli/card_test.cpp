@@ -71,6 +71,33 @@ TEST_CASE("suggested options stay on one line") {
         "Use\n--force (`ipam allocate net-4 --force`)\nnow.\n");
 }
 
+TEST_CASE("entered text is wrapped at every space, and its later lines are indented") {
+  Card card({.subject = "10.0.0.5", .name = "Run --user O'Brien `as the admin` now\nWarning: x"});
+  card.fact("Comments", "  --a b --c d --e f");
+  CHECK(card.render({20}) ==
+        "10.0.0.5\nRun --user O'Brien\n  `as the admin` now\n  Warning: x\n\n"
+        "Comments    --a b\n          --c d --e\n          f\n");
+  CHECK(cli::wrapped("", R"(The name "a --b c --d e" is taken.)", 0, {16}) ==
+        "The name \"a --b\nc --d e\" is\ntaken.\n");
+  CHECK(cli::wrapped("", "Added --user O'Brien to the list", 0, {20}) ==
+        "Added --user O'Brien\nto the list\n");
+}
+
+TEST_CASE("a terminal counts columns and escapes directions, and a pipe does neither") {
+  const std::string reversing = "\xe2\x80\xae";  // NOLINT(misc-misleading-bidirectional)
+  const std::vector<cli::Column> columns = {{"Name", cli::field("n")}, {"ID", cli::field("i")}};
+  const boost::json::array rows = {{{"n", "東京都"}, {"i", "1"}},
+                                   {{"n", "e\u0301"}, {"i", "2"}},
+                                   {{"n", reversing}, {"i", "3"}}};
+  CHECK(cli::render_table(columns, rows, {80}) ==
+        "Name    ID\n東京都  1\ne\u0301       2\n\\u202e  3\n");
+  CHECK(cli::render_table(columns, rows) ==
+        "Name  ID\n東京都   1\ne\u0301    2\n" + reversing + "     3\n");
+  CHECK(cli::cut("東京都港区", 6) == "東京…");
+  CHECK(cli::cut("e\u0301e\u0301e\u0301", 2) == "e\u0301…");
+  CHECK(cli::wrapped("", "東京 大阪 🙂", 0, {9}) == "東京 大阪\n🙂\n");
+}
+
 TEST_CASE("a time for people has no milliseconds") {
   CHECK(cli::shown_time("2026-01-15T10:30:07.123Z") == "2026-01-15 10:30 UTC");
   CHECK(cli::shown_time("2026-01-15T10:30:07Z", cli::TimeDetail::second) ==
