@@ -20,7 +20,7 @@ cli_sources = files(
   'commands/utilization.cpp', 'common/duration.cpp', 'common/table.cpp', 'shared_options.cpp',
   'support/where_option.cpp', 'support/dry_run.cpp', 'support/lookup.cpp', 'common/date.cpp',
   'commands/history_commands.cpp', 'support/imports/import_includes.cpp',
-  'support/imports/import_output.cpp',
+  'support/imports/import_output.cpp', 'support/imports/import_secrets.cpp',
   'support/observation_report.cpp', 'commands/imported_file.cpp',
   'commands/observation_commands.cpp', 'commands/adopt_command.cpp',
   'lists/list.cpp', 'lists/list_printer.cpp', 'lists/output_queue.cpp', 'lists/row_parser.cpp',

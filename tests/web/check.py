@@ -257,6 +257,7 @@ def main():
                    'clusterPicture': os.path.join(ROOT, 'docs/cluster.png'),
                    'screenshots': arguments.screenshots,
                    'filters': os.path.join(ROOT, 'tests/e2e/api/filter_table.json'),
+                   'secretColumns': os.path.join(ROOT, 'tests/data/secret-columns.json'),
                    'fieldValues': os.path.join(ROOT, 'tests/data/field-values.json')}
         linters = [] if arguments.no_lint else start_lint(run.env)
         try:

@@ -1,5 +1,6 @@
 // The menus of an import's columns, and what its preview says before anything is stored.
-import {api, check, flow} from './browser.mjs';
+import {readFileSync} from 'node:fs';
+import {api, check, flow, servers as options} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, discard, press, submit, untilEqual,
   upload} from './steps.mjs';
 
@@ -121,6 +122,21 @@ for (const [vrf, node] of [['secrets', 'this version'], ['older-secrets', '1.7.0
       await checkHidden(page, ['hunter2']);
     }
   }, await inNewVrf(vrf));
+
+await flow('a secret column is masked in every field', async (page) => {
+  const {secrets, cases} = JSON.parse(readFileSync(options.secretColumns, 'utf8'));
+  for (const {rows, fields} of cases) {
+    await page.reload();
+    await open(page, 'secrets.csv', rows.join('\n'));
+    for (const field of fields) {
+      await choose(page, 'Password', field);
+      const markup = (await dialog(page).innerHTML()).toLowerCase();
+      checkEqual([rows[0], field, secrets.filter((secret) => markup.includes(secret))],
+          [rows[0], field, []]);
+    }
+    await discard(page);
+  }
+}, await inNewVrf('every-field'));
 
 await flow('a secret column with the heading metadata.KEY starts as stored', async (page) => {
   await open(page, 'switches.csv', 'ip,metadata.password\n10.81.0.5,hunter2\n');

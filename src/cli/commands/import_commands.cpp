@@ -23,11 +23,11 @@
 #include "cli/support/imports/import_includes.hpp"
 #include "cli/support/imports/import_output.hpp"
 #include "cli/support/imports/import_progress.hpp"
+#include "cli/support/imports/import_secrets.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "cli/support/imports/import_spool.hpp"
 #include "cli/support/imports/source_comparison.hpp"
 #include "cli/support/imports/xls_cells.hpp"
-#include "cli/support/imports/wrapped_output.hpp"
 #include "client/problem.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/repeated_rows.hpp"
@@ -226,11 +226,9 @@ class Importer {
       if (is_strict_ && !warning.reason.empty()) errors_.push_back(warning);
     if (errors_.empty()) return base::Ok{};
     base::stable_sort(errors_, std::cref(findings.source_order()));
-    const WrappedOutput wrapping(context_.io.err, context_.io.is_err_terminal,
-                                 context_.io.canvas());
-    print_how_read(context_.io.err, context_.hints, reader_);
+    context_.io.print_notes(how_read_text(context_.hints, reader_) +
+                            import_errors_text(context_.hints, reader_, errors_));
     totals_.has_printed_warnings = true;
-    print_import_errors(context_.io.err, context_.hints, reader_, errors_);
     totals_.bad_rows = api::rows_with(errors_);
     return base::fail(failed(fmt::format("nothing was imported: the {} has {}{} error{}",
                                          is_file_ ? "file" : "source",
@@ -401,7 +399,7 @@ class Importer {
       if (!is_whole_) answer.error().message += so_far();
       return base::fail(answer.error());
     }
-    const boost::json::value value = client::parse_or_null(answer->body);
+    const boost::json::value value = masked_report(*answer);
     const boost::json::object* report = value.if_object();
     if (report) totals_.add_advice(*report);
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
@@ -451,11 +449,18 @@ class Importer {
         client::api_request(http::Method::post, "/import", query), "application/x-ndjson", body));
   }
 
+  boost::json::value masked_report(const http::Response& response) const {
+    boost::json::value value = client::parse_or_null(response.body);
+    if (value.is_object())
+      mask_import_report(value.get_object(), transfer::SecretMask(reader_.findings()));
+    return value;
+  }
+
   // The report of a dry run, if there is one.
   std::optional<boost::json::object> tried(const std::string& body, std::string_view on_conflict) {
     const auto answer = post(body, on_conflict, true);
     if (!answer || answer->status != 200) return std::nullopt;
-    boost::json::value value = client::parse_or_null(answer->body);
+    boost::json::value value = masked_report(*answer);
     if (!value.is_object()) return std::nullopt;
     return std::move(value.as_object());
   }
@@ -532,10 +537,8 @@ class Importer {
     } else if (!find_all_refused(body, add)) {
       add(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     }
-    const WrappedOutput wrapping(context_.io.err, context_.io.is_err_terminal,
-                                 context_.io.canvas());
-    print_import_errors(context_.io.err, context_.hints, reader_, rows,
-                        transfer::Findings::errors_max);
+    context_.io.print_notes(
+        import_errors_text(context_.hints, reader_, rows, transfer::Findings::errors_max));
     totals_.bad_rows = api::rows_with(rows);
     const std::size_t count = rows.size();
     totals_.are_bad_rows_stored = existing_count == count && on_conflict_ == "fail";
@@ -678,6 +681,9 @@ CommandResult report_import(Context& context, const Importer& importer, const Co
     print_import_failure(context, importer.totals(), importer.reader());
   if (!done || context.format != OutputFormat::json)
     print_import_advice(context, importer.totals(), importer.reader());
+  const transfer::SecretMask secrets(importer.reader().findings());
+  for (const std::string& warning : context.client.take_warnings(false))
+    print_message(context, "Warning: " + secrets.masked(warning));
   if (!done) return done;
   const std::size_t refused = importer.totals().refused.size();
   if (refused == 0) return base::Ok{};

@@ -1,7 +1,8 @@
 """Tests that a preview masks secret columns, and that an import never stores them unannounced."""
 import json
+from pathlib import Path
 
-from harness import Environment, check, check_equal, test
+from harness import ROOT, Environment, check, check_equal, test
 from imports.column_options import options_for
 from imports.repeating import UPDATE, Plan, check_has
 from imports.row_counts import preview
@@ -32,6 +33,24 @@ def a_masked_column_is_announced_with_the_option_that_leaves_it_out(env: Environ
     output = plan.load('IP,SNMP Community\n10.0.0.9,hunter2\n', '--strict')
     check_has(output, '"SNMP Community" is stored as metadata')
     check_has(plan.export(), '"snmp community":"hunter2"')
+
+
+@test()
+def a_secret_column_is_masked_in_every_field(env: Environment) -> None:
+    plan = Plan(env)
+    plan.run('network', 'add', '10.81.0.0/24')
+    table = json.loads(Path(ROOT, 'tests/data/secret-columns.json').read_bytes())
+    for case in table['cases']:
+        Path(env.path('secrets.csv')).write_text('\n'.join(case['rows']))
+        for field in case['fields']:
+            options = [('--dry-run', '--on-conflict', 'skip', *form) for form in FORMS]
+            for given in (*options, ('--dry-run',), ('--dry-run', '--strict')):
+                done = env.ipam('import', 'secrets.csv', '--column', f'Password={field}', *given,
+                                '--server', f'http://127.0.0.1:{plan.client.port}', expect=None)
+                output = done.stdout + done.stderr
+                check_has(output, 'Password')
+                check(not any(secret in output.lower() for secret in table['secrets']),
+                      f'{field} {given}: {output}')
 
 
 @test()

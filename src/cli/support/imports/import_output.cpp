@@ -1,5 +1,4 @@
 #include "cli/support/imports/import_output.hpp"
-#include "cli/support/imports/wrapped_output.hpp"
 
 #include <fmt/format.h>
 
@@ -85,27 +84,6 @@ std::string row_ranges_text(const std::set<std::uint64_t>& rows) {
   return text;
 }
 
-// Masks the secrets in the rows, the changes or the refused rows of a report.
-void mask_import_rows(boost::json::array& rows, const transfer::SecretMask& secrets) {
-  const auto mask = [](boost::json::value& value) {
-    if (!client::view_of(value).empty()) value = std::string(transfer::masked_value);
-  };
-  for (boost::json::value& value : rows) {
-    boost::json::object& row = value.as_object();
-    if (row.contains("detail")) row["detail"] = secrets.masked(client::view_of(row["detail"]));
-    for (const char* const name : {"values", "fields"}) {
-      if (!client::member(value, name).is_object()) continue;
-      for (auto& one : row[name].get_object()) {
-        if (!secrets.hides(one.key())) continue;
-        if (boost::json::array* const pair = one.value().if_array())
-          std::for_each(pair->begin(), pair->end(), mask);
-        else
-          mask(one.value());
-      }
-    }
-  }
-}
-
 // Returns the reader's warnings without their secrets, and with the options that they propose.
 std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings& findings) {
   const transfer::SecretMask secrets(findings);
@@ -123,8 +101,9 @@ std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings&
 }
 
 // Repeated warnings become one line, unless each names an address that needs attention.
-void print_import_warnings(std::ostream& out, const Hints& hints,
-                           const std::vector<transfer::ReadError>& warnings) {
+std::string import_warnings_text(const Hints& hints,
+                                 const std::vector<transfer::ReadError>& warnings) {
+  std::string out;
   std::vector<std::string> texts;
   texts.reserve(warnings.size());
   for (const transfer::ReadError& warning : warnings) texts.push_back(warning.text);
@@ -132,13 +111,14 @@ void print_import_warnings(std::ostream& out, const Hints& hints,
     transfer::ReadError first = warnings[group.front()];
     if (group.size() == 1 || needs_own_line(first)) {
       for (const std::size_t index : group)
-        out << "warning: " << hints.in_message(import_message(warnings[index]));
+        out += "warning: " + hints.in_message(import_message(warnings[index]));
       continue;
     }
     first.text += fmt::format(" (and {} more such warnings, which --output json lists)",
                               group.size() - 1);
-    out << "warning: " << hints.in_message(import_message(first));
+    out += "warning: " + hints.in_message(import_message(first));
   }
+  return out;
 }
 
 // An object has arrived unless the download left it out or one of its rows was refused.
@@ -156,10 +136,11 @@ boost::json::array source_counts(const ImportTotals& totals) {
   return counts;
 }
 
-void print_source_report(std::ostream& out, const ImportTotals& totals, bool is_dry_run) {
+std::string source_report_text(const ImportTotals& totals, bool is_dry_run) {
+  std::string out;
   for (const boost::json::value& value : source_counts(totals)) {
     const boost::json::object& list = value.as_object();
-    out << fmt::format("{}: {} of {} {}\n", text_of(list, "kind"), text_of(list, "arrived"),
+    out += fmt::format("{}: {} of {} {}\n", text_of(list, "kind"), text_of(list, "arrived"),
                        text_of(list, "count"), is_dry_run ? "would arrive" : "arrived");
   }
   const std::size_t shown = std::min(totals.only_in_ipam.size(), transfer::Findings::errors_max);
@@ -174,11 +155,12 @@ void print_source_report(std::ostream& out, const ImportTotals& totals, bool is_
                         text_of(entry, "object"));
     const std::string vrf = text_of(entry, "vrf");
     if (!vrf.empty() && vrf != ipam::vrf_default_name) text += " in " + vrf;
-    out << "only in ipam: " << printable(text) << "\n";
+    out += "only in ipam: " + printable(text) + "\n";
   }
   if (shown < totals.only_in_ipam.size())
-    out << fmt::format("only in ipam: {} more, which --output json lists\n",
+    out += fmt::format("only in ipam: {} more, which --output json lists\n",
                        totals.only_in_ipam.size() - shown);
+  return out;
 }
 
 transfer::RowAccount account_of_import(const ImportTotals& totals, const transfer::Reader& reader) {
@@ -272,29 +254,31 @@ std::string group_rows_text(const transfer::RowAccount::Group& group) {
 }
 
 // Counts the rows of a table that gave no object. Only a dry run has recorded enough to list them.
-void print_unused_rows(std::ostream& out, const ImportTotals& totals,
-                       const transfer::Reader& reader, bool is_dry_run) {
+std::string unused_rows_text(const ImportTotals& totals, const transfer::Reader& reader,
+                             bool is_dry_run) {
+  std::string out;
   const transfer::RowAccount account = account_of_import(totals, reader);
   const std::uint64_t count = account.count(transfer::RowState::unused);
-  if (count == 0) return;
-  out << fmt::format("unused: {} row{} gave no object{}", count, count == 1 ? "" : "s",
+  if (count == 0) return out;
+  out += fmt::format("unused: {} row{} gave no object{}", count, count == 1 ? "" : "s",
                      account.is_complete ? "" : " before the errors ended the reading");
   if (!is_dry_run) {
-    out << fmt::format(". To list {}, repeat the import with --dry-run --on-conflict skip\n",
+    out += fmt::format(". To list {}, repeat the import with --dry-run --on-conflict skip\n",
                        count == 1 ? "it" : "them");
-    return;
+    return out;
   }
-  out << "\n";
+  out += "\n";
   std::uint64_t listed = 0;
   for (const transfer::RowAccount::Group& group : account.groups) {
     std::string line = group.source.empty() ? "" : fmt::format("{}, ", group.source);
     line += group_rows_text(group);
     if (!group.text.empty()) line += ": " + group.text;
     if (!group.last_text.empty()) line += " … " + group.last_text;
-    out << "  " << printable(line) << "\n";
+    out += "  " + printable(line) + "\n";
     listed += group.count;
   }
-  if (listed < count) out << fmt::format("  and {} more\n", count - listed);
+  if (listed < count) out += fmt::format("  and {} more\n", count - listed);
+  return out;
 }
 
 // Omitting rows is the last resort, and is useless if no other row would remain.
@@ -315,9 +299,49 @@ void advise_undo_for_columns(Context& context, const transfer::Reader& reader) {
   const std::vector<std::string>& revisions = context.client.written_revisions();
   if (revisions.size() != 1 || std::ranges::none_of(reader.findings().warnings(), needs_choice))
     return;
-  context.io.err << context.hints.in_message(fmt::format(
+  context.io.print_notes(context.hints.in_message(fmt::format(
       "advice: the rows are stored. To change a column, run `ipam undo {}` and import again.\n",
-      revisions.front()));
+      revisions.front())));
+}
+
+void print_import_changes(Context& context, const ImportTotals& totals, bool is_below) {
+  if (totals.changes.empty() && totals.outcomes.empty()) return;
+  const auto changes = [](const auto& row) { return printable(text_of(row, "text")); };
+  print_rows(context,
+             {{.title = "Source", .text = field("source"), .hidden_if_empty = true},
+              {"At", field("position")},
+              required({"Action", field("action")}),
+              required({"Object", field("object")}),
+              {.title = "Changes", .text = changes, .hidden_if_empty = true, .is_below = is_below}},
+             described_changes(totals));
+}
+
+std::vector<transfer::ReadError> refusals_of(const ImportTotals& totals) {
+  std::vector<transfer::ReadError> errors;
+  for (const boost::json::value& value : totals.refused) {
+    const boost::json::object& row = value.as_object();
+    errors.push_back({row.at("position").to_number<std::uint64_t>(), text_of(row, "detail"),
+                      text_of(row, "source")});
+  }
+  return errors;
+}
+
+// Returns the lines below the table of changes. Pipes get them too, so their text is frozen.
+std::string import_summary(const Context& context, const ImportTotals& totals,
+                           const transfer::Reader& reader, std::string_view errors) {
+  const bool is_dry_run = context.arguments.has("dry-run");
+  std::string existing = fmt::format("{} skipped", totals.skipped);
+  if (import_conflict_mode(context.arguments) == "update")
+    existing = fmt::format("{} updated, {} unchanged{}", totals.updated, totals.unchanged,
+                           totals.skipped > 0 ? ", " + existing : "");
+  std::string out = fmt::format("{} {}, {}, {} refused\n{}", totals.created,
+                                is_dry_run ? "would be created" : "created", existing,
+                                totals.refused.size(), errors);
+  out += totals.new_records.text() + source_report_text(totals, is_dry_run);
+  for (const boost::json::value& kind : totals.ignored)
+    out += fmt::format("ignored: {} (count: {})\n", printable(text_of(kind.as_object(), "kind")),
+                       text_of(kind.as_object(), "count"));
+  return out + how_read_text(context.hints, reader) + unused_rows_text(totals, reader, is_dry_run);
 }
 
 }  // namespace
@@ -357,8 +381,9 @@ std::string import_message(const transfer::ReadError& message) {
                      with_import_advice(message.text));
 }
 
-void print_import_errors(std::ostream& out, const Hints& hints, const transfer::Reader& reader,
-                         std::vector<transfer::ReadError> errors, std::size_t lines_max) {
+std::string import_errors_text(const Hints& hints, const transfer::Reader& reader,
+                               std::vector<transfer::ReadError> errors, std::size_t lines_max) {
+  std::string out;
   const transfer::SecretMask secrets(reader.findings());
   for (transfer::ReadError& error : errors) error.text = secrets.masked(error.text);
   // Each sheet has its own groups, so that their row numbers are unambiguous.
@@ -374,36 +399,35 @@ void print_import_errors(std::ostream& out, const Hints& hints, const transfer::
   std::size_t line_count = 0;
   for (const std::vector<std::size_t>& group : api::group_warnings(texts)) {
     if (++line_count > lines_max) break;
-    out << hints.in_message(import_message(errors[group.front()]));
+    out += hints.in_message(import_message(errors[group.front()]));
     std::set<std::uint64_t> rows;
     for (std::size_t i = 1; i < group.size(); ++i) rows.insert(errors[group[i]].position);
     if (!rows.empty())
-      out << fmt::format("  and {} more such errors, in row{} {}\n", group.size() - 1,
+      out += fmt::format("  and {} more such errors, in row{} {}\n", group.size() - 1,
                          rows.size() == 1 ? "" : "s", row_ranges_text(rows));
   }
+  return out;
 }
 
 void print_import_failure(Context& context, const ImportTotals& totals,
                           const transfer::Reader& reader) {
-  const WrappedOutput wrapping(context.io.err, context.io.is_err_terminal, context.io.canvas());
   const bool is_dry_run = context.arguments.has("dry-run");
   if (totals.rows > 0) {  // This concerns the batches that were imported.
-    totals.new_records.print(context.io.err);
-    print_how_read(context.io.err, context.hints, reader);
+    context.io.print_notes(totals.new_records.text() + how_read_text(context.hints, reader));
   } else if (!totals.has_printed_warnings) {
     // The next attempt may store the secrets.
     std::vector<transfer::ReadError> warnings = shown_import_warnings(reader.findings());
     std::erase_if(warnings, [](const transfer::ReadError& one) {
       return one.concern != transfer::ColumnConcern::secret;
     });
-    print_import_warnings(context.io.err, context.hints, warnings);
+    context.io.print_notes(import_warnings_text(context.hints, warnings));
   }
-  if (is_dry_run || totals.rows > 0) print_unused_rows(context.io.err, totals, reader, is_dry_run);
+  if (is_dry_run || totals.rows > 0)
+    context.io.print_notes(unused_rows_text(totals, reader, is_dry_run));
 }
 
 void print_import_advice(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader) {
-  const WrappedOutput wrapping(context.io.err, context.io.is_err_terminal, context.io.canvas());
   const bool updates = context.arguments.get("on-conflict") == "update";
   const bool is_stored = totals.created > 0 && !context.arguments.has("dry-run");
   for (const api::ImportAdvice& one : totals.advice) {
@@ -418,7 +442,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
             : fmt::format("To create the subnets, add --create-subnets {}, or your own prefix "
                           "length",
                           one.value);
-    context.io.err << fmt::format("advice: {}. {}\n", one.detail(), printable(remedy));
+    context.io.print_notes(fmt::format("advice: {}. {}\n", one.detail(), printable(remedy)));
   }
   if (is_stored) advise_undo_for_columns(context, reader);
   if (context.arguments.positionals().empty() || !is_omission_useful(totals, reader)) return;
@@ -426,73 +450,48 @@ void print_import_advice(Context& context, const ImportTotals& totals,
   for (const api::ImportAdvice& one : api::omission_advice(totals.bad_rows))
     options += " --omit " + base::shell_quoted(one.value);
   if (!options.empty())
-    context.io.err << "To import only the other rows, add" << printable(options) << "\n";
+    context.io.print_notes("To import only the other rows, add" + printable(options) + "\n");
 }
 
-void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reader& reader) {
+std::string how_read_text(const Hints& hints, const transfer::Reader& reader) {
+  std::string out;
   if (reader.format() != transfer::Format::automatic)
-    out << "format: " << transfer::to_string(reader.format()) << "\n";
+    out += fmt::format("format: {}\n", transfer::to_string(reader.format()));
   std::string columns;
   for (const transfer::ColumnUse& column : reader.findings().columns())
     columns += fmt::format("{}{}={}", columns.empty() ? "" : ", ", column.header, column.field);
-  if (!columns.empty()) out << "columns: " << printable(columns) << "\n";
-  print_import_warnings(out, hints, shown_import_warnings(reader.findings()));
+  if (!columns.empty()) out += "columns: " + printable(columns) + "\n";
+  return out + import_warnings_text(hints, shown_import_warnings(reader.findings()));
 }
 
-void print_import_report(Context& context, ImportTotals totals, const transfer::Reader& reader) {
-  if (const transfer::SecretMask secrets(reader.findings()); !secrets.is_empty())
-    for (boost::json::array* const rows : {&totals.refused, &totals.changes, &totals.outcomes})
-      mask_import_rows(*rows, secrets);
-  const bool dry_run = context.arguments.has("dry-run");
-  if (context.format == OutputFormat::json)
-    return print_json(context.io,
-                      boost::json::serialize(import_report_json(totals, reader, dry_run)));
-  if (context.format == OutputFormat::csv) {
-    totals.new_records.print(context.io.err);
-    print_source_report(context.io.err, totals, dry_run);
-    print_how_read(context.io.err, context.hints, reader);
-    print_unused_rows(context.io.err, totals, reader, dry_run);
-    return print_refused_as_csv(context, totals.refused);
-  }
-  const auto changes = [](const auto& row) { return printable(text_of(row, "text")); };
-  if (!totals.changes.empty() || !totals.outcomes.empty())
-    print_rows(context,
-               {{.title = "Source", .text = field("source"), .hidden_if_empty = true},
-                {.title = "At", .text = field("position")},
-                required({.title = "Action", .text = field("action")}),
-                required({.title = "Object", .text = field("object")}),
-                {.title = "Changes",
-                 .text = changes,
-                 .hidden_if_empty = true,
-                 .is_below = context.io.is_terminal}},
-               described_changes(totals));
-  const WrappedOutput wrapping(context.io.out, context.io.is_terminal, context.io.canvas());
-  const bool updates = import_conflict_mode(context.arguments) == "update";
-  std::string existing = fmt::format("{} skipped", totals.skipped);
-  if (updates)
-    existing = fmt::format("{} updated, {} unchanged{}", totals.updated, totals.unchanged,
-                           totals.skipped > 0 ? ", " + existing : "");
-  context.io.out << fmt::format("{} {}, {}, {} refused\n", totals.created,
-                                dry_run ? "would be created" : "created", existing,
-                                totals.refused.size());
-  std::vector<transfer::ReadError> errors;
-  for (const boost::json::value& value : totals.refused) {
-    const boost::json::object& row = value.as_object();
-    transfer::ReadError error{row.at("position").to_number<std::uint64_t>(), text_of(row, "detail"),
-                              text_of(row, "source")};
-    // A script gets one line for each row.
-    if (context.io.is_terminal) errors.push_back(std::move(error));
-    else context.io.out << context.hints.in_message(import_message(error));
-  }
-  print_import_errors(context.io.out, context.hints, reader, errors);
-  totals.new_records.print(context.io.out);
-  print_source_report(context.io.out, totals, dry_run);
-  for (const boost::json::value& kind : totals.ignored)
-    context.io.out << fmt::format("ignored: {} (count: {})\n",
-                                  printable(text_of(kind.as_object(), "kind")),
-                                  text_of(kind.as_object(), "count"));
-  print_how_read(context.io.out, context.hints, reader);
-  print_unused_rows(context.io.out, totals, reader, dry_run);
+void print_import_report(Context& context, const ImportTotals& totals,
+                         const transfer::Reader& reader) {
+  const bool is_dry_run = context.arguments.has("dry-run");
+  const auto as_csv = [&] {
+    context.io.err << totals.new_records.text() << source_report_text(totals, is_dry_run)
+                   << how_read_text(context.hints, reader)
+                   << unused_rows_text(totals, reader, is_dry_run);
+    print_refused_as_csv(context, totals.refused);
+    return base::Ok{};
+  };
+  const auto for_pipe = [&] {
+    print_import_changes(context, totals, false);
+    std::string errors;  // A script gets one line for each row.
+    for (const transfer::ReadError& error : refusals_of(totals))
+      errors += context.hints.in_message(import_message(error));
+    return import_summary(context, totals, reader, errors);
+  };
+  const auto for_people = [&] {
+    print_import_changes(context, totals, true);
+    const std::string errors = import_errors_text(context.hints, reader, refusals_of(totals));
+    return wrapped_report(import_summary(context, totals, reader, errors), context.io.canvas());
+  };
+  const auto as_json = [&] {
+    return boost::json::serialize(import_report_json(totals, reader, is_dry_run));
+  };
+  if (context.format == OutputFormat::json) return print_json(context.io, as_json());
+  if (context.format == OutputFormat::csv) as_csv();
+  else context.io.out << (context.io.is_terminal ? for_people() : for_pipe());
 }
 
 }  // namespace cli

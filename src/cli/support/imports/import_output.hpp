@@ -3,7 +3,6 @@
 
 #include <boost/json/array.hpp>
 #include <cstdint>
-#include <ostream>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,7 +16,7 @@
 namespace cli {
 
 // The totals of the server's reports for all batches of an import. Row positions and sources in the
-// lists refer to the user's file.
+// lists refer to the user's file, and their secrets are masked.
 struct ImportTotals {
   std::uint64_t rows = 0;
   std::uint64_t created = 0;
@@ -46,17 +45,19 @@ std::string import_conflict_mode(const Arguments& arguments);
 
 // Returns a line such as "Berlin, row 3: the text".
 std::string import_message(const transfer::ReadError& message);
-// Prints one line for each error, or for many errors that differ only in their addresses.
-void print_import_errors(std::ostream& out, const Hints& hints, const transfer::Reader& reader,
-                         std::vector<transfer::ReadError> errors, std::size_t lines_max = SIZE_MAX);
+// Returns one line for each error, or for many errors that differ only in their addresses.
+std::string import_errors_text(const Hints& hints, const transfer::Reader& reader,
+                               std::vector<transfer::ReadError> errors,
+                               std::size_t lines_max = SIZE_MAX);
 // Prints what a user should know about a failed import before following its advice.
 void print_import_failure(Context& context, const ImportTotals& totals,
                           const transfer::Reader& reader);
 void print_import_advice(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader);
-// Prints how the file was interpreted: its format, its columns, and the reader's warnings.
-void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reader& reader);
-void print_import_report(Context& context, ImportTotals totals, const transfer::Reader& reader);
+// Says how the file was interpreted: its format, its columns, and the reader's warnings.
+std::string how_read_text(const Hints& hints, const transfer::Reader& reader);
+void print_import_report(Context& context, const ImportTotals& totals,
+                         const transfer::Reader& reader);
 
 // Returns the kind of a warning in a server's report.
 ipam::WarningKind kind_of_import_warning(const boost::json::value& warning);

@@ -8,6 +8,7 @@
 
 #include "cli/commands.hpp"
 #include "ipam/model/change.hpp"
+#include "transfer/tables/secret_columns.hpp"
 
 namespace cli {
 
@@ -18,8 +19,9 @@ void NewRecordTotals::add(const boost::json::object& report) {
     for (const boost::json::value& value : client::elements_of(client::member(batch, "names"))) {
       std::string name(client::view_of(value));
       // A token that is limited to VRFs cannot see a site that only hosts have, so several batches
-      // can report the same one.
-      if (std::ranges::count(kind.names, name) > 0)
+      // can report the same one. Masked names cannot be compared.
+      const bool is_masked = name.find(transfer::masked_value) != name.npos;
+      if (!is_masked && std::ranges::count(kind.names, name) > 0)
         --kind.count;
       else if (kind.names.size() < ipam::NewNames::names_max)
         kind.names.push_back(std::move(name));
@@ -39,15 +41,17 @@ void NewRecordTotals::write_to(boost::json::object& report) const {
   report["new"] = std::move(all);
 }
 
-void NewRecordTotals::print(std::ostream& out) const {
+std::string NewRecordTotals::text() const {
+  std::string out;
   for (const Kind& kind : kinds_) {
     if (kind.count == 0) continue;
-    out << printable(fmt::format("{} new {}{}: {}", kind.count, kind.noun,
+    out += printable(fmt::format("{} new {}{}: {}", kind.count, kind.noun,
                                  kind.count == 1 ? "" : "s", fmt::join(kind.names, ", ")));
     if (kind.count > kind.names.size())
-      out << fmt::format(" and {} more", kind.count - kind.names.size());
-    out << "\n";
+      out += fmt::format(" and {} more", kind.count - kind.names.size());
+    out += "\n";
   }
+  return out;
 }
 
 }  // namespace cli

@@ -1,10 +1,9 @@
-// Sums the sites, tenants and VLANs that the batches of an import create, and prints them.
+// Sums the sites, tenants and VLANs that the batches of an import create.
 #pragma once
 
 #include <array>
 #include <boost/json/object.hpp>
 #include <cstdint>
-#include <ostream>
 #include <string>
 #include <vector>
 
@@ -16,8 +15,8 @@ class NewRecordTotals {
   void add(const boost::json::object& report);
   // Sets the member `new` as the server does.
   void write_to(boost::json::object& report) const;
-  // Prints a line such as "2 new sites: Leeds, York" for each kind that has any.
-  void print(std::ostream& out) const;
+  // Returns a line such as "2 new sites: Leeds, York" for each kind that has any.
+  std::string text() const;
 
  private:
   struct Kind {
