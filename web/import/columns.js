@@ -74,6 +74,8 @@ export class Columns {
 
   hasChoices = () => [...this.#mappings.values()].some(({cause}) => cause === 'choice');
 
+  chosenField = (/** @type {string} */ header) => this.#mappings.get(headingOf(header))?.field;
+
   /** Returns the values of the parameter `column`. The server splits each at its last "=". */
   values = () => [...this.#mappings.values()].map(
       ({header, field}) => `${header}=${field.includes('=') ? 'metadata' : field}`);

@@ -220,7 +220,7 @@ export class Preview {
     markRepeatedRows(report.rows ?? []);
     markWaitingRows(report);
     await this.compareSkipped(report.rows ?? []);
-    maskSecrets(report);
+    maskSecrets(report, this.columns.chosenField);
     return report;
   }
 

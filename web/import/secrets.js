@@ -49,10 +49,18 @@ function maskedTitle(title, keys) {
     (place ? ` in ${(isVlan ? hidesGroup : keys.has('vrf')) ? mask : place}` : '');
 }
 
-/** Changes the report in place. @param {Report} report */
-export function maskSecrets({tables = [], columns = [], rows = [], warnings = [], new: added}) {
+/**
+ * Changes the report in place.
+ * @param {Report} report
+ * @param {(header: string) => string | undefined} chosenField
+ */
+export function maskSecrets({tables = [], columns = [], rows = [], warnings = [], new: added},
+    chosenField) {
+  // A column is reported as metadata if its rows lack the field that the user has chosen.
+  const chosenKeys = (/** @type {string | undefined} */ field) =>
+    (field ? [field, `metadata.${field}`] : []);
   const keys = new Set([...columns, ...tables.flatMap((table) => table.columns)].flatMap(
-      (column) => column.secret_keys ?? []));
+      ({header, secret_keys: known}) => known?.concat(chosenKeys(chosenField(header))) ?? []));
   for (const one of [...rows, ...warnings]) one.detail &&= one.masked_detail ?? one.detail;
   if (keys.has('metadata.site')) added?.sites.names.fill(mask);
   if (keys.has('metadata.tenant')) added?.tenants.names.fill(mask);
