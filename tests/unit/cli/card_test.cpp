@@ -33,7 +33,7 @@ TEST_CASE("a narrow card splits neither an address nor a command") {
   CHECK(card.render({28}) ==
         "2001:db8::/64  ok\n"
         "The second floor of the\n"
-        "annex\n"
+        "  annex\n"
         "\n"
         "Gateway\n"
         "  2001:db8:1111:2222:3333::1\n"
