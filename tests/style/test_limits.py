@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""src/limits.md has every limit of the program, with the default that it has.
+"""The manual and src/limits.md have every limit of the program, with the default that it has.
 
 Each row names a constant, of the file beside it or else of the section's: the value there must be
 the one of the row, and an option must be one of settings.cpp that sets this constant. The constants
-of the files of limits must all have a row. Each row of the manual's page must repeat one of these.
+of the files of limits must all have a row. A limit of the manual has only its constant in the
+last section of src/limits.md.
 """
 import os
 import re
@@ -12,6 +13,7 @@ import sys
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 DOCUMENT = 'src/limits.md'
 MANUAL = 'docs/reference/limits.md'
+CONSTANTS_HEADING = '\n## Constants of the limits in the manual\n'
 # Files that hold limits, and which of their constants are some: each needs a row.
 FILES = {
     'src/http/limits.hpp': r'\w+(?:_max|_min|_timeout)',
@@ -94,28 +96,29 @@ def settings():
     return {row[:row.index('"')]: row for row in rows}
 
 
+def rows_of(text):
+    return [line for line in text.split('\n') if re.match(r'\| (?!Limit \|)', line)]
+
+
 def limits():
     """The rows of all tables: the line, its match, and the file of the constant."""
-    for section in read(DOCUMENT).split('\n## ')[1:]:
+    further, _, constants = read(DOCUMENT).partition(CONSTANTS_HEADING)
+    for section in further.split('\n## ')[1:]:
         file = re.search(r'^Constants without a file name are defined in `([^`]+)`\.', section,
                          re.M)
-        for line in [line for line in section.split('\n') if line.startswith('|')][2:]:
+        for line in rows_of(section):
             row = ROW.match(line)
             yield line, row, row and (row['file'] or (file and file[1]))
-
-
-def check_manual():
-    complete = read(DOCUMENT).replace('](../docs/reference/', '](').replace('](../docs/', '](../')
-    rows = [line for line in read(MANUAL).split('\n') if line.startswith('| ')]
-    if len(rows) < 30:
-        yield f'{MANUAL} has only {len(rows)} rows'
-    for row in rows:
-        if f'\n{row} ' not in complete:
-            yield f'this row of {MANUAL} is missing or differs: {row[:90]}'
+    constant_of = dict(line.split(' | ') for line in rows_of(constants))
+    for line in rows_of(read(MANUAL)):
+        row = ROW.match(f'{line} {constant_of.pop(line.split(" | ")[0], "")}')
+        yield line, row, row and row['file']
+    for title in constant_of:
+        yield f'{title} (it is missing from {MANUAL})', None, None
 
 
 def main():
-    problems = list(check_manual())
+    problems = []
     known = settings()
     seen = set()
     for line, row, file in limits():
@@ -141,7 +144,7 @@ def main():
                 problems.append(f'{name} of {file} has no row')
     for option, row in known.items():
         if 'http_limit(' in row or 'http_timeout(' in row:
-            if f'`--{option}`' not in read(DOCUMENT):
+            if f'`--{option}`' not in read(DOCUMENT) + read(MANUAL):
                 problems.append(f'--{option} has no row')
     for problem in problems:
         print(f'{DOCUMENT}: {problem}')
