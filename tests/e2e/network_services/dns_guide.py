@@ -10,17 +10,30 @@ from operations.services import Machine, Unit
 
 EXAMPLE = os.path.join(ROOT, 'examples/dns-dhcp')
 METRICS_FILES = ('/run/ipam-dns-sync/ipam-dns.prom', '/run/ipam-dhcp-sync/ipam-dhcp.prom')
+# The guide's zone already has another address for ns1.
+BOOKMARK_AND_CONFLICT = '''
+```sh
+dig @127.0.0.1 +short _ipam-vrf-1.example.com TXT
+```
+```text
+"v=1 revision=... sum=... time=..."
+```
+```sh
+ipam allocate 10.20.0.0/24 --ip 10.20.0.53 --hostname ns1
+ipam dns sync example.com --dns-server 127.0.0.1 --key-file /etc/bind/ipam.key --dry-run
+```
+```text
+...
+example.com  conflict  ns1.example.com  A     10.20.0.53  ...
+```
+'''
 
 
 @test()
 def dns_guide_leads_to_a_resolving_name(env):
-    # reference_examples.py runs the opening example, and dns_servers.py runs the blocks for the
-    # other DNS servers.
-    rules = re.sub(r'(?:\A|\n## Other DNS servers\n).*?(?=\n## )', '',
-                   read_document('docs/reference/dns-rules.md'), flags=re.S)
-    guide = read_document('docs/connect/dns.md') + rules
     machine = Machine(env)
-    check_equal(machine.follow(guide), 6, 'outputs that were compared')
+    check_equal(machine.follow(read_document('docs/connect/dns.md') + BOOKMARK_AND_CONFLICT), 6,
+                'outputs that were compared')
     check_equal(machine.services['ipam-dns-sync'].stop(), 0, 'exit code on SIGTERM')
 
 

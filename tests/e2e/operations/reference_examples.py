@@ -10,12 +10,15 @@ from operations.documents import read_document
 from operations.guide import need_ports, start_server, wait_healthy
 from operations.tutorial import STEP, follow
 
-# The examples of these pages need a running server with the given options.
-SERVER_OPTIONS = {
-    'authentication': '--auth required',
-    'cni': '',
-    'netbox-api': '',
+# A page keeps an example only if its guide has none for the subject, which is given here.
+OWN_EXAMPLES = {
+    'cli-rules': 'synonyms and sorting',
+    'configuration': 'the precedence of settings',
+    'netbox-api': 'a request to the NetBox API',
+    'protections': 'a protected gateway',
+    'repeated-imports': 'an outdated row',
 }
+NEED_A_SERVER = ('netbox-api',)
 
 
 def opening_of(page: str) -> str:
@@ -24,9 +27,12 @@ def opening_of(page: str) -> str:
 
 def register(page: str) -> None:
     def run(env: Environment) -> None:
-        need_ports(8080, 5000)
-        if page in SERVER_OPTIONS:
-            wait_healthy(8080, start_server(env, f'./ipam server {SERVER_OPTIONS[page]}'))
+        check(page in OWN_EXAMPLES,
+              f'docs/reference/{page}.md begins with an example. Put it into the guide, or add the '
+              'page to OWN_EXAMPLES with the subject that its guide lacks.')
+        need_ports(8080)
+        if page in NEED_A_SERVER:
+            wait_healthy(8080, start_server(env, './ipam server'))
         check(follow(env, page, opening_of(page)) > 0, f'the example of {page} shows no output')
     run.__name__ = f'worked_example_of_{page.replace("-", "_")}'
     test()(run)

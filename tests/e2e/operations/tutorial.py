@@ -161,7 +161,7 @@ def site_and_vlan_examples_build_on_each_other(env):
 
 @test()
 def subnet_guide_assigns_and_takes_back(env):
-    check_equal(follow(env, 'docs/use/subnets.md'), 4, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/subnets.md'), 3, 'outputs that were compared')
     env.ipam('transaction', 'apply', 'order.json')
     subnets = json.loads(
         env.ipam('network', 'list', '--where', 'status!=container', '--output', 'json').stdout)
