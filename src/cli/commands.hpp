@@ -66,6 +66,7 @@ std::vector<Command> label_commands();
 std::vector<Command> field_commands();
 std::vector<Command> site_commands();
 std::vector<Command> allocation_commands();
+std::vector<Command> host_list_commands();
 std::vector<Command> lease_commands();
 std::vector<Command> reservation_commands();
 std::vector<Command> search_commands();
@@ -91,8 +92,6 @@ void print_json(Io& io, const std::string& body);
 // Prints rows as table or csv, and applies --sort and --columns. REQUIRES: the format is not json.
 void print_rows(Context& context, const std::vector<Column>& columns,
                 const boost::json::array& rows);
-// `key: value` for stdout; nothing where the value is empty.
-void print_field(Io& io, const std::string& title, const std::string& value);
 
 // --at of what can be asked of the past.
 OptionSpec at_option();

@@ -63,13 +63,6 @@ CommandResult check_limit(const Arguments& arguments) {
   return base::Ok{};
 }
 
-void print_field(Io& io, const std::string& title, const std::string& value) {
-  if (value.empty()) return;
-  io.out << title << ": "
-         << (io.is_terminal ? printable_lines(value, width_of(title) + 2) : printable(value))
-         << '\n';
-}
-
 namespace {
 
 struct CommandTable {
@@ -108,13 +101,13 @@ CommandSpec help_spec() {
 CommandTable make_table(const Hooks& hooks) {
   CommandTable table;
   for (auto commands :
-       {vrf_commands(), network_commands(), utilization_commands(), plan_commands(),
-        vlan_commands(), label_commands(), site_commands(), allocation_commands(),
-        lease_commands(), reservation_commands(), search_commands(), report_commands(),
-        history_commands(), observation_commands(), adopt_commands(), field_commands(),
-        transaction_commands(), import_commands(), export_commands(), backup_commands(),
-        cluster_commands(), watch_commands(), token_commands(), grant_commands(),
-        service_commands()})
+       {vrf_commands(),       network_commands(),     utilization_commands(), plan_commands(),
+        vlan_commands(),      label_commands(),       site_commands(),        allocation_commands(),
+        host_list_commands(), lease_commands(),       reservation_commands(), search_commands(),
+        report_commands(),    history_commands(),     observation_commands(), adopt_commands(),
+        field_commands(),     transaction_commands(), import_commands(),      export_commands(),
+        backup_commands(),    cluster_commands(),     watch_commands(),       token_commands(),
+        grant_commands(),     service_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());
   for (const auto commands : hooks.further_commands)
     for (Command& command : commands()) table.own.push_back(std::move(command));
@@ -223,7 +216,7 @@ DataUse use_of_data(const CommandSpec& spec, const Arguments& arguments) {
 void print_target_note(Io& io, const Target& target, DataUse use) {
   if (!target.note.empty())
     io.print_note("Note: " + printable(target.note));
-  else if (io.is_err_terminal && use == DataUse::write &&
+  else if (io.takes_notes && use == DataUse::write &&
            target.login_use == LoginUse::urls_and_credentials)
     io.print_note("Note: using your login at " + printable(target.name));
 }
@@ -301,6 +294,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   warn_of_missing_format(command.spec, *arguments, io);
   warn_of_empty_vrf(*arguments, io);
   if (arguments->get("output") == "wide") io.is_terminal = true;
+  io.takes_notes = io.is_err_terminal && *format == OutputFormat::table;
   Hints hints = io.err_hints();
   hints.vrf = arguments->get("vrf").value_or("");
   hints.typed = rest;
@@ -344,6 +338,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   }
   io.out.flush();
   forget_unused_tls_options(*arguments, *target);
+  if (*format == OutputFormat::json) arguments->forget_read("in-64s");  // It changes only columns.
   warn_of_unread_options(command.spec, *arguments, context.hints, io);
   if (io.has_user && *format == OutputFormat::table) print_undo_hint(context);
   // A full disk behind a redirection must not look like success.

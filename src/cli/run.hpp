@@ -44,6 +44,9 @@ struct Io {
   bool has_user = false;    // who can be asked: a terminal for both `in` and `err`
   bool is_terminal = false;  // `out` is a terminal
   bool is_err_terminal = false;
+  // Whether `err` gets the notes that a pipe does not get. A terminal merges both streams, so this
+  // is false with JSON and CSV.
+  bool takes_notes = false;
   Hints invocation = {};  // It says how the user started this process, and has no target.
 
   Canvas canvas() const { return {width, has_colors}; }

@@ -83,10 +83,6 @@ CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arg
   return base::Ok{};
 }
 
-bool is_for_terminal(const Context& context) {
-  return context.io.is_terminal && context.format == OutputFormat::table;
-}
-
 bool is_arranged(const Arguments& arguments) {
   return arguments.has("sort") || arguments.has("columns");
 }
@@ -95,12 +91,12 @@ std::vector<std::string> names_in(const Arguments& arguments, const std::string&
   return split_list(arguments.get(option).value_or(""));
 }
 
-CommandResult print_json_object(Context& context, const std::string& response) {
-  if (is_arranged(context.arguments))
-    return base::fail(usage("the JSON output of this command is not a list, so --sort and "
-                            "--columns need --output table or --output csv"));
-  print_json(context.io, response);
-  return base::Ok{};
+base::Result<std::string, CommandError> unarranged_json(const Arguments& arguments,
+                                                        std::string response) {
+  if (!is_arranged(arguments)) return response;
+  return base::fail(
+      usage("the JSON output of this command is not a list, so --sort and "
+            "--columns need --output table or --output csv"));
 }
 
 }  // namespace cli

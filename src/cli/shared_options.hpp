@@ -22,15 +22,13 @@ bool is_read_command(const CommandSpec& spec);
 // they would publish outdated data.
 bool only_reads(const CommandSpec& spec, const Arguments& arguments);
 
-// Returns true if the output is a table on a terminal or with --output wide. Only such output may
-// use a different layout, because scripts depend on the layout of piped output.
-bool is_for_terminal(const Context& context);
 // Returns true if --sort or --columns is given.
 bool is_arranged(const Arguments& arguments);
 // Returns the names in --sort or --columns.
 std::vector<std::string> names_in(const Arguments& arguments, const std::string& option);
-// Prints the response of a list command whose JSON output is an object instead of an array. It
+// Returns the response of a list command whose JSON output is an object instead of an array. It
 // fails if --sort or --columns is given.
-CommandResult print_json_object(Context& context, const std::string& response);
+base::Result<std::string, CommandError> unarranged_json(const Arguments& arguments,
+                                                        std::string response);
 
 }  // namespace cli

@@ -35,12 +35,4 @@ CommandResult use_message(const Arguments& arguments, Client& client) {
   return base::Ok{};
 }
 
-Column message_column(Shown shown) {
-  return {.title = "Message",
-          .text = field("message"),
-          .shown = shown,
-          .shrinks = true,
-          .hidden_if_empty = true};
-}
-
 }  // namespace cli

@@ -1,5 +1,5 @@
-// Supports the messages that the history records for writes. This file defines the --message option
-// and the table column that shows such messages.
+// Supports the messages that the history records for writes. This file defines the --message
+// option.
 #pragma once
 
 #include "cli/commands.hpp"
@@ -13,8 +13,5 @@ CommandResult check_message(const Arguments& arguments);
 // ignore the message header. To detect such a server, this function first sends a read request that
 // only newer servers accept.
 CommandResult use_message(const Arguments& arguments, Client& client);
-
-// Returns the column for messages. A table shows it only if at least one row has a message.
-Column message_column(Shown shown);
 
 }  // namespace cli

@@ -42,6 +42,18 @@ const boost::json::array& elements_of(const boost::json::value& value) {
   return value.is_array() ? value.get_array() : none;
 }
 
+const boost::json::object& object_of(const boost::json::value& value) {
+  static const boost::json::object none;
+  return value.is_object() ? value.get_object() : none;
+}
+
+boost::json::array objects_of(const boost::json::value& value) {
+  boost::json::array objects;
+  for (const boost::json::value& element : elements_of(value))
+    if (element.is_object()) objects.push_back(element);
+  return objects;
+}
+
 std::optional<std::uint64_t> whole_number_of(const boost::json::value& value) {
   if (value.is_uint64()) return value.get_uint64();
   if (!value.is_int64() || value.get_int64() < 0) return std::nullopt;

@@ -23,12 +23,18 @@ std::string_view view_of(const boost::json::value& value);
 inline std::string string_of(const boost::json::value& value) {
   return std::string(view_of(value));
 }
+const boost::json::object& object_of(const boost::json::value& value);
 const boost::json::array& elements_of(const boost::json::value& value);
+// Returns a copy of those elements that are objects.
+boost::json::array objects_of(const boost::json::value& value);
 // Returns the value if it is a non-negative integer, and otherwise nullopt.
 std::optional<std::uint64_t> whole_number_of(const boost::json::value& value);
 
 // Formats a member of any type as human-readable text. A JSON null becomes an empty string, and the
 // elements of an array are joined with commas.
 std::string text_of(const boost::json::object& object, std::string_view key);
+inline std::string text_of(const boost::json::value& object, std::string_view key) {
+  return text_of(object_of(object), key);
+}
 
 }  // namespace client

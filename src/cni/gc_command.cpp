@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "base/try.hpp"
+#include "cli/view.hpp"
 #include "cni/collector.hpp"
 #include "cni/machine.hpp"
 
@@ -72,7 +73,7 @@ CollectOptions options_of(const cli::Arguments& arguments, std::uint64_t min_age
   return options;
 }
 
-void print_report(const json::array& rows, cli::OutputFormat format, cli::Io& io) {
+cli::CommandResult print_report(const json::array& rows, cli::OutputFormat format, cli::Io& io) {
   const std::vector<cli::Column> columns = {{.title = "Network", .text = cli::field("network")},
                                             {.title = "Action", .text = cli::field("action")},
                                             {.title = "IP", .text = cli::field("ip")},
@@ -84,16 +85,14 @@ void print_report(const json::array& rows, cli::OutputFormat format, cli::Io& io
       {.title = "Hostname", .text = cli::field("hostname"), .shrinks = true},
       {.title = "Network", .text = cli::field("network"), .shrinks = true},
       cli::secondary({.title = "Owner", .text = cli::field("owner")})};
-  if (format == cli::OutputFormat::json)
-    io.out << json::serialize(rows) << '\n';
-  else if (format == cli::OutputFormat::csv)
-    io.out << cli::render_csv(columns, rows);
-  else if (rows.empty())
-    io.out << "No addresses were released.\n";
-  else if (io.is_terminal)
-    io.out << cli::render_table(cli::without_empty_columns(for_people), rows, io.canvas());
-  else
-    io.out << cli::render_table(columns, rows);
+  cli::View view{.json = json::serialize(rows), .csv = cli::render_csv(columns, rows)};
+  if (rows.empty()) {
+    view.message = "No addresses were released.";
+  } else {
+    view.piped = cli::render_table(columns, rows);
+    view.for_people = cli::render_table(cli::without_empty_columns(for_people), rows, io.canvas());
+  }
+  return cli::print(io, format, view);
 }
 
 cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat format,
@@ -119,7 +118,7 @@ cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat
                                                    : cli::ExitCode::failed,
                cli::printable(fmt::format("{}. {}", error.message, error.details))};
   }
-  print_report(report->rows, format, io);
+  TRY_VOID(print_report(report->rows, format, io));
   if (failure) return base::fail(*std::move(failure));
   return base::Ok{};
 }

@@ -33,7 +33,7 @@ struct ScanRequest {
 
 // Replaces the line of progress on a terminal. An empty string removes it.
 void show_progress(cli::Io& io, const std::string& line) {
-  if (io.has_user) io.err << "\r\x1b[K" << line << std::flush;
+  if (io.has_user && io.takes_notes) io.err << "\r\x1b[K" << line << std::flush;
 }
 
 bool is_default_vrf(const std::string& vrf) { return vrf == "default" || vrf == "vrf-1"; }

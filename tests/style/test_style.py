@@ -59,7 +59,7 @@ SUBFOLDERS = {
     'api': ('capacity', 'core', 'auth', 'filter', 'query', 'catalog', 'review', 'discovery', 'history',
             'watch', 'export', 'import', 'services', 'demo', 'openapi', 'routes', 'router'),
     'netbox': ('core', 'addresses', 'catalog'),
-    'cli': ('common', 'client', 'lists', 'support', 'commands'),
+    'cli': ('common', 'piped', 'client', 'lists', 'support', 'commands'),
     'app': ('demo', 'settings', 'recovery'),
     'syncer': ('follow', 'dns', 'dhcp', 'notify'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
@@ -110,6 +110,9 @@ IMPURE = [
 TEST_SLEEP = re.compile(r'\bsleep_(?:for|until)\b|' + CALL + r'(?:usleep|sleep|nanosleep)\s*\(')
 # After a fork, a lock of the allocator that another thread held stays locked in the child.
 FORK = re.compile(CALL + r'v?fork\s*\(')
+# A command describes its view, and cli/view or the list printer chooses the format.
+DESCRIBES_VIEWS = re.compile(r'src/cli/(?:piped|commands|support)/(?!import)')
+CHOOSES_FORMAT = re.compile(r'\bOutputFormat::|\bis_(?:for_)?terminal\b')
 # In libstdc++ 12, these call a deprecated function. Only the builds with clang would report that.
 BUFFERED = re.compile(r'\bstd::(?:ranges::)?(?:stable_sort|stable_partition|inplace_merge)\b')
 
@@ -269,6 +272,8 @@ def check_cpp(path, text):
         for number, line in enumerate(code, 1):
             if FORK.search(line):
                 yield number, 'a fork can deadlock in a program with threads; use posix_spawn'
+            if DESCRIBES_VIEWS.match(path) and CHOOSES_FORMAT.search(line):
+                yield number, 'describe a cli::View instead of testing the format or the terminal'
 
 
 def check_text(path, text):
@@ -316,6 +321,9 @@ def violations_of_tree():
 # ---- the canaries: path, text, and how many violations it must give ----
 CANARIES = [
     ('src/cli/a.cpp', 'const pid_t child = ::fork();', 1),
+    ('src/cli/commands/a.cpp', 'if (context.format == OutputFormat::csv) return;', 1),
+    ('src/cli/lists/a.cpp', 'if (context.format == OutputFormat::csv) return;', 0),
+    ('src/cli/piped/a.cpp', '#include "cli/support/records.hpp"', 1),
     ('src/cli/a.cpp', 'Random other = random.fork();', 0),
     ('src/cli/a.cpp', 'std::ranges::stable_partition(all, is_used);', 1),
     ('src/cli/a.cpp', 'base::stable_sort(all, is_before);', 0),

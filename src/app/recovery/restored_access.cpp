@@ -7,6 +7,7 @@
 
 #include "api/routes/access/grants.hpp"
 #include "api/routes/access/tokens.hpp"
+#include "cli/piped/columns.hpp"
 #include "cli/support/access_columns.hpp"
 #include "ipam/index/access/grant_table.hpp"
 
@@ -67,10 +68,10 @@ std::string describe_restored_access(const Restoration& done, const cli::Io& io)
     text += fmt::format("Personal tokens revoked: {}\n", personal);
   if (const boost::json::array tokens = restored_tokens(done); !tokens.empty())
     text += "\nThese tokens were restored. Repeat any `ipam token revoke` since the backup.\n" +
-            table(cli::access_columns(), cli::access_columns_for_people(), tokens);
+            table(cli::piped::access_columns(), cli::access_columns_for_people(), tokens);
   if (const boost::json::array grants = restored_grants(done); !grants.empty())
     text += "\nThese grants were restored. Repeat any `ipam grant delete` since the backup.\n" +
-            table(cli::grant_columns(), cli::grant_columns_for_people(), grants);
+            table(cli::piped::grant_columns({}), cli::grant_columns_for_people(), grants);
   return text;
 }
 

@@ -11,6 +11,8 @@
 #include "base/switch_word.hpp"
 #include "base/try.hpp"
 #include "cli/commands/observation_commands.hpp"
+#include "cli/lists/list.hpp"
+#include "cli/piped/columns.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
@@ -58,20 +60,13 @@ boost::json::object adoption_of(const boost::json::object& seen, const std::stri
   return body;
 }
 
-std::vector<Column> adoption_columns() {
-  return {{.title = "IP", .text = field("ip")},
-          {.title = "MAC", .text = field("mac")},
-          {.title = "Hostname", .text = host_text, .shrinks = true},
-          {.title = "ID", .text = field("id")}};
-}
-
 bool has_dhcp_tag(const boost::json::object& record) {
   return std::ranges::count(split_list(text_of(record, "tags")), transfer::dhcp::dhcp_tag) > 0;
 }
 
 bool is_in_dhcp_pool(const boost::json::object& address) {
-  return has_dhcp_tag(member_object(address, "reservation")) &&
-         text_of(member_object(address, "network"), "gateway") != text_of(address, "ip");
+  return has_dhcp_tag(client::object_of(client::member(address, "reservation"))) &&
+         text_of(client::member(address, "network"), "gateway") != text_of(address, "ip");
 }
 
 base::Result<boost::json::array, CommandError> complete_list(Context& context,
@@ -135,7 +130,7 @@ void warn_of_pool_lease(Context& context, const PoolLeases& leases,
   const std::string ip = text_of(adoption, "ip");
   const auto found = leases.find(text_of(adoption, "mac"));
   if (found == leases.end()) return;
-  if (base::means_off(text_of(member_object(adoption, "metadata"), "dhcp.sync"))) return;
+  if (base::means_off(text_of(client::member(adoption, "metadata"), "dhcp.sync"))) return;
   std::set<std::string> others = found->second;
   others.erase(ip);
   if (others.empty()) return;
@@ -154,15 +149,15 @@ CommandResult adopt_one(Context& context) {
   if (vrf) query.emplace_back("vrf", *vrf);
   TRY(const auto found, context.client.get("/addresses/" + ip, query));
   TRY(const auto address, context.client.object(found));
-  if (const auto holder = member_object(address, "allocation"); !holder.empty())
+  if (const auto holder = client::object_of(client::member(address, "allocation")); !holder.empty())
     return base::fail(failed(fmt::format(
         "{0} is already allocated as {1}; to change it, use `ipam allocation edit {1}`", ip,
         printable(text_of(holder, "id")))));
-  const std::string network_id = text_of(member_object(address, "network"), "id");
+  const std::string network_id = text_of(client::member(address, "network"), "id");
   if (network_id.empty())
     return base::fail(failed(fmt::format(
         "no network contains {}; create one with `ipam network add CIDR`, or check --vrf", ip)));
-  const boost::json::object seen = member_object(address, "observation");
+  const boost::json::object seen = client::object_of(client::member(address, "observation"));
   if (text_of(seen, "last_seen").empty())
     return base::fail(failed(fmt::format("{0} has not been seen, so it was not adopted; scan its "
                                          "network first, or use `ipam allocate {1} --ip {0}`",
@@ -180,7 +175,7 @@ CommandResult adopt_one(Context& context) {
   if (created && text_of(seen, "status") == "conflict")
     context.io.print_note(printable(fmt::format("Warning: {} also used {}. Check both hosts.",
                                                 text_of(seen, "other_mac"), ip)));
-  return print_record(context, created, {"host", adoption_columns(), {}, host_card},
+  return print_record(context, created, {"host", piped::adoption_columns(), host_card},
                       "Host adopted successfully");
 }
 
@@ -233,17 +228,16 @@ CommandResult adopt_batch(Context& context, Adoptions operations, const PoolLeas
   return base::Ok{};
 }
 
-void print_adopted(Context& context, const boost::json::array& adopted) {
-  if (context.format == OutputFormat::json)
-    return print_json(context.io, boost::json::serialize(adopted));
+CommandResult print_adopted(Context& context, const boost::json::array& adopted) {
   const bool is_dry_run = context.arguments.has("dry-run");
-  std::vector<Column> columns = adoption_columns();
+  std::vector<Column> columns = piped::adoption_columns();
   if (is_dry_run) columns.pop_back();  // The allocations have no ids yet.
-  if (context.format == OutputFormat::csv || !adopted.empty())
-    print_rows(context, columns, adopted);
-  if (context.format == OutputFormat::table)
-    context.io.out << fmt::format("{} {} host{}\n", is_dry_run ? "Would adopt" : "Adopted",
-                                  adopted.size(), adopted.size() == 1 ? "" : "s");
+  const Content table = table_of(context, {columns}, adopted);
+  const std::string count = fmt::format("{} {} host{}", is_dry_run ? "Would adopt" : "Adopted",
+                                        adopted.size(), adopted.size() == 1 ? "" : "s");
+  return print(context, {.json = boost::json::serialize(adopted),
+                         .csv = table,
+                         .piped = adopted.empty() ? count : Content::sequence({table, count})});
 }
 
 CommandResult adopt_all(Context& context) {
@@ -267,12 +261,12 @@ CommandResult adopt_all(Context& context) {
   for (Adoptions rest(operations.data(), operations.size()); !rest.empty();) {
     const std::size_t size = std::min(rest.size(), adoptions_per_transaction);
     if (auto done = adopt_batch(context, rest.first(size), leases, adopted); !done) {
-      if (!adopted.empty()) print_adopted(context, adopted);
+      if (!adopted.empty()) TRY_VOID(print_adopted(context, adopted));
       return done;
     }
     rest = rest.subspan(size);
   }
-  print_adopted(context, adopted);
+  TRY_VOID(print_adopted(context, adopted));
   if (adopted.size() == operations.size()) return base::Ok{};
   return base::fail(failed(fmt::format(
       "{} of {} unknown hosts cannot be adopted; use `ipam allocate {} --ip ADDRESS` for each",

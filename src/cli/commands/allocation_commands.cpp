@@ -3,18 +3,15 @@
 #include <algorithm>
 
 #include "api/capacity/host_network.hpp"
-#include "base/ascii.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
-#include "cli/support/field_display.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
-#include "cli/support/object_facts.hpp"
-#include "cli/support/place_options.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/supplies.hpp"
 #include "cli/support/where_option.hpp"
@@ -155,13 +152,6 @@ void note_missing_gateway(Context& context, const boost::json::array& hosts) {
       ipam::to_string(*prefix), ip, commands));
 }
 
-CommandResult print_allocated_hosts(Context& context, const boost::json::array& hosts,
-                                    std::string_view message) {
-  print_card(context, hosts_card(context, hosts), result_heading(context.arguments, message));
-  note_missing_gateway(context, hosts);
-  return base::Ok{};
-}
-
 // The usage includes named ranges, so it can look low although automatic allocation finds nothing.
 CommandError with_reservation_advice(Context& context, CommandError error) {
   const Arguments& arguments = context.arguments;
@@ -180,16 +170,27 @@ CommandError with_reservation_advice(Context& context, CommandError error) {
   return error;
 }
 
-CommandResult print_scattered(Context& context, const std::string& answer) {
-  auto allocations = context.client.list(answer);
-  if (!allocations) return base::fail(allocations.error());
-  const std::string message = std::to_string(allocations->size()) + " IPs allocated successfully";
-  if (is_for_terminal(context) && !allocations->empty())
-    return print_allocated_hosts(context, *allocations, message);
-  if (context.format == OutputFormat::table)
-    context.io.out << result_heading(context.arguments, message) << '\n';
-  print_rows(context, allocation_columns(), *allocations);
-  return base::Ok{};
+base::Result<View, CommandError> new_hosts_view(Context& context, const std::string& answer) {
+  View view{.json = answer};
+  boost::json::array hosts;
+  if (context.arguments.has("scattered")) {
+    TRY(hosts, context.client.list(answer));
+    view.message = std::to_string(hosts.size()) + " IPs allocated successfully";
+    view.piped = table_of(context, {piped::allocation_columns()}, hosts);
+  } else {
+    TRY(const auto host, context.client.object(answer));
+    hosts.push_back(host);
+    const bool block = !text_of(host, "end_ip").empty();
+    view.message = block ? "IP range allocated successfully" : "IP allocated successfully";
+    if (host.contains("reused")) view.message = "Existing allocation reused";
+    view.piped = piped::new_host(host);
+  }
+  view.message = std::string(result_heading(context.arguments, view.message));
+  view.csv = render_csv(piped::allocation_columns(), hosts);
+  if (hosts.empty()) return view;
+  view.for_people = [&context, hosts] { return hosts_card(context, hosts); };
+  view.notes_for_people = [&context, hosts] { note_missing_gateway(context, hosts); };
+  return view;
 }
 
 CommandResult allocate(Context& context) {
@@ -198,155 +199,8 @@ CommandResult allocate(Context& context) {
   auto answer = post_allocations(context, "/allocations", with_dry_run(context.arguments, *body));
   if (!answer) return base::fail(with_reservation_advice(context, answer.error()));
   name_new_records(context, *answer);
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  if (context.arguments.has("scattered")) return print_scattered(context, *answer);
-  auto allocation = context.client.object(*answer);
-  if (!allocation) return base::fail(allocation.error());
-  if (context.format == OutputFormat::csv) {
-    print_rows(context, allocation_columns(), {*allocation});
-    return base::Ok{};
-  }
-  const bool block = !text_of(*allocation, "end_ip").empty();
-  const char* message = block ? "IP range allocated successfully" : "IP allocated successfully";
-  if (allocation->contains("reused")) message = "Existing allocation reused";
-  if (is_for_terminal(context))
-    return print_allocated_hosts(context, boost::json::array(1, boost::json::value(*allocation)),
-                                 message);
-  context.io.out << result_heading(context.arguments, message) << '\n';
-  print_field(context.io, block ? "IP range" : "IP", address_text(*allocation));
-  print_field(context.io, "ID", text_of(*allocation, "id"));
-  print_field(context.io, "Network", text_of(*allocation, "network_id"));
-  print_field(context.io, "Hostname", text_of(*allocation, "hostname"));
-  print_field(context.io, "Name", text_of(*allocation, "name"));
-  print_field(context.io, "Expires", text_of(*allocation, "expires_at"));
-  return base::Ok{};
-}
-
-CommandResult check_list(const Arguments& arguments) {
-  if (auto checked = check_network_option(arguments); !checked) return checked;
-  if (arguments.has("network-id") && arguments.has("cidr"))
-    return base::fail(usage("--network-id and --cidr cannot be combined"));
-  if (arguments.get("cidr") == "") return base::fail(usage("--cidr must not be empty"));
-  for (const char* const option : {"all", "status", "at", "within"})
-    if (arguments.has("subnets") && arguments.has(option))
-      return base::fail(usage(fmt::format("--subnets cannot be combined with --{}", option)));
-  // The server would list the union of the network's block and that of the filter.
-  const bool has_network = arguments.has("network-id") || arguments.has("cidr");
-  for (const std::string& filter : arguments.all("where"))
-    if (arguments.has("subnets") && has_network &&
-        (filter.starts_with("within=") || filter.starts_with("vrf=")))
-      return base::fail(
-          usage(fmt::format("--where {} cannot be combined with a network and --subnets", filter)));
-  return check_limit(arguments);
-}
-
-// The items of GET /addresses also name their network and VRF, and say when they were last seen.
-std::vector<Column> address_list_columns() {
-  const auto observed = [](const char* key) {
-    return [key](const boost::json::object& allocation) {
-      return client::string_of(client::member(client::member(allocation, "observation"), key));
-    };
-  };
-  std::vector<Column> columns = allocation_columns();
-  for (Column& column : columns)
-    if (column.title == "Network") column = {.title = "Network", .text = field("network")};
-  columns.push_back({.title = "VRF", .text = field("vrf")});
-  columns.push_back({.title = "Discovery", .text = observed("status"), .hidden_if_empty = true});
-  columns.push_back({.title = "Last seen", .text = observed("last_seen"), .hidden_if_empty = true});
-  return columns;
-}
-
-// Returns true if the list may have released or expired allocations. Only GET /allocations has
-// those, and any filter on the status can select them.
-bool may_list_ended_hosts(const Arguments& arguments) {
-  return arguments.has("all") || arguments.has("status") ||
-         std::ranges::any_of(arguments.all("where"), [](const std::string& filter) {
-           return base::lower_case(filter).find("status") != std::string::npos;
-         });
-}
-
-std::vector<Column> host_columns_for_people(const Arguments& arguments, bool is_one_network) {
-  const bool has_ended = may_list_ended_hosts(arguments);
-  std::vector<Column> columns = {{.title = "IP", .text = field("ip")},
-                                 secondary({.title = "End IP", .text = field("end_ip")}),
-                                 {.title = "Hostname", .text = host_text, .shrinks = true}};
-  if (has_ended) columns.push_back({.title = "Status", .text = field("status"), .is_state = true});
-  if (arguments.has("subnets") || !is_arranged(arguments))  // Otherwise, `vrf` names metadata.
-    columns.push_back(
-        required({.title = "VRF", .text = text_unless("vrf", "default"), .shrinks = true}));
-  if (arguments.has("subnets")) {
-    const Column discovery = column_named(address_list_columns(), "Discovery");
-    columns.push_back(secondary({.title = "Network", .text = field("network")}));
-    columns.push_back({.title = discovery.title, .text = discovery.text, .is_state = true});
-    columns.push_back(secondary(column_named(address_list_columns(), "Last seen")));
-  } else if (!is_one_network) {
-    columns.push_back(secondary(network_id_column()));
-  }
-  columns.push_back(
-      secondary({.title = "Description", .text = field("description"), .shrinks = true}));
-  columns.push_back(secondary(time_column("Expires", "expires_at")));
-  // An allocation that has ended can be named only by its ID.
-  columns.push_back({.title = "ID", .text = field("id"), .is_secondary = !has_ended});
-  return columns;
-}
-
-// GET /addresses has the same rows in address order. It refuses some filters, and an older server
-// lacks it. A table is printed only once it is complete, so the other route can still take over.
-CommandResult print_hosts_by_address(Context& context, const ListRequest& request,
-                                     const ListLayout& layout) {
-  ListLayout plain = layout;
-  for (Column& column : plain.for_people)
-    if (column.holds_ids) column = secondary({.title = "Network", .text = field("network")});
-  if (context.arguments.has("columns"))  // These members would hide metadata of the same names.
-    plain.prepare = [](boost::json::object& host) {
-      for (const char* const key : {"network", "vrf", "observation"}) host.erase(key);
-    };
-  auto printed = print_list(context, {"/addresses", request.query, request.paged_limit}, plain);
-  const auto status = printed ? 0 : printed.error().status;
-  const bool is_refused = status == 400 || status == 403 || status == 404;
-  return is_refused ? print_list(context, request, layout) : printed;
-}
-
-CommandResult list_allocations(Context& context) {
-  Query query;
-  const bool has_subnets = context.arguments.has("subnets");
-  std::string network_id;
-  if (const auto name =
-          context.arguments.get(context.arguments.has("cidr") ? "cidr" : "network-id")) {
-    auto id = find_network(context, *name);
-    if (!id) return base::fail(id.error());
-    network_id = *id;
-    if (!has_subnets) query.emplace_back("network_id", *id);
-    else if (auto added = add_block_of_network(context, *id, query); !added) return added;
-  } else if (const auto vrf = context.arguments.get("vrf")) {
-    // The list of allocations would be empty for a misspelled VRF, whereas this one fails.
-    Query probe{{"vrf", *vrf}, {"limit", "1"}};
-    add_at(context.arguments, probe);
-    if (auto known = context.client.get("/networks", probe); !known)
-      return base::fail(known.error());
-    query.emplace_back("vrf", *vrf);
-  }
-  add_place_filters(context.arguments, query);
-  if (context.arguments.has("all")) query.emplace_back("all", "true");
-  for (const char* option : {"hostname", "owner", "tag", "status", "within"})
-    if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
-  if (const auto text = context.arguments.get("query")) query.emplace_back("q", *text);
-  if (auto added = add_where(context, query); !added) return added;
-  const ListRequest request =
-      limited_list(context.arguments, has_subnets ? "/addresses" : "/allocations", query);
-  ListLayout layout{allocation_columns(), "No allocations found"};
-  if (has_subnets) layout.columns = address_list_columns();
-  layout.for_people = host_columns_for_people(context.arguments, !network_id.empty());
-  layout = with_field_columns(context, "allocation", std::move(layout));
-  if (is_for_terminal(context) && !has_subnets && network_id.empty() &&
-      !context.arguments.has("at") && !context.arguments.has("sort") &&
-      !may_list_ended_hosts(context.arguments))
-    return print_hosts_by_address(context, request, layout);
-  if (has_subnets || network_id.empty()) return print_list(context, request, layout);
-  return print_own_list(context, network_id, request, std::move(layout));
+  TRY(const View view, new_hosts_view(context, *answer));
+  return print(context, view);
 }
 
 }  // namespace
@@ -359,83 +213,63 @@ std::vector<Command> allocation_commands() {
         "Allocate an address or a block of addresses. Without --ip, ipam chooses the next free "
         "ones in the network. An address in place of NETWORK means --ip.",
         {network_argument()},
-        with_dry_run_option(with_attribute_options({
-         {"network-id", 'n', "NETWORK", "network to allocate from, given by id or CIDR"},
-         {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
-         {"vrf", 0, "VRF",
-          "VRF of the network to allocate from. If you give --cidr without this option, ipam "
-          "prefers the VRF named 'default'"},
-         where,
-         {"count", 'k', "N",
-          "number of consecutive addresses to allocate as one block (default 1)"},
-         {"description", 'd', "TEXT", "description of the allocation"},
-         {"hostname", 'H', "NAME", "hostname to record for the address"},
-         {"tags", 't', "A,B", "tags, separated by commas"},
-         {"ttl", 'T', "SECONDS",
-          "release the allocation automatically after this time, in seconds or with a unit, such "
-          "as 90, 15m, 2h or 30d"},
-         {"ip", 0, "IP",
-          "allocate this specific address, which needs no NETWORK; with --count, the block starts "
-          "at this address"},
-         {"reservation", 0, "RESERVATION",
-          "allocate the next free address of this reservation, given by its reason or its id"},
-         {"force", 0, "",
-          "allocate the address given with --ip even if it is normally excluded, for example "
-          "because it is reserved or was released too recently. An address that is already "
-          "allocated is still refused"},
-         {"range-start", 0, "IP", "lowest address that may be allocated"},
-         {"range-end", 0, "IP", "highest address that may be allocated"},
-         {"exclude", 0, "A,B", "skip these addresses, ranges (10.0.0.5-10.0.0.9) or CIDRs"},
-         {"align", 0, "N",
-          "make the first allocated address a multiple of N, which must be a power of two. For "
-          "example, 8 allows addresses that end in .8, .16, .24 and so on"},
-         {"scattered", 0, "",
-          "allocate the --count addresses individually, wherever they are free, instead of as one "
-          "consecutive block"},
-         {"strategy", 0, "NAME",
-          "which free address to allocate: first (the lowest), last (the highest), random, sparse "
-          "(the middle of the largest free range) or sticky (the address that the same --owner had "
-          "before)",
-          {"first", "last", "random", "sparse", "sticky"}},
-         metadata_option("custom key-value pairs to store with the allocation"),
-         {.name = "reuse",
-          .help = "return the allocation that already has this hostname, and allocate only if "
-                  "there is none",
-          .needs = "hostname"},
-         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}})),
+        with_dry_run_option(with_attribute_options(
+            {{"network-id", 'n', "NETWORK", "network to allocate from, given by id or CIDR"},
+             {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
+             {"vrf", 0, "VRF",
+              "VRF of the network to allocate from. If you give --cidr without this option, ipam "
+              "prefers the VRF named 'default'"},
+             where,
+             {"count", 'k', "N",
+              "number of consecutive addresses to allocate as one block (default 1)"},
+             {"description", 'd', "TEXT", "description of the allocation"},
+             {"hostname", 'H', "NAME", "hostname to record for the address"},
+             {"tags", 't', "A,B", "tags, separated by commas"},
+             {"ttl", 'T', "SECONDS",
+              "release the allocation automatically after this time, in seconds or with a unit, "
+              "such "
+              "as 90, 15m, 2h or 30d"},
+             {"ip", 0, "IP",
+              "allocate this specific address, which needs no NETWORK; with --count, the block "
+              "starts "
+              "at this address"},
+             {"reservation", 0, "RESERVATION",
+              "allocate the next free address of this reservation, given by its reason or its id"},
+             {"force", 0, "",
+              "allocate the address given with --ip even if it is normally excluded, for example "
+              "because it is reserved or was released too recently. An address that is already "
+              "allocated is still refused"},
+             {"range-start", 0, "IP", "lowest address that may be allocated"},
+             {"range-end", 0, "IP", "highest address that may be allocated"},
+             {"exclude", 0, "A,B", "skip these addresses, ranges (10.0.0.5-10.0.0.9) or CIDRs"},
+             {"align", 0, "N",
+              "make the first allocated address a multiple of N, which must be a power of two. For "
+              "example, 8 allows addresses that end in .8, .16, .24 and so on"},
+             {"scattered", 0, "",
+              "allocate the --count addresses individually, wherever they are free, instead of as "
+              "one "
+              "consecutive block"},
+             {"strategy",
+              0,
+              "NAME",
+              "which free address to allocate: first (the lowest), last (the highest), random, "
+              "sparse "
+              "(the middle of the largest free range) or sticky (the address that the same --owner "
+              "had "
+              "before)",
+              {"first", "last", "random", "sparse", "sticky"}},
+             metadata_option("custom key-value pairs to store with the allocation"),
+             {.name = "reuse",
+              .help = "return the allocation that already has this hostname, and allocate only if "
+                      "there is none",
+              .needs = "hostname"},
+             {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}})),
         {"ipam allocate 192.168.1.0/24", "ipam allocate -n net-1 -H web-01 -t production",
          "ipam allocate --where site=London --where role=servers -H web-02",
          "ipam allocate -c 192.168.1.0/24 -k 5 -T 3600",
          "ipam allocate --ip 192.168.1.20 --owner team-web --metadata rack=7"}},
        check_allocate,
        allocate},
-      {{"list",
-        "List allocated addresses.",
-        {network_argument()},
-        {{"network-id", 'n', "NETWORK", "list only allocations in this network"},
-         {"cidr", 'c', "CIDR", "list only allocations in the network with this CIDR"},
-         subnets_option("allocations"),
-         {"all", 'a', "", "include released and expired allocations"},
-         {"hostname", 'H', "NAME", "list only allocations with this hostname"},
-         {"owner", 0, "NAME", "list only allocations with this owner"},
-         {"tag", 't', "TAG", "list only allocations with this tag"},
-         {"status", 0, "STATUS",
-          "list only allocations with this status: allocated, released or expired",
-          {"allocated", "released", "expired"}},
-         {"within", 0, "CIDR", "list only allocations inside this CIDR"},
-         {"query", 'q', "TEXT", "list only allocations that contain this text in any field"},
-         place_filter_option("site", "allocations"),
-         place_filter_option("tenant", "allocations"),
-         place_filter_option("role", "allocations"),
-         where_option("list only allocations"),
-         {"limit", 0, "N", "maximum number of allocations to list"},
-         at_option()},
-        {"ipam list 192.168.1.0/24 --sort hostname --columns ip,hostname,rack",
-         "ipam list -n net-1", "ipam list --within 10.0.0.0/8 --owner team-web",
-         "ipam list 10.20.0.0/16 --subnets", "ipam list --subnets --where discovery=silent",
-         "ipam list --all --output json", "ipam list --at 2026-01-15T10:30:00Z"}},
-       check_list,
-       list_allocations},
   };
 }
 

@@ -9,10 +9,11 @@
 
 #include "base/text.hpp"
 #include "cli/commands.hpp"
-#include "cli/common/card.hpp"
 #include "cli/common/draft_file.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/backup_series.hpp"
 #include "cli/support/backup_stream.hpp"
+#include "cli/view.hpp"
 
 namespace cli {
 
@@ -25,57 +26,42 @@ constexpr std::uint64_t kept_backups_max = 100'000;
 // How much has come, on a terminal.
 class Progress {
  public:
-  Progress(Io& io, bool is_shown) : io_(io), is_shown_(is_shown && io.width > 0) {}
+  explicit Progress(Io& io) : io_(io) {}
   ~Progress() {
     if (shown_bytes_ > 0) io_.err << '\n';
   }
   void add(std::size_t bytes) {
     bytes_ += bytes;
-    if (!is_shown_ || bytes_ - shown_bytes_ < progress_step_bytes) return;
+    if (!io_.takes_notes || io_.width == 0 || bytes_ - shown_bytes_ < progress_step_bytes) return;
     shown_bytes_ = bytes_;
     io_.err << fmt::format("\rreceived {} MiB", bytes_ >> 20) << std::flush;
   }
 
  private:
   Io& io_;
-  const bool is_shown_;
   std::uint64_t bytes_ = 0;
   std::uint64_t shown_bytes_ = 0;
 };
 
-void print_facts(const std::string& file, const BackupFacts& facts, OutputFormat format, Io& io) {
-  const std::vector<std::pair<std::string, std::uint64_t>> counts = {
-      {"bytes", facts.bytes},           {"vrfs", facts.vrfs},
-      {"networks", facts.networks},     {"allocations", facts.allocations},
-      {"audit_entries", facts.audit_entries}, {"rows", facts.rows}};
-  if (format == OutputFormat::json) {
-    boost::json::object object{{"file", file},
-                               {"revision", facts.revision},
-                               {"digest", facts.digest},
-                               {"audit_hash", facts.audit_hash}};
-    for (const auto& [name, count] : counts) object[name] = count;
-    print_json(io, boost::json::serialize(object));
-    return;
-  }
-  const std::string contents =
-      fmt::format("{} VRFs, {} networks, {} active allocations, {} audit entries", facts.vrfs,
-                  facts.networks, facts.allocations, facts.audit_entries);
-  if (io.is_terminal && format == OutputFormat::table) {
-    Card card({.subject = file == "-" ? "Backup" : "Backup " + file, .state = "intact"});
-    card.fact("Holds", contents);
-    card.fact("Revision", std::to_string(facts.revision));
-    card.fact("Size", fmt::format("{} bytes, {} rows checked", facts.bytes, facts.rows));
-    card.fact("Digest", facts.digest);
-    card.fact("Audit hash", facts.audit_hash);
-    io.out << card.render(io.canvas());
-    return;
-  }
-  print_field(io, "File", file);
-  print_field(io, "Revision", fmt::format_int(facts.revision).str());
-  print_field(io, "Digest", facts.digest);
-  print_field(io, "Size", fmt::format("{} bytes", facts.bytes));
-  print_field(io, "Holds", fmt::format("{}; {} rows checked", contents, facts.rows));
-  print_field(io, "Audit hash", facts.audit_hash);
+View backup_view(const std::string& file, const BackupFacts& facts) {
+  const boost::json::object backup{{"file", file},
+                                   {"revision", facts.revision},
+                                   {"digest", facts.digest},
+                                   {"audit_hash", facts.audit_hash},
+                                   {"bytes", facts.bytes},
+                                   {"vrfs", facts.vrfs},
+                                   {"networks", facts.networks},
+                                   {"allocations", facts.allocations},
+                                   {"audit_entries", facts.audit_entries},
+                                   {"rows", facts.rows}};
+  Card card({.subject = file == "-" ? "Backup" : "Backup " + file, .state = "intact"});
+  card.fact("Holds", piped::backup_contents(backup));
+  card.fact("Revision", std::to_string(facts.revision));
+  card.fact("Size", fmt::format("{} bytes, {} rows checked", facts.bytes, facts.rows));
+  card.fact("Digest", facts.digest);
+  card.fact("Audit hash", facts.audit_hash);
+  const std::string text = piped::backup(backup);
+  return {.json = boost::json::serialize(backup), .csv = text, .piped = text, .for_people = card};
 }
 
 bool is_there(const std::string& file) {
@@ -152,7 +138,7 @@ CommandResult receive_from_one_node(Context& context, DraftFile& draft, BackupFa
   if (!draft.error().empty()) return base::fail(failed(draft.error()));
   base::Result<http::Response, CommandError> head = http::Response();
   {
-    Progress progress(context.io, context.format == OutputFormat::table);
+    Progress progress(context.io);
     const auto take = [&](std::string_view bytes) {
       if (!sender) sender = context.client.connection().node_in_use();
       progress.add(bytes.size());
@@ -194,8 +180,7 @@ CommandResult back_up_to_file(Context& context, const std::string& file) {
   BackupFacts facts;
   if (auto received = receive_backup(context, file, draft, facts); !received) return received;
   if (!draft->finish(context.arguments.has("force"))) return base::fail(failed(draft->error()));
-  print_facts(file, facts, context.format, context.io);
-  return base::Ok{};
+  return print(context, backup_view(file, facts));
 }
 
 // Nothing is written to the stream before the complete backup has been checked.
@@ -216,8 +201,7 @@ CommandResult back_up_to_stream(Context& context, const std::string& name) {
   if (const auto copied = (*output)->copy_from(checked); !copied)
     return base::fail(failed(copied.error()));
   Io report{(*output)->is_standard_output() ? context.io.err : context.io.out, context.io.err};
-  print_facts(name, facts, context.format, report);
-  return base::Ok{};
+  return print(report, context.format, backup_view(name, facts));
 }
 
 // Nothing is deleted before the new backup is verified and durable.
@@ -277,8 +261,7 @@ CommandResult verify_backup(const Arguments& arguments, OutputFormat format, con
   const std::string& file = arguments.positional(0);
   const auto facts = is_stream(file) ? check_stream(file, hooks, io) : hooks.check_backup(file);
   if (!facts) return base::fail(failed(facts.error()));
-  print_facts(file, *facts, format, io);
-  return base::Ok{};
+  return print(io, format, backup_view(file, *facts));
 }
 
 }  // namespace

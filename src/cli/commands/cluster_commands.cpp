@@ -3,8 +3,12 @@
 #include <chrono>
 #include <limits>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/cluster_status.hpp"
+#include "cli/piped/records.hpp"
+#include "cli/support/lookup.hpp"
+#include "cli/view.hpp"
 #include "client/json.hpp"
 #include "net/loopback.hpp"
 
@@ -96,8 +100,8 @@ CommandResult add_node(Context& context) {
   body["addr"] = context.arguments.positional(1);
   auto answer = context.client.post("/cluster/nodes", body);
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table)
-    context.io.out << fmt::format("Node {} added successfully\n", *id) << std::flush;
+  print_result(context, fmt::format("Node {} added successfully", *id));
+  context.io.out.flush();
   await_voter(context, *id);
   return base::Ok{};
 }
@@ -110,10 +114,8 @@ CommandResult set_address(Context& context) {
   body["addr"] = context.arguments.positional(1);
   auto answer = context.client.patch(fmt::format("/cluster/nodes/{}", *id), body);
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table)
-    context.io.out << fmt::format("Node {} is at {} now\n", *id,
-                                  printable(context.arguments.positional(1)));
-  return base::Ok{};
+  const std::string address = printable(context.arguments.positional(1));
+  return print(context, {.message = fmt::format("Node {} is at {} now", *id, address)});
 }
 
 CommandResult remove_node(Context& context) {
@@ -122,8 +124,7 @@ CommandResult remove_node(Context& context) {
   if (!id) return base::fail(usage(id.error()));
   auto answer = context.client.remove(fmt::format("/cluster/nodes/{}", *id));
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table)
-    context.io.out << fmt::format("Node {} removed successfully\n", *id);
+  print_result(context, fmt::format("Node {} removed successfully", *id));
   context.io.print_note("Note: any keys on the removed node and in its invitation remain valid. "
                         "Erase them, or change the cluster's keys (see docs/run/tls.md)");
   return base::Ok{};
@@ -144,27 +145,19 @@ CommandResult transfer_leader(Context& context) {
                                     std::numeric_limits<std::int64_t>::max());
   auto answer = context.client.post("/cluster/transfer-leader", body);
   if (!answer) return base::fail(answer.error());
-  if (context.format != OutputFormat::table) return base::Ok{};
-  auto text = context.client.get("/cluster/status");
-  if (!text) return base::fail(text.error());
-  auto status = context.client.object(*text);
-  if (!status) return base::fail(status.error());
-  context.io.out << fmt::format("Node {} leads now\n", printable(text_of(*status, "leader_id")));
-  return base::Ok{};
+  const auto new_leader = [&]() -> base::Result<std::string, CommandError> {
+    TRY(const auto status, get_object(context, "/cluster/status"));
+    return fmt::format("Node {} leads now", printable(text_of(status, "leader_id")));
+  };
+  return print(context, {.piped = new_leader});
 }
 
 CommandResult cut_log(Context& context) {
   auto answer = context.client.post("/cluster/snapshot", {});
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto cut = context.client.object(*answer);
-  if (!cut) return base::fail(cut.error());
-  print_field(context.io, "Durable index", text_of(*cut, "durable_index"));
-  print_field(context.io, "Log begins after", text_of(*cut, "snapshot_index"));
-  return base::Ok{};
+  TRY(const auto cut, context.client.object(*answer));
+  const std::string text = piped::compacted_log(cut);
+  return print(context, {.json = *answer, .csv = text, .piped = text});
 }
 
 }  // namespace

@@ -5,10 +5,10 @@
 #include "base/try.hpp"
 #include "cli/common/quoted_list.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/lookup.hpp"
-#include "cli/support/object_facts.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
 
@@ -18,21 +18,6 @@ namespace {
 // The options that set and clear each flag. The first one is also its name in the API.
 constexpr std::pair<const char*, const char*> definition_flags[] = {
     {"required", "optional"}, {"column", "no-column"}, {"inherited", "not-inherited"}};
-
-std::string inherited_or_empty(const boost::json::object& definition) {
-  return text_of(definition, "inherited") == "true" ? "true" : "";
-}
-
-std::string choices_as_option(const boost::json::object& definition) {
-  std::string text;
-  for (const auto& choice : client::elements_of(client::member(definition, "choices"))) {
-    if (!text.empty()) text += ',';
-    std::string item;
-    for (const char c : client::string_of(choice)) item.append(c == '"' ? 2 : 1, c);
-    text += item.find_first_of(",\"") == std::string::npos ? item : fmt::format("\"{}\"", item);
-  }
-  return text;
-}
 
 std::string definition_rules(const boost::json::object& definition) {
   const auto flag = [&definition](const char* key) {
@@ -54,24 +39,7 @@ Card definition_card(Context& /*context*/, const boost::json::object& definition
   return card;
 }
 
-RecordLayout definition_layout() {
-  return {
-      "field",
-      {{.title = "ID", .text = field("id")},
-       {.title = "Key", .text = field("key")},
-       {.title = "Label", .text = field("label"), .shrinks = true, .hidden_if_empty = true},
-       {.title = "For", .text = field("kinds")},
-       {.title = "Type", .text = field("type")},
-       {.title = "Choices", .text = choices_as_option, .shrinks = true, .hidden_if_empty = true},
-       {.title = "Required", .text = field("required")},
-       {.title = "Default", .text = field("default"), .shrinks = true, .hidden_if_empty = true},
-       {.title = "Column", .text = field("column"), .shown = Shown::csv_only},
-       {.title = "Description", .text = field("description"), .shown = Shown::csv_only},
-       {.title = "Revision", .text = field("revision"), .shown = Shown::csv_only},
-       {.title = "Inherited", .text = inherited_or_empty, .hidden_if_empty = true}},
-      {},
-      definition_card};
-}
+RecordLayout definition_layout() { return {"field", piped::definition_columns(), definition_card}; }
 
 RecordPath definition_path(Context& context) {
   const std::string& name = context.arguments.positional(0);
@@ -122,43 +90,43 @@ CommandResult field_list(Context& context) {
   Query query;
   if (const auto kind = context.arguments.get("for")) query.emplace_back("for", *kind);
   add_at(context.arguments, query);
-  ListLayout layout{definition_layout().columns, "No custom fields found"};
-  layout.for_people = {{.title = "Key", .text = field("key")},
-                       {.title = "Label", .text = field("label"), .shrinks = true},
-                       {.title = "For", .text = field("kinds")},
-                       {.title = "Type", .text = field("type")},
-                       {.title = "Rules", .text = definition_rules},
-                       {.title = "Choices", .text = choices_as_option, .shrinks = true},
-                       {.title = "Default", .text = field("default"), .shrinks = true},
-                       secondary({.title = "ID", .text = field("id")})};
+  ListLayout layout{piped::definition_columns(), "No custom fields found"};
+  layout.for_people.columns = {{.title = "Key", .text = field("key")},
+                               {.title = "Label", .text = field("label"), .shrinks = true},
+                               {.title = "For", .text = field("kinds")},
+                               {.title = "Type", .text = field("type")},
+                               {.title = "Rules", .text = definition_rules},
+                               {.title = "Choices", .text = choices_as_option, .shrinks = true},
+                               {.title = "Default", .text = field("default"), .shrinks = true},
+                               secondary({.title = "ID", .text = field("id")})};
   return print_list(context, {"/custom-fields", query}, layout);
 }
 
-CommandResult print_definition_card(Context& context, const std::string& path) {
-  TRY(const auto definition, get_object(context, path));
+FoundObject read_misfits(Context& context, const std::string& path) {
   TRY(const auto body, context.client.get_after_work(path + "/invalid"));
-  TRY(const auto misfits, context.client.object(body));
-  Card card = definition_card(context, definition);
-  if (const std::string total = text_of(misfits, "total"); total != "0")
-    card.alert(fmt::format("{} {} not fit this field. The filter is `{}`.", total,
-                           total == "1" ? "object does" : "objects do",
-                           text_of(misfits, "filter")));
-  print_card(context, card);
-  return base::Ok{};
+  return context.client.object(body);
 }
 
 CommandResult field_show(Context& context) {
   TRY(const auto path, definition_path(context));
-  if (context.format != OutputFormat::table || context.arguments.has("at"))
-    return show_record(context, definition_layout(), path);
-  if (is_for_terminal(context)) return print_definition_card(context, path);
-  TRY_VOID(show_record(context, definition_layout(), path));
-  TRY(const auto body, context.client.get_after_work(path + "/invalid"));
-  TRY(const auto misfits, context.client.object(body));
-  std::string text = text_of(misfits, "total");
-  if (text != "0") text += fmt::format(" (filter: {})", text_of(misfits, "filter"));
-  print_field(context.io, "Objects that do not fit", text);
-  return base::Ok{};
+  if (context.arguments.has("at")) return show_record(context, definition_layout(), path);
+  TRY(const auto answer, context.client.get(path));
+  TRY(View view, record_view(context, answer, definition_layout(), ""));
+  const auto count = [&]() -> ResponseBody {
+    TRY(const auto misfits, read_misfits(context, path));
+    return piped::misfits_line(misfits);
+  };
+  view.piped = Content::sequence({view.piped, count});
+  view.for_people = [&]() -> base::Result<Card, CommandError> {
+    TRY(const auto misfits, read_misfits(context, path));
+    Card card = definition_card(context, client::object_of(client::parse_or_null(answer)));
+    if (const std::string total = text_of(misfits, "total"); total != "0")
+      card.alert(fmt::format("{} {} not fit this field. The filter is `{}`.", total,
+                             total == "1" ? "object does" : "objects do",
+                             text_of(misfits, "filter")));
+    return card;
+  };
+  return print(context, view);
 }
 
 CommandResult check_field_edit(const Arguments& arguments) {

@@ -1,35 +1,20 @@
 // The commands for grants, and `ipam whoami`.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include <map>
 #include <string>
 #include <vector>
 
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/access_columns.hpp"
 #include "cli/support/lookup.hpp"
-#include "cli/support/object_facts.hpp"
 #include "client/json.hpp"
 
 namespace cli {
 namespace {
-
-std::string named_vrfs(const boost::json::object& object, const VrfNames& names) {
-  std::vector<std::string> vrfs = split_list(text_of(object, "vrfs"));
-  for (std::string& vrf : vrfs)
-    if (const auto found = names.find(vrf); found != names.end()) vrf = found->second;
-  return vrfs.empty() ? "all" : fmt::format("{}", fmt::join(vrfs, ","));
-}
-
-std::string group_note(const boost::json::object& grant) {
-  if (!grant.contains("unknown_group")) return "";
-  const std::string spelling = text_of(grant, "directory_spelling");
-  return spelling.empty() ? "unknown group" : "unknown group: the directory has " + spelling;
-}
 
 // Returns a text such as "site London, VRF default".
 std::string grant_scope(const boost::json::object& grant, const VrfNames& names) {
@@ -39,21 +24,6 @@ std::string grant_scope(const boost::json::object& grant, const VrfNames& names)
               prefixed("tenant", text_of(grant, "tenant")),
               has_vrfs ? "VRF " + named_vrfs(grant, names) : ""});
   return scope.empty() ? "all networks" : scope;
-}
-
-std::vector<Column> grant_columns(const VrfNames& names) {
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "Group", .text = field("group")},
-      {.title = "Role", .text = field("role")},
-      {.title = "VRFs",
-       .text = [names](const boost::json::object& grant) { return named_vrfs(grant, names); }},
-      {.title = "Within", .text = field("within")},
-      {.title = "Site", .text = field("site")},
-      {.title = "Tenant", .text = field("tenant")},
-      {.title = "Created", .text = field("created_at"), .shown = Shown::csv_only},
-      {.title = "Note", .text = group_note, .shown = Shown::table_only, .hidden_if_empty = true},
-  };
 }
 
 // Leaving out a grant's scope would make it look wider, and `ipam grant delete` needs its ID.
@@ -121,70 +91,44 @@ CommandResult grant_add(Context& context) {
   // report an error although the grant was added.
   TRY(const auto names, read_vrf_names(context));
   TRY(const auto response, context.client.post("/grants", body));
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, response);
-    return base::Ok{};
-  }
   TRY(const auto grant, context.client.object(response));
-  if (is_for_terminal(context)) {
-    print_card(context, grant_card(grant, names), "Grant added successfully");
-    return base::Ok{};
-  }
-  if (context.format == OutputFormat::table) context.io.out << "Grant added successfully\n";
-  print_rows(context, grant_columns(names), {grant});
-  return base::Ok{};
+  const Content table =
+      table_of(context, {piped::grant_columns(names)}, boost::json::array(1, grant));
+  return print(context, {.message = "Grant added successfully",
+                         .json = response,
+                         .csv = table,
+                         .piped = table,
+                         .for_people = grant_card(grant, names)});
 }
 
 CommandResult grant_list(Context& context) {
   TRY(const auto names, read_vrf_names(context));
   TRY(const auto query, network_query(context));
-  return print_list(context, {"/grants", query},
-                    {.columns = grant_columns(names),
-                     .if_empty = is_for_terminal(context) ? "No grants found" : "",
-                     .for_people = grant_columns_for_people(names)});
+  return print_list(
+      context, {"/grants", query},
+      {.columns = piped::grant_columns(names),
+       .for_people = {.columns = grant_columns_for_people(names), .if_empty = "No grants found"}});
 }
 
 CommandResult grant_delete(Context& context) {
   TRY_VOID(context.client.remove("/grants/" + context.arguments.positional(0)));
-  if (context.format == OutputFormat::table) context.io.out << "Grant deleted successfully\n";
-  return base::Ok{};
+  return print(context, {.message = "Grant deleted successfully"});
 }
 
 CommandResult show_whoami(Context& context) {
   TRY(const auto query, network_query(context));
   TRY(const auto response, context.client.get("/whoami", query));
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, response);
-    return base::Ok{};
-  }
   TRY(const auto caller, context.client.object(response));
   TRY(const auto names, read_vrf_names(context));
-  if (is_for_terminal(context)) {
-    print_card(context, caller_card(context, caller, names));
-    return base::Ok{};
-  }
-  const boost::json::array& rows = client::elements_of(client::member(caller, "grants"));
-  if (context.format == OutputFormat::table) {
-    print_field(context.io, "User", text_of(caller, "user"));
-    print_field(context.io, "Role", text_of(caller, "role"));
-    print_field(context.io, "VRFs", named_vrfs(caller, names));
-    if (const std::string groups = text_of(caller, "groups"); !groups.empty())
-      print_field(context.io, "Groups", groups);
-    if (const auto network = context.arguments.get("network"))
-      print_field(context.io, "Network", *network + " as " + text_of(caller, "permission"));
-    print_field(context.io, "Target", context.target);
-    if (const std::string end = text_of(caller, "expires_at"); !end.empty())
-      print_field(context.io, "Expires", end);
-    if (rows.empty()) return base::Ok{};
-    context.io.out << "\n";
-  }
-  print_rows(context, grant_columns(names), rows);
-  return base::Ok{};
+  const auto grants = client::objects_of(client::member(caller, "grants"));
+  return print(context, {.json = response,
+                         .csv = render_csv(piped::grant_columns(names), grants),
+                         .piped = piped::caller(caller, names, context.arguments.get("network"),
+                                                context.target),
+                         .for_people = caller_card(context, caller, names)});
 }
 
 }  // namespace
-
-std::vector<Column> grant_columns() { return grant_columns(VrfNames()); }
 
 std::vector<Column> grant_columns_for_people() { return grant_columns_for_people(VrfNames()); }
 

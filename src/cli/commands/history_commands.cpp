@@ -9,9 +9,9 @@
 #include "cli/commands.hpp"
 #include "cli/common/card.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/support/confirmation.hpp"
 #include "cli/support/lookup.hpp"
-#include "cli/write_message.hpp"
 #include "client/json.hpp"
 #include "ipam/model/history.hpp"
 #include "ipam/model/plan_object.hpp"
@@ -24,48 +24,6 @@ constexpr std::uint64_t history_limit_default = 50;
 // write can also produce entries that cannot be undone, such as a crossed utilization threshold.
 constexpr std::uint64_t entries_searched_for_last_write = 1000;
 constexpr std::size_t undo_rows_on_terminal_max = 20;
-
-// Describes the changed fields, such as "hostname: web-1 -> web-2; tags: (none) -> prod".
-std::string changes_text(const boost::json::object& item) {
-  const boost::json::value* const changes = item.if_contains("changes");
-  if (changes == nullptr || !changes->is_array() || changes->get_array().empty())
-    return text_of(item, "details");
-  const std::string action = text_of(item, "action");
-  const bool is_new = action.ends_with("_created") || action == "ip_allocated";
-  std::string text;
-  for (const boost::json::value& value : changes->get_array()) {
-    if (!value.is_object()) continue;
-    const auto shown = [&](std::string_view key) {
-      const std::string one = text_of(value.get_object(), key);
-      return one.empty() ? "(none)" : one;
-    };
-    text += fmt::format("{}{}: ", text.empty() ? "" : "; ", shown("field"));
-    text += is_new                         ? shown("new")
-            : action.ends_with("_deleted") ? shown("old")
-                                           : shown("old") + " -> " + shown("new");
-  }
-  return text;
-}
-
-// Returns the tenant of the changed object, or else that of its network.
-std::string changed_tenant(const boost::json::object& item) {
-  const char* const side = client::member(item, "after").is_null() ? "before" : "after";
-  for (const char* const key : {side, "network"}) {
-    const boost::json::value& metadata = client::member(client::member(item, key), "metadata");
-    std::string tenant = client::string_of(client::member(metadata, "tenant"));
-    if (!tenant.empty()) return tenant;
-  }
-  return "";
-}
-
-// A created or deleted network shows its description, which a list of all fields would cut off.
-std::string address_changes_text(const boost::json::object& item) {
-  const std::string action = text_of(item, "action");
-  const std::string description =
-      client::string_of(client::member(client::member(item, "network"), "description"));
-  const bool is_described = action == "network_created" || action == "network_deleted";
-  return is_described && !description.empty() ? description : changes_text(item);
-}
 
 // Returns true if the row of a created or deleted object makes this field needless.
 bool is_evident(const boost::json::object& item, const std::string& key, const std::string& value) {
@@ -113,7 +71,7 @@ std::string change_lines(const boost::json::object& item, const VrfNames& vrfs) 
 
 // With `with_networks`, it also names the tenant, which may be that of the object's network.
 std::vector<Column> history_columns_for_people(bool with_networks, const VrfNames& vrfs) {
-  const auto changes = [with_networks, vrfs](const boost::json::object& item) {
+  const auto changes = [with_networks, &vrfs](const boost::json::object& item) {
     const std::string lines = change_lines(item, vrfs);
     const std::string tenant = prefixed("tenant:", printable(changed_tenant(item)));
     const bool adds_tenant = with_networks && lines.find(tenant) == std::string::npos;
@@ -130,32 +88,15 @@ std::vector<Column> history_columns_for_people(bool with_networks, const VrfName
           {.title = "Changes", .text = changes, .is_below = true}};
 }
 
-// With `with_networks`, the history of an address includes the networks around it.
-CommandResult print_history(Context& context, Query query, bool with_networks) {
-  std::vector<Column> columns = {
-      {.title = "Revision", .text = field("revision"), .right_aligned = true},
-      {.title = "Time", .text = field("timestamp")},
-      {.title = "User", .text = field("user")},
-      {.title = "Action", .text = field("action")},
-      {.title = "ID", .text = field("resource")},
-      {.title = "Object", .text = field("name")}};
-  if (with_networks) {
-    query.emplace_back("enclosing", "true");
-    query.emplace_back("objects", "true");
-    columns.push_back({.title = "Tenant", .text = changed_tenant, .hidden_if_empty = true});
-  }
-  columns.push_back(
-      {.title = "Changes", .text = with_networks ? address_changes_text : changes_text});
-  columns.push_back(message_column(Shown::always));
-  const std::uint64_t limit = limit_or(context.arguments, history_limit_default);
-  // The names are read first, because no request can be sent while the history arrives.
-  VrfNames vrfs;
-  if (is_for_terminal(context))
+// The names are read into `vrfs` first, because no request can be sent while the history arrives.
+ListLayout history_layout(Context& context, bool with_networks, VrfNames& vrfs) {
+  const auto read_names = [&] {
     if (auto names = read_vrf_names(context)) vrfs = *std::move(names);
-  return print_list(context, {"/history", query, limit},
-                    {.columns = columns,
-                     .if_empty = "No changes found",
-                     .for_people = history_columns_for_people(with_networks, vrfs)});
+  };
+  return {.columns = piped::history_columns(with_networks),
+          .if_empty = "No changes found",
+          .for_people = {.columns = history_columns_for_people(with_networks, vrfs),
+                         .before = read_names}};
 }
 
 CommandResult list_changes(Context& context) {
@@ -170,13 +111,20 @@ CommandResult list_changes(Context& context) {
   for (const char* filter : {"vrf", "actor", "revision", "action", "site", "tenant", "since"})
     if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
   if (const auto text = arguments.get("search")) query.emplace_back("q", *text);
-  if (is_for_terminal(context) && !query.empty() && query.front().first == "ip") {
-    auto printed = print_history(context, query, true);
-    if (printed || printed.error().reason != "UNKNOWN_PARAMETER") return printed;
-    context.client.warn("the networks around this address are omitted, because the server is older "
-                        "than 1.6.0; `ipam address show IP --at DATE` shows the network of a day");
-  }
-  return print_history(context, query, false);
+  const ListRequest request{"/history", query, limit_or(arguments, history_limit_default)};
+  VrfNames vrfs;
+  const ListLayout layout = history_layout(context, /*with_networks=*/false, vrfs);
+  if (query.empty() || query.front().first != "ip") return print_list(context, request, layout);
+  // For people, the history of an address includes the networks around it.
+  query.insert(query.end(), {{"enclosing", "true"}, {"objects", "true"}});
+  const RouteForPeople with_networks{
+      .request = {"/history", query, request.paged_limit},
+      .layout = history_layout(context, /*with_networks=*/true, vrfs),
+      .is_refusal = [](const CommandError& error) { return error.reason == "UNKNOWN_PARAMETER"; },
+      .warning_if_refused =
+          "the networks around this address are omitted, because the server is older "
+          "than 1.6.0; `ipam address show IP --at DATE` shows the network of a day"};
+  return print_list(context, request, layout, {with_networks});
 }
 
 CommandResult show_history(Context& context) {
@@ -205,33 +153,28 @@ CommandResult send_undo(Context& context, const std::string& revision, bool dry_
   boost::json::object body;
   if (dry_run) body["dry_run"] = true;
   TRY(const auto answer, context.client.post("/revisions/" + revision + "/undo", body));
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, answer);
-    return base::Ok{};
-  }
   TRY(const auto report, context.client.object(answer));
-  const boost::json::value* const objects = report.if_contains("objects");
-  TRY(auto rows, context.client.list(objects != nullptr ? boost::json::serialize(*objects) : ""));
-  const std::size_t count = rows.size();
-  if (context.format == OutputFormat::table) {
-    context.io.out << fmt::format(
-        "{} revision {} {} {} object{}:\n", dry_run ? "Undoing" : "Undid", revision,
-        dry_run ? "would change" : "and changed", count, count == 1 ? "" : "s");
-    if (context.io.has_user && count > undo_rows_on_terminal_max)
-      rows.resize(undo_rows_on_terminal_max);
-  }
-  print_rows(context,
-             {{.title = "Action", .text = field("action")},
-              {.title = "Kind", .text = field("kind")},
-              required({.title = "Object", .text = field("name"), .shrinks = true}),
-              {.title = "ID", .text = field("id")},
-              {.title = "Former ID", .text = field("former_id"), .hidden_if_empty = true}},
-             rows);
-  if (rows.size() < count) context.io.out << "and " << count - rows.size() << " more\n";
-  if (const auto* const warnings = report.if_contains("warnings"); warnings != nullptr)
-    for (const boost::json::value& warning : warnings->as_array())
-      print_message(context, "Warning: " + std::string(warning.as_string()) + ".");
-  return base::Ok{};
+  TRY(const auto rows,
+      context.client.list(boost::json::serialize(client::member(report, "objects"))));
+  boost::json::array shown = rows;
+  if (context.io.has_user) shown.resize(std::min(rows.size(), undo_rows_on_terminal_max));
+  const std::size_t more = rows.size() - shown.size();
+  const auto print_warnings = [&] {
+    for (const boost::json::value& warning :
+         client::elements_of(client::member(report, "warnings")))
+      print_message(context, "Warning: " + client::string_of(warning) + ".");
+    return base::Ok{};
+  };
+  const Content table = table_of(context, {piped::undo_columns()}, shown);
+  return print(
+      context,
+      {.message = fmt::format("{} revision {} {} {} object{}:", dry_run ? "Undoing" : "Undid",
+                              revision, dry_run ? "would change" : "and changed", rows.size(),
+                              rows.size() == 1 ? "" : "s"),
+       .json = answer,
+       .csv = Content::sequence({render_csv(piped::undo_columns(), rows), print_warnings}),
+       .piped = Content::sequence(
+           {table, more > 0 ? fmt::format("and {} more", more) : "", print_warnings})});
 }
 
 CommandResult undo_write(Context& context) {
@@ -239,16 +182,14 @@ CommandResult undo_write(Context& context) {
   if (!context.arguments.positionals().empty())
     return send_undo(context, context.arguments.positional(0), dry_run);
   TRY(const auto revision, last_own_revision(context.client));
-  if (!dry_run && !context.io.has_user)
-    return base::fail(usage(fmt::format("REVISION is required without a terminal; to undo your "
-                                        "last write, run `ipam undo {}`", revision)));
-  if (auto shown = send_undo(context, revision, true); !shown || dry_run) return shown;
-  context.io.out.flush();
-  context.io.err << "Undo revision " << revision << "? [y/N] " << std::flush;
-  std::string reply;
-  std::getline(*context.io.in, reply);
-  if (reply != "y" && reply != "Y" && reply != "yes")
-    return base::fail(failed("nothing was undone"));
+  if (dry_run) return send_undo(context, revision, true);
+  TRY_VOID(confirm(context, {.without_terminal = fmt::format(
+                                 "REVISION is required without a terminal; to undo your "
+                                 "last write, run `ipam undo {}`",
+                                 revision),
+                             .preview = [&] { return send_undo(context, revision, true); },
+                             .question = fmt::format("Undo revision {}?", revision),
+                             .if_declined = "nothing was undone"}));
   return send_undo(context, revision, false);
 }
 

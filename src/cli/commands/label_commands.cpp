@@ -4,7 +4,7 @@
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
@@ -16,23 +16,6 @@ namespace cli {
 namespace {
 
 constexpr std::string_view label_kind_names = "site, tenant, role, vlan_group or tag";
-
-std::vector<Column> label_columns() {
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "Kind", .text = field("kind")},
-      {.title = "Name", .text = field("name"), .shrinks = true},
-      {.title = "Slug", .text = field("slug"), .shrinks = true},
-      {.title = "Uses", .text = field("use_count"), .right_aligned = true},
-      {.title = "Description",
-       .text = field("description"),
-       .shrinks = true,
-       .hidden_if_empty = true},
-      {.title = "Metadata", .text = field("metadata"), .shown = Shown::csv_only},
-      {.title = "Implicit", .text = field("implicit"), .shown = Shown::csv_only},
-      {.title = "Revision", .text = field("revision"), .shown = Shown::csv_only},
-  };
-}
 
 // Returns a text such as "Site London".
 std::string label_subject(const boost::json::object& label) {
@@ -68,7 +51,7 @@ Card label_merge_card(Context& /*context*/, const boost::json::object& merge) {
   return card;
 }
 
-RecordLayout label_layout() { return {"label", label_columns(), {}, label_card}; }
+RecordLayout label_layout() { return {"label", piped::label_columns(), label_card}; }
 
 CommandResult check_label_kind(const Arguments& arguments) {
   if (arguments.positionals().empty() || ipam::parse_label_kind(arguments.positional(0)))
@@ -133,15 +116,17 @@ CommandResult check_label_list(const Arguments& arguments) {
 CommandResult label_list(Context& context) {
   Query query;
   for (const std::string& kind : context.arguments.positionals()) query.emplace_back("kind", kind);
-  ListLayout layout{label_columns(), "No labels found"};
-  if (is_for_terminal(context)) layout.order = {"kind", "name"};
-  layout.for_people = {{.title = "Name", .text = field("name")},
-                       {.title = "Objects", .text = field("use_count"), .right_aligned = true},
-                       {.title = "Description", .text = field("description"), .shrinks = true},
-                       secondary({.title = "Slug", .text = own_slug}),
-                       secondary({.title = "ID", .text = field("id")})};
+  ListLayout layout{piped::label_columns(), "No labels found"};
+  layout.for_people.order = {"kind", "name"};
+  layout.for_people.columns = {
+      {.title = "Name", .text = field("name")},
+      {.title = "Objects", .text = field("use_count"), .right_aligned = true},
+      {.title = "Description", .text = field("description"), .shrinks = true},
+      secondary({.title = "Slug", .text = own_slug}),
+      secondary({.title = "ID", .text = field("id")})};
   if (query.empty())
-    layout.for_people.insert(layout.for_people.begin(), {.title = "Kind", .text = field("kind")});
+    layout.for_people.columns.insert(layout.for_people.columns.begin(),
+                                     {.title = "Kind", .text = field("kind")});
   return print_list(context, limited_list(context.arguments, "/labels", std::move(query)), layout);
 }
 
@@ -175,18 +160,7 @@ CommandResult label_merge(Context& context) {
   const boost::json::value report = client::parse_or_null(answer ? *answer : "");
   for (const boost::json::value& warning : client::elements_of(client::member(report, "warnings")))
     context.client.warn(client::string_of(warning));
-  const auto name = [](const boost::json::object& merge) {
-    return client::string_of(client::member(client::member(merge, "label"), "name"));
-  };
-  return print_record(context, answer,
-                      {"label",
-                       {{"Merged into", name},
-                        {.title = "Networks", .text = field("networks")},
-                        {.title = "Allocations", .text = field("allocations")},
-                        {.title = "Reservations", .text = field("reservations")},
-                        {.title = "VLANs", .text = field("vlans")}},
-                       {},
-                       label_merge_card},
+  return print_record(context, answer, {"label", piped::label_merge_columns(), label_merge_card},
                       "Labels merged successfully");
 }
 

@@ -6,12 +6,13 @@
 
 #include "base/try.hpp"
 #include "cli/commands.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/confirmation.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
-#include "cli/support/object_facts.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
@@ -21,6 +22,10 @@ namespace cli {
 namespace {
 
 constexpr std::size_t moved_hosts_max = 5000;  // The server refuses a larger move.
+
+RecordLayout host_layout() {
+  return {"allocation", piped::allocation_columns(), detailed_host_card, piped::host};
+}
 
 CommandResult check_release(const Arguments& arguments) {
   if (auto checked = check_network_option(arguments); !checked) return checked;
@@ -87,25 +92,19 @@ CommandResult release(Context& context) {
       context.client.post("/allocations/" + id + "/release",
                           with_dry_run(context.arguments, fence_body(context.arguments)));
   if (!released) return base::fail(released.error());
-  if (context.format != OutputFormat::table) return base::Ok{};
   const bool is_dry_run = context.arguments.has("dry-run");
-  const char* const message = is_dry_run ? "Nothing was changed; this allocation would be released:"
-                                         : "IP released successfully";
-  if (is_for_terminal(context)) {
-    boost::json::object host = holder;
-    if (!is_dry_run) {
-      const auto ended = get_object(context, "/allocations/" + id);
-      if (ended) host = *ended;
-      host["status"] = "released";
-    }
-    print_card(context, host_card(context, host), message);
-    return base::Ok{};
-  }
-  const bool block = !text_of(holder, "end_ip").empty();
-  context.io.out << message << '\n';
-  print_field(context.io, block ? "IP range" : "IP", address_text(holder));
-  print_field(context.io, "ID", id);
-  return base::Ok{};
+  const auto card = [&] {
+    if (is_dry_run) return host_card(context, holder);
+    const auto ended = get_object(context, "/allocations/" + id);
+    boost::json::object host = ended ? *ended : holder;
+    host["status"] = "released";
+    return host_card(context, host);
+  };
+  return print(context,
+               {.message = is_dry_run ? "Nothing was changed; this allocation would be released:"
+                                      : "IP released successfully",
+                .piped = piped::released_host(holder),
+                .for_people = card});
 }
 
 // What is still to be released, by a dry run, or was.
@@ -119,30 +118,16 @@ base::Result<boost::json::object, CommandError> release_all(Context& context,
 }
 
 std::uint64_t count_of(const boost::json::object& report, const char* name) {
-  const auto count = parse_number(name, text_of(report, name), 0, number_max);
-  return count ? *count : 0;
-}
-
-// Whether the user agrees; an Error where there is nobody to ask.
-base::Result<bool, CommandError> ask(Context& context, const std::string& question) {
-  if (!context.io.has_user)
-    return base::fail(usage("cannot ask for confirmation without a terminal; pass --yes to release "
-                            "the allocations"));
-  context.io.err << question << " [y/N] " << std::flush;
-  std::string answer;
-  std::getline(*context.io.in, answer);
-  return answer == "y" || answer == "Y" || answer == "yes";
+  return client::whole_number_of(client::member(report, name)).value_or(0);
 }
 
 CommandResult print_released(Context& context, const std::string& id, std::uint64_t count) {
   const std::string allocations = fmt::format("{} allocation{}", count, count == 1 ? "" : "s");
-  if (context.format == OutputFormat::json)
-    print_json(context.io, fmt::format(R"({{"id":"{}","released":{}}})", id, count));
-  else if (context.format == OutputFormat::table && context.arguments.has("dry-run"))
-    context.io.out << "Nothing was changed; " << allocations << " would be released\n";
-  else if (context.format == OutputFormat::table)
-    context.io.out << allocations << " released successfully\n";
-  return base::Ok{};
+  return print(context,
+               {.message = context.arguments.has("dry-run")
+                               ? "Nothing was changed; " + allocations + " would be released"
+                               : allocations + " released successfully",
+                .json = fmt::format(R"({{"id":"{}","released":{}}})", id, count)});
 }
 
 CommandResult release_network(Context& context) {
@@ -155,10 +140,12 @@ CommandResult release_network(Context& context) {
     if (!found) return base::fail(found.error());
     const std::uint64_t count = count_of(*found, "released") + count_of(*found, "remaining");
     if (is_dry_run) return print_released(context, *id, count);
-    auto agrees = ask(context, fmt::format("Release {} allocation{} of {}?", count,
-                                           count == 1 ? "" : "s", name));
-    if (!agrees) return base::fail(agrees.error());
-    if (!*agrees) return base::fail(failed("nothing was released"));
+    TRY_VOID(
+        confirm(context, {.without_terminal = "cannot ask for confirmation without a terminal; "
+                                              "pass --yes to release the allocations",
+                          .question = fmt::format("Release {} allocation{} of {}?", count,
+                                                  count == 1 ? "" : "s", name),
+                          .if_declined = "nothing was released"}));
   }
   std::uint64_t released = 0;
   while (true) {  // one entry of the log ends so many only
@@ -173,11 +160,7 @@ CommandResult release_network(Context& context) {
 CommandResult show(Context& context) {
   auto id = find_allocation_id(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
-  Query query;
-  add_at(context.arguments, query);
-  auto answer = context.client.get("/allocations/" + *id, query);
-  if (!answer) return base::fail(answer.error());
-  return print_allocation(context, *answer);
+  return show_record(context, host_layout(), "/allocations/" + *id);
 }
 
 CommandResult check_allocation_edit(const Arguments& arguments) {
@@ -215,8 +198,7 @@ CommandResult edit(Context& context) {
   auto answer = context.client.patch("/allocations/" + *id, with_dry_run(arguments, body));
   if (!answer) return base::fail(answer.error());
   name_new_records(context, *answer);
-  return print_allocation(context, *answer,
-                          result_heading(arguments, "Allocation changed successfully"));
+  return print_record(context, answer, host_layout(), "Allocation changed successfully");
 }
 
 bool names_network(const std::string& word) {
@@ -389,9 +371,7 @@ CommandResult renew(Context& context) {
   body["ttl"] = *parse_number("--ttl", context.arguments.get("ttl").value_or(""), 1, number_max);
   auto answer =
       context.client.post("/allocations/" + *id + "/renew", with_dry_run(context.arguments, body));
-  if (!answer) return base::fail(answer.error());
-  return print_allocation(context, *answer,
-                          result_heading(context.arguments, "Lease renewed successfully"));
+  return print_record(context, answer, host_layout(), "Lease renewed successfully");
 }
 
 }  // namespace

@@ -1,16 +1,17 @@
 #include <fmt/format.h>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
-#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/network_card.hpp"
 #include "cli/support/network_copy.hpp"
-#include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/support/records.hpp"
@@ -20,56 +21,8 @@ namespace cli {
 
 namespace {
 
-std::vector<Column> network_columns() {
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "CIDR", .text = field("cidr")},
-      {.title = "Description",
-       .text = description_or_name,
-       .shown = Shown::table_only,
-       .shrinks = true},
-      {.title = "Description",
-       .text = field("description"),
-       .shown = Shown::csv_only,
-       .shrinks = true},
-      {.title = "Tags", .text = field("tags"), .shrinks = true},
-      {.title = "VRF",
-       .text = text_unless("vrf", "default"),
-       .shown = Shown::table_only,
-       .hidden_if_empty = true},
-      {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
-      {.title = "Status",
-       .text = text_unless("status", "active"),
-       .shown = Shown::table_only,
-       .hidden_if_empty = true},
-      {.title = "Status", .text = field("status"), .shown = Shown::csv_only},
-      {.title = "Created", .text = field("created_at")},
-      {.title = "Updated", .text = field("updated_at"), .shown = Shown::csv_only},
-  };
-}
-
-CommandResult print_network(Context& context, const std::string& answer,
-                            std::string_view message) {
-  const RecordLayout layout{
-      "network",
-      network_columns(),
-      {{.title = "ID", .text = field("id")},
-       {.title = "CIDR", .text = field("cidr")},
-       {.title = "VRF", .text = text_unless("vrf", "default")},
-       {.title = "Description", .text = field("description")},
-       {.title = "Tags", .text = field("tags")},
-       {.title = "Status", .text = text_unless("status", "active")},
-       {.title = "Gateway", .text = field("gateway")},
-       {.title = "Strategy", .text = field("strategy")},
-       {.title = "Quarantine", .text = field("quarantine_seconds")},
-       {.title = "Threshold", .text = field("threshold_percent")},
-       {.title = "Pool", .text = field("pool")},
-       {.title = "Comments", .text = field("comments")},
-       {.title = "Metadata", .text = field("metadata")},
-       network_id_column("Parent", "parent_id"),
-       {.title = "Allocations that moved into it", .text = field("moved_allocations")}},
-      network_card};
-  return print_record(context, answer, layout, message);
+RecordLayout network_record() {
+  return {"network", piped::network_columns(), network_card, piped::network};
 }
 
 std::vector<std::string> statuses() { return {"active", "container", "reserved", "deprecated"}; }
@@ -179,24 +132,30 @@ std::string enclosing_site(Context& context, boost::json::object network) {
   return "";
 }
 
-// People expect a network to inherit its site, but filters and VLANs use only its own.
-void warn_about_inherited_site(Context& context, const std::string& response, bool is_new) {
-  const auto network = context.client.object(response);
-  if (!network || !metadata_field("site")(*network).empty()) return;
-  const std::string vid = metadata_field("vlan")(*network);
-  const bool misses_vlan = context.arguments.has("vlan") && !vid.empty() &&
-                           !network->at("metadata").as_object().contains("vlan_group");
-  if (!misses_vlan && (!is_new || context.format != OutputFormat::table)) return;
-  const std::string site = enclosing_site(context, *network);
+// People expect a network to inherit its site, but filters and VLANs use only its own. Returns true
+// if the network's VLAN has no group for that reason.
+bool warn_of_vlan_without_site(Context& context, const boost::json::object& network) {
+  const std::string vid = metadata_field("vlan")(network);
+  if (!metadata_field("site")(network).empty() || !context.arguments.has("vlan") || vid.empty() ||
+      network.at("metadata").as_object().contains("vlan_group"))
+    return false;
+  if (const std::string site = enclosing_site(context, network); !site.empty())
+    print_message(context,
+                  fmt::format("Warning: VLAN {0} has no group, because the network has no site of "
+                              "its own. To use VLAN "
+                              "{0} of the site {1}, also set the network's site with --site.",
+                              vid, site));
+  return true;
+}
+
+void note_missing_site(Context& context, const boost::json::object& network) {
+  if (!metadata_field("site")(network).empty()) return;
+  const std::string site = enclosing_site(context, network);
   if (site.empty()) return;
-  if (misses_vlan)
-    return print_message(context, fmt::format(
-        "Warning: VLAN {0} has no group, because the network has no site of its own. To use VLAN "
-        "{0} of the site {1}, also set the network's site with --site.", vid, site));
   const std::string option = shell_option("site", site);
-  std::string remedy = fmt::format("run `ipam network edit {}{}`", text_of(*network, "id"), option);
+  std::string remedy = fmt::format("run `ipam network edit {}{}`", text_of(network, "id"), option);
   // An edit would give the site neither to the copied subnets nor to their VLANs.
-  if (network->contains("contents")) remedy = "undo the copy and repeat it with" + option;
+  if (network.contains("contents")) remedy = "undo the copy and repeat it with" + option;
   if (context.arguments.has("dry-run")) remedy = "add" + option;
   print_message(context, fmt::format(
       "Note: the network has no site, although it lies in a network of {}. To set that site, {}",
@@ -216,18 +175,28 @@ CommandResult network_add(Context& context) {
   auto answer = post_networks(context, "/networks", body);
   if (!answer) return base::fail(answer.error());
   report_placement(context, body, *answer);
-  const char* const message = "Network added successfully";
-  CommandResult printed = base::Ok{};
-  if (!print_copies(context, *answer, message)) printed = print_network(context, *answer, message);
-  warn_about_inherited_site(context, *answer, true);
-  return printed;
+  TRY(View view, record_view(context, answer, network_record(), "Network added successfully"));
+  const std::string copies = draw_copies(*answer, context.io.canvas());
+  if (!copies.empty()) view.for_people = copies;
+  TRY_VOID(print(context, view));
+  TRY(const auto network, context.client.object(*answer));
+  if (warn_of_vlan_without_site(context, network)) return base::Ok{};
+  return print(context, {.notes = [&] { note_missing_site(context, network); }});
 }
 
-ListLayout network_layout(Context& context) {
-  ListLayout layout =
-      is_for_terminal(context) ? network_overview(context) : ListLayout{network_columns()};
-  layout.if_empty = "No networks found";
-  return with_field_columns(context, "network", std::move(layout));
+ListLayout network_layout() {
+  return {.columns = piped::network_columns(),
+          .if_empty = "No networks found",
+          .fields_of = "network",
+          .for_people = network_overview()};
+}
+
+CommandResult print_networks(Context& context, ListRequest request) {
+  ListLayout layout = network_layout();
+  // People always need the statistics, and --sort and --columns may. They have no history.
+  Query& query = is_arranged(context.arguments) ? request.query : layout.for_people.query;
+  if (!context.arguments.has("at")) query.emplace_back("stats", "true");
+  return print_list(context, request, layout);
 }
 
 CommandResult network_list(Context& context) {
@@ -236,18 +205,14 @@ CommandResult network_list(Context& context) {
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   if (const auto text = context.arguments.get("search")) query.emplace_back("q", *text);
   add_place_filters(context.arguments, query);
-  add_stats_parameter(context, query);
   if (auto added = add_where(context, query); !added) return added;
-  return print_list(context, limited_list(context.arguments, "/networks", std::move(query)),
-                    network_layout(context));
+  return print_networks(context, limited_list(context.arguments, "/networks", std::move(query)));
 }
 
 CommandResult network_children(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
-  Query query;
-  add_stats_parameter(context, query);
-  return print_list(context, {"/networks/" + *id + "/children", query}, network_layout(context));
+  return print_networks(context, {"/networks/" + *id + "/children"});
 }
 
 CommandResult check_network_edit(const Arguments& arguments) {
@@ -273,9 +238,9 @@ CommandResult network_edit(Context& context) {
   const boost::json::value former_vlan = vlan_at_risk(context, *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  warn_about_inherited_site(context, *answer, false);
+  warn_of_vlan_without_site(context, client::object_of(client::parse_or_null(*answer)));
   report_placement(context, body, *answer, former_vlan);
-  return print_network(context, *answer, "Network updated successfully");
+  return print_record(context, answer, network_record(), "Network updated successfully");
 }
 
 // Numbers, checked before any connection is made.
@@ -297,16 +262,19 @@ CommandResult network_free(Context& context) {
   Query query;
   if (const auto length = context.arguments.get("prefix-length"))
     query.emplace_back("prefix_length", *length);
-  ListLayout layout{{Column{.title = "CIDR", .text = field("cidr")}}, "No free blocks found"};
-  const auto subnets = [](const auto& block) { return subnets_64_in(text_of(block, "cidr")); };
-  if (counts_subnets_64(context))
-    layout.columns.push_back(
-        {.title = "/64s", .text = subnets, .right_aligned = true, .hidden_if_empty = true});
-  if (is_for_terminal(context) && context.arguments.get("prefix-length") == "32" &&
-      context.arguments.positional(0).find(':') == std::string::npos)
-    print_message(context, fmt::format("Note: these blocks are free for subnets, and may include "
-                                       "network and broadcast addresses. `ipam map {}` shows what "
-                                       "is free for hosts.", *id));
+  const auto note = [&] {
+    if (context.arguments.get("prefix-length") == "32" &&
+        context.arguments.positional(0).find(':') == std::string::npos)
+      print_message(context,
+                    fmt::format("Note: these blocks are free for subnets, and may include "
+                                "network and broadcast addresses. `ipam map {}` shows what "
+                                "is free for hosts.",
+                                *id));
+  };
+  const ListLayout layout{
+      .columns = piped::free_block_columns(context.arguments.has("in-64s")),
+      .if_empty = "No free blocks found",
+      .for_people = {.named_columns = piped::free_block_columns(/*in_64s=*/true), .before = note}};
   constexpr std::uint64_t limit_default = 100;
   return print_unpaged_list(context, {"/networks/" + *id + "/free", query}, limit_default, layout);
 }
@@ -342,10 +310,13 @@ CommandResult network_carve(Context& context) {
     report_placement(context, body, *answer);
     if (client::member(subnets->front(), "reused").is_bool()) message = "Existing networks reused";
   }
-  if (print_copies(context, *answer, message)) return base::Ok{};
-  if (context.format == OutputFormat::table)
-    context.io.out << result_heading(context.arguments, message) << '\n';
-  return print_returned_list(context, *answer, network_layout(context));
+  const Content list = [&] { return print_returned_list(context, *answer, network_layout()); };
+  const std::string copies = draw_copies(*answer, context.io.canvas());
+  return print(context, {.message = std::string(result_heading(context.arguments, message)),
+                         .json = *answer,
+                         .csv = list,
+                         .piped = list,
+                         .for_people = copies.empty() ? list : copies});
 }
 
 CommandResult check_split(const Arguments& arguments) {
@@ -362,9 +333,8 @@ CommandResult network_split(Context& context) {
   auto answer =
       context.client.post("/networks/" + *id + "/split", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table)
-    context.io.out << result_heading(context.arguments, "Network split successfully") << '\n';
-  return print_returned_list(context, *answer, network_layout(context));
+  print_result(context, result_heading(context.arguments, "Network split successfully"));
+  return print_returned_list(context, *answer, network_layout());
 }
 
 CommandResult network_merge(Context& context) {
@@ -378,7 +348,7 @@ CommandResult network_merge(Context& context) {
   body["ids"] = std::move(ids);
   auto answer = context.client.post("/networks/merge", with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  return print_network(context, *answer, "Networks merged successfully");
+  return print_record(context, answer, network_record(), "Networks merged successfully");
 }
 
 std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
@@ -399,18 +369,15 @@ CommandResult network_show(Context& context) {
   add_at(context.arguments, query);
   auto answer = context.client.get("/networks/" + *id, query);
   if (!answer) return base::fail(answer.error());
-  if (!is_for_terminal(context)) return print_network(context, *answer, "");
-  auto network = context.client.object(*answer);
-  if (!network) return base::fail(network.error());
-  if (!context.arguments.has("at")) {
-    const auto response = context.client.get("/networks/" + *id + "/stats");
-    if (!response) return base::fail(response.error());
-    const auto stats = context.client.object(*response);
-    if (!stats) return base::fail(stats.error());
-    (*network)["stats"] = *stats;
-  }
-  print_card(context, network_card(context, *network));
-  return base::Ok{};
+  TRY(View view, record_view(context, answer, network_record(), ""));
+  view.for_people = [&]() -> base::Result<Card, CommandError> {
+    TRY(auto network, context.client.object(*answer));
+    if (!context.arguments.has("at")) {
+      TRY(network["stats"], get_object(context, "/networks/" + *id + "/stats"));
+    }
+    return network_card(context, network);
+  };
+  return print(context, view);
 }
 
 CommandResult network_delete(Context& context) {
@@ -425,11 +392,9 @@ CommandResult network_delete(Context& context) {
   if (context.arguments.has("keep-allocations")) query.emplace_back("allocations", "to_parent");
   auto answer = context.client.remove("/networks/" + *id, query);
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table)
-    context.io.out << (context.arguments.has("dry-run")
-                           ? "Nothing was changed; the network would be deleted\n"
-                           : "Network deleted successfully\n");
-  return base::Ok{};
+  return print(context, {.message = context.arguments.has("dry-run")
+                                        ? "Nothing was changed; the network would be deleted"
+                                        : "Network deleted successfully"});
 }
 
 }  // namespace

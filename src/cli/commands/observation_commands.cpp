@@ -8,11 +8,11 @@
 #include "base/try.hpp"
 #include "cli/commands/imported_file.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
-#include "cli/support/allocation_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/observation_report.hpp"
-#include "cli/support/records.hpp"
+#include "cli/support/subnets_option.hpp"
 #include "transfer/sighting_reader.hpp"
 
 namespace cli {
@@ -69,11 +69,10 @@ CommandResult observation_import(Context& context) {
   if (!file.errors.empty()) return base::fail(failed("nothing was recorded: the file has errors"));
   for (const transfer::ReadError& warning : file.warnings)
     context.io.print_note("Warning: " + with_line_number(warning));
-  if (context.format == OutputFormat::table) {
-    print_field(context.io, "Format", std::string(file.format));
-    for (const transfer::Ignored& ignored : file.ignored)
-      print_field(context.io, "Skipped", fmt::format("{} ({})", ignored.kind, ignored.count));
-  }
+  std::string summary = piped::line("Format", file.format);
+  for (const transfer::Ignored& ignored : file.ignored)
+    summary += piped::line("Skipped", fmt::format("{} ({})", ignored.kind, ignored.count));
+  TRY_VOID(print(context, {.piped = summary}));
   return report_hosts(context, {.hosts = file.hosts, .is_damaged = file.is_damaged}).result;
 }
 
@@ -85,10 +84,6 @@ CommandResult check_observation_list(const Arguments& arguments) {
       return base::fail(usage(fmt::format("--status must be one of {}, not '{}'",
                                           fmt::join(observation_statuses, ", "), status)));
   return check_limit(arguments);
-}
-
-std::string observed_host(const boost::json::object& finding) {
-  return text_of(finding, text_of(finding, "hostname").empty() ? "planned_hostname" : "hostname");
 }
 
 // Only rows of several networks have the members `network` and `vrf`.
@@ -129,28 +124,13 @@ CommandResult observation_list(Context& context) {
     query.emplace_back("status", fmt::format("{}", fmt::join(wanted, ",")));
   // With --sort, the limit applies after the complete list has been sorted.
   const std::uint64_t limit = arguments.has("sort") ? UINT64_MAX : limit_or(arguments, UINT64_MAX);
-  const auto optional_column = [](std::string title, std::string key) {
-    return Column{
-        .title = std::move(title), .text = field(std::move(key)), .hidden_if_empty = true};
-  };
-  ListLayout layout{
-      {{.title = "IP", .text = field("ip")},
-       {.title = "Status", .text = is_for_terminal(context) ? observation_status : field("status")},
-       {.title = "MAC", .text = field("mac")},
-       optional_column("Other MAC", "other_mac"),
-       optional_column("Planned MAC", "planned_mac"),
-       {.title = "Hostname", .text = observed_host, .shown = Shown::table_only, .shrinks = true},
-       {.title = "Hostname", .text = field("hostname"), .shown = Shown::csv_only, .shrinks = true},
-       {.title = "First seen", .text = field("first_seen")},
-       {.title = "Last seen", .text = field("last_seen")},
-       optional_column("Allocation", "allocation_id")},
-      "No observations found"};
-  layout.for_people = observation_columns_for_people();
+  ListLayout layout{piped::observation_columns(own_id.empty()), "No observations found"};
+  layout.for_people.columns = observation_columns_for_people();
+  layout.for_people.named_columns =
+      with_replaced(layout.columns, {{.title = "Status", .text = observation_status}});
   const ListRequest request{(own_id.empty() ? "" : "/networks/" + own_id) + "/observations", query,
                             limit};
   if (!own_id.empty()) return print_own_list(context, own_id, request, std::move(layout));
-  layout.columns.push_back({.title = "Network", .text = field("network")});
-  layout.columns.push_back({.title = "VRF", .text = field("vrf")});
   return print_list(context, request, layout);
 }
 
@@ -172,14 +152,13 @@ CommandResult observation_forget(Context& context) {
     else if (!match.vrf && match.is_ambiguous())
       context.client.warn("only the VRF default was changed, but " + match.ambiguity());
   }
-  const auto body = context.client.remove("/observations", query);
-  if (!body || context.format != OutputFormat::table)
-    return print_record(context, body,
-                        {"report", {{.title = "Forgotten", .text = field("forgotten")}}});
-  TRY(const auto response, context.client.object(*body));
+  TRY(const auto body, context.client.remove("/observations", query));
+  TRY(const auto response, context.client.object(body));
   const std::string count = printable(text_of(response, "forgotten"));
-  context.io.out << fmt::format("Forgot {} observation{}\n", count, count == "1" ? "" : "s");
-  return base::Ok{};
+  return print(context,
+               {.message = fmt::format("Forgot {} observation{}", count, count == "1" ? "" : "s"),
+                .json = body,
+                .csv = fmt::format("Forgotten\r\n{}\r\n", count)});
 }
 
 }  // namespace
@@ -191,14 +170,6 @@ base::Result<std::string, CommandError> find_observed_network(Context& context,
     if (match.vrf) return find_network_in(context, name, match.vrf, "vrf");
   }
   return find_network(context, name);
-}
-
-std::string observation_status(const boost::json::object& observation) {
-  const std::string status = text_of(observation, "status");
-  if (status == "unseen" && !text_of(observation, "last_seen").empty())
-    return "only former holder seen";
-  const std::string day = text_of(observation, "released_on");
-  return status == "reserved" && !day.empty() ? "released on " + day : status;
 }
 
 std::vector<Command> observation_commands() {

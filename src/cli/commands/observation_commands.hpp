@@ -16,7 +16,4 @@ std::vector<Command> adopt_commands();
 base::Result<std::string, CommandError> find_observed_network(Context& context,
                                                               const std::string& name);
 
-// Returns the status of an observation for people. The API calls a released host `reserved`.
-std::string observation_status(const boost::json::object& observation);
-
 }  // namespace cli

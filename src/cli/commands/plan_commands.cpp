@@ -7,7 +7,10 @@
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/tree_command.hpp"
+#include "cli/piped/columns.hpp"
 #include "cli/support/drawing.hpp"
+#include "cli/support/lookup.hpp"
+#include "cli/view.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
@@ -18,8 +21,7 @@ base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
                                                 const boost::json::object& answer) {
   AddressMap map{network, text_of(answer, "states")};
   const auto parts = [&answer](std::string_view key) {
-    const auto* const list = answer.if_contains(key);
-    return list != nullptr && list->is_array() ? list->get_array() : boost::json::array();
+    return client::elements_of(client::member(answer, key));
   };
   const auto allocated = parts("allocated"), delegated = parts("delegated"),
              reserved = parts("reserved");
@@ -68,33 +70,22 @@ CommandResult map(Context& context) {
   TRY(const auto record, context.client.object(found));
   const auto network = ipam::parse_prefix(text_of(record, "cidr"));
   if (!network) return base::fail(failed(network.error()));
-  Query query;
-  if (context.format == OutputFormat::table)
-    query.emplace_back("cells", std::to_string(map_cells(*network, context.io.canvas())));
-  TRY(auto answer, context.client.get("/networks/" + id + "/map", query));
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, answer);
-    return base::Ok{};
-  }
-  TRY(const auto cells, context.client.object(answer));
-  TRY(const auto drawn, read_map(*network, cells));
-  if (context.format == OutputFormat::table) {
-    context.io.out << draw_map(drawn, context.io.canvas());
-  } else if (drawn.states.empty()) {
-    std::vector<Column> columns = {{.title = "First", .text = field("first")},
-                                   {.title = "Allocated", .text = field("allocated")},
-                                   {.title = "Delegated", .text = field("delegated")},
-                                   {.title = "Reserved", .text = field("reserved")}};
-    if (cells.contains("observed"))
-      columns.push_back({.title = "Observed", .text = field("observed")});
-    print_rows(context, columns, map_rows(drawn));
-  } else {
-    print_rows(
-        context,
-        {{.title = "Address", .text = field("first")}, {.title = "State", .text = field("state")}},
-        map_rows(drawn));
-  }
-  return base::Ok{};
+  const std::string path = "/networks/" + id + "/map";
+  const auto csv = [&]() -> base::Result<std::string, CommandError> {
+    TRY(const auto cells, get_object(context, path));
+    TRY(const auto drawn, read_map(*network, cells));
+    const auto columns = piped::map_columns(!drawn.states.empty(), cells.contains("observed"));
+    return render_csv(columns, map_rows(drawn));
+  };
+  const auto drawing = [&]() -> base::Result<std::string, CommandError> {
+    const Canvas canvas = context.io.canvas();
+    TRY(const auto cells,
+        get_object(context, path, {{"cells", std::to_string(map_cells(*network, canvas))}}));
+    TRY(const auto drawn, read_map(*network, cells));
+    return draw_map(drawn, canvas);
+  };
+  return print(context,
+               {.json = [&] { return context.client.get(path); }, .csv = csv, .piped = drawing});
 }
 
 }  // namespace

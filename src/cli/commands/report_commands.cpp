@@ -2,74 +2,40 @@
 
 #include <cmath>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/shared_options.hpp"
-#include "cli/support/object_facts.hpp"
 #include "cli/support/supplies.hpp"
-#include "cli/write_message.hpp"
 
 namespace cli {
 
 namespace {
 
-std::string utilization(const boost::json::object& stats) {
-  const boost::json::value* value = stats.if_contains("utilization_percent");
-  if (value == nullptr || !value->is_number()) return "";
-  return fmt::format("{:.1f}%", value->to_number<double>());
-}
-
-// Returns a count of addresses in /64 subnets, rounded down, if the network has more than one.
-std::optional<std::string> count_in_64s(const boost::json::object& stats, const std::string& key) {
-  std::string all = subnets_64_in(text_of(stats, "cidr"));
-  if (all.empty() || all == "1") return std::nullopt;
-  if (key == "total_ips") return all;
-  ipam::U128 count = 0;
-  for (const char digit : text_of(stats, key))
-    count = (count * 10) + static_cast<unsigned>(digit - '0');
-  // The first address of a network is not usable, but its /64 is.
-  const unsigned first = static_cast<std::uint64_t>(count) == UINT64_MAX ? 1 : 0;
-  return ipam::to_string((count >> 64U) + first);
-}
-
 // A terminal abbreviates the counts of IPv6 networks, which would not fit otherwise.
-Column address_count(const Context& context, std::string title, const std::string& key) {
-  Column column{.title = std::move(title), .text = field(key), .right_aligned = true};
-  if (!counts_subnets_64(context)) return column;
-  const bool is_short = is_for_terminal(context);
-  if (is_short) column.sort_text = field(key);
-  column.text = [key, is_short](const boost::json::object& stats) {
-    if (const auto subnets = count_in_64s(stats, key))
-      return (is_short ? figure_count(*subnets) : *subnets) + " /64s";
-    return is_short ? short_count(text_of(stats, key)) : text_of(stats, key);
+Column short_address_count(std::string title, const std::string& key) {
+  const auto text = [key](const boost::json::object& stats) {
+    const auto subnets = count_in_64s(stats, key);
+    return subnets ? figure_count(*subnets) + " /64s" : short_count(text_of(stats, key));
   };
-  return column;
+  return {.title = std::move(title), .text = text, .right_aligned = true, .sort_text = field(key)};
 }
 
-// The contract's columns, in its order. Output to a pipe keeps the allocated share.
-std::vector<Column> stats_columns(const Context& context) {
-  const bool for_terminal = is_for_terminal(context);
-  std::vector<Column> columns = {
-      {.title = "Network", .text = field("cidr")},
-      address_count(context, "Total IPs", "total_ips"),
-      {.title = "Allocated", .text = field("allocated_ips"), .right_aligned = true},
-      address_count(context, "Available", "available_ips"),
-      address_count(context, "Reserved", "reserved_ips"),
-      {.title = "Utilization",
-       .text = for_terminal ? used_share : utilization,
-       .right_aligned = true},
-      {.title = "Network ID", .text = field("network_id"), .shown = Shown::csv_only},
-  };
-  for (Column& column : columns) column.is_required = true;
-  if (for_terminal || context.arguments.has("columns"))
-    columns.push_back(secondary({.title = "Observed",
-                                 .text = field("observed_ips"),
-                                 .shown = Shown::table_only,
-                                 .right_aligned = true,
-                                 .hidden_if_empty = true}));
-  return columns;
+// A terminal has the same columns as a pipe, but its utilization includes reserved addresses.
+ListLayout stats_layout(const Arguments& arguments) {
+  const auto for_people = with_replaced(
+      piped::stats_columns(/*in_64s=*/true, /*with_observed=*/true),
+      {required(short_address_count("Total IPs", "total_ips")),
+       required(short_address_count("Available", "available_ips")),
+       required(short_address_count("Reserved", "reserved_ips")),
+       required({.title = "Utilization", .text = used_share, .right_aligned = true})});
+  return {.columns = piped::stats_columns(arguments.has("in-64s"), arguments.has("columns")),
+          .if_empty = "No networks found",
+          .for_people = {.named_columns = for_people, .order = {"Network"}}};
 }
 
 // One network's statistics; where they do not name its CIDR, the network itself is asked for it.
@@ -85,24 +51,8 @@ base::Result<boost::json::object, CommandError> with_cidr(Client& client, const 
   return stats;
 }
 
-// A piped table with one network is followed by the used share, if that differs from its column.
-void print_used_share(Context& context, const boost::json::object& row) {
-  const bool is_piped_table = context.format == OutputFormat::table && !is_for_terminal(context);
-  if (is_piped_table && !is_arranged(context.arguments) && used_share(row) != utilization(row))
-    print_field(context.io, "Used (allocated or reserved)", used_share(row));
-}
-
 std::uint64_t observed_ips_of(const boost::json::object& stats) {
-  const boost::json::value* const count = stats.if_contains("observed_ips");
-  return count != nullptr && count->is_int64() ? static_cast<std::uint64_t>(count->get_int64()) : 0;
-}
-
-// This explains the column Observed, and replaces it in a pipe.
-void note_observed_ips(Context& context, std::uint64_t count, const std::string& network) {
-  if (count == 0 || context.format != OutputFormat::table) return;
-  print_message(context, fmt::format(
-      "Note: automatic allocation skips {} of the available addresses, because hosts were observed "
-      "there. `ipam observation list {}` shows them.", count, network));
+  return client::whole_number_of(client::member(stats, "observed_ips")).value_or(0);
 }
 
 // Returns true if the utilization tells a reader something else than the usage in other views.
@@ -115,11 +65,29 @@ bool contradicts_usage(const boost::json::object& stats) {
              percent_tolerated;
 }
 
-// The columns are a promise to users, and leave no room for the usage.
-void note_usage(Context& context) {
-  if (!is_for_terminal(context)) return;
-  print_message(context, "Note: utilization counts every reserved address, even without a host.");
-  print_message(context, "`ipam network list` shows how full each network is.");
+// Prints what follows the table. `only_row` is empty unless the table has exactly one row.
+CommandResult explain_stats(Context& context, const boost::json::object& only_row,
+                            bool is_misleading, std::uint64_t observed,
+                            const std::string& network) {
+  // The columns are a promise to users, and leave no room for the usage.
+  const auto note_usage = [&] {
+    if (!is_misleading) return;
+    print_message(context, "Note: utilization counts every reserved address, even without a host.");
+    print_message(context, "`ipam network list` shows how full each network is.");
+  };
+  // This explains the column Observed, and replaces it in a pipe.
+  const auto note_observed = [&] {
+    if (observed == 0) return;
+    print_message(context, fmt::format("Note: automatic allocation skips {} of the available "
+                                       "addresses, because hosts were observed "
+                                       "there. `ipam observation list {}` shows them.",
+                                       observed, network));
+  };
+  return print(context,
+               {.piped = is_arranged(context.arguments) ? "" : piped::used_share_line(only_row),
+                .for_people = std::string(),
+                .notes_for_people = note_usage,
+                .notes = note_observed});
 }
 
 CommandResult stats_of_all_networks(Context& context) {
@@ -127,8 +95,7 @@ CommandResult stats_of_all_networks(Context& context) {
   std::uint64_t observed = 0;
   bool is_misleading = false;
   boost::json::object first;
-  ListLayout layout{stats_columns(context), "No networks found"};
-  if (is_for_terminal(context)) layout.order = {"Network"};
+  ListLayout layout = stats_layout(context.arguments);
   layout.prepare = [&](const boost::json::object& row) {
     // The list begins again if its node fails.
     if (text_of(row, "network_id") == text_of(first, "network_id")) observed = 0;
@@ -136,11 +103,9 @@ CommandResult stats_of_all_networks(Context& context) {
     observed += observed_ips_of(row);
     is_misleading = is_misleading || contradicts_usage(row);
   };
-  auto printed = print_list(context, {"/stats"}, layout);
-  if (printed && count == 1) print_used_share(context, first);
-  if (printed && is_misleading) note_usage(context);
-  if (printed) note_observed_ips(context, observed, "NETWORK");
-  return printed;
+  TRY_VOID(print_list(context, {"/stats"}, layout));
+  if (count != 1) first.clear();
+  return explain_stats(context, first, is_misleading, observed, "NETWORK");
 }
 
 CommandResult stats(Context& context) {
@@ -150,16 +115,15 @@ CommandResult stats(Context& context) {
   if (!id) return base::fail(id.error());
   const auto answer = context.client.get("/networks/" + *id + "/stats");
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) return print_json_object(context, *answer);
-  const auto row = with_cidr(context.client, *id, *answer);
-  if (!row) return base::fail(row.error());
-  boost::json::array rows;
-  rows.emplace_back(*row);
-  print_rows(context, stats_columns(context), rows);
-  print_used_share(context, *row);
-  if (contradicts_usage(*row)) note_usage(context);
-  note_observed_ips(context, observed_ips_of(*row), *id);
-  return base::Ok{};
+  boost::json::object row;
+  const Content table = [&]() -> base::Result<Content, CommandError> {
+    TRY(row, with_cidr(context.client, *id, *answer));
+    return table_of(context, stats_layout(context.arguments), boost::json::array(1, row));
+  };
+  TRY_VOID(
+      print(context,
+            {.json = unarranged_json(context.arguments, *answer), .csv = table, .piped = table}));
+  return explain_stats(context, row, contradicts_usage(row), observed_ips_of(row), *id);
 }
 
 CommandResult check_stats(const Arguments& arguments) {
@@ -176,29 +140,19 @@ CommandResult audit(Context& context) {
   Query query;
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);
-  const Column time{.title = "Time", .text = field("timestamp")};
   const auto aligned = [](const auto& entry) { return aligned_time(text_of(entry, "timestamp")); };
-  const Column action{.title = "Action", .text = field("action")};
-  const Column resource{.title = "Resource", .text = field("resource")};
-  const Column message = message_column(Shown::table_only);
   const auto details = [](const boost::json::object& entry) {
     return joined({printable(text_of(entry, "details")),
                    prefixed("Message:", printable(text_of(entry, "message")))}, "\n");
   };
-  return print_list(context, {"/audit", query, limit_or(context.arguments, audit_limit_default)},
-                    {.columns = {{.title = "ID", .text = field("id"), .shown = Shown::csv_only},
-                                 time,
-                                 action,
-                                 resource,
-                                 {.title = "Details", .text = field("details")},
-                                 {.title = "User", .text = field("user")},
-                                 message},
-                     .if_empty = "No audit entries found",
-                     .for_people = {{.title = "Time", .text = aligned},
-                                    {.title = "User", .text = field("user"), .shrinks = true},
-                                    action,
-                                    resource,
-                                    {.title = "Details", .text = details, .is_below = true}}});
+  ListLayout layout{piped::audit_columns(), "No audit entries found"};
+  layout.for_people.columns = {{.title = "Time", .text = aligned},
+                               {.title = "User", .text = field("user"), .shrinks = true},
+                               {.title = "Action", .text = field("action")},
+                               {.title = "Resource", .text = field("resource")},
+                               {.title = "Details", .text = details, .is_below = true}};
+  const std::uint64_t limit = limit_or(context.arguments, audit_limit_default);
+  return print_list(context, {"/audit", query, limit}, layout);
 }
 
 CommandResult verify_audit(Context& context) {
@@ -206,22 +160,13 @@ CommandResult verify_audit(Context& context) {
   if (!answer) return base::fail(answer.error());
   auto found = context.client.object(*answer);
   if (!found) return base::fail(found.error());
-  const boost::json::value* intact = found->if_contains("intact");
-  const bool whole = intact != nullptr && intact->is_bool() && intact->get_bool();
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-  } else if (is_for_terminal(context)) {
-    Card card({.subject = "Audit log and database", .state = whole ? "intact" : "damaged"});
-    card.fact("Audit entries", text_of(*found, "entries"));
-    card.fact("Rows checked", text_of(*found, "rows"));
-    card.fact("Audit hash", text_of(*found, "hash"));
-    print_card(context, card);
-  } else {
-    context.io.out << (whole ? "Intact\n" : "Damaged\n");
-    print_field(context.io, "Audit entries", text_of(*found, "entries"));
-    print_field(context.io, "Rows", text_of(*found, "rows"));
-    print_field(context.io, "Hash of the last entry", text_of(*found, "hash"));
-  }
+  const bool whole = client::member(*found, "intact") == true;
+  Card card({.subject = "Audit log and database", .state = whole ? "intact" : "damaged"});
+  card.fact("Audit entries", text_of(*found, "entries"));
+  card.fact("Rows checked", text_of(*found, "rows"));
+  card.fact("Audit hash", text_of(*found, "hash"));
+  const std::string text = piped::audit_check(*found);
+  TRY_VOID(print(context, {.json = *answer, .csv = text, .piped = text, .for_people = card}));
   if (const std::string warning = text_of(*found, "warning"); !warning.empty())
     print_message(context, fmt::format("Warning: {}.", warning));
   if (whole) return base::Ok{};

@@ -1,8 +1,9 @@
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
-#include "cli/support/field_display.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/record_options.hpp"
@@ -14,29 +15,8 @@ namespace cli {
 
 namespace {
 
-std::vector<Column> reservation_columns() {
-  return {
-      {.title = "ID", .text = field("id")},
-      network_id_column(),
-      {.title = "Start", .text = field("start")},
-      {.title = "End", .text = field("end")},
-      {.title = "Reason", .text = field("reason"), .shrinks = true},
-      {.title = "Tags", .text = field("tags"), .shrinks = true, .hidden_if_empty = true},
-      {.title = "Created", .text = field("created_at")},
-  };
-}
-
 RecordLayout reservation_layout() {
-  return {"reservation",
-          reservation_columns(),
-          {{.title = "ID", .text = field("id")},
-           network_id_column(),
-           {.title = "Start", .text = field("start")},
-           {.title = "End", .text = field("end")},
-           {.title = "Reason", .text = field("reason")},
-           {.title = "Tags", .text = field("tags")},
-           {.title = "Metadata", .text = field("metadata")}},
-          reservation_card};
+  return {"reservation", piped::reservation_columns(), reservation_card, piped::reservation};
 }
 
 // Of the network that the user named.
@@ -121,14 +101,15 @@ CommandResult reservation_list(Context& context) {
   Query query;
   add_at(context.arguments, query);
   if (auto added = add_where(context, query); !added) return added;
-  ListLayout layout{reservation_columns(), "No reservations found"};
-  layout.for_people = {{.title = "Start", .text = field("start")},
-                       secondary({.title = "End", .text = field("end")}),
-                       {.title = "Reason", .text = field("reason"), .shrinks = true},
-                       secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
-                       secondary(time_column("Created", "created_at", TimeDetail::day)),
-                       {.title = "ID", .text = field("id")}};
-  return print_list(context, {*path, query}, with_field_columns(context, "reservation", layout));
+  ListLayout layout{piped::reservation_columns(), "No reservations found"};
+  layout.fields_of = "reservation";
+  layout.for_people.columns = {{.title = "Start", .text = field("start")},
+                               secondary({.title = "End", .text = field("end")}),
+                               {.title = "Reason", .text = field("reason"), .shrinks = true},
+                               secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
+                               secondary(time_column("Created", "created_at", TimeDetail::day)),
+                               {.title = "ID", .text = field("id")}};
+  return print_list(context, {*path, query}, layout);
 }
 
 CommandResult check_reservation_edit(const Arguments& arguments) {

@@ -5,29 +5,18 @@
 
 #include "base/try.hpp"
 #include "cli/commands.hpp"
-#include "cli/commands/observation_commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/shared_options.hpp"
-#include "cli/support/allocation_options.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
-#include "cli/support/object_facts.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
 
 namespace {
-
-// "unknown, last seen 2026-03-02 with 02:00:00:00:00:20".
-std::string sighting_text(const boost::json::object& observation) {
-  std::string text = fmt::format("{}, last seen {}", observation_status(observation),
-                                 text_of(observation, "last_seen"));
-  if (const std::string mac = text_of(observation, "mac"); !mac.empty()) text += " with " + mac;
-  if (const std::string other = text_of(observation, "other_mac"); !other.empty())
-    text += (text_of(observation, "status") == "conflict" ? " and " : " after ") + other;
-  return text;
-}
 
 // Returns the allocations that have the same hostname or MAC address as the holder of the address.
 // This only adds to the output, so a failed search is not an error.
@@ -75,46 +64,17 @@ CommandResult address_show(Context& context) {
     return base::fail(with_search_advice(answer.error(), context.arguments.positional(0)));
   context.hints.vrf = vrf.value_or("");
   warn_of_older_holders(context, client::parse_or_null(*answer));
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto address = context.client.object(*answer);
-  if (!address) return base::fail(address.error());
-  boost::json::array holders;
-  if (const auto* held = address->if_contains("allocation"); held && held->is_object())
-    holders.push_back(*held);
-  if (const auto* history = address->if_contains("history"); history && history->is_array())
-    for (const auto& ended : history->as_array())
-      if (ended.is_object()) holders.push_back(ended);
-  if (context.format == OutputFormat::csv) {
-    print_rows(context, allocation_columns(), holders);
-    return base::Ok{};
-  }
-  if (is_for_terminal(context)) {
-    print_card(context, address_card(context, *address, other_addresses(context, *address)));
-    return base::Ok{};
-  }
-  print_field(context.io, "IP", text_of(*address, "ip"));
-  print_field(context.io, "Status", text_of(*address, "status"));
-  if (const auto* network = address->if_contains("network"); network && network->is_object())
-    print_field(context.io, "Network",
-                fmt::format("{} ({})", text_of(network->as_object(), "id"),
-                            text_of(network->as_object(), "cidr")));
-  if (vrf && !context.arguments.has("vrf")) print_field(context.io, "VRF", *vrf);
-  print_field(context.io, "Quarantine until", text_of(*address, "quarantine_ends_at"));
-  if (const auto* reserved = address->if_contains("reservation"); reserved && reserved->is_object())
-    print_field(context.io, "Reservation",
-                fmt::format("{} ({}) {}", text_of(reserved->as_object(), "id"),
-                            reserved_text(reserved->as_object()),
-                            text_of(reserved->as_object(), "reason")));
-  if (const auto* seen = address->if_contains("observation"); seen && seen->is_object()) {
-    print_field(context.io, "Observation", sighting_text(seen->get_object()));
-    print_field(context.io, "Observed hostname", text_of(seen->get_object(), "hostname"));
-  }
-  if (!holders.empty()) print_rows(context, allocation_columns(), holders);
-  print_field(context.io, "Other addresses of this host", other_addresses(context, *address));
-  return base::Ok{};
+  TRY(const auto address, context.client.object(*answer));
+  boost::json::array holders = client::objects_of(client::member(address, "history"));
+  if (const boost::json::value& holder = client::member(address, "allocation"); holder.is_object())
+    holders.insert(holders.begin(), holder);
+  const auto others = [&] { return other_addresses(context, address); };
+  const std::string inferred_vrf = context.arguments.has("vrf") ? "" : vrf.value_or("");
+  return print(context,
+               {.json = *answer,
+                .csv = render_csv(piped::allocation_columns(), holders),
+                .piped = [&] { return piped::address(address, inferred_vrf, holders, others()); },
+                .for_people = [&] { return address_card(context, address, others()); }});
 }
 
 constexpr std::uint64_t search_limit_max = 1000;
@@ -158,10 +118,8 @@ boost::json::object row_of(const boost::json::object& result) {
   return row;
 }
 
-// CSV is for programs, which expect other types of rows only with --broad.
 void add_observed_rows(Context& context, const boost::json::value& found,
                        boost::json::array& rows) {
-  if (context.format != OutputFormat::table && !context.arguments.has("broad")) return;
   for (const auto& seen : client::elements_of(client::member(found, "observations"))) {
     if (!seen.is_object()) continue;
     boost::json::object row = row_of({{"type", "observation"}, {"observation", seen}});
@@ -198,33 +156,57 @@ std::set<std::string> ids_found_in(const boost::json::value& found) {
 }
 
 // Only the server knows what a broad search finds. This is only advice, so a failure is no error.
-void note_other_results(Context& context, const Query& broad, const std::string& exact_answer) {
+void note_other_results(Context& context, const Query& broad, const std::string& exact_answer,
+                        bool is_csv) {
   const auto answer = context.client.get("/search", broad);
   if (!answer) return;
   const boost::json::value found = client::parse_or_null(*answer);
-  const bool omits_hosts = context.format == OutputFormat::csv &&
-                           !client::elements_of(client::member(found, "observations")).empty();
+  const bool omits_hosts =
+      is_csv && !client::elements_of(client::member(found, "observations")).empty();
   if (omits_hosts || ids_found_in(found) != ids_found_in(client::parse_or_null(exact_answer)))
     context.io.print_note(
         "Note: table output finds other results, because JSON and CSV output search exactly. Add "
         "--broad to get them, or --exact to hide this note.");
 }
 
-// A table is for people, so it shows what the web UI finds. Other formats need --broad for that.
-base::Result<std::string, CommandError> send_search(Context& context, const Query& query) {
-  const Arguments& arguments = context.arguments;
-  if (arguments.has("exact")) return context.client.get("/search", query);
-  Query broad = query;
-  broad.emplace_back("broad", "true");
-  if (!arguments.has("broad") && context.format != OutputFormat::table) {
-    auto exact = context.client.get("/search", query);
-    if (exact && !arguments.has("cursor")) note_other_results(context, broad, *exact);
-    return exact;
-  }
-  auto answer = context.client.get("/search", broad);
+Query broadened(Query query) {
+  query.emplace_back("broad", "true");
+  return query;
+}
+
+// A table is for people, so it shows what the web UI finds.
+ResponseBody search_broadly(Context& context, const Query& query) {
+  if (context.arguments.has("exact")) return context.client.get("/search", query);
+  auto answer = context.client.get("/search", broadened(query));
   // A server of an earlier release refuses the parameter.
-  if (answer || arguments.has("broad") || answer.error().status != 400) return answer;
+  if (answer || context.arguments.has("broad") || answer.error().status != 400) return answer;
   return context.client.get("/search", query);
+}
+
+// JSON and CSV are for programs, which get a broad search only with --broad.
+ResponseBody search_for_program(Context& context, const Query& query, bool is_csv) {
+  const Arguments& arguments = context.arguments;
+  const bool has_choice = arguments.has("exact") || arguments.has("broad");
+  TRY(auto answer,
+      has_choice ? search_broadly(context, query) : context.client.get("/search", query));
+  if (!has_choice && !arguments.has("cursor"))
+    note_other_results(context, broadened(query), answer, is_csv);
+  TRY(const auto found, context.client.object(answer));
+  if (const std::string cursor = text_of(found, "next_cursor"); !cursor.empty())
+    context.io.err << fmt::format("Note: there may be more results. To see them, add --cursor {}\n",
+                                  printable(cursor));
+  return answer;
+}
+
+boost::json::array found_rows(Context& context, const boost::json::value& found,
+                              bool with_observed) {
+  boost::json::array rows;
+  for (const auto& site : client::elements_of(client::member(found, "sites")))
+    rows.push_back(row_of({{"type", "site"}, {"site", site}}));
+  for (const auto& result : client::objects_of(client::member(found, "results")))
+    rows.push_back(row_of(result.get_object()));
+  if (with_observed) add_observed_rows(context, found, rows);
+  return rows;
 }
 
 // Moves the addresses that begin with the text to the front, and keeps the order otherwise.
@@ -239,24 +221,10 @@ boost::json::array ranked_by_beginning(const boost::json::array& rows, const std
   return first;
 }
 
-ListLayout search_layout(const Context& context) {
-  const bool is_for_people = is_for_terminal(context);
-  const auto description = [is_for_people](const boost::json::object& row) {
-    return is_for_people && row.contains("cidr") ? description_or_name(row)
-                                                 : text_of(row, "description");
+ListLayout search_layout() {
+  const auto description = [](const boost::json::object& row) {
+    return row.contains("cidr") ? description_or_name(row) : text_of(row, "description");
   };
-  ListLayout layout{
-      {{.title = "Type", .text = field("type")},
-       {.title = "ID", .text = field("id")},
-       {.title = "Address", .text = field("address")},
-       {.title = "Hostname", .text = field("name"), .shrinks = true},
-       {.title = "Description", .text = description, .shrinks = true, .hidden_if_empty = true},
-       {.title = "Tags", .text = field("tags"), .shrinks = true, .hidden_if_empty = true},
-       {.title = "Match",
-        .text = field("match"),
-        .shown = Shown::table_only,
-        .hidden_if_empty = true}}};
-  if (!is_for_people) return layout;
   const auto address = [](const boost::json::object& row) {
     const std::string text = text_of(row, "address");
     if (row.contains("vid")) return joined({text, prefixed("in", text_of(row, "group"))}, " ");
@@ -270,16 +238,33 @@ ListLayout search_layout(const Context& context) {
   const auto details = [description](const boost::json::object& row) {
     return text_of(row, "name").empty() ? "" : description(row);
   };
-  layout.columns.push_back(
-      {.title = "Name", .text = field("name")});  // In --columns, it means the field.
-  layout.for_people = {{.title = "Address", .text = address},
-                       {.title = "Type", .text = field("type")},
-                       {.title = "Name", .text = name, .shrinks = true},
-                       secondary({.title = "Description", .text = details, .shrinks = true}),
-                       secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
-                       {.title = "Match", .text = field("match")},
-                       {.title = "ID", .text = field("id")}};
+  ListLayout layout{piped::search_columns()};
+  auto& named = layout.for_people.named_columns;
+  named = with_replaced(layout.columns,
+                        {{.title = "Description", .text = description, .shrinks = true}});
+  named.push_back({.title = "Name", .text = field("name")});  // In --columns, it means the field.
+  layout.for_people.columns = {
+      {.title = "Address", .text = address},
+      {.title = "Type", .text = field("type")},
+      {.title = "Name", .text = name, .shrinks = true},
+      secondary({.title = "Description", .text = details, .shrinks = true}),
+      secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
+      {.title = "Match", .text = field("match")},
+      {.title = "ID", .text = field("id")}};
   return layout;
+}
+
+base::Result<Content, CommandError> search_table(Context& context, const Query& query,
+                                                 bool is_ranked) {
+  TRY(const auto answer, search_broadly(context, query));
+  TRY(const auto found, context.client.object(answer));
+  const std::string cursor = text_of(found, "next_cursor");
+  boost::json::array rows = found_rows(context, found, /*with_observed=*/true);
+  if (rows.empty() && cursor.empty()) return Content(std::string("Nothing found"));
+  if (is_ranked) rows = ranked_by_beginning(rows, search_text(context.arguments.positionals()));
+  const View more{.message = prefixed("For any further results, add --cursor", cursor)};
+  return Content::sequence({table_of(context, search_layout(), rows),
+                            [&context, more] { return print(context, more); }});
 }
 
 CommandResult search(Context& context) {
@@ -287,32 +272,21 @@ CommandResult search(Context& context) {
                  {"limit", context.arguments.get("limit").value_or("100")}};
   if (const auto cursor = context.arguments.get("cursor")) query.emplace_back("cursor", *cursor);
   if (auto added = add_where(context, query); !added) return added;
-  auto answer = send_search(context, query);
-  if (!answer) return base::fail(answer.error());
-  auto found = context.client.object(*answer);
-  if (!found) return base::fail(found.error());
-  const std::string cursor = text_of(*found, "next_cursor");
-  if (!cursor.empty() && context.format != OutputFormat::table)
-    context.io.err << fmt::format("Note: there may be more results. To see them, add --cursor {}\n",
-                                  printable(cursor));
-  if (context.format == OutputFormat::json) return print_json_object(context, *answer);
-  boost::json::array rows;
-  for (const auto& site : client::elements_of(client::member(*found, "sites")))
-    rows.push_back(row_of({{"type", "site"}, {"site", site}}));
-  if (const auto* results = found->if_contains("results"); results && results->is_array())
-    for (const auto& result : results->as_array())
-      if (result.is_object()) rows.push_back(row_of(result.as_object()));
-  add_observed_rows(context, *found, rows);
-  if (rows.empty() && cursor.empty() && context.format == OutputFormat::table) {
-    context.io.out << "Nothing found\n";
-    return base::Ok{};
-  }
-  if (is_for_terminal(context) && !context.arguments.has("sort"))
-    rows = ranked_by_beginning(rows, search_text(context.arguments.positionals()));
-  TRY_VOID(print_returned_list(context, boost::json::serialize(rows), search_layout(context)));
-  if (!cursor.empty() && context.format == OutputFormat::table)
-    print_result(context, fmt::format("For any further results, add --cursor {}", cursor));
-  return base::Ok{};
+  const Arguments& arguments = context.arguments;
+  const auto json = [&]() -> ResponseBody {
+    TRY(const auto answer, search_for_program(context, query, /*is_csv=*/false));
+    return unarranged_json(arguments, answer);
+  };
+  const auto csv = [&]() -> base::Result<Content, CommandError> {
+    TRY(const auto answer, search_for_program(context, query, /*is_csv=*/true));
+    const auto rows = found_rows(context, client::parse_or_null(answer), arguments.has("broad"));
+    return table_of(context, search_layout(), rows);
+  };
+  return print(context, {.json = json,
+                         .csv = csv,
+                         .piped = [&] { return search_table(context, query, /*is_ranked=*/false); },
+                         .for_people =
+                             [&] { return search_table(context, query, !arguments.has("sort")); }});
 }
 
 }  // namespace

@@ -8,38 +8,14 @@
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
 
 namespace cli {
 namespace {
 
-std::string first_service_message(const boost::json::object& service) {
-  const boost::json::array& messages = client::elements_of(client::member(service, "messages"));
-  return messages.empty() ? "" : client::string_of(messages.front());
-}
-
-std::string last_service_success(const boost::json::object& service) {
-  const std::string time = text_of(service, "last_success_at");
-  return time.empty() ? "never" : time;
-}
-
-std::vector<Column> service_columns() {
-  return {{.title = "ID", .text = field("id"), .shown = Shown::csv_only},
-          {.title = "Name", .text = field("name")},
-          {.title = "Kind", .text = field("kind"), .shown = Shown::csv_only},
-          {.title = "State", .text = field("state")},
-          {.title = "Token", .text = field("token"), .hidden_if_empty = true},
-          {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
-          {.title = "Target", .text = field("target"), .shown = Shown::csv_only},
-          {.title = "Last success", .text = last_service_success, .shown = Shown::table_only},
-          {.title = "Last success", .text = field("last_success_at"), .shown = Shown::csv_only},
-          {.title = "Last report", .text = field("reported_at"), .shown = Shown::csv_only},
-          {.title = "Message", .text = first_service_message, .shrinks = true}};
-}
-
 std::vector<Column> service_columns_for_people() {
   const auto last_success = [](const boost::json::object& service) {
-    return shown_time(last_service_success(service));
+    return shown_time(or_never(service, "last_success_at"));
   };
   return {{.title = "Name", .text = field("name"), .shrinks = true},
           {.title = "State", .text = field("state"), .is_state = true},
@@ -60,9 +36,9 @@ CommandResult list_services(Context& context, std::string_view kind) {
     body = boost::json::serialize(services);
   }
   auto printed = print_returned_list(context, body,
-                                     {.columns = service_columns(),
+                                     {.columns = piped::service_columns(),
                                       .if_empty = "No services found",
-                                      .for_people = service_columns_for_people()});
+                                      .for_people = {service_columns_for_people()}});
   if (!printed || !context.arguments.has("check")) return printed;
   std::vector<std::string> faults;
   for (const boost::json::value& service : services) {
@@ -103,9 +79,9 @@ base::Result<std::string, CommandError> find_service(Client& client, const std::
 CommandResult service_forget(Context& context) {
   TRY(const auto id, find_service(context.client, context.arguments.positional(0)));
   TRY_VOID(context.client.remove("/services/" + id));
-  if (context.format == OutputFormat::table)
-    context.io.out << "The service was removed from the list. It returns if it reports again.\n";
-  return base::Ok{};
+  return print(
+      context,
+      {.message = "The service was removed from the list. It returns if it reports again."});
 }
 
 }  // namespace

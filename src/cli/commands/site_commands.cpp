@@ -6,42 +6,13 @@
 #include "base/try.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/object_facts.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
 namespace {
-
-std::string ipv4_used_text(const boost::json::object& totals) {
-  const boost::json::value& percent = client::member(totals, "ipv4_used_percent");
-  if (!percent.is_number() || text_of(totals, "ipv4_total") == "0") return "";
-  return fmt::format("{:.1f}%", percent.to_number<double>());
-}
-
-// A terminal omits the utilization, which would contradict the usage of the networks.
-std::vector<Column> totals_columns(const Context& context, const std::string& title) {
-  const auto name = [](const boost::json::object& totals) {
-    return text_of(totals, "name").empty() ? "(none)" : text_of(totals, "name");
-  };
-  const auto number = [](std::string heading, std::string key) {
-    return Column{
-        .title = std::move(heading), .text = field(std::move(key)), .right_aligned = true};
-  };
-  return {{.title = title, .text = name, .shown = Shown::table_only, .shrinks = true},
-          {.title = title, .text = field("name"), .shown = Shown::csv_only},
-          number("Networks", "networks"),
-          secondary(number("VLANs", "vlans")),
-          secondary(number("IPv4 total", "ipv4_total")),
-          number("IPv4 allocated", "ipv4_allocated"),
-          number("IPv4 available", "ipv4_available"),
-          {.title = "IPv4 used",
-           .text = ipv4_used_text,
-           .shown = is_for_terminal(context) ? Shown::csv_only : Shown::always,
-           .right_aligned = true},
-          secondary(number("IPv6 networks", "ipv6_networks")),
-          number("IPv6 allocated", "ipv6_allocated")};
-}
 
 CommandResult check_totals(const Arguments& arguments) {
   const std::string key = arguments.get("by").value_or("site");
@@ -55,8 +26,12 @@ CommandResult list_totals(Context& context) {
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   TRY_VOID(add_where(context, query));
   key.front() = static_cast<char>(key.front() - 'a' + 'A');
-  return print_list(context, {"/stats/totals", query},
-                    {totals_columns(context, key), "No networks found"});
+  ListLayout layout{piped::totals_columns(key), "No networks found"};
+  // A terminal omits the utilization, which would contradict the usage of the networks.
+  layout.for_people.columns = layout.columns;
+  std::erase_if(layout.for_people.columns,
+                [](const Column& one) { return one.title == "IPv4 used"; });
+  return print_list(context, {"/stats/totals", query}, layout);
 }
 
 base::Result<boost::json::array, CommandError> get_site_list(Client& client, const char* path,
@@ -87,11 +62,25 @@ base::Result<boost::json::object, CommandError> read_site(Client& client, const 
   return site;
 }
 
-CommandResult print_site_networks(Context& context, const boost::json::object& site) {
-  ListLayout layout = network_overview(context);
-  for (std::vector<Column>* const columns : {&layout.columns, &layout.for_people})
-    std::erase_if(*columns, [](const Column& column) { return column.title == "Site"; });
-  return print_returned_list(context, boost::json::serialize(site.at("networks")), layout);
+Content site_networks(Context& context, const boost::json::object& site) {
+  ListLayout layout{.columns = piped::site_network_columns(),
+                    .order = {"cidr", "vrf"},
+                    .for_people = network_overview()};
+  std::erase_if(layout.for_people.columns, [](const Column& one) { return one.title == "Site"; });
+  return table_of(context, layout, site.at("networks").as_array());
+}
+
+// Returns the tables of the networks and the VLANs, each after an empty line.
+Content site_tables(Context& context, const boost::json::object& site) {
+  ListLayout vlans{piped::site_vlan_columns()};
+  vlans.for_people.columns = vlans.columns;
+  vlans.for_people.columns.front().title = "VLAN";
+  const std::string gap = "\n";
+  std::vector<Content> parts;
+  if (site.at("totals").is_object()) parts = {gap, site_networks(context, site)};
+  if (const boost::json::array& rows = site.at("vlans").as_array(); !rows.empty())
+    parts.insert(parts.end(), {gap, table_of(context, vlans, rows)});
+  return Content::sequence(std::move(parts));
 }
 
 Card site_card(Context& context, const boost::json::object& site) {
@@ -113,45 +102,14 @@ Card site_card(Context& context, const boost::json::object& site) {
   return card;
 }
 
-void print_site_fields(Context& context, const boost::json::object& site) {
-  print_field(context.io, "Site", text_of(site, "name"));
-  print_field(context.io, "Description", text_of(site, "description"));
-  if (const auto* const metadata = client::member(site, "metadata").if_object())
-    for (const auto& entry : *metadata)
-      print_field(context.io, printable(std::string(entry.key())),
-                  client::string_of(entry.value()));
-  if (const auto* const totals = site.at("totals").if_object()) {
-    context.io.out << '\n';
-    print_rows(context, totals_columns(context, "Site"), boost::json::array(1, *totals));
-  }
-}
-
 CommandResult show_site(Context& context) {
   TRY(const auto site, read_site(context.client, context.arguments.positional(0)));
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, boost::json::serialize(site));
-    return base::Ok{};
-  }
-  if (context.format == OutputFormat::csv) return print_site_networks(context, site);
-  if (is_for_terminal(context))
-    print_card(context, site_card(context, site));
-  else
-    print_site_fields(context, site);
-  if (site.at("totals").is_object()) {
-    context.io.out << '\n';
-    TRY_VOID(print_site_networks(context, site));
-  }
-  if (site.at("vlans").as_array().empty()) return base::Ok{};
-  context.io.out << '\n';
-  print_rows(context,
-             {{.title = is_for_terminal(context) ? "VLAN" : "VID",
-               .text = field("vid"),
-               .right_aligned = true},
-              {.title = "Name", .text = field("name"), .shrinks = true},
-              {.title = "Status", .text = field("status")},
-              {.title = "Networks", .text = field("network_count"), .right_aligned = true}},
-             site.at("vlans").as_array());
-  return base::Ok{};
+  const Content tables = site_tables(context, site);
+  const auto card = [&] { return site_card(context, site); };
+  return print(context, {.json = boost::json::serialize(site),
+                         .csv = site_networks(context, site),
+                         .piped = Content::sequence({piped::site(site), tables}),
+                         .for_people = Content::sequence({card, tables})});
 }
 
 }  // namespace

@@ -8,71 +8,15 @@
 #include "base/shell_quoting.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/access_columns.hpp"
-#include "cli/support/object_facts.hpp"
+#include "cli/support/records.hpp"
 #include "ipam/model/model.hpp"
 
 namespace cli {
 
 namespace {
-
-std::string vrfs_text(const boost::json::object& token) {
-  const boost::json::value* vrfs = token.if_contains("vrfs");
-  std::string text;
-  if (vrfs != nullptr && vrfs->is_array())
-    for (const boost::json::value& vrf : vrfs->as_array())
-      if (vrf.is_string()) text += (text.empty() ? "" : ",") + std::string(vrf.as_string());
-  return text.empty() ? "all" : text;
-}
-
-std::string or_never(const boost::json::object& token, std::string_view key) {
-  const std::string text = text_of(token, key);
-  return text.empty() ? "never" : text;
-}
-
-Column account_column() {
-  const auto note = [](const boost::json::object& token) -> std::string {
-    if (token.contains("suspended")) return "suspended: account " + text_of(token, "suspended");
-    if (!token.contains("creator_account")) return "";
-    return fmt::format("creator {} has left: account {}", text_of(token, "created_by"),
-                       text_of(token, "creator_account"));
-  };
-  return {.title = "Note", .text = note, .shown = Shown::table_only, .hidden_if_empty = true};
-}
-
-std::vector<Column> token_columns() {
-  const auto time = [](std::string key) {
-    return [key](const boost::json::object& token) { return or_never(token, key); };
-  };
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "Name", .text = field("name")},
-      {.title = "Role", .text = field("role")},
-      {.title = "VRFs", .text = vrfs_text, .holds_ids = true},
-      {.title = "Expires", .text = time("expires_at"), .shown = Shown::table_only},
-      {.title = "Expires", .text = field("expires_at"), .shown = Shown::csv_only},
-      {.title = "Last used", .text = time("last_used_at"), .shown = Shown::table_only},
-      {.title = "Last used", .text = field("last_used_at"), .shown = Shown::csv_only},
-      {.title = "Created", .text = field("created_at"), .shown = Shown::csv_only},
-      {.title = "Groups", .text = field("groups"), .hidden_if_empty = true},
-  };
-}
-
-std::vector<Column> person_token_columns() {
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "Kind", .text = field("kind")},
-      {.title = "Name", .text = field("name")},
-      {.title = "Subject", .text = field("subject")},
-      {.title = "Read-only", .text = field("read_only")},
-      {.title = "Groups", .text = field("groups")},
-      {.title = "Expires", .text = field("expires_at")},
-      {.title = "Last used", .text = field("last_used_at")},
-      {.title = "User", .text = field("user"), .hidden_if_empty = true},
-      account_column(),
-  };
-}
 
 // Derives the columns for people from those of any list of tokens.
 std::vector<Column> token_columns_for_people(const std::vector<Column>& all) {
@@ -103,7 +47,7 @@ std::vector<Column> token_columns_for_people(const std::vector<Column>& all) {
 Card new_token_card(Context& context, const boost::json::object& token) {
   Card card({.subject = "Token " + text_of(token, "name"), .id = text_of(token, "id")});
   card.fact("Role", text_of(token, "role"));
-  card.fact("VRFs", IdNames(context).names_of(vrfs_text(token)));
+  card.fact("VRFs", IdNames(context).names_of(named_vrfs(token)));
   card.fact("Groups", text_of(token, "groups"));
   card.fact("Expires", shown_time(or_never(token, "expires_at")));
   card.fact("Secret", text_of(token, "secret"), Tone::strong);
@@ -177,33 +121,9 @@ CommandResult token_create(Context& context) {
   auto answer = context.client.post("/tokens", body);
   if (!answer) return base::fail(answer.error());
   warn_about_groups(context, groups);
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  auto token = context.client.object(*answer);
-  if (!token) return base::fail(token.error());
-  if (context.format == OutputFormat::csv) {
-    auto columns = token_columns();
-    columns.insert(columns.end() - 1,
-                   {.title = "Secret", .text = field("secret")});  // It keeps its position.
-    print_rows(context, columns, {*token});
-    return base::Ok{};
-  }
-  if (is_for_terminal(context)) {
-    print_card(context, new_token_card(context, *token), "Token created successfully");
-    return base::Ok{};
-  }
-  context.io.out << "Token created successfully\n";
-  print_field(context.io, "ID", text_of(*token, "id"));
-  print_field(context.io, "Name", text_of(*token, "name"));
-  print_field(context.io, "Role", text_of(*token, "role"));
-  print_field(context.io, "VRFs", vrfs_text(*token));
-  if (arguments.has("group")) print_field(context.io, "Groups", text_of(*token, "groups"));
-  print_field(context.io, "Expires", or_never(*token, "expires_at"));
-  print_field(context.io, "Secret", text_of(*token, "secret"));
-  context.io.out << "Keep the secret: it is not shown again.\n";
-  return base::Ok{};
+  return print_record(context, answer,
+                      {"token", piped::new_token_columns(), new_token_card, piped::new_token},
+                      "Token created successfully");
 }
 
 CommandResult check_token_list(const Arguments& arguments) {
@@ -216,14 +136,15 @@ CommandResult token_list(Context& context) {
   const auto print = [&context](const ListRequest& request, const std::vector<Column>& columns) {
     return print_list(context, request,
                       {.columns = columns,
-                       .if_empty = is_for_terminal(context) ? "No tokens found" : "",
-                       .for_people = token_columns_for_people(columns)});
+                       .for_people = {.columns = token_columns_for_people(columns),
+                                      .if_empty = "No tokens found"}});
   };
-  if (context.arguments.has("all")) return print({"/tokens", {{"all", "true"}}}, access_columns());
+  if (context.arguments.has("all"))
+    return print({"/tokens", {{"all", "true"}}}, piped::access_columns());
   if (const auto user = context.arguments.get("user"))
-    return print({"/people/tokens", {{"user", *user}}}, person_token_columns());
-  auto columns = token_columns();
-  columns.push_back(account_column());
+    return print({"/people/tokens", {{"user", *user}}}, piped::person_token_columns());
+  auto columns = piped::token_columns();
+  columns.push_back(piped::account_column());
   return print({"/tokens"}, columns);
 }
 
@@ -255,54 +176,21 @@ CommandError with_ordinary_token(Context& context, const std::string& user, Comm
 CommandResult revoke_tokens_of(Context& context, const std::string& user) {
   auto answer = context.client.remove("/people/tokens", {{"user", user}});
   if (!answer) return base::fail(with_ordinary_token(context, user, answer.error()));
-  if (context.format == OutputFormat::table)
-    context.io.out << "All sessions and personal tokens of this person were revoked\n";
-  return base::Ok{};
+  return print(context,
+               {.message = "All sessions and personal tokens of this person were revoked"});
 }
 
 CommandResult token_revoke(Context& context) {
   if (const auto user = context.arguments.get("user")) return revoke_tokens_of(context, *user);
   auto answer = context.client.remove("/tokens/" + context.arguments.positional(0));
   if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::table) context.io.out << "Token revoked successfully\n";
-  return base::Ok{};
+  return print(context, {.message = "Token revoked successfully"});
 }
 
 }  // namespace
 
-std::vector<Column> access_columns() {
-  using Token = boost::json::object;
-  const auto kind = [](const Token& token) {
-    return token.contains("kind") ? text_of(token, "kind") : "ordinary";
-  };
-  // A person's permissions come only from the grants of their groups.
-  const auto role = [](const Token& token) -> std::string {
-    if (!token.contains("kind")) return text_of(token, "role");
-    return text_of(token, "read_only") == "true" ? "read-only" : "by grants";
-  };
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "Kind", .text = kind},
-      {.title = "Name", .text = field("name")},
-      {.title = "User", .text = field("user"), .hidden_if_empty = true},
-      {.title = "Role", .text = role},
-      {.title = "VRFs",
-       .text = [](const Token& token) { return token.contains("kind") ? "" : vrfs_text(token); },
-       .holds_ids = true},
-      {.title = "Groups", .text = field("groups"), .hidden_if_empty = true},
-      {.title = "Created by", .text = field("created_by")},
-      {.title = "Expires",
-       .text = [](const Token& one) { return or_never(one, "expires_at"); },
-       .shown = Shown::table_only},
-      {.title = "Expires", .text = field("expires_at"), .shown = Shown::csv_only},
-      {.title = "Last used", .text = field("last_used_at")},
-      {.title = "Subject", .text = field("subject"), .shown = Shown::csv_only},
-      account_column(),
-  };
-}
-
 std::vector<Column> access_columns_for_people() {
-  std::vector<Column> columns = token_columns_for_people(access_columns());
+  std::vector<Column> columns = token_columns_for_people(piped::access_columns());
   // A restore cannot be repeated with `-o wide` to see the columns that do not fit.
   std::erase_if(columns, [](const Column& column) { return column.is_secondary; });
   return columns;

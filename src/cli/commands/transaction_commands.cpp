@@ -8,6 +8,7 @@
 #include "base/unicode.hpp"
 #include "cli/commands.hpp"
 #include "cli/support/placement.hpp"
+#include "cli/view.hpp"
 
 namespace cli {
 
@@ -65,19 +66,13 @@ CommandResult apply_transaction(Context& context) {
   auto answer = context.client.post("/transactions", *body);
   if (!answer) return base::fail(answer.error());
   name_new_records(context, *answer);
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  boost::system::error_code error;
-  const boost::json::value results = boost::json::parse(*answer, error);
-  const std::size_t count = !error && results.is_array() ? results.as_array().size() : 0;
-  if (context.format == OutputFormat::csv)
-    context.io.out << "Operations,Applied\r\n" << count << ',' << (dry_run ? 0 : count) << "\r\n";
-  else
-    context.io.out << (dry_run ? "Transaction would succeed: " : "Transaction applied: ") << count
-                   << (count == 1 ? " operation\n" : " operations\n");
-  return base::Ok{};
+  const std::size_t count = client::elements_of(client::parse_or_null(*answer)).size();
+  return print(
+      context,
+      {.message = fmt::format("Transaction {}: {} operation{}",
+                              dry_run ? "would succeed" : "applied", count, count == 1 ? "" : "s"),
+       .json = *answer,
+       .csv = fmt::format("Operations,Applied\r\n{},{}\r\n", count, dry_run ? 0 : count)});
 }
 
 }  // namespace

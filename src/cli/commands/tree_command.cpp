@@ -7,9 +7,9 @@
 #include <memory>
 
 #include "base/try.hpp"
-#include "cli/commands/utilization.hpp"
 #include "cli/common/packed.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/piped/columns.hpp"
 #include "cli/support/drawing.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/records.hpp"
@@ -30,24 +30,6 @@ double number_of(const boost::json::object& object, std::string_view key) {
   return text.empty() ? 0 : std::strtod(text.c_str(), nullptr);
 }
 
-std::vector<Column> tree_columns() {
-  const auto stat = [](std::string key) {
-    return [key = std::move(key)](const boost::json::object& network) {
-      const auto* const stats = network.if_contains("stats");
-      return stats != nullptr && stats->is_object() ? text_of(stats->get_object(), key) : "";
-    };
-  };
-  return {{.title = "ID", .text = field("id")},
-          {.title = "CIDR", .text = field("cidr")},
-          {.title = "Parent ID", .text = field("parent_id")},
-          {.title = "VRF", .text = field("vrf")},
-          {.title = "Description", .text = field("description")},
-          {.title = "Total IPs", .text = stat("total_ips")},
-          {.title = "Allocated", .text = stat("allocated_ips")},
-          {.title = "Available", .text = stat("available_ips")},
-          {.title = "Reserved", .text = stat("reserved_ips")}};
-}
-
 std::optional<Use> use_of(const boost::json::object& network) {
   const auto* const stats = network.if_contains("stats");
   if (stats == nullptr || !stats->is_object()) return std::nullopt;
@@ -60,9 +42,9 @@ std::optional<Use> use_of(const boost::json::object& network) {
 
 // A terminal shows the same figure as the lists, and a pipe keeps the utilization.
 TreeRow tree_row_of(const boost::json::object& network, const ipam::Prefix& prefix,
-                    bool is_terminal) {
+                    bool is_for_people) {
   TreeRow row{0, ipam::to_string(prefix), use_of(network), text_of(network, "description")};
-  if (!is_terminal) return row;
+  if (!is_for_people) return row;
   row.text = description_or_name(network);
   if (has_capacity(network)) row.use.reset();
   if (const auto supply = main_supply(network)) {
@@ -133,6 +115,15 @@ FreeBlocks unpack_free_blocks(std::string_view packed) {
   return free;
 }
 
+// Returns an empty string if the server has not included the free blocks.
+std::string packed_free_blocks(const boost::json::object& row) {
+  std::string packed;
+  const auto* const cidrs = row.if_contains("free_blocks");
+  if (cidrs == nullptr || !cidrs->is_array()) return packed;
+  if (const auto free = choose_free_blocks(cidrs->get_array())) pack_free_blocks(packed, *free);
+  return packed;
+}
+
 struct PlanNetwork {
   std::string vrf;
   ipam::Prefix prefix;
@@ -148,28 +139,22 @@ struct PlanNetwork {
 // Sorts the networks so that each comes before its subnets, and skips those that are too deep.
 class SortedPlan {
  public:
-  SortedPlan(const Context& context, std::uint64_t depth)
-      : format_(context.format), is_terminal_(context.io.is_terminal), depth_(depth) {}
+  // Appends PlanNetwork::output for a row.
+  using Encode = std::function<void(std::string&, const boost::json::object&, const ipam::Prefix&)>;
+  SortedPlan(const Arguments& arguments, Encode encode)
+      : depth_(arguments.has("depth")
+                   ? *parse_number("--depth", *arguments.get("depth"), 1, depth_max)
+                   : depth_max),
+        encode_(std::move(encode)) {}
 
-  CommandResult read(Client& client, const ListRequest& request) {
-    if (format_ != OutputFormat::table || depth_ == 1) return read_list(client, request);
+  CommandResult read_with_free_blocks(Client& client, const ListRequest& request) {
+    if (depth_ == 1) return read_list(client, request);
     ListRequest with_blocks = request;
     with_blocks.query.emplace_back("free_blocks", std::to_string(free_blocks_asked));
     auto done = read_list(client, with_blocks);
     return done || done.error().reason != "UNKNOWN_PARAMETER" ? done : read_list(client, request);
   }
 
-  // Returns the network that take() returns next, or nullptr at the end.
-  const PlanNetwork* peek() const { return has_next_ ? &next_ : nullptr; }
-  PlanNetwork take() {
-    PlanNetwork network = std::move(next_);
-    advance();
-    return network;
-  }
-  bool has_several_vrfs() const { return has_several_vrfs_; }
-  bool has_failed() const { return sorter_->has_failed(); }
-
- private:
   CommandResult read_list(Client& client, const ListRequest& request) {
     const auto discard = [this] {
       sorter_ = std::make_unique<Sorter>();
@@ -183,6 +168,17 @@ class SortedPlan {
     return base::Ok{};
   }
 
+  // Returns the network that take() returns next, or nullptr at the end.
+  const PlanNetwork* peek() const { return has_next_ ? &next_ : nullptr; }
+  PlanNetwork take() {
+    PlanNetwork network = std::move(next_);
+    advance();
+    return network;
+  }
+  bool has_several_vrfs() const { return has_several_vrfs_; }
+  bool has_failed() const { return sorter_->has_failed(); }
+
+ private:
   void add(const boost::json::object& row) {
     const auto prefix = ipam::parse_prefix(text_of(row, "cidr"));
     if (!prefix) {
@@ -199,23 +195,8 @@ class SortedPlan {
     value_.clear();
     pack(value_, vrf);
     pack_value(value_, *prefix);
-    if (format_ == OutputFormat::json) value_ += boost::json::serialize(row);
-    if (format_ == OutputFormat::csv) append_csv_row(value_, columns_, row);
-    if (format_ == OutputFormat::table) {
-      pack(value_, text_of(row, "id"));
-      pack(value_, packed_free_blocks(row));
-      pack_tree_row(value_, tree_row_of(row, *prefix, is_terminal_));
-    }
+    encode_(value_, row, *prefix);
     sorter_->add(key_, value_);
-  }
-
-  // Returns an empty string if the server has not included the free blocks.
-  static std::string packed_free_blocks(const boost::json::object& row) {
-    std::string packed;
-    const auto* const cidrs = row.if_contains("free_blocks");
-    if (cidrs == nullptr || !cidrs->is_array()) return packed;
-    if (const auto free = choose_free_blocks(cidrs->get_array())) pack_free_blocks(packed, *free);
-    return packed;
   }
 
   void advance() {
@@ -234,10 +215,8 @@ class SortedPlan {
     }
   }
 
-  const OutputFormat format_;
-  const bool is_terminal_;
   const std::uint64_t depth_;
-  const std::vector<Column> columns_ = tree_columns();
+  const Encode encode_;
   std::unique_ptr<Sorter> sorter_ = std::make_unique<Sorter>();
   std::optional<std::string> first_vrf_;
   bool has_several_vrfs_ = false;
@@ -262,8 +241,11 @@ base::Result<FreeBlocks, CommandError> request_free_blocks(Client& client, const
 // only the largest one of each parent. The rows are printed once the width of the names is known.
 class TreePrinter {
  public:
-  TreePrinter(Context& context, SortedPlan& plan)
-      : context_(context), plan_(plan), drawing_(context.io.canvas()) {}
+  TreePrinter(Context& context, SortedPlan& plan, bool is_for_people)
+      : context_(context),
+        plan_(plan),
+        is_for_people_(is_for_people),
+        drawing_(context.io.canvas()) {}
 
   CommandResult print() {
     const bool has_headings = plan_.has_several_vrfs();
@@ -282,16 +264,19 @@ class TreePrinter {
     }
     if (rows.has_failed()) return base::fail(unreadable_spool());
     drawing_.append_legend(line);
+    if (omits_blocks_)
+      line +=
+          wrapped("", context_.hints.in_message("`ipam network free CIDR` lists all free blocks."),
+                  0, context_.io.canvas());
     context_.io.out << line;
     return base::Ok{};
   }
 
-  bool omits_blocks() const { return omits_blocks_; }
-
  private:
   std::string size_in_64s(const ipam::Prefix& block) const {
     const std::string count = subnets_64_in(ipam::to_string(block));
-    if (count.empty() || count == "1" || !counts_subnets_64(context_)) return "";
+    if (count.empty() || count == "1" || !(context_.arguments.has("in-64s") || is_for_people_))
+      return "";
     return " (" + count + " /64s)";
   }
 
@@ -306,7 +291,7 @@ class TreePrinter {
     if (!has_next_in(network)) return base::Ok{};
     TRY(auto free,
         listed.empty() ? request_free_blocks(context_.client, id) : unpack_free_blocks(listed));
-    if (context_.io.is_terminal) {
+    if (is_for_people_) {
       while (has_next_in(network)) TRY_VOID(add_network(depth + 1));
       add_largest_block(depth + 1, free);
       return base::Ok{};
@@ -353,20 +338,47 @@ class TreePrinter {
   bool omits_blocks_ = false;
   Context& context_;
   SortedPlan& plan_;
+  const bool is_for_people_;
   TreeDrawing drawing_;
   Spool rows_;
   std::string packed_;
 };
 
-void print_plan_records(Context& context, SortedPlan& plan) {
-  const bool is_json = context.format == OutputFormat::json;
+CommandResult draw_tree(Context& context, const ListRequest& request, bool is_for_people) {
+  SortedPlan plan(context.arguments, [=](std::string& out, const auto& row, const auto& prefix) {
+    pack(out, text_of(row, "id"));
+    pack(out, packed_free_blocks(row));
+    pack_tree_row(out, tree_row_of(row, prefix, is_for_people));
+  });
+  TRY_VOID(plan.read_with_free_blocks(context.client, request));
+  const bool is_empty = plan.peek() == nullptr;
+  if (!is_empty) TRY_VOID(TreePrinter(context, plan, is_for_people).print());
+  if (plan.has_failed()) return base::fail(unreadable_spool());
+  if (is_empty) context.io.out << "No networks found\n";
+  return base::Ok{};
+}
+
+// How JSON or CSV writes the networks.
+struct RecordSyntax {
+  std::string opening = {};
+  SortedPlan::Encode encode;
+  std::string separator = {};
+  std::string closing = {};
+};
+
+CommandResult print_plan_records(Context& context, const ListRequest& request,
+                                 const RecordSyntax& syntax) {
+  SortedPlan plan(context.arguments, syntax.encode);
+  TRY_VOID(plan.read_list(context.client, request));
   std::ostream& out = context.io.out;
-  out << (is_json ? "[" : render_csv(tree_columns(), {}));
+  out << syntax.opening;
   while (plan.peek() != nullptr && out) {
     out << plan.take().output;
-    if (is_json && plan.peek() != nullptr) out << ',';
+    if (plan.peek() != nullptr) out << syntax.separator;
   }
-  if (is_json && !plan.has_failed()) out << "]\n";
+  if (plan.has_failed()) return base::fail(unreadable_spool());
+  out << syntax.closing;
+  return base::Ok{};
 }
 
 }  // namespace
@@ -385,25 +397,25 @@ CommandResult print_tree(Context& context) {
     query.emplace_back("vrf", *vrf);
   }
   const ListRequest request{"/networks", query};
-  const auto depth = context.arguments.get("depth");
-  if (context.format == OutputFormat::json && !depth) return print_list(context, request, {});
-  SortedPlan plan(context,
-                  depth ? *parse_number("--depth", *depth, 1, depth_max) : depth_max);
-  TRY_VOID(plan.read(context.client, request));
-  if (context.format != OutputFormat::table) {
-    print_plan_records(context, plan);
-  } else if (plan.peek() != nullptr) {
-    TreePrinter printer(context, plan);
-    TRY_VOID(printer.print());
-    if (printer.omits_blocks())
-      context.io.out << wrapped(
-          "", context.hints.in_message("`ipam network free CIDR` lists all free blocks."), 0,
-          context.io.canvas());
-  } else if (!plan.has_failed()) {
-    context.io.out << "No networks found\n";
-  }
-  if (plan.has_failed()) return base::fail(unreadable_spool());
-  return base::Ok{};
+  const auto json = [&] {
+    if (!context.arguments.has("depth")) return print_list(context, request, {});
+    const auto encode = [](std::string& out, const auto& row, const auto&) {
+      out += boost::json::serialize(row);
+    };
+    return print_plan_records(context, request, {"[", encode, ",", "]\n"});
+  };
+  const auto csv = [&] {
+    const std::vector<Column> columns = piped::tree_columns();
+    const auto encode = [&](std::string& out, const auto& row, const auto&) {
+      append_csv_row(out, columns, row);
+    };
+    return print_plan_records(context, request, {render_csv(columns, {}), encode});
+  };
+  return print(context,
+               {.json = json,
+                .csv = csv,
+                .piped = [&] { return draw_tree(context, request, /*is_for_people=*/false); },
+                .for_people = [&] { return draw_tree(context, request, /*is_for_people=*/true); }});
 }
 
 }  // namespace cli

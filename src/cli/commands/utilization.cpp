@@ -6,7 +6,7 @@
 #include <array>
 
 #include "cli/common/table.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/supplies.hpp"
 
@@ -15,22 +15,12 @@ namespace {
 
 constexpr std::uint64_t fullest_limit_default = 20;
 
-Column metadata_column(const std::string& title) {
-  return {.title = title, .text = column_named({}, "metadata." + title).text, .shrinks = true};
-}
-
 Column unusual_vrf_column() {
   return required({.title = "VRF",
                    .text = text_unless("vrf", "default"),
                    .shown = Shown::table_only,
                    .shrinks = true,
                    .hidden_if_empty = true});
-}
-
-std::string exhaustion_text(const boost::json::object& network) {
-  const std::string available = text_of(network, "available_ips");
-  const bool is_full = available == "0" || available == text_of(network, "observed_ips");
-  return is_full ? "now" : text_of(network, "exhaustion_date");
 }
 
 std::string supply_title(const boost::json::object& network) {
@@ -119,45 +109,19 @@ CommandResult network_fullest(Context& context) {
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   if (context.arguments.has("host-networks")) query.emplace_back("host_networks", "true");
   // A server before 1.7.0 refuses the first order, and one before 1.5.0 refuses both.
+  std::vector<RouteForPeople> routes;
   for (const char* const order : {"shown", "capacity"}) {
-    if (!is_for_terminal(context)) break;
-    ListRequest request{"/stats/fullest", query};
-    request.query.emplace_back("order", order);
-    auto printed = print_unpaged_list(context, request, fullest_limit_default, capacity_layout());
-    if (printed || printed.error().status != 400) return printed;
+    routes.push_back({{"/stats/fullest", query}, capacity_layout(), [](const CommandError& error) {
+                        return error.status == 400;
+                      }});
+    routes.back().request.query.emplace_back("order", order);
   }
-  return print_unpaged_list(
-      context, {"/stats/fullest", query}, fullest_limit_default,
-      {{{.title = "ID", .text = field("network_id")},
-        {.title = "CIDR", .text = field("cidr")},
-        {.title = "VRF", .text = field("vrf")},
-        {.title = "Utilization", .text = used_share, .right_aligned = true},
-        {.title = "Available", .text = field("available_ips"), .right_aligned = true},
-        {.title = "Observed",
-         .text = field("observed_ips"),
-         .shown = Shown::table_only,
-         .right_aligned = true,
-         .hidden_if_empty = true},
-        {.title = "Growth per day",
-         .text = field("growth_per_day"),
-         .right_aligned = true,
-         .hidden_if_empty = true},
-        {.title = "Full by", .text = exhaustion_text, .shown = Shown::table_only},
-        {.title = "Full by", .text = field("exhaustion_date"), .shown = Shown::csv_only},
-        {.title = "Description",
-         .text = field("description"),
-         .shrinks = true,
-         .hidden_if_empty = true}},
-       "No networks with used addresses found"});
+  return print_unpaged_list(context, {"/stats/fullest", query}, fullest_limit_default,
+                            {piped::fullest_columns(), "No networks with used addresses found"},
+                            routes);
 }
 
 }  // namespace
-
-void add_stats_parameter(const Context& context, Query& query) {
-  if (context.arguments.has("at")) return;  // Statistics have no history.
-  if (is_for_terminal(context) || is_arranged(context.arguments))
-    query.emplace_back("stats", "true");
-}
 
 OptionSpec subnets_64_option() {
   return {"in-64s", 0, "",
@@ -165,56 +129,30 @@ OptionSpec subnets_64_option() {
           "the output goes to a terminal"};
 }
 
-bool counts_subnets_64(const Context& context) {
-  if (context.format == OutputFormat::json) return false;
-  return context.arguments.has("in-64s") || is_for_terminal(context);
-}
-
-std::string subnets_64_in(const std::string& cidr) {
-  const auto prefix = ipam::parse_prefix(cidr);
-  if (!prefix || prefix->base.family != ipam::Family::ipv6 || prefix->length > 64) return "";
-  return ipam::to_string(ipam::U128{1} << (64 - prefix->length));
-}
-
-ListLayout network_overview(const Context& context) {
-  const bool for_terminal = is_for_terminal(context);
-  auto description = field("description");
-  if (for_terminal) description = description_or_name;
-  const Column vrf{.title = "VRF",
-                   .text = field("vrf"),
-                   .shown = for_terminal ? Shown::csv_only : Shown::always,
-                   .shrinks = true};
-  const Column utilization{
-      .title = "Utilization", .text = used_share, .right_aligned = true, .hidden_if_empty = true};
-  std::vector<Column> columns = {
-      {.title = "ID", .text = field("id")},
-      {.title = "CIDR", .text = field("cidr")},
-      for_terminal ? unusual_vrf_column() : vrf,
-      metadata_column("VLAN"),
-      metadata_column("Site"),
-      for_terminal ? usage_column() : utilization,
-      {.title = "Status",
-       .text = text_unless("status", "active"),
-       .shown = Shown::table_only,
-       .hidden_if_empty = true},
-      {.title = "Status", .text = field("status"), .shown = Shown::csv_only},
-      {.title = "Description", .text = description, .shrinks = true},
-      secondary({.title = "Tags", .text = field("tags"), .shrinks = true, .hidden_if_empty = true}),
-      {.title = "Created", .text = field("created_at"), .shown = Shown::csv_only},
-      {.title = "Updated", .text = field("updated_at"), .shown = Shown::csv_only}};
-  if (for_terminal) columns.insert(columns.end(), {vrf, capacity_column()});
-  return {
-      .columns = columns,
-      .order = {"cidr", "vrf"},
-      .for_people = {{.title = "CIDR", .text = field("cidr")},
-                     unusual_vrf_column(),
-                     {.title = "Description", .text = description_or_name, .shrinks = true},
-                     usage_column(),
-                     metadata_column("Site"),
-                     metadata_column("VLAN"),
-                     {.title = "Status", .text = text_unless("status", "active"), .is_state = true},
-                     secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
-                     secondary({.title = "ID", .text = field("id")})}};
+LayoutForPeople network_overview() {
+  LayoutForPeople layout{
+      .columns = {{.title = "CIDR", .text = field("cidr")},
+                  unusual_vrf_column(),
+                  {.title = "Description", .text = description_or_name, .shrinks = true},
+                  usage_column(),
+                  metadata_column("Site"),
+                  metadata_column("VLAN"),
+                  {.title = "Status", .text = text_unless("status", "active"), .is_state = true},
+                  secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
+                  secondary({.title = "ID", .text = field("id")})},
+      .order = {"cidr", "vrf"}};
+  // In --columns, VRF and Status show the usual values too.
+  layout.named_columns = layout.columns;
+  std::erase_if(layout.named_columns, [](const Column& column) {
+    return column.title == "VRF" || column.title == "Status";
+  });
+  layout.named_columns.insert(layout.named_columns.end(),
+                              {{.title = "VRF", .text = field("vrf"), .shrinks = true},
+                               {.title = "Status", .text = field("status")},
+                               {.title = "Created", .text = field("created_at")},
+                               {.title = "Updated", .text = field("updated_at")},
+                               capacity_column()});
+  return layout;
 }
 
 std::vector<Command> utilization_commands() {

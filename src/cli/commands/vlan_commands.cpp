@@ -8,8 +8,8 @@
 #include "base/stable_sort.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/piped/columns.hpp"
 #include "cli/support/dry_run.hpp"
-#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/object_facts.hpp"
 #include "cli/support/place_options.hpp"
@@ -22,51 +22,6 @@
 
 namespace cli {
 namespace {
-
-// Formats each object in the array field `key` with `text`, and joins the results with commas.
-std::string joined_objects(const boost::json::object& record, std::string_view key,
-                           const std::function<std::string(const boost::json::object&)>& text) {
-  std::vector<std::string> texts;
-  if (const auto* const list = record.if_contains(key); list != nullptr && list->is_array())
-    for (const boost::json::value& one : list->as_array())
-      if (one.is_object()) texts.push_back(text(one.as_object()));
-  return fmt::format("{}", fmt::join(texts, ","));
-}
-
-// Returns a text such as "100-199,300".
-std::string vid_ranges_text(const boost::json::object& group, std::string_view key) {
-  return joined_objects(group, key, [](const boost::json::object& range) {
-    const std::string first = text_of(range, "first");
-    const std::string last = text_of(range, "last");
-    return first == last ? first : first + "-" + last;
-  });
-}
-
-std::vector<Column> vlan_columns() {
-  const auto networks = [](const boost::json::object& vlan) {
-    return joined_objects(vlan, "networks", field("cidr"));
-  };
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "Group", .text = field("group"), .shrinks = true, .hidden_if_empty = true},
-      {.title = "VID", .text = field("vid"), .right_aligned = true},
-      {.title = "Name", .text = field("name"), .shrinks = true},
-      {.title = "Status", .text = field("status")},
-      {.title = "Site", .text = metadata_field("site"), .shrinks = true, .hidden_if_empty = true},
-      {.title = "Tenant", .text = metadata_field("tenant"), .shown = Shown::csv_only},
-      {.title = "Role", .text = metadata_field("role"), .shown = Shown::csv_only},
-      {.title = "Networks", .text = networks, .shrinks = true},
-      {.title = "Network count", .text = field("network_count"), .shown = Shown::csv_only},
-      {.title = "Description",
-       .text = field("description"),
-       .shrinks = true,
-       .hidden_if_empty = true},
-      {.title = "Tags", .text = field("tags"), .shown = Shown::csv_only},
-      {.title = "Metadata", .text = field("metadata"), .shown = Shown::csv_only},
-      {.title = "Implicit", .text = field("implicit"), .shown = Shown::csv_only},
-      {.title = "Revision", .text = field("revision"), .shown = Shown::csv_only},
-  };
-}
 
 // The server lists only the first networks of a VLAN.
 std::string vlan_networks_text(const boost::json::object& vlan) {
@@ -103,21 +58,21 @@ Card vlan_card(Context& context, const boost::json::object& vlan) {
   return card;
 }
 
-RecordLayout vlan_layout() { return {"VLAN", vlan_columns(), {}, vlan_card}; }
+RecordLayout vlan_layout() { return {"VLAN", piped::vlan_columns(), vlan_card}; }
 
 ListLayout vlan_list_layout() {
-  return {.columns = vlan_columns(),
-          .if_empty = "No VLANs found",
-          .for_people = {
-              {.title = "VID", .text = field("vid"), .right_aligned = true},
-              {.title = "Name", .text = field("name"), .shrinks = true},
-              {.title = "Site", .text = metadata_field("site"), .shrinks = true},
-              required({.title = "Group", .text = group_unless_site, .shrinks = true}),
-              {.title = "Status", .text = text_unless("status", "active"), .is_state = true},
-              {.title = "Networks", .text = vlan_networks_text, .is_list = true},
-              {.title = "Description", .text = field("description"), .shrinks = true},
-              secondary({.title = "Tenant", .text = metadata_field("tenant"), .shrinks = true}),
-              secondary({.title = "ID", .text = field("id")})}};
+  ListLayout layout{piped::vlan_columns(), "No VLANs found"};
+  layout.for_people.columns = {
+      {.title = "VID", .text = field("vid"), .right_aligned = true},
+      {.title = "Name", .text = field("name"), .shrinks = true},
+      {.title = "Site", .text = metadata_field("site"), .shrinks = true},
+      required({.title = "Group", .text = group_unless_site, .shrinks = true}),
+      {.title = "Status", .text = text_unless("status", "active"), .is_state = true},
+      {.title = "Networks", .text = vlan_networks_text, .is_list = true},
+      {.title = "Description", .text = field("description"), .shrinks = true},
+      secondary({.title = "Tenant", .text = metadata_field("tenant"), .shrinks = true}),
+      secondary({.title = "ID", .text = field("id")})};
+  return layout;
 }
 
 CommandResult check_vlan_name(const Arguments& arguments) {
@@ -199,8 +154,7 @@ CommandResult add_vlan_ranges(Context& context, const boost::json::object& field
   TRY(const auto answer,
       context.client.post("/transactions", with_dry_run(context.arguments, body)));
   name_new_records(context, answer);
-  if (context.format == OutputFormat::table)
-    context.io.out << result_heading(context.arguments, "VLANs added successfully") << '\n';
+  print_result(context, result_heading(context.arguments, "VLANs added successfully"));
   return print_returned_list(context, answer, vlan_list_layout());
 }
 
@@ -247,8 +201,9 @@ CommandResult vlan_list(Context& context) {
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   add_place_filters(context.arguments, query);
   TRY_VOID(add_where(context, query));
-  return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)),
-                    with_field_columns(context, "vlan", vlan_list_layout()));
+  ListLayout layout = vlan_list_layout();
+  layout.fields_of = "vlan";
+  return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)), layout);
 }
 
 CommandResult vlan_show(Context& context) {
@@ -300,18 +255,11 @@ CommandResult vlan_delete(Context& context) {
 }
 
 CommandResult vlan_free(Context& context) {
-  const auto ranges = [](const char* key) {
-    return [key](const boost::json::object& group) { return vid_ranges_text(group, key); };
-  };
   Query query;
   if (const auto group = context.arguments.get("group")) query.emplace_back("group", *group);
-  ListLayout layout{{{.title = "Group", .text = field("group")},
-                     {.title = "VLANs", .text = field("vlan_count"), .right_aligned = true},
-                     {.title = "Used", .text = ranges("used"), .is_list = true},
-                     {.title = "Free", .text = ranges("free"), .is_list = true}},
-                    "No VLAN groups found"};
-  layout.for_people = layout.columns;
-  layout.for_people.front().text = [](const boost::json::object& group) {
+  ListLayout layout{piped::vlan_group_columns(), "No VLAN groups found"};
+  layout.for_people.columns = layout.columns;
+  layout.for_people.columns.front().text = [](const boost::json::object& group) {
     return text_of(group, "group").empty() ? "(none)" : text_of(group, "group");
   };
   return print_list(context, {"/vlan-groups", query}, layout);

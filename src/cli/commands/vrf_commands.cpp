@@ -1,6 +1,7 @@
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
@@ -9,29 +10,11 @@ namespace cli {
 
 namespace {
 
-std::vector<Column> vrf_columns() {
-  return {
-      {.title = "ID", .text = field("id")},
-      {.title = "Name", .text = field("name")},
-      {.title = "Networks", .text = field("network_count"), .right_aligned = true},
-      {.title = "Description", .text = field("description"), .shrinks = true},
-      {.title = "Created", .text = field("created_at")},
-      {.title = "Updated", .text = field("updated_at"), .shown = Shown::csv_only},
-  };
-}
-
 Card vrf_card(Context& /*context*/, const boost::json::object& vrf) {
   return Card({"VRF " + text_of(vrf, "name"), text_of(vrf, "description"), "", text_of(vrf, "id")});
 }
 
-RecordLayout vrf_layout() {
-  return {"VRF",
-          vrf_columns(),
-          {{.title = "ID", .text = field("id")},
-           {.title = "Name", .text = field("name")},
-           {.title = "Description", .text = field("description")}},
-          vrf_card};
-}
+RecordLayout vrf_layout() { return {"VRF", piped::vrf_columns(), vrf_card, piped::vrf}; }
 
 CommandResult vrf_add(Context& context) {
   boost::json::object body = {{"name", context.arguments.positional(0)}};
@@ -41,18 +24,18 @@ CommandResult vrf_add(Context& context) {
 }
 
 CommandResult vrf_list(Context& context) {
-  ListLayout layout{vrf_columns()};
-  layout.for_people = {{.title = "Name", .text = field("name")},
-                       {.title = "Networks", .text = field("network_count"), .right_aligned = true},
-                       {.title = "Description", .text = field("description"), .shrinks = true},
-                       secondary(time_column("Created", "created_at", TimeDetail::day)),
-                       secondary({.title = "ID", .text = field("id")})};
+  ListLayout layout{piped::vrf_columns()};
+  layout.for_people.columns = {
+      {.title = "Name", .text = field("name")},
+      {.title = "Networks", .text = field("network_count"), .right_aligned = true},
+      {.title = "Description", .text = field("description"), .shrinks = true},
+      secondary(time_column("Created", "created_at", TimeDetail::day)),
+      secondary({.title = "ID", .text = field("id")})};
   // The default VRF has no creation time, which the API reports as the start of 1970.
-  if (is_for_terminal(context))
-    layout.prepare = [](boost::json::object& vrf) {
-      for (const char* time : {"created_at", "updated_at"})
-        if (text_of(vrf, time).starts_with("1970-01-01")) vrf.erase(time);
-    };
+  layout.for_people.prepare = [](boost::json::object& vrf) {
+    for (const char* time : {"created_at", "updated_at"})
+      if (text_of(vrf, time).starts_with("1970-01-01")) vrf.erase(time);
+  };
   Query query;
   add_at(context.arguments, query);
   return print_list(context, {"/vrfs", query}, layout);

@@ -2,7 +2,9 @@
 
 #include "base/text.hpp"
 #include "cli/commands.hpp"
-#include "cli/shared_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
+#include "cli/view.hpp"
 #include "client/event_stream.hpp"
 #include "client/json.hpp"
 
@@ -84,10 +86,6 @@ class Printer {
   }
 
   bool print(const std::string& data) {
-    if (context_.format == OutputFormat::json) {
-      print_json(context_.io, data);
-      return true;
-    }
     auto event = context_.client.object(data);
     if (!event) {
       error_ = event.error().message;
@@ -97,36 +95,29 @@ class Printer {
     for (const boost::json::value& change : client::elements_of(client::member(*event, "changes")))
       if (const boost::json::value& entry = client::member(change, "entry"); entry.is_object())
         rows.push_back(entry);
-    if (rows.empty()) return true;
-    if (is_for_terminal(context_)) {
-      for (const boost::json::value& row : rows) print_for_people(row.as_object());
-      return true;
-    }
-    const std::vector<Column> columns{{.title = "Revision", .text = field("revision")},
-                                      {.title = "Time", .text = field("timestamp")},
-                                      {.title = "Action", .text = field("action")},
-                                      {.title = "Resource", .text = field("resource")},
-                                      {.title = "Details", .text = field("details")},
-                                      {.title = "User", .text = field("user")}};
-    if (context_.format == OutputFormat::table) {
-      for (const boost::json::value& row : rows)
-        context_.io.out << fmt::format("{:<8}  {}  {:<16}  {:<10}  {} ({})\n",
-                                       printable(text_of(row.as_object(), "revision")),
-                                       printable(text_of(row.as_object(), "timestamp")),
-                                       printable(text_of(row.as_object(), "action")),
-                                       printable(text_of(row.as_object(), "resource")),
-                                       printable(text_of(row.as_object(), "details")),
-                                       printable(text_of(row.as_object(), "user")));
-      return true;
-    }
-    std::string csv = render_csv(columns, rows);
-    if (std::exchange(headed_, true)) csv.erase(0, csv.find('\n') + 1);
-    context_.io.out << csv;
-    return true;
+    const auto csv = [&] {
+      std::string text;
+      if (!rows.empty() && !std::exchange(headed_, true))
+        append_csv_header(text, piped::watch_columns());
+      for (const auto& row : rows) append_csv_row(text, piped::watch_columns(), row.get_object());
+      return text;
+    };
+    const auto lines = [&rows](auto line_of) {
+      return [&rows, line_of] {
+        std::string text;
+        for (const auto& row : rows) text += line_of(row.get_object());
+        return text;
+      };
+    };
+    const View view{.json = data,
+                    .csv = csv,
+                    .piped = lines(piped::watched_change),
+                    .for_people = lines(std::bind_front(&Printer::line_for_people, this))};
+    return cli::print(context_, view).ok();
   }
 
   // A stream has no columns, because the widths of its later rows are unknown.
-  void print_for_people(const boost::json::object& entry) {
+  std::string line_for_people(const boost::json::object& entry) const {
     const std::string start =
         printable(fmt::format("{}  {}  ", text_of(entry, "revision"),
                               shown_time(text_of(entry, "timestamp"), TimeDetail::second)));
@@ -135,7 +126,7 @@ class Printer {
     for (const std::string_view word : base::split(details, " "))
       text += shown_time(word, TimeDetail::second) + " ";
     text += fmt::format("({})", text_of(entry, "user"));
-    context_.io.out << wrapped_value(start, printable(text), width_of(start), context_.io.canvas());
+    return wrapped_value(start, printable(text), width_of(start), context_.io.canvas());
   }
 
   Context& context_;

@@ -129,9 +129,10 @@ void TableLayout::leave_out_columns() {
     if (!measured.is_hidden && (measured.column.is_secondary || ++shown > columns_kept) &&
         !measured.column.is_required)
       measured.is_hidden = measured.is_left_out = true;
-  for (const bool is_secondary : {false, true}) {
+  for (const int rank : {0, 1, 2}) {
     for (MeasuredColumn& measured : columns_) {
-      if (!measured.is_left_out || measured.column.is_secondary != is_secondary) continue;
+      const bool is_secondary = measured.column.is_secondary;
+      if (!measured.is_left_out || is_secondary + measured.column.is_extra != rank) continue;
       measured.is_hidden = false;
       measured.is_hidden = measured.is_left_out =
           line_width(is_secondary ? cell_width_comfortable : cell_width_min) > canvas_.width;
@@ -254,6 +255,10 @@ std::string render_csv(const std::vector<Column>& columns, const boost::json::ar
   return out;
 }
 
+std::string render_csv_record(const std::vector<Column>& columns, const boost::json::object& row) {
+  return render_csv(columns, boost::json::array(1, row));
+}
+
 std::function<std::string(const boost::json::object&)> field(std::string key) {
   return [key = std::move(key)](const boost::json::object& object) { return text_of(object, key); };
 }
@@ -286,6 +291,12 @@ Column time_column(std::string title, std::string key, TimeDetail detail) {
             return shown_time(text_of(row, key), detail);
           },
           .sort_text = field(key)};
+}
+
+std::vector<Column> with_replaced(std::vector<Column> columns, const std::vector<Column>& others) {
+  for (const Column& other : others)
+    std::ranges::replace(columns, other.title, other, &Column::title);
+  return columns;
 }
 
 std::vector<Column> without_empty_columns(std::vector<Column> columns) {

@@ -28,6 +28,7 @@ struct Column {
   bool hidden_if_empty = false;  // from a table where no row has it
   bool holds_ids = false;        // A terminal shows the names of these networks or VRFs.
   bool is_secondary = false;
+  bool is_extra = false;  // A secondary column that gets only the room that the others leave.
   // If this is set, --sort compares its result instead of the text.
   std::function<std::string(const boost::json::object&)> sort_text = {};
   bool is_state = false;  // Its cells get the color of tone_of_state().
@@ -39,6 +40,8 @@ struct Column {
 // Marks a column that is shown only if it leaves the others enough room.
 Column secondary(Column column);
 Column required(Column column);
+// Replaces each column that has the title of one of the `others`.
+std::vector<Column> with_replaced(std::vector<Column> columns, const std::vector<Column>& others);
 // Marks all columns but the first as hidden_if_empty.
 std::vector<Column> without_empty_columns(std::vector<Column> columns);
 
@@ -85,6 +88,7 @@ class TableLayout {
 
 // RFC 4180, with a header row and CRLF.
 std::string render_csv(const std::vector<Column>& columns, const boost::json::array& rows);
+std::string render_csv_record(const std::vector<Column>& columns, const boost::json::object& row);
 void append_csv_header(std::string& out, const std::vector<Column>& columns);
 void append_csv_row(std::string& out, const std::vector<Column>& columns,
                     const boost::json::object& row);

@@ -30,9 +30,7 @@ const boost::json::value* member_named(const boost::json::object& object, std::s
 
 const boost::json::value* nested_member(const boost::json::object& row, std::string_view outer,
                                         std::string_view name) {
-  const boost::json::value* const nested = row.if_contains(outer);
-  if (nested == nullptr || !nested->is_object()) return nullptr;
-  return member_named(nested->get_object(), name);
+  return member_named(client::object_of(client::member(row, outer)), name);
 }
 
 bool means_used_share(std::string_view name) {
@@ -141,6 +139,10 @@ Column column_named(const std::vector<Column>& columns, const std::string& name)
             const boost::json::value* const value = value_named(row, name);
             return value != nullptr ? value_text(*value) : "";
           }};
+}
+
+Column metadata_column(const std::string& title) {
+  return {.title = title, .text = column_named({}, "metadata." + title).text, .shrinks = true};
 }
 
 // Appends `text` to a sort key. A zero byte marks the end of the text, so the bytes 0 and 1 are

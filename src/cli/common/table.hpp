@@ -15,6 +15,8 @@ namespace cli {
 // Returns the column for a name in --sort or --columns. `columns` are the columns that the command
 // defines. A name of the form metadata.KEY always means a metadata key.
 Column column_named(const std::vector<Column>& columns, const std::string& name);
+// Returns the column for the metadata key that has this title.
+Column metadata_column(const std::string& title);
 
 // The choices of custom fields in their defined order, by the names of their columns in lower case.
 using ChoiceOrders = std::map<std::string, std::vector<std::string>>;

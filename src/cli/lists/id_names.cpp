@@ -1,7 +1,7 @@
 #include "cli/lists/id_names.hpp"
 
+#include "base/try.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
 
 namespace cli {
 namespace {
@@ -12,7 +12,6 @@ constexpr std::size_t single_lookups_max = 50;
 }  // namespace
 
 std::string IdNames::names_of(const std::string& ids) {
-  if (!is_for_terminal(context_)) return ids;
   std::string text;
   for (const std::string& id : split_list(ids)) {
     if (names_.try_emplace(id, id).second && !has_stopped_) look_up(id);
@@ -60,6 +59,16 @@ void IdNames::remember(const boost::json::object& object) {
   for (const std::string& key : inherited_keys_)
     if (const std::string value = client::string_of(client::member(metadata, key)); !value.empty())
       inherited_[text_of(object, "id")][key] = value;
+}
+
+base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
+  VrfNames names;
+  if (context.format == OutputFormat::json) return names;
+  TRY(const auto body, context.client.get("/vrfs"));
+  TRY(const auto vrfs, context.client.list(body));
+  for (const boost::json::value& vrf : vrfs)
+    names.emplace(text_of(vrf.as_object(), "id"), text_of(vrf.as_object(), "name"));
+  return names;
 }
 
 }  // namespace cli

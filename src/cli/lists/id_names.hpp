@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cli/commands.hpp"
+#include "cli/common/object_text.hpp"
 
 namespace cli {
 
@@ -19,7 +20,7 @@ class IdNames {
   explicit IdNames(Context& context, std::vector<std::string> inherited_keys = {})
       : context_(context), inherited_keys_(std::move(inherited_keys)) {}
 
-  // Takes IDs that are separated by commas. Returns them unchanged unless is_for_terminal().
+  // Takes IDs that are separated by commas.
   std::string names_of(const std::string& ids);
   // Adds the network's values that the host's metadata lacks, each followed by `mark`.
   void add_inherited(boost::json::object& host, const std::string& mark = "");
@@ -35,5 +36,8 @@ class IdNames {
   std::size_t lookups_ = 0;
   bool has_stopped_ = false;
 };
+
+// Returns no names for JSON output, which keeps the IDs.
+base::Result<VrfNames, CommandError> read_vrf_names(Context& context);
 
 }  // namespace cli

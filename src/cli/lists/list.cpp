@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/try.hpp"
+#include "cli/lists/field_display.hpp"
 #include "cli/shared_options.hpp"
 
 namespace cli {
@@ -15,15 +16,59 @@ CommandError with_partial_output(CommandError error, const OutputQueue& output) 
   return error;
 }
 
+// Chooses the variant of each layout that one command tries.
+class LayoutChooser {
+ public:
+  LayoutChooser(Context& context, const std::string& fields_of)
+      : context_(context), is_for_people_(is_for_terminal(context.io, context.format)) {
+    if (!fields_of.empty() && (is_for_people_ || context.arguments.has("sort")))
+      fields_ = shown_fields_of(context, fields_of, is_for_people_);
+  }
+
+  ChosenLayout choose(const ListLayout& layout) const {
+    const LayoutForPeople none;
+    const LayoutForPeople& people = is_for_people_ ? layout.for_people : none;
+    const auto either = [](const auto& own, const auto& usual) {
+      return own.empty() ? usual : own;
+    };
+    if (people.before) people.before();
+    ChosenLayout chosen{.is_for_people = is_for_people_,
+                        .columns = either(people.named_columns, layout.columns),
+                        .shown_columns = people.columns,
+                        .if_empty = either(people.if_empty, layout.if_empty),
+                        .order = either(people.order, layout.order),
+                        .prepare = people.prepare ? people.prepare : layout.prepare};
+    add_field_columns(chosen, fields_);
+    return chosen;
+  }
+
+  using PrintList = std::function<CommandResult(const ListRequest&, const ChosenLayout&)>;
+  CommandResult print(ListRequest request, const ListLayout& layout,
+                      const std::vector<RouteForPeople>& routes, const PrintList& print_one) const {
+    if (!is_for_people_) return print_one(request, choose(layout));
+    for (const RouteForPeople& route : routes) {
+      auto printed = print_one(route.request, choose(route.layout));
+      if (printed || !route.is_refusal(printed.error())) return printed;
+      if (!route.warning_if_refused.empty()) context_.client.warn(route.warning_if_refused);
+    }
+    const Query& added = layout.for_people.query;
+    request.query.insert(request.query.end(), added.begin(), added.end());
+    return print_one(request, choose(layout));
+  }
+
+ private:
+  Context& context_;
+  const bool is_for_people_;
+  ShownFields fields_;
+};
+
 // A person who has typed --limit knows that rows are missing.
-bool knows_of_limit(const Context& context) {
-  return is_for_terminal(context) && context.arguments.has("limit");
+void note_limit(Context& context, const ChosenLayout& layout, std::string_view note) {
+  if (!layout.is_for_people || !context.arguments.has("limit")) context.io.print_note(note);
 }
 
-void note_more_rows(Context& context) {
-  if (knows_of_limit(context)) return;
-  context.io.print_note("Note: the list is incomplete. To see more rows, give a higher --limit.");
-}
+constexpr std::string_view more_rows_note =
+    "Note: the list is incomplete. To see more rows, give a higher --limit.";
 
 CommandResult copy_json_list(Context& context, const ListRequest& request) {
   auto output = std::make_unique<OutputQueue>(context.io.out);
@@ -43,7 +88,7 @@ CommandResult copy_json_list(Context& context, const ListRequest& request) {
     return base::fail(with_partial_output(read.error(), *output));
   if (!ends_line) output->write("\n");
   output->drain();
-  if (context.client.has_more_rows()) note_more_rows(context);
+  if (context.client.has_more_rows()) context.io.print_note(more_rows_note);
   return base::Ok{};
 }
 
@@ -63,23 +108,8 @@ CommandResult parse_list(Client& client, const ListRequest& request, const RowPa
   return base::fail(client.not_ipam());
 }
 
-}  // namespace
-
-std::uint64_t limit_or(const Arguments& arguments, std::uint64_t fallback) {
-  const auto limit = parse_number("--limit", arguments.get("limit").value_or(""), 1, UINT64_MAX);
-  return limit ? *limit : fallback;
-}
-
-ListRequest limited_list(const Arguments& arguments, std::string path, Query query) {
-  add_at(arguments, query);
-  ListRequest request{std::move(path), std::move(query)};
-  // With --sort, the limit applies after the complete list has been sorted.
-  if (arguments.has("limit") && !arguments.has("sort"))
-    request.paged_limit = limit_or(arguments, UINT64_MAX);
-  return request;
-}
-
-CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout) {
+CommandResult stream_list(Context& context, const ListRequest& request,
+                          const ChosenLayout& layout) {
   const bool is_json = context.format == OutputFormat::json;
   if (is_json && !is_arranged(context.arguments)) return copy_json_list(context, request);
   auto printer = std::make_unique<ListPrinter>(context, layout);
@@ -98,33 +128,68 @@ CommandResult print_list(Context& context, const ListRequest& request, const Lis
   if (!read) return base::fail(with_partial_output(read.error(), printer->output()));
   const bool has_more = context.client.has_more_rows() || printer->has_omitted_rows();
   auto printed = printer->finish();
-  if (printed && has_more) note_more_rows(context);
+  if (printed && has_more) note_limit(context, layout, more_rows_note);
   return printed;
 }
 
-CommandResult print_unpaged_list(Context& context, ListRequest request, std::uint64_t limit_default,
-                                 const ListLayout& layout) {
-  if (const auto limit = context.arguments.get("limit"))
-    request.query.emplace_back("limit", *limit);
-  TRY(const auto body, context.client.get(request.path, request.query));
-  TRY(const auto rows, context.client.list(body));
-  auto printed = print_returned_list(context, body, layout);
-  const bool is_full = rows.size() >= limit_or(context.arguments, limit_default);
-  if (printed && is_full && !knows_of_limit(context))
-    context.io.print_note("Note: the list has reached its --limit, so there may be more rows.");
-  return printed;
-}
-
-CommandResult print_returned_list(Context& context, const std::string& body,
-                                  const ListLayout& layout) {
-  if (context.format == OutputFormat::json && !is_arranged(context.arguments)) {
-    print_json(context.io, body);
-    return base::Ok{};
-  }
+CommandResult print_received_list(Context& context, const std::string& body,
+                                  const ChosenLayout& layout) {
+  if (context.format == OutputFormat::json && !is_arranged(context.arguments))
+    return Content(body).print(context.io);
   ListPrinter printer(context, layout);
   RowParser parser([&printer](boost::json::object& row) { printer.add(row); });
   if (!parser.feed(body) || !parser.is_complete()) return base::fail(context.client.not_ipam());
   return printer.finish();
+}
+
+}  // namespace
+
+std::uint64_t limit_or(const Arguments& arguments, std::uint64_t fallback) {
+  const auto limit = parse_number("--limit", arguments.get("limit").value_or(""), 1, UINT64_MAX);
+  return limit ? *limit : fallback;
+}
+
+ListRequest limited_list(const Arguments& arguments, std::string path, Query query) {
+  add_at(arguments, query);
+  ListRequest request{std::move(path), std::move(query)};
+  // With --sort, the limit applies after the complete list has been sorted.
+  if (arguments.has("limit") && !arguments.has("sort"))
+    request.paged_limit = limit_or(arguments, UINT64_MAX);
+  return request;
+}
+
+CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout,
+                         const std::vector<RouteForPeople>& routes) {
+  return LayoutChooser(context, layout.fields_of)
+      .print(request, layout, routes, std::bind_front(stream_list, std::ref(context)));
+}
+
+CommandResult print_unpaged_list(Context& context, const ListRequest& request,
+                                 std::uint64_t limit_default, const ListLayout& layout,
+                                 const std::vector<RouteForPeople>& routes) {
+  const auto print_one = [&](ListRequest one, const ChosenLayout& chosen) -> CommandResult {
+    if (const auto limit = context.arguments.get("limit")) one.query.emplace_back("limit", *limit);
+    TRY(const auto body, context.client.get(one.path, one.query));
+    TRY(const auto rows, context.client.list(body));
+    TRY_VOID(print_received_list(context, body, chosen));
+    if (rows.size() >= limit_or(context.arguments, limit_default))
+      note_limit(context, chosen,
+                 "Note: the list has reached its --limit, so there may be more rows.");
+    return base::Ok{};
+  };
+  return LayoutChooser(context, layout.fields_of).print(request, layout, routes, print_one);
+}
+
+CommandResult print_returned_list(Context& context, const std::string& body,
+                                  const ListLayout& layout) {
+  return print_received_list(context, body,
+                             LayoutChooser(context, layout.fields_of).choose(layout));
+}
+
+Content table_of(Context& context, ListLayout layout, boost::json::array rows) {
+  return [&context, layout = std::move(layout), rows = std::move(rows)] {
+    return print_returned_list(context, boost::json::serialize(rows), layout);
+  };
 }
 
 CommandResult read_rows(Client& client, const ListRequest& request, const RowParser::TakeRow& take,
@@ -139,10 +204,9 @@ CommandResult read_rows(Client& client, const ListRequest& request, const RowPar
 void print_rows(Context& context, const std::vector<Column>& columns,
                 const boost::json::array& rows) {
   ASSERT(context.format != OutputFormat::json);
-  ListPrinter printer(context, {columns});
-  for (const boost::json::value& row : rows) printer.add(row.as_object());
   // On failure, mark the output stream as bad. The CLI's run() function then reports the error.
-  if (!printer.finish()) context.io.out.setstate(std::ios::badbit);
+  if (!table_of(context, {columns}, rows).print(context.io))
+    context.io.out.setstate(std::ios::badbit);
 }
 
 }  // namespace cli

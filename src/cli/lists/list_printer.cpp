@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t list_text_bytes = std::size_t{32} << 10;
 
-std::vector<std::string> sort_names(const Context& context, const ListLayout& layout) {
+std::vector<std::string> sort_names(const Context& context, const ChosenLayout& layout) {
   std::vector<std::string> names = names_in(context.arguments, "sort");
   if (context.format != OutputFormat::json)
     names.insert(names.end(), layout.order.begin(), layout.order.end());
@@ -21,13 +21,13 @@ std::vector<std::string> sort_names(const Context& context, const ListLayout& la
 
 }  // namespace
 
-ListPrinter::ListPrinter(Context& context, const ListLayout& layout)
+ListPrinter::ListPrinter(Context& context, const ChosenLayout& layout)
     : context_(context),
       names_(context, layout.inherited_keys),
-      needs_names_(is_for_terminal(context) &&
+      needs_names_(layout.is_for_people &&
                    (!layout.inherited_keys.empty() ||
                     std::ranges::any_of(layout.columns, &Column::holds_ids) ||
-                    std::ranges::any_of(layout.for_people, &Column::holds_ids))),
+                    std::ranges::any_of(layout.shown_columns, &Column::holds_ids))),
       if_empty_(layout.if_empty),
       chosen_names_(names_in(context.arguments, "columns")),
       known_columns_(nameable_columns(layout)),
@@ -56,24 +56,23 @@ std::vector<Column> ListPrinter::columns_with_names(std::vector<Column> columns)
   return columns;
 }
 
-std::vector<Column> ListPrinter::nameable_columns(const ListLayout& layout) {
+std::vector<Column> ListPrinter::nameable_columns(const ChosenLayout& layout) {
   if (context_.format == OutputFormat::json) return {};
   std::vector<Column> columns = layout.columns;
-  for (const Column& column : layout.for_people)
-    if (is_for_terminal(context_) && std::ranges::count(columns, column.title, &Column::title) == 0)
-      columns.push_back(column);
+  for (const Column& column : layout.shown_columns)
+    if (std::ranges::count(columns, column.title, &Column::title) == 0) columns.push_back(column);
   return columns_with_names(std::move(columns));
 }
 
-std::vector<Column> ListPrinter::shown_columns(const ListLayout& layout) {
+std::vector<Column> ListPrinter::shown_columns(const ChosenLayout& layout) {
   std::vector<Column> chosen;
   chosen.reserve(chosen_names_.size());
   for (const std::string& name : chosen_names_)
     chosen.push_back(column_named(known_columns_, name));
   if (!chosen.empty()) return chosen;
-  if (!is_for_terminal(context_)) return known_columns_;
+  if (!layout.is_for_people) return known_columns_;
   return without_empty_columns(
-      columns_with_names(layout.for_people.empty() ? layout.columns : layout.for_people));
+      columns_with_names(layout.shown_columns.empty() ? layout.columns : layout.shown_columns));
 }
 
 void ListPrinter::add(const boost::json::object& row) {

@@ -16,25 +16,22 @@
 
 namespace cli {
 
-// How a command shows a list as a table or CSV. JSON output ignores all of it.
-struct ListLayout {
-  std::vector<Column> columns;  // These are for pipes, CSV, --columns and --sort.
-  // A message to print in place of a table that has no rows. It is not used if it is empty.
-  std::string if_empty = {};
-  std::vector<std::string> order = {};  // Default sort columns, applied after those of --sort.
-  // If set, this is called for each parsed row.
-  std::function<void(boost::json::object&)> prepare = {};
+// The variant of a ListLayout that applies to the output.
+struct ChosenLayout {
+  bool is_for_people = false;
+  std::vector<Column> columns;             // --columns and --sort can name these.
+  std::vector<Column> shown_columns = {};  // The default columns, if they differ from `columns`.
+  std::string if_empty;
+  std::vector<std::string> order;
+  std::function<void(boost::json::object&)> prepare;
   ChoiceOrders choices = {};  // Unlike the other members, this also applies to JSON.
-  // On a terminal, a row without a value for one of these metadata keys shows its network's.
+  // A row without a value for one of these metadata keys shows its network's.
   std::vector<std::string> inherited_keys = {};
-  // The default columns if is_for_terminal(), which are `columns` if this is empty. Those without
-  // values are left out. --columns and --sort then know their titles too.
-  std::vector<Column> for_people = {};
 };
 
 class ListPrinter {
  public:
-  ListPrinter(Context& context, const ListLayout& layout);
+  ListPrinter(Context& context, const ChosenLayout& layout);
 
   void add(const boost::json::object& row);
   // Prints the rows that were buffered for sorting or for computing the column widths.
@@ -51,8 +48,8 @@ class ListPrinter {
     Column column;
   };
   std::vector<Column> columns_with_names(std::vector<Column> columns);
-  std::vector<Column> nameable_columns(const ListLayout& layout);
-  std::vector<Column> shown_columns(const ListLayout& layout);
+  std::vector<Column> nameable_columns(const ChosenLayout& layout);
+  std::vector<Column> shown_columns(const ChosenLayout& layout);
   void arrange(const boost::json::object& row);
   void encode(const boost::json::object& row);
   void emit(std::string_view encoded);

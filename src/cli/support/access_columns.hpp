@@ -1,5 +1,5 @@
-// The columns that `ipam token list --all` and `ipam grant list` share with `ipam restore`. They
-// are defined next to those two commands.
+// The columns for people that `ipam token list --all` and `ipam grant list` share with
+// `ipam restore`. They are defined next to those two commands.
 #pragma once
 
 #include <vector>
@@ -8,9 +8,7 @@
 
 namespace cli {
 
-std::vector<Column> access_columns();
 std::vector<Column> access_columns_for_people();
-std::vector<Column> grant_columns();
 std::vector<Column> grant_columns_for_people();
 
 }  // namespace cli

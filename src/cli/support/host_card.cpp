@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/support/allocation_options.hpp"
+#include "cli/common/object_text.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/object_facts.hpp"
 #include "ipam/model/address.hpp"
@@ -27,8 +27,10 @@ struct KnownAddress {
 };
 
 KnownAddress known_of_response(const boost::json::object& address) {
-  return {member_object(address, "network"), member_object(address, "allocation"),
-          member_object(address, "reservation"), member_object(address, "observation")};
+  return {client::object_of(client::member(address, "network")),
+          client::object_of(client::member(address, "allocation")),
+          client::object_of(client::member(address, "reservation")),
+          client::object_of(client::member(address, "observation"))};
 }
 
 bool is_active_host(const boost::json::object& host) {
@@ -220,8 +222,8 @@ Card detailed_host_card(Context& context, const boost::json::object& host) {
   if (is_active_host(host) && known.network.contains("vrf")) {
     const auto address = get_object(context, "/addresses/" + text_of(host, "ip"),
                                     {{"vrf", text_of(known.network, "vrf")}, {"limit", "1"}});
-    if (address) known.reservation = member_object(*address, "reservation");
-    if (address) known.seen = member_object(*address, "observation");
+    if (address) known.reservation = client::object_of(client::member(*address, "reservation"));
+    if (address) known.seen = client::object_of(client::member(*address, "observation"));
     known.is_silent = is_silent_host(context, known);
   }
   return known_host_card(

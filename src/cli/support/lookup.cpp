@@ -165,16 +165,6 @@ base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& c
   return match.is_elsewhere() ? match.vrf : std::optional<std::string>();
 }
 
-base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
-  VrfNames names;
-  if (context.format == OutputFormat::json) return names;
-  TRY(const auto body, context.client.get("/vrfs"));
-  TRY(const auto vrfs, context.client.list(body));
-  for (const boost::json::value& vrf : vrfs)
-    names.emplace(text_of(vrf.as_object(), "id"), text_of(vrf.as_object(), "name"));
-  return names;
-}
-
 FoundObject get_object(Context& context, const std::string& path, Query query) {
   add_at(context.arguments, query);
   TRY(const auto body, context.client.get(path, query));
@@ -215,6 +205,14 @@ FoundId find_network_of_address(Context& context, const std::string& ip) {
   if (!match.networks.empty()) return sole_network(context, match, "vrf");
   return base::fail(failed(fmt::format(
       "no network contains {}{}; create one with `ipam network add CIDR`", ip, in_vrf_text(vrf))));
+}
+
+CommandResult add_block_of_network(Context& context, const std::string& id, Query& query) {
+  TRY(const auto body, context.client.get("/networks/" + id));
+  TRY(const auto network, context.client.object(body));
+  query.emplace_back("within", text_of(network, "cidr"));
+  query.emplace_back("vrf", text_of(network, "vrf"));
+  return base::Ok{};
 }
 
 CommandResult add_block(Context& context, const std::string& name, Query& query) {

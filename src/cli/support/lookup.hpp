@@ -40,15 +40,13 @@ base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::strin
 base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
                                                                       const std::string& subject);
 
-using VrfNames = std::map<std::string, std::string>;  // The keys are IDs.
-// Returns no names for JSON output, which keeps the IDs.
-base::Result<VrfNames, CommandError> read_vrf_names(Context& context);
-
 // Points to `ipam search` if the server has refused `subject`, which may be a hostname.
 CommandError with_search_advice(CommandError error, const std::string& subject);
 
 // Returns the most specific network that contains the address. Fails if several VRFs have one.
 FoundId find_network_of_address(Context& context, const std::string& ip);
+// Adds `within` and `vrf` for the network with this id.
+CommandResult add_block_of_network(Context& context, const std::string& id, Query& query);
 // Adds `within` and `vrf` for a network's ID, or for a CIDR that need not be a network.
 CommandResult add_block(Context& context, const std::string& name, Query& query);
 

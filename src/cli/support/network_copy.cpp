@@ -8,10 +8,8 @@
 
 #include "base/ascii.hpp"
 #include "base/stable_sort.hpp"
-#include "cli/shared_options.hpp"
 #include "cli/support/drawing.hpp"
 #include "cli/support/dry_run.hpp"
-#include "cli/support/object_facts.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 
@@ -173,12 +171,8 @@ ResponseBody post_networks(Context& context, const std::string& path, boost::jso
              "Upgrade the server to 1.8.0 or later, or omit --like"));
 }
 
-bool print_copies(Context& context, const std::string& response, std::string_view message) {
-  if (!is_for_terminal(context)) {
-    return false;
-  }
+std::string draw_copies(const std::string& response, const Canvas& canvas) {
   const boost::json::value written = client::parse_or_null(response);
-  const Canvas canvas = context.io.canvas();
   std::vector<TreeRow> rows;
   const auto add = [&](const boost::json::value& network) {
     if (client::member(network, "contents").is_object()) {
@@ -187,9 +181,6 @@ bool print_copies(Context& context, const std::string& response, std::string_vie
   };
   add(written);
   std::ranges::for_each(client::elements_of(written), add);
-  if (rows.empty()) {
-    return false;
-  }
   TreeDrawing drawing(canvas);
   for (const TreeRow& row : rows) {
     drawing.measure(row);
@@ -198,9 +189,7 @@ bool print_copies(Context& context, const std::string& response, std::string_vie
   for (const TreeRow& row : rows) {
     drawing.append_row(text, row);
   }
-  print_result(context, result_heading(context.arguments, message));
-  context.io.out << text;
-  return true;
+  return text;
 }
 
 }  // namespace cli

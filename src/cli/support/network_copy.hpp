@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "cli/support/records.hpp"
 
@@ -15,8 +14,8 @@ OptionSpec like_option();
 // finds the model, so that the lookup and the copy are one write.
 ResponseBody post_networks(Context& context, const std::string& path, boost::json::object& body);
 
-// Prints the message and the new networks with their values and contents. Returns false and prints
-// nothing if the output is not for a terminal, or if the response has no new copy.
-bool print_copies(Context& context, const std::string& response, std::string_view message);
+// Draws the new networks with their values and contents, or nothing if the response has no new
+// copy.
+std::string draw_copies(const std::string& response, const Canvas& canvas);
 
 }  // namespace cli

@@ -5,8 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "cli/shared_options.hpp"
-#include "cli/support/field_display.hpp"
+#include "cli/lists/field_display.hpp"
 #include "cli/support/records.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 
@@ -77,18 +76,6 @@ void add_entered_facts(Context& context, Card& card, const std::string& kind,
   card.fact("Comments", text_of(object, "comments"));
   if (const boost::json::object* const metadata = object["metadata"].if_object())
     for (const auto& entry : *metadata) card.fact(entry.key(), text_of(*metadata, entry.key()));
-}
-
-void print_card(Context& context, const Card& card, std::string_view message) {
-  if (!message.empty()) context.io.out << wrapped("", message, 0, context.io.canvas());
-  context.io.out << card.render(context.io.canvas());
-}
-
-void print_result(Context& context, std::string_view text) {
-  if (is_for_terminal(context))
-    context.io.out << wrapped("", text, 0, context.io.canvas());
-  else
-    context.io.out << text << '\n';
 }
 
 }  // namespace cli

@@ -23,9 +23,4 @@ void add_entered_facts(Context& context, Card& card, const std::string& kind,
                        boost::json::object object,
                        const std::vector<std::string_view>& shown_keys = {});
 
-// Prints the card. A `message` such as "Network added successfully" precedes it.
-void print_card(Context& context, const Card& card, std::string_view message = "");
-// Prints a line of a table's result, which is wrapped only for people.
-void print_result(Context& context, std::string_view text);
-
 }  // namespace cli

@@ -9,7 +9,7 @@
 
 #include "base/stable_sort.hpp"
 #include "base/try.hpp"
-#include "cli/support/object_facts.hpp"
+#include "cli/view.hpp"
 #include "ipam/model/timestamp.hpp"
 
 namespace cli {
@@ -40,8 +40,7 @@ struct ReportTotals {
 };
 
 std::uint64_t reported_count(const boost::json::object& response, std::string_view key) {
-  const auto number = parse_number(key, text_of(response, key), 0, UINT64_MAX);
-  return number ? *number : 0;
+  return client::whole_number_of(client::member(response, key)).value_or(0);
 }
 
 boost::json::object report_entry(const transfer::SeenHost& host, bool has_hints) {
@@ -164,36 +163,33 @@ CommandResult send_report(Context& context, SeenHosts hosts, const ReportHints& 
   totals.recorded += reported_count(response, "recorded");
   totals.unchanged += reported_count(response, "unchanged");
   totals.outside += reported_count(response, "outside");
-  if (const auto* list = response.if_contains("suspect"); list != nullptr && list->is_array())
-    for (const boost::json::value& suspect : list->as_array())
-      if (suspect.is_object()) totals.suspects.push_back(suspect);
+  for (const boost::json::value& suspect : client::objects_of(client::member(response, "suspect")))
+    totals.suspects.push_back(suspect);
   return base::Ok{};
 }
 
-void print_report_totals(Context& context, std::size_t found, const ReportTotals& totals,
-                         const boost::json::object& more_json) {
-  if (context.format == OutputFormat::json) {
-    boost::json::object result;
-    result["recorded"] = totals.recorded;
-    result["unchanged"] = totals.unchanged;
-    result["outside"] = totals.outside;
-    result["suspect"] = totals.suspects;
-    result.insert(more_json.begin(), more_json.end());
-    return print_json(context.io, boost::json::serialize(result));
-  }
-  if (context.format == OutputFormat::csv) {
-    context.io.out << fmt::format("Recorded,Unchanged,Outside\r\n{},{},{}\r\n", totals.recorded,
-                                  totals.unchanged, totals.outside);
-    return;
-  }
-  print_result(context, fmt::format(
-      "Found {} host{}: {} {}, {} unchanged, {} outside the address plan", found,
-      found == 1 ? "" : "s", totals.recorded,
-      context.arguments.has("dry-run") ? "would be recorded" : "recorded", totals.unchanged,
-      totals.outside));
-  if (found > 0 && totals.outside == found)
-    print_message(context, "Note: no network contains these hosts. Create their networks with "
-                           "`ipam network add CIDR`, or name their VRF with --vrf.");
+View report_view(Context& context, std::size_t found, const ReportTotals& totals,
+                 const boost::json::object& more_json) {
+  boost::json::object result{{"recorded", totals.recorded},
+                             {"unchanged", totals.unchanged},
+                             {"outside", totals.outside},
+                             {"suspect", totals.suspects}};
+  result.insert(more_json.begin(), more_json.end());
+  const auto advise = [&context, is_outside = found > 0 && totals.outside == found] {
+    if (is_outside)
+      print_message(context,
+                    "Note: no network contains these hosts. Create their networks with "
+                    "`ipam network add CIDR`, or name their VRF with --vrf.");
+  };
+  return {
+      .message = fmt::format("Found {} host{}: {} {}, {} unchanged, {} outside the address plan",
+                             found, found == 1 ? "" : "s", totals.recorded,
+                             context.arguments.has("dry-run") ? "would be recorded" : "recorded",
+                             totals.unchanged, totals.outside),
+      .json = boost::json::serialize(result),
+      .csv = fmt::format("Recorded,Unchanged,Outside\r\n{},{},{}\r\n", totals.recorded,
+                         totals.unchanged, totals.outside),
+      .notes = advise};
 }
 
 CommandResult judge_suspects(const Arguments& arguments, const boost::json::array& suspects,
@@ -264,8 +260,9 @@ ReportedHosts report_hosts(Context& context, HostReport report) {
     if (!is_confirmed_reply(hosts, at)) ++reported.count;
   const auto totals = send_reports(context, report);
   if (!totals) return {.result = base::fail(totals.error()), .count = reported.count};
-  print_report_totals(context, reported.count, *totals, report.more_json);
-  reported.result = judge_suspects(context.arguments, totals->suspects, reported.warnings);
+  reported.result = print(context, report_view(context, reported.count, *totals, report.more_json));
+  if (reported.result)
+    reported.result = judge_suspects(context.arguments, totals->suspects, reported.warnings);
   if (totals->withheld > 0) {
     const std::string message = fmt::format(
         "{} of the hosts could not be recorded. They come from a partial scan, which needs ipam "

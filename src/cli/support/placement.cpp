@@ -17,10 +17,6 @@ using client::member;
 
 constexpr std::size_t new_records_named_max = 10;
 
-std::string string_at(const boost::json::value& object, std::string_view key) {
-  return object.is_object() ? text_of(object.get_object(), key) : "";
-}
-
 boost::json::value look_up_placement(Context& context, const Query& query) {
   const auto response = context.client.get("/placement", query);
   return response ? client::parse_or_null(*response) : boost::json::value();
@@ -44,8 +40,8 @@ Query placement_query(const boost::json::value& metadata, bool is_network) {
 
 // Returns a string such as "VLAN 50 in Leeds (guest)".
 std::string vlan_in_words(const boost::json::value& vlan, const std::string& name) {
-  const std::string group = string_at(vlan, "group");
-  return fmt::format("VLAN {} {}{}", string_at(vlan, "vid"),
+  const std::string group = text_of(vlan, "group");
+  return fmt::format("VLAN {} {}{}", text_of(vlan, "vid"),
                      group.empty() ? "without a group" : "in " + group,
                      name.empty() ? "" : " (" + name + ")");
 }
@@ -54,24 +50,25 @@ std::string vlan_in_words(const boost::json::value& vlan, const std::string& nam
 // this write has created it. A dry run has no revision, and its records are still missing.
 class NewRecords {
  public:
-  explicit NewRecords(Context& context) : context_(context) {}
+  explicit NewRecords(Context& context) : context_(context), is_active_(context.io.takes_notes) {}
 
   void look_up(const Query& query) {
-    if (query.empty() || has_failed_ || !asked_.insert(query).second) return;
+    if (query.empty() || !is_active_ || !asked_.insert(query).second) return;
     const boost::json::value placement = look_up_placement(context_, query);
-    has_failed_ = placement.is_null();
+    is_active_ = !placement.is_null();
     take(placement);
   }
 
   void take(const boost::json::value& placement) {
+    if (!is_active_) return;
     for (const std::string kind : {"site", "tenant"})
       add_if_new(member(placement, kind),
-                 fmt::format("the {} {}", kind, string_at(member(placement, kind), "name")));
+                 fmt::format("the {} {}", kind, text_of(member(placement, kind), "name")));
     add_if_new(member(placement, "vlan"), vlan_in_words(member(placement, "vlan"), ""));
   }
 
   void print() const {
-    if (titles_.empty() || !context_.io.is_err_terminal) return;
+    if (titles_.empty()) return;
     std::vector<std::string> words = titles_;
     if (words.size() > new_records_named_max) {
       words.resize(new_records_named_max);
@@ -89,15 +86,15 @@ class NewRecords {
 
   void add_if_new(const boost::json::value& match, std::string title) {
     const bool is_new =
-        is_preview() ? string_at(match, "result") == "creates"
-                     : string_at(match, "created_in") == context_.client.written_revisions().back();
+        is_preview() ? text_of(match, "result") == "creates"
+                     : text_of(match, "created_in") == context_.client.written_revisions().back();
     if (is_new && std::ranges::count(titles_, title) == 0) titles_.push_back(std::move(title));
   }
 
   Context& context_;
   std::set<Query> asked_;
   std::vector<std::string> titles_;
-  bool has_failed_ = false;
+  bool is_active_;  // This is false if nobody gets the note, and after a failed request.
 };
 
 // A transaction has a list of results, some of which are lists too.
@@ -127,9 +124,9 @@ std::string joining_command(const Context& context, const boost::json::value& ne
   return fmt::format(
       "`ipam network edit {} --vlan {}`",
       context.arguments.has("dry-run")
-          ? string_at(network, "cidr") + shell_option("from-vrf", string_at(network, "vrf"))
-          : string_at(network, "id"),
-      string_at(vlan, "id"));
+          ? text_of(network, "cidr") + shell_option("from-vrf", text_of(network, "vrf"))
+          : text_of(network, "id"),
+      text_of(vlan, "id"));
 }
 
 // Returns true if the network has left `former`.
@@ -138,14 +135,13 @@ bool warn_of_left_vlan(Context& context, const boost::json::value& network,
   const auto is_same = [&](const char* key) { return member(former, key) == member(vlan, key); };
   if (former.is_null() || (is_same("vid") && is_same("group"))) return false;
   std::string text = fmt::format(
-      "{} leaves {} {}.", string_at(network, "cidr"),
-      vlan_in_words(former, string_at(former, "name")),
+      "{} leaves {} {}.", text_of(network, "cidr"), vlan_in_words(former, text_of(former, "name")),
       vlan.is_null() ? "and has no VLAN afterwards"
-                     : "for " + vlan_in_words(vlan, string_at(member(vlan, "existing"), "name")));
+                     : "for " + vlan_in_words(vlan, text_of(member(vlan, "existing"), "name")));
   // An implicit VLAN ends with its last network.
-  if (string_at(former, "implicit") == "false")
+  if (text_of(former, "implicit") == "false")
     text += context.arguments.has("dry-run")
-                ? " To keep that VLAN, add --vlan " + string_at(former, "id")
+                ? " To keep that VLAN, add --vlan " + text_of(former, "id")
                 : " To put it back, run " + joining_command(context, network, former);
   context.client.warn(std::move(text));
   return true;
@@ -156,24 +152,23 @@ void warn_of_missed_vlan(Context& context, const boost::json::value& network,
                          const boost::json::value& vlan) {
   const boost::json::value& metadata = member(network, "metadata");
   if (!member(metadata, "vlan_group").is_null() ||
-      string_at(member(vlan, "existing"), "implicit") == "false")
+      text_of(member(vlan, "existing"), "implicit") == "false")
     return;
-  const std::string site = string_at(metadata, "site");
+  const std::string site = text_of(metadata, "site");
   for (const boost::json::value& other : client::elements_of(member(vlan, "elsewhere"))) {
-    const std::string its_site = string_at(member(other, "metadata"), "site");
-    if (string_at(other, "implicit") == "true") continue;
+    const std::string its_site = text_of(member(other, "metadata"), "site");
+    if (text_of(other, "implicit") == "true") continue;
     if (!site.empty() && !its_site.empty() && its_site != site) continue;
     return context.client.warn(fmt::format(
         "{} is in an unnamed {}, not in the existing {}. To use that one, run {}",
-        string_at(network, "cidr"), vlan_in_words(vlan, ""),
-        vlan_in_words(other, string_at(other, "name")), joining_command(context, network, other)));
+        text_of(network, "cidr"), vlan_in_words(vlan, ""),
+        vlan_in_words(other, text_of(other, "name")), joining_command(context, network, other)));
   }
 }
 
 }  // namespace
 
 void name_new_records(Context& context, const std::string& response) {
-  if (!context.io.is_err_terminal) return;
   NewRecords records(context);
   look_up_objects(records, client::parse_or_null(response));
   records.print();
@@ -211,18 +206,17 @@ void report_placement(Context& context, const boost::json::object& body,
 
 bool needs_bulk_preview(const Context& context, const boost::json::object& body) {
   const boost::json::value& fields = member(body, "set");
-  return context.io.is_err_terminal && text_of(body, "op") == "network.update" &&
-         fields.is_object() && may_change_vlan(fields.get_object());
+  return context.io.takes_notes && text_of(body, "op") == "network.update" && fields.is_object() &&
+         may_change_vlan(fields.get_object());
 }
 
 void name_new_bulk_records(Context& context, const boost::json::object& body,
                            const std::string& preview) {
-  if (!context.io.is_err_terminal) return;
   NewRecords records(context);
   records.look_up(placement_query(member(member(body, "set"), "metadata"), false));
   const boost::json::value report = client::parse_or_null(preview);
   for (const boost::json::value& vlan : client::elements_of(member(report, "new_vlans")))
-    records.look_up({{"vlan", string_at(vlan, "vid")}, {"vlan_group", string_at(vlan, "group")}});
+    records.look_up({{"vlan", text_of(vlan, "vid")}, {"vlan_group", text_of(vlan, "group")}});
   records.print();
 }
 

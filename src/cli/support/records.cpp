@@ -2,11 +2,9 @@
 
 #include "base/assert.hpp"
 #include "base/try.hpp"
-#include "cli/lists/id_names.hpp"
-#include "cli/shared_options.hpp"
-#include "cli/support/allocation_options.hpp"
+#include "cli/piped/records.hpp"
 #include "cli/support/dry_run.hpp"
-#include "cli/support/object_facts.hpp"
+#include "cli/support/metadata_option.hpp"
 #include "cli/support/placement.hpp"
 
 namespace cli {
@@ -22,43 +20,22 @@ std::string success_message(const RecordLayout& layout, std::string_view verb) {
 
 }  // namespace
 
-std::function<std::string(const boost::json::object&)> metadata_field(std::string key) {
-  return [key = std::move(key)](const boost::json::object& record) {
-    const boost::json::value* const metadata = record.if_contains("metadata");
-    return metadata != nullptr && metadata->is_object() ? text_of(metadata->as_object(), key) : "";
-  };
-}
-
-std::string description_or_name(const boost::json::object& network) {
-  const std::string description = text_of(network, "description");
-  return description.empty() ? metadata_field("name")(network) : description;
+base::Result<View, CommandError> record_view(Context& context, const ResponseBody& answer,
+                                             const RecordLayout& layout, std::string_view message) {
+  if (!answer) return base::fail(answer.error());
+  TRY(const auto record, context.client.object(*answer));
+  return View{
+      .message = std::string(result_heading(context.arguments, message)),
+      .json = *answer,
+      .csv = render_csv_record(layout.columns, record),
+      .piped = layout.piped ? layout.piped(record) : piped::lines(layout.columns, record),
+      .for_people = [&context, card = layout.card, record] { return card(context, record); }};
 }
 
 CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,
                            std::string_view message) {
-  if (!answer) return base::fail(answer.error());
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
-    return base::Ok{};
-  }
-  TRY(auto record, context.client.object(*answer));
-  if (context.format == OutputFormat::csv) {
-    boost::json::array rows;
-    rows.emplace_back(record);
-    print_rows(context, layout.columns, rows);
-    return base::Ok{};
-  }
-  message = result_heading(context.arguments, message);
-  if (layout.card != nullptr && is_for_terminal(context)) {
-    print_card(context, layout.card(context, record), message);
-    return base::Ok{};
-  }
-  if (!message.empty()) context.io.out << message << '\n';
-  for (const Column& line : layout.lines.empty() ? layout.columns : layout.lines) {
-    const std::string text = line.text(record);
-    print_field(context.io, line.title, line.holds_ids ? IdNames(context).names_of(text) : text);
-  }
-  return base::Ok{};
+  TRY(const View view, record_view(context, answer, layout, message));
+  return print(context, view);
 }
 
 CommandResult add_record(Context& context, const RecordLayout& layout, const RecordPath& collection,
@@ -90,12 +67,10 @@ CommandResult edit_record(Context& context, const RecordLayout& layout, const Re
 CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path) {
   if (!path) return base::fail(path.error());
   TRY_VOID(context.client.remove(*path, dry_run_query(context.arguments)));
-  if (context.format != OutputFormat::table) return base::Ok{};
-  if (context.arguments.has("dry-run"))
-    context.io.out << "Nothing was changed; the " << layout.noun << " would be deleted\n";
-  else
-    context.io.out << success_message(layout, "deleted") << '\n';
-  return base::Ok{};
+  const std::string preview =
+      "Nothing was changed; the " + std::string(layout.noun) + " would be deleted";
+  const bool is_dry_run = context.arguments.has("dry-run");
+  return print(context, {.message = is_dry_run ? preview : success_message(layout, "deleted")});
 }
 
 }  // namespace cli

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/commands.hpp"
-#include "cli/common/card.hpp"
+#include "cli/common/object_text.hpp"
+#include "cli/view.hpp"
 
 namespace cli {
 
@@ -18,20 +18,15 @@ using RecordPath = base::Result<std::string, CommandError>;
 struct RecordLayout {
   // The name of the kind as written in mid-sentence: "label", "VLAN".
   std::string_view noun;
-  std::vector<Column> columns;     // The columns of lists and of CSV output.
-  // The fields that are shown for a single record. If this is empty, `columns` is used.
-  std::vector<Column> lines = {};
-  // Returns the view that replaces those fields if is_for_terminal().
-  Card (*card)(Context&, const boost::json::object&) = nullptr;
+  std::vector<Column> columns;  // These are for CSV.
+  Card (*card)(Context&, const boost::json::object&);
+  // Returns the text for a pipe. Without it, a pipe gets a line for each column.
+  std::string (*piped)(const boost::json::object&) = nullptr;
 };
 
-// Returns a function that reads the metadata value `key` from a record. That function returns an
-// empty string if the key is absent.
-std::function<std::string(const boost::json::object&)> metadata_field(std::string key);
-// An import stores the Name column of a table as metadata. Such a table often has no description.
-std::string description_or_name(const boost::json::object& network);
-
-// Prints the message and then the card or the fields. JSON and CSV output have no message.
+// Returns the view of a response that is one record. A dry run replaces the message.
+base::Result<View, CommandError> record_view(Context& context, const ResponseBody& answer,
+                                             const RecordLayout& layout, std::string_view message);
 CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,
                            std::string_view message = "");
 

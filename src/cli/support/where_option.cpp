@@ -7,9 +7,11 @@
 #include "api/filter/filter_names.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
-#include "cli/shared_options.hpp"
-#include "cli/support/allocation_options.hpp"
+#include "cli/piped/columns.hpp"
+#include "cli/piped/records.hpp"
+#include "cli/support/confirmation.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/metadata_option.hpp"
 #include "cli/support/placement.hpp"
 
 namespace cli {
@@ -55,19 +57,15 @@ struct BulkWords {
 // Returns a table of the first objects that a bulk change affects. The table is empty with older
 // servers, which do not list the objects.
 std::string bulk_objects_table(const Context& context, const BulkWords& words,
-                               const boost::json::object& report, std::size_t count_max) {
+                               const boost::json::object& report, bool has_id_last,
+                               std::size_t count_max = SIZE_MAX) {
   const boost::json::array& all = client::elements_of(client::member(report, "objects"));
   boost::json::array shown;
   for (const boost::json::value& object : all)
     if (object.is_object() && shown.size() < count_max) shown.push_back(object);
   if (shown.empty()) return "";
-  const char* const title = words.noun == "network" ? "CIDR" : words.noun == "vlan" ? "VLAN" : "IP";
-  std::vector<Column> columns = {
-      {.title = "ID", .text = field("id"), .hidden_if_empty = true},
-      {.title = title, .text = field("title"), .hidden_if_empty = true},
-      {.title = "New IP", .text = field("new_ip"), .hidden_if_empty = true},
-      {.title = "Name", .text = field("name"), .shrinks = true, .hidden_if_empty = true}};
-  if (is_for_terminal(context)) std::ranges::rotate(columns, columns.begin() + 1);  // ID is last.
+  std::vector<Column> columns = piped::bulk_columns(words.noun);
+  if (has_id_last) std::ranges::rotate(columns, columns.begin() + 1);
   const std::string table = render_table(columns, shown, context.io.canvas());
   if (shown.size() == all.size()) return table;
   return fmt::format("{}and {} more; --dry-run lists all of them\n", table,
@@ -76,31 +74,26 @@ std::string bulk_objects_table(const Context& context, const BulkWords& words,
 
 CommandResult print_bulk_report(Context& context, const BulkWords& words,
                                 const std::string& answer) {
-  if (context.format == OutputFormat::json) {
-    print_json(context.io, answer);
-    return base::Ok{};
-  }
-  TRY(auto report, context.client.object(answer));
+  TRY(const auto report, context.client.object(answer));
   const std::string count = text_of(report, "count");
   const std::string revision = text_of(report, "revision");
-  if (context.format == OutputFormat::csv) {
-    print_rows(context,
-               {{.title = "Count", .text = field("count")},
-                {.title = "Revision", .text = field("revision")}},
-               {report});
-  } else if (count == "0") {
-    context.io.out << fmt::format("No {}s match, so nothing was changed\n", words.noun);
+  std::string message = fmt::format("{} {}d successfully", words.objects(count), words.verb);
+  std::string ids;
+  if (count == "0") {
+    message = fmt::format("No {}s match, so nothing was changed", words.noun);
   } else if (revision.empty()) {
-    context.io.out << fmt::format("Nothing was changed; {} would be {}d\n", words.objects(count),
-                                  words.verb);
-    if (!is_for_terminal(context) || !report.contains("objects"))
-      print_field(context.io, "IDs", text_of(report, "ids"));
-  } else {
-    context.io.out << fmt::format("{} {}d successfully\n", words.objects(count), words.verb);
+    message = fmt::format("Nothing was changed; {} would be {}d", words.objects(count), words.verb);
+    ids = piped::line("IDs", text_of(report, "ids"));
   }
-  if (context.format == OutputFormat::table)
-    context.io.out << bulk_objects_table(context, words, report, SIZE_MAX);
-  return base::Ok{};
+  const auto table = [&](bool has_id_last) {
+    return bulk_objects_table(context, words, report, has_id_last);
+  };
+  return print(context,
+               {.message = message,
+                .json = answer,
+                .csv = fmt::format("Count,Revision\r\n{},{}\r\n", count, revision),
+                .piped = [&] { return ids + table(false); },
+                .for_people = [&] { return report.contains("objects") ? table(true) : ids; }});
 }
 
 // `preview` is the response to a dry run of the change, if there was one.
@@ -130,21 +123,21 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
   TRY(auto report, context.client.object(answer));
   const std::string count = text_of(report, "count");
   if (count == "0") return print_bulk_report(context, words, answer);
-  if (!context.io.has_user)
-    return base::fail(usage(
-        fmt::format("cannot ask for confirmation without a terminal; pass --yes to {} {}",
-                    words.verb, words.objects(count))));
-  context.io.err << bulk_objects_table(context, words, report, confirmed_objects_shown_max);
-  name_new_bulk_records(context, body, answer);
-  for (const std::string& warning : context.client.take_warnings(false))
-    print_message(context, "Warning: " + warning);
-  context.io.err << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
-                                words.objects(count))
-                 << std::flush;
-  std::string reply;
-  std::getline(*context.io.in, reply);
-  if (reply != "y" && reply != "Y" && reply != "yes")
-    return base::fail(failed("nothing was changed"));
+  const auto preview = [&] {
+    context.io.err << bulk_objects_table(context, words, report, /*has_id_last=*/true,
+                                         confirmed_objects_shown_max);
+    name_new_bulk_records(context, body, answer);
+    for (const std::string& warning : context.client.take_warnings(false))
+      print_message(context, "Warning: " + warning);
+    return base::Ok{};
+  };
+  const std::string change = fmt::format("{} {}", words.verb, words.objects(count));
+  TRY_VOID(confirm(context,
+                   {.without_terminal =
+                        "cannot ask for confirmation without a terminal; pass --yes to " + change,
+                    .preview = preview,
+                    .question = fmt::format("This will {}. Continue?", change),
+                    .if_declined = "nothing was changed"}));
   body.erase("dry_run");
   body["expected_count"] = report["count"];
   return send_bulk(context, words, body, std::move(answer));

@@ -67,6 +67,22 @@ def check_writes(env: Environment, has_lookup: bool = True) -> None:
 
 
 @test()
+def json_and_csv_on_a_terminal_have_no_note_of_new_records(env: Environment) -> None:
+    start_server(env)
+    set_up(env)
+
+    def shown(line: str) -> str:
+        return terminal_output(env, line.split(), 120, has_notes=True)
+
+    subnets = json.loads(shown('network carve net-1 -p 24 --vlan 30 -o json'))
+    check_equal([subnet['cidr'] for subnet in subnets], ['10.1.0.0/24'], 'the new subnets')
+    for line in ('network carve net-1 -p 24 --tenant A', 'allocate net-2 --metadata site=B',
+                 'network edit --where tag=lan --site C --yes'):
+        output = shown(line + ' -o csv')
+        check_equal(len(output.splitlines()), 2, f'the lines of {output!r}')
+
+
+@test()
 def new_records_are_named_through_a_server(env: Environment) -> None:
     start_server(env)
     check_writes(env)

@@ -132,7 +132,6 @@ token list --all
 token revoke deploy
 """.strip().split('\n')
 
-# Release 1.7.0 lacks these options, so compat/piped_output.py does not run them.
 COPYING = """
 network add 10.50.0.0/16 --like 10.10.0.0/16 --site York --dry-run
 network carve 10.0.0.0/8 --like 10.10.0.0/16 --site York -d York

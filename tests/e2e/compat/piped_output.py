@@ -1,13 +1,12 @@
-"""Compares the piped output of the commands in cli/views.py with that of release 1.7.0.
+"""Compares the piped output of the commands in cli/views.py with that of release 1.8.0.
 
 Each binary runs its own demo, so the comparison includes the server.
 """
 import json
 import re
 import shlex
-from typing import Any
 
-from cli.views import READING, WRITING, masked, report_services, start_fixed_demo
+from cli.views import COPYING, READING, WRITING, masked, report_services, start_fixed_demo
 from compat.rolling_update import install, released_program
 from harness import Cluster, Environment, check, test
 
@@ -15,15 +14,10 @@ Result = tuple[int, str, str]  # The exit code, standard output and standard err
 FORMATS = ('', '--output json', '--output csv')
 COLUMNS = ('--columns id,name,cidr,ip,network,status,description', '--sort -id --columns id,time')
 
-# Since 1.8.0, `network add` mentions a site that the parent has.
-ADDED_NOTE = re.compile(r'^Note: the network has no site, .*\n', re.M)
-
 
 def run_piped(env: Environment, line: str) -> Result:
     done = env.ipam(*shlex.split(line.lstrip('!')), expect=None)
-    # 1.8.0 changed the advice of an import that only lacks its subnets.
-    notes = '' if line.startswith('!import') else ADDED_NOTE.sub('', done.stderr)
-    return done.returncode, masked(done.stdout), masked(notes)
+    return done.returncode, masked(done.stdout), masked(done.stderr)
 
 
 def results_of(env: Environment, program: str) -> dict[str, Result]:
@@ -41,43 +35,27 @@ def results_of(env: Environment, program: str) -> dict[str, Result]:
         report_services(url)
         results.update({f'{line} {output} (step {number})': run_piped(env, f'{line} {output}')
                         for number, line in enumerate(WRITING)})
+        start_fixed_demo(env)
+        results.update({f'{line} {output}': run_piped(env, f'{line} {output}') for line in COPYING})
     return results
-
-
-def without_added_fields(new: Any, old: Any) -> Any:
-    if isinstance(new, dict) and isinstance(old, dict):
-        return {key: without_added_fields(new[key], old[key]) for key in new if key in old}
-    if isinstance(new, list) and isinstance(old, list) and len(new) == len(old):
-        return list(map(without_added_fields, new, old))
-    return new
-
-
-def is_same_output(new: Result, old: Result) -> bool:
-    if new == old or (new[0], new[2]) != (old[0], old[2]):
-        return new == old
-    try:
-        new_json, old_json = json.loads(new[1]), json.loads(old[1])
-    except ValueError:
-        return False
-    return json.dumps(without_added_fields(new_json, old_json)) == json.dumps(old_json)
 
 
 def check_same_output(env: Environment, new: dict[str, Result], old: dict[str, Result]) -> None:
     differences = [f'{line}\n  was: {old[line]!r:.900}\n  is:  {new[line]!r:.900}'
-                   for line in old if not is_same_output(new[line], old[line])]
+                   for line in old if new[line] != old[line]]
     check(not differences, '\n'.join(differences))
     env.notes.append(f'{len(old)} command lines')
 
 
 @test(seconds_max=400)
-def piped_output_equals_that_of_release_1_7_0(env: Environment) -> None:
-    old = results_of(env, released_program(env, 'b43e95d'))
+def piped_output_equals_that_of_release_1_8_0(env: Environment) -> None:
+    old = results_of(env, released_program(env, 'bea6765'))
     check_same_output(env, results_of(env, env.binary), old)
 
 
 @test()
-def piped_cluster_status_equals_that_of_release_1_7_0(env: Environment) -> None:
-    programs = env.binary, released_program(env, 'b43e95d')
+def piped_cluster_status_equals_that_of_release_1_8_0(env: Environment) -> None:
+    programs = env.binary, released_program(env, 'bea6765')
     node = Cluster(env, size=1).form().start().leader()
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{node.http_port}'
     node.post('/networks', {'cidr': '10.0.0.0/24'})

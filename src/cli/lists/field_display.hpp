@@ -8,8 +8,16 @@
 
 namespace cli {
 
-// Adds the fields' columns on a terminal, and the order of their choices for --sort.
-ListLayout with_field_columns(Context& context, const std::string& kind, ListLayout layout);
+struct ShownFields {
+  boost::json::array definitions = {};
+  std::vector<std::string> inherited_keys = {};
+};
+
+// Reads the custom fields of a kind of object, such as "network". A failure counts as no fields.
+ShownFields shown_fields_of(Context& context, const std::string& kind, bool is_for_people);
+
+// Adds the order of their choices for --sort, and for people the fields that are marked as columns.
+void add_field_columns(ChosenLayout& layout, const ShownFields& fields);
 
 // Puts the defined keys first in the object's metadata, and adds their labels and the inherited
 // values. The result is only for display.

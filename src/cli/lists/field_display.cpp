@@ -1,4 +1,4 @@
-#include "cli/support/field_display.hpp"
+#include "cli/lists/field_display.hpp"
 
 #include <fmt/format.h>
 
@@ -6,33 +6,10 @@
 #include <utility>
 
 #include "base/ascii.hpp"
-#include "cli/shared_options.hpp"
-#include "cli/support/records.hpp"
+#include "cli/common/object_text.hpp"
 
 namespace cli {
 namespace {
-
-struct ShownFields {
-  boost::json::array definitions;
-  std::vector<std::string> inherited_keys;
-};
-
-// A host inherits a field even if that is defined only for networks.
-ShownFields shown_fields_of(Context& context, const std::string& kind) {
-  const bool inherits = is_for_terminal(context) && (kind == "allocation" || kind == "reservation");
-  const auto body = context.client.get("/custom-fields");
-  const auto all = context.client.list(body ? *body : "[]");
-  ShownFields shown;
-  if (!all) return shown;
-  for (const boost::json::value& value : *all) {
-    boost::json::object definition = value.as_object();
-    const bool is_own = std::ranges::count(split_list(text_of(definition, "kinds")), kind) > 0;
-    const bool is_inherited = inherits && text_of(definition, "inherited") == "true";
-    if (is_inherited) shown.inherited_keys.push_back(text_of(definition, "key"));
-    if (is_own || is_inherited) shown.definitions.emplace_back(std::move(definition));
-  }
-  return shown;
-}
 
 bool has_column_titled(const std::vector<Column>& columns, const std::string& title) {
   return std::ranges::any_of(columns, [&title](const Column& column) {
@@ -50,12 +27,27 @@ void add_field_for_people(std::vector<Column>& columns, Column column, const std
 
 }  // namespace
 
-ListLayout with_field_columns(Context& context, const std::string& kind, ListLayout layout) {
-  if (!is_for_terminal(context) && !context.arguments.has("sort")) return layout;
+// A host inherits a field even if that is defined only for networks.
+ShownFields shown_fields_of(Context& context, const std::string& kind, bool is_for_people) {
+  const bool inherits = is_for_people && (kind == "allocation" || kind == "reservation");
+  const auto body = context.client.get("/custom-fields");
+  const auto all = context.client.list(body ? *body : "[]");
+  ShownFields shown;
+  if (!all) return shown;
+  for (const boost::json::value& value : *all) {
+    boost::json::object definition = value.as_object();
+    const bool is_own = std::ranges::count(split_list(text_of(definition, "kinds")), kind) > 0;
+    const bool is_inherited = inherits && text_of(definition, "inherited") == "true";
+    if (is_inherited) shown.inherited_keys.push_back(text_of(definition, "key"));
+    if (is_own || is_inherited) shown.definitions.emplace_back(std::move(definition));
+  }
+  return shown;
+}
+
+void add_field_columns(ChosenLayout& layout, const ShownFields& fields) {
   const auto is_taken = [&layout](const std::string& title) {
     return has_column_titled(layout.columns, title);
   };
-  const ShownFields fields = shown_fields_of(context, kind);
   layout.inherited_keys = fields.inherited_keys;
   for (const boost::json::value& value : fields.definitions) {
     const std::string key = text_of(value.as_object(), "key");
@@ -67,7 +59,7 @@ ListLayout with_field_columns(Context& context, const std::string& kind, ListLay
       choices.push_back(client::string_of(choice));
     for (const std::string& name : {title, key, "metadata." + key})
       if (!is_taken(name)) layout.choices[base::lower_case(name)] = choices;
-    if (!is_for_terminal(context) || text_of(value.as_object(), "column") != "true") continue;
+    if (!layout.is_for_people || text_of(value.as_object(), "column") != "true") continue;
     const std::string type = text_of(value.as_object(), "type");
     layout.columns.push_back({.title = title,
                               .text = metadata_field(key),
@@ -75,14 +67,13 @@ ListLayout with_field_columns(Context& context, const std::string& kind, ListLay
                               .shrinks = type == "text" || type == "choice",
                               .right_aligned = type == "integer",
                               .hidden_if_empty = true});
-    add_field_for_people(layout.for_people, layout.columns.back(), key);
+    add_field_for_people(layout.shown_columns, layout.columns.back(), key);
   }
-  return layout;
 }
 
 boost::json::object with_field_labels(Context& context, const std::string& kind,
                                       boost::json::object object) {
-  const ShownFields fields = shown_fields_of(context, kind);
+  const ShownFields fields = shown_fields_of(context, kind, /*is_for_people=*/true);
   IdNames(context, fields.inherited_keys).add_inherited(object, " (inherited)");
   boost::json::value* const metadata = object.if_contains("metadata");
   if (metadata == nullptr || !metadata->is_object()) return object;

@@ -1,0 +1,11 @@
+// Frozen: the output of `ipam cluster status` in a pipe and as CSV. Scripts read it.
+#pragma once
+
+#include "cli/common/output.hpp"
+
+namespace cli::piped {
+
+std::vector<Column> member_columns();
+std::string cluster_status(const boost::json::object& status);
+
+}  // namespace cli::piped

@@ -1,0 +1,19 @@
+#include "cli/support/confirmation.hpp"
+
+#include "base/try.hpp"
+
+namespace cli {
+
+CommandResult confirm(Context& context, const Confirmation& confirmation) {
+  if (!context.io.has_user) return base::fail(usage(confirmation.without_terminal));
+  if (confirmation.preview) TRY_VOID(confirmation.preview());
+  context.client.connection().disconnect();
+  context.io.out.flush();
+  context.io.err << confirmation.question << " [y/N] " << std::flush;
+  std::string reply;
+  std::getline(*context.io.in, reply);
+  if (reply == "y" || reply == "Y" || reply == "yes") return base::Ok{};
+  return base::fail(failed(confirmation.if_declined));
+}
+
+}  // namespace cli

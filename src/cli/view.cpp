@@ -1,0 +1,60 @@
+#include "cli/view.hpp"
+
+#include <utility>
+
+#include "base/try.hpp"
+
+namespace cli {
+
+bool is_for_terminal(const Io& io, OutputFormat format) {
+  return io.is_terminal && format == OutputFormat::table;
+}
+
+CommandResult print(Io& io, OutputFormat format, const View& view) {
+  if (format == OutputFormat::json) return view.json.print(io);
+  if (format == OutputFormat::csv) return view.csv.print(io);
+  const bool is_for_people = is_for_terminal(io, format);
+  if (!view.message.empty())
+    io.out << (is_for_people ? wrapped("", view.message, 0, io.canvas()) : view.message + '\n');
+  TRY_VOID((is_for_people && view.for_people.is_set() ? view.for_people : view.piped).print(io));
+  if (is_for_people && view.notes_for_people) view.notes_for_people();
+  if (view.notes) view.notes();
+  return base::Ok{};
+}
+
+CommandResult print(Context& context, const View& view) {
+  return print(context.io, context.format, view);
+}
+
+void print_result(Context& context, std::string_view message) {
+  print(context, {.message = std::string(message)}).value();
+}
+
+Content::Content(std::string text)
+    : print_([text = std::move(text)](Io& io) {
+        io.out << text << (text.empty() || text.ends_with('\n') ? "" : "\n");
+        return base::Ok{};
+      }) {}
+
+Content::Content(Card card)
+    : print_([card = std::move(card)](Io& io) {
+        io.out << card.render(io.canvas());
+        return base::Ok{};
+      }) {}
+
+Content Content::sequence(std::vector<Content> parts) {
+  Content all;
+  all.print_ = [parts = std::move(parts)](Io& io) -> CommandResult {
+    for (const Content& part : parts) TRY_VOID(part.print(io));
+    return base::Ok{};
+  };
+  return all;
+}
+
+Content Content::failure(CommandError error) {
+  Content failing;
+  failing.print_ = [error = std::move(error)](Io&) { return base::fail(error); };
+  return failing;
+}
+
+}  // namespace cli
