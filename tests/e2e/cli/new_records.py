@@ -77,7 +77,7 @@ def json_and_csv_on_a_terminal_have_no_note_of_new_records(env: Environment) -> 
     subnets = json.loads(shown('network carve net-1 -p 24 --vlan 30 -o json'))
     check_equal([subnet['cidr'] for subnet in subnets], ['10.1.0.0/24'], 'the new subnets')
     for line in ('network carve net-1 -p 24 --tenant A', 'allocate net-2 --metadata site=B',
-                 'network edit --where tag=lan --site C --yes'):
+                 'network edit --where tag=lan --tenant C --yes'):
         output = shown(line + ' -o csv')
         check_equal(len(output.splitlines()), 2, f'the lines of {output!r}')
 
