@@ -87,7 +87,8 @@ std::string_view supply_name(SupplyKind kind) {
 }
 
 double Supply::share() const {
-  return is_known ? static_cast<double>(use.used) / static_cast<double>(use.size) : 0;
+  const ipam::U128 size = use.size + (is_wholly_reserved ? reserved : 0);
+  return is_known && size > 0 ? static_cast<double>(use.used) / static_cast<double>(size) : 0;
 }
 
 Urgency Supply::urgency() const {
@@ -138,13 +139,22 @@ std::vector<Supply> Capacity::shown() const {
                        one.is_known || (one.state == CapacityState::unknown && one.use.used > 0),
                        one.can_warn, one.state, one.forecast});
   if (ranges.size > 0 && find(SupplyKind::hosts) == nullptr) figures.emplace_back();
+  std::ranges::sort(figures, std::greater(), prominence_of);
   for (Supply& figure : figures) {
-    if (figure.kind != SupplyKind::hosts || figure.state != CapacityState::ok) continue;
-    figure.use.size += ranges.size;
+    if (figure.kind != SupplyKind::hosts) continue;
+    figure.is_wholly_reserved = figure.use.size == 0;
+    figure.reserved = ranges.size - ranges.used;
+    figure.use.size += ranges.used;
     figure.use.used += ranges.used;
   }
-  std::ranges::sort(figures, std::greater(), prominence_of);
   return figures;
+}
+
+std::optional<Urgency> Capacity::shown_urgency() const {
+  const Capacity seen{.supplies = shown(), .is_silenced = is_silenced};
+  std::optional<Urgency> result = seen.urgency();
+  if (result) result->share = seen.supplies.front().share();
+  return result;
 }
 
 }  // namespace api

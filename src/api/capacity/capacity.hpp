@@ -38,7 +38,11 @@ struct Supply {
   bool can_warn = false;  // If this is false, the state is `ok`.
   CapacityState state = CapacityState::ok;
   std::optional<Forecast> forecast = {};
+  // Only Capacity::shown() sets these two.
+  ipam::U128 reserved = 0;  // the vacant addresses of named ranges, which `use` leaves out
+  bool is_wholly_reserved = false;
 
+  // A wholly reserved supply is only as full as its named ranges.
   double share() const;
   Urgency urgency() const;
   // Returns the usage on every seventh day, oldest first and ending today. It is empty for pools.
@@ -57,9 +61,12 @@ struct Capacity {
   std::optional<Urgency> urgency() const;
   const Supply* find(SupplyKind kind) const;
   // Returns the supplies as people see them, without their history. The first one stands for the
-  // network: it has the worst shortage, and is the fullest among equals. While the static supply is
-  // `ok`, it includes the named ranges and their hosts.
+  // network: it has the worst shortage, and is the fullest among equals. The hosts of named ranges
+  // do not affect that order. They count in both numbers of the static supply, whose difference is
+  // therefore what can be allocated automatically.
   std::vector<Supply> shown() const;
+  // Is like urgency(), but has the share of the figure that stands for the network.
+  std::optional<Urgency> shown_urgency() const;
 };
 
 Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use);

@@ -23,6 +23,8 @@ void write_supply_list(JsonWriter& json, const std::vector<Supply>& supplies, ip
       json.count("used", supply.use.used);
     else
       json.null("used");
+    if (supply.reserved > 0) json.count("reserved", supply.reserved);
+    if (supply.is_wholly_reserved) json.boolean("wholly_reserved", true);
     json.text("state", capacity_name(supply.state));
     write_forecast(json, &supply, today);
     json.end_object();

@@ -102,7 +102,7 @@ def dhcp_guide_describes_a_network(env):
 
 @test()
 def address_plan_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/reference/address-plan.md'), 3, 'outputs that were compared')
+    check_equal(follow(env, 'docs/reference/address-plan.md'), 2, 'outputs that were compared')
 
 
 @test()

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "ipam/index/usage/usage_index.hpp"
-#include "tests/unit/api/harness.hpp"
+#include "tests/unit/api/both_apis.hpp"
 
 namespace capacity_test {
 
@@ -22,12 +22,13 @@ struct Planner : World {
     must(post("allocations",
               fmt::format(R"({{"network_id":"net-{}","count":{}}})", network, count)));
   }
-  // These two assume that net-N is 10.0.N.0/24.
-  void add_pool(int network, int first, int last) {
+  // These three assume that net-N is 10.0.N.0/24.
+  void reserve(int network, int first, int last, std::string_view tags = "[]") {
     must(post(fmt::format("networks/net-{}/reservations", network),
-              fmt::format(R"({{"start":"10.0.{0}.{1}","end":"10.0.{0}.{2}","tags":["dhcp"]}})",
-                          network, first, last)));
+              fmt::format(R"({{"start":"10.0.{0}.{1}","end":"10.0.{0}.{2}","tags":{3}}})", network,
+                          first, last, tags)));
   }
+  void add_pool(int network, int first, int last) { reserve(network, first, last, R"(["dhcp"])"); }
   void report(int network, int first, int last, std::string_view evidence) {
     std::string hosts;
     for (int host = first; host <= last; ++host)
@@ -39,10 +40,14 @@ struct Planner : World {
   std::string judged(int network, const char* list = "supplies") {
     const auto stats = parsed(perform(get(fmt::format("networks/net-{}/stats", network))));
     std::string text = stats.at("capacity").at("state").as_string().c_str();
-    for (const auto& supply : stats.at("capacity").at(list).as_array())
+    for (const auto& supply : stats.at("capacity").at(list).as_array()) {
       text += fmt::format(", {} {}/{}", supply.at("kind").as_string().c_str(),
                           boost::json::serialize(supply.at("used")),
                           boost::json::serialize(supply.at("size")));
+      if (const auto* const reserved = supply.as_object().if_contains("reserved"))
+        text += " +" + boost::json::serialize(*reserved);
+      if (supply.as_object().contains("wholly_reserved")) text += " wholly";
+    }
     return text;
   }
   std::string listed(const std::string& target, const char* member = "id") {
@@ -106,20 +111,112 @@ TEST_CASE("transit subnets and deprecated networks warn only with a threshold") 
   CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-1 net-2");
 }
 
-TEST_CASE("people see named ranges and their hosts while the static supply is ok") {
+TEST_CASE("the figure counts the hosts of named ranges in every state") {
   Planner world;
   world.must(post("networks", R"({"cidr":"10.0.1.0/24","gateway":"10.0.1.1"})"));
   world.allocate(1, 200);
-  world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.1","end":"10.0.1.204"})"));
+  world.reserve(1, 1, 204);
   world.report(1, 201, 202, "reply");
   CHECK(world.judged(1) == "ok, static 0/50");
-  CHECK(world.judged(1, "shown") == "ok, static 201/253");
+  CHECK(world.judged(1, "shown") == "ok, static 201/251 +2");
   CHECK(world.listed("stats/fullest?order=capacity", "network_id").empty());
   CHECK(world.listed("stats/fullest?order=shown", "network_id") == "net-1");
-  world.allocate(1, 45);
-  CHECK(world.judged(1, "shown") == "low, static 45/50");
-  world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.205","end":"10.0.1.254"})"));
-  CHECK(world.judged(1, "shown") == "ok, static 246/253");
+  world.allocate(1, 44);
+  CHECK(world.judged(1, "shown") == "ok, static 245/251 +2");
+  world.allocate(1, 1);
+  CHECK(world.judged(1, "shown") == "low, static 246/251 +2");
+  world.allocate(1, 5);
+  CHECK(world.judged(1, "shown") == "full, static 251/251 +2");
+}
+
+TEST_CASE("a wholly reserved LAN has nothing to allocate, and does not hide its pool") {
+  Planner world;
+  for (const char* cidr : {"10.0.1.0/24", "10.0.2.0/24"}) add_network(world, cidr);
+  world.reserve(1, 1, 254);
+  world.reserve(2, 1, 99);
+  world.add_pool(2, 100, 254);
+  CHECK(world.judged(1, "shown") == "ok, static 0/0 +254 wholly");
+  CHECK(world.judged(2, "shown") == "unknown, dhcp null/155, static 0/0 +99 wholly");
+  for (const int network : {1, 2}) world.report(network, 1, 20, "reply");
+  world.report(2, 100, 101, "lease");
+  CHECK(world.judged(1) == "ok");
+  CHECK(world.judged(1, "shown") == "ok, static 20/20 +234 wholly");
+  CHECK(world.judged(2, "shown") == "ok, dhcp 2/155, static 20/20 +79 wholly");
+  world.report(1, 21, 254, "reply");
+  CHECK(world.judged(1, "shown") == "ok, static 254/254 wholly");
+}
+
+TEST_CASE("networks are ranked by the figure that stands for them") {
+  Planner world;
+  for (int network = 1; network <= 4; ++network)
+    add_network(world, fmt::format("10.0.{}.0/24", network));
+  world.allocate(1, 127);
+  world.reserve(2, 55, 254);
+  world.allocate(2, 40);
+  // The static figures of these two are the fullest, but their pools are displayed.
+  world.allocate(3, 140);
+  world.reserve(3, 1, 140);
+  world.add_pool(3, 155, 254);
+  world.report(3, 155, 164, "lease");
+  world.reserve(4, 1, 154);
+  world.add_pool(4, 155, 254);
+  world.report(4, 1, 3, "reply");
+  world.report(4, 155, 174, "lease");
+  CHECK(world.judged(3, "shown") == "ok, dhcp 10/100, static 140/154");
+  CHECK(world.listed("stats/fullest?order=shown", "network_id") == "net-2 net-1 net-4 net-3");
+}
+
+// The writes overlap at random, so the server refuses some of them.
+http::Request random_lan_write(base::Random& random, const World& world) {
+  const std::uint64_t host = random.below(128);
+  const std::string range = fmt::format(R"("start":"10.0.1.{}","end":"10.0.1.{}")", host,
+                                        std::min<std::uint64_t>(127, host + random.below(40)));
+  const char* const tags = random.chance(30) ? R"(,"tags":["dhcp"])" : "";
+  const std::uint64_t allocation = random.between(1, world.state.counters().next_allocation);
+  const ipam::Network* const home =
+      world.state.network_of(ipam::parse_address(fmt::format("10.0.1.{}", host)).value());
+  const http::Request allocate =
+      post("allocations", fmt::format(R"({{"network_id":"{}","ip":"10.0.1.{}","force":true}})",
+                                      ipam::to_string(home->id), host));
+  const std::vector<http::Request> writes = {
+      allocate,
+      allocate,
+      post("allocations", R"({"network_id":"net-1","count":3})"),
+      post(fmt::format("allocations/alloc-{}/release", allocation)),
+      patch("networks/net-1", fmt::format(R"({{"gateway":"10.0.1.{}"}})", host)),
+      post("observations", fmt::format(R"({{"trust":true,"hosts":[{{"ip":"10.0.1.{}"}}]}})", host)),
+      post("networks/net-1/reservations", "{" + range + tags + "}"),
+      post("networks", fmt::format(R"({{"cidr":"10.0.1.{}/30"}})", host / 4 * 4))};
+  return one_of(random, writes);
+}
+
+TEST_CASE("the static figure leaves as many addresses as can be allocated automatically") {
+  const auto run = [](std::uint64_t seed) {
+    base::Random random(seed);
+    Planner world;
+    world.must(post("networks", R"({"cidr":"10.0.1.0/25","quarantine_seconds":864000})"));
+    for (std::uint64_t left = random.below(80); left > 0; --left) {
+      if (random.chance(10)) world.wait(3);
+      world.perform(api::route(random_lan_write(random, world), api::Caller(), world.now));
+    }
+    const auto promised = [&world] {
+      const auto stats = parsed(world.perform(get("networks/net-1/stats")));
+      for (const auto& figure : stats.at("capacity").at("shown").as_array())
+        if (figure.at("kind") == "static")
+          return figure.at("size").as_int64() - figure.at("used").as_int64();
+      return std::int64_t{0};
+    };
+    // A write ends the quarantines and observations that are due.
+    world.must(patch("networks/net-1", R"({"description":"LAN"})"));
+    for (std::int64_t left = promised(); left > 0; --left) {
+      world.allocate(1, 1);
+      REQUIRE(promised() == left - 1);
+    }
+    const http::Request another = post("allocations", R"({"network_id":"net-1"})");
+    CHECK(text_at(world.perform(api::route(another, api::Caller(), world.now)), "reason") ==
+          "NETWORK_FULL");
+  };
+  for_each_seed(100, run, "build/tests/unit/capacity/test_capacity");
 }
 
 TEST_CASE("neither slow growth nor a few routers hide a busy pool") {

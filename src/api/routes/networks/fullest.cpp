@@ -81,12 +81,11 @@ class FullestRanking {
 
   std::optional<Urgency> rank_by_capacity(const ipam::PinnedView& plan,
                                           const ipam::Network& network) {
-    Capacity capacity = capacity_of(plan.current(), network.id);
+    const Capacity capacity = capacity_of(plan.current(), network.id);
     if (is_left_out(network, capacity.find(SupplyKind::subnets) == nullptr)) return std::nullopt;
     if (capacity.is_running_out()) ++running_out_count_;
     if (capacity.state() == CapacityState::unknown) ++unknown_count_;
-    if (wanted_.is_as_shown) capacity.supplies = capacity.shown();
-    return capacity.urgency();
+    return wanted_.is_as_shown ? capacity.shown_urgency() : capacity.urgency();
   }
 
   bool is_left_out(const ipam::Network& network, bool holds_hosts) const {
