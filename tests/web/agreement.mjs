@@ -11,6 +11,7 @@ const unitDays = {day: 1, month: 30.4, year: 365};
 const isLow = (one) => ['low', 'full'].includes(one.capacity_state);
 const isSmall = (one) => Number(one.capacity_size) < 100_000; // Larger counts are abbreviated.
 const countsOf = (one) => `${one.capacity_used} of ${one.capacity_size}`;
+const reservedOf = (one) => Number(/(\d+) reserved$/.exec(one.capacity_shown)?.[1] ?? 0);
 const ipam = (...words) => String(execFileSync('./ipam', [...words, '--server', way.api]));
 
 const firstSeed = Number(process.env.IPAM_TEST_SEED ?? 1) % 1_000_000;
@@ -19,7 +20,8 @@ const counted = await addSeededPlans([0, 1, 2, 3].map((i) => firstSeed + i));
 
 async function readExport(page) {
   const [names, ...rows] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n')
-      .map((line) => line.replace(/"[^"]*"/g, '').split(','));
+      .map((line) => line.replace(/"[^"]*"/g, (cell) => cell.slice(1, -1).replaceAll(',', ''))
+          .split(','));
   return rows.map((row) => Object.fromEntries(names.map((name, i) => [name, row[i]])))
       .map((one) => ({...one, id: one.object.split('@')[0]}));
 }
@@ -38,7 +40,10 @@ function checkRow({cidr, usage, percent, warns, date, left}, one) {
   checkEqual([cidr, warns, date],
       [one.cidr, isLow(one), one.capacity_state === 'full' ? '' : one.full_in]);
   checkEqual(usage.endsWith(' DHCP'), one.capacity_supply === 'dhcp');
-  check(Math.abs(percent - 100 * one.capacity_used / one.capacity_size) < 0.01, `${cidr}: the bar`);
+  checkEqual(usage.replaceAll(',', ''), one.capacity_shown.replace(/ address(es)?$/, ''));
+  const isWhollyReserved = one.capacity_used === one.capacity_size && !isLow(one);
+  const size = Number(one.capacity_size) + (isWhollyReserved ? reservedOf(one) : 0);
+  check(Math.abs(percent - 100 * one.capacity_used / size) < 0.01, `${cidr}: the bar`);
   if (isSmall(one)) checkEqual(/^\d+ of \d+/.exec(usage.replaceAll(',', ''))[0], countsOf(one));
   if (!date) return;
   const [, count, unit] = /(\d+) (day|month|year)/.exec(left);
@@ -56,8 +61,8 @@ function checkCli(networks, list, ranked) {
           .map(({id}) => wide('network', 'children', id)));
   for (const [i, one] of networks.entries()) {
     const lineIn = (text) => text.split('\n').find((line) => ` ${line}`.includes(` ${one.cidr} `));
-    const has = (text, part) => check(`${text} `.replace(/[,\n]/g, ' ').includes(` ${part} `),
-        `${one.cidr} lacks "${part}": ${text}`);
+    const has = (text, part) => check(`${text} `.replaceAll(',', '').replaceAll('\n', ' ')
+        .includes(` ${part} `), `${one.cidr} lacks "${part}": ${text}`);
     const figure = list[i].usage.replaceAll(',', '').replace('2⁶⁴', '2^64');
     const lines = [tree, all, ...others.filter(lineIn)].map(lineIn);
     const dated = [wide('network', 'show', one.id)];
@@ -65,7 +70,8 @@ function checkCli(networks, list, ranked) {
     else has(dated[0], `is ${one.capacity_state}`);
     has(dated[0], figure.replace(' DHCP', ''));
     if (ranked.includes(one.id)) for (const texts of [lines, dated]) texts.push(lineIn(fullest));
-    for (const line of lines) has(line, isLow(one) ? `${figure} (${one.capacity_state})` : figure);
+    const marked = figure.replace(/( \d+ reserved)?$/, ` (${one.capacity_state})$1`);
+    for (const line of lines) has(line, isLow(one) ? marked : figure);
     if (list[i].date) for (const text of dated) has(text, one.full_in);
   }
 }
@@ -99,7 +105,8 @@ await flow('all views agree on the capacity of every network', async (page) => {
   checkEqual(networks.length, list.length);
   for (const [cidr, figure] of counted) {
     const one = networks.find((network) => network.cidr === cidr);
-    const shown = `${one.capacity_supply} ${countsOf(one)}`;
+    const vacant = reservedOf(one) ? `, ${reservedOf(one)} reserved` : '';
+    const shown = `${one.capacity_supply} ${countsOf(one)}${vacant}`;
     check(shown === figure, `${cidr} shows ${shown}, not ${figure}. Replay with ${replay}`);
   }
   for (const [i, one] of networks.entries()) checkRow(list[i], one);

@@ -75,9 +75,9 @@ await flow('a list shows the capacity, and sorts by usage and by the time left',
     await listedIn(pane(page), [...ids, unseenId]);
   }
   const [names, first] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n');
-  check(names.startsWith('cidr,description,site,vlan,tenant,used,free,') &&
-    names.endsWith(',capacity_state,capacity_supply,capacity_used,capacity_size,full_in'), names);
-  check(/,39.4,154,.*,full,dhcp,100,100,\d{4}-\d\d-\d\d$/.test(first), first);
+  check(names.startsWith('cidr,description,site,vlan,tenant,used,free,') && names.endsWith(
+      ',capacity_state,capacity_supply,capacity_used,capacity_size,full_in,capacity_shown'), names);
+  check(/,39.4,154,.*,full,dhcp,100,100,[\d-]{10},100 of 100 DHCP addresses$/.test(first), first);
 }, at('networks?networks.filter=/24'));
 
 await flow('the preview of leases names the command that measures a pool', async (page) => {
@@ -202,3 +202,33 @@ await flow('the search does not call an observed address free', async (page) => 
     checkEqual(await options.filter({hasText: ip}).count(), 1);
   }
 }, at(''));
+
+await flow('vacant reserved addresses are named beside the figure', async (page) => {
+  const ids = [];
+  for (const [i, [count, first]] of [[50, 55], [40, 55], [20, 2], [0, 2]].entries()) {
+    const base = `10.12.${i}`;
+    const {id} = await api('networks', {cidr: `${base}.0/24`, gateway: `${base}.1`});
+    if (count) await api('allocations', {network_id: id, count});
+    await api(`networks/${id}/reservations`, {start: `${base}.${first}`, end: `${base}.254`});
+    ids.push(id);
+  }
+  await goTo(page, 'networks?networks.filter=10.12.0.0/22');
+  await press(page, 'Usage');
+  await listedIn(pane(page), ids);
+  await untilEqual(() => pane(page).locator('.object .usage').allTextContents(),
+      ['50 of 53, 200 reserved', '40 of 53, 200 reserved', '20 of 20, 233 reserved',
+        'all 253 reserved']);
+  await goTo(page, 'net/10.12.1.0/24');
+  await factsAre(page, ['Static', '40 of 53, 200 reserved']);
+  const mark = page.getByRole('img', {name: 'Running out: Static, 50 of 53, 200 reserved'});
+  await mark.locator('svg').waitFor();
+  checkEqual(await mark.textContent(), '');
+}, at(''));
+
+await flow('a phone names the reserved addresses if no others are left', async (page) => {
+  const [{id}] = await api('networks?cidr=10.12.0.0/24');
+  await api('allocations', {network_id: id, count: 3});
+  await goTo(page, 'networks?networks.filter=10.12.0.0/22');
+  await untilEqual(() => pane(page).locator('.object .usage').allTextContents(),
+      ['Full, 200 reserved', '75%', '100%, 233 reserved', 'all 253 reserved']);
+}, {viewport: {width: 360, height: 740}, isMobile: true});

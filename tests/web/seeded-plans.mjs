@@ -11,18 +11,21 @@ function randomFrom(seed) {
   return (limit) => (state = (state * 48_271) % 2_147_483_647) % limit;
 }
 
-/** Chooses the supply with the worst state, and among equals the fullest. */
+/** Chooses the supply with the worst state, and among equals the fullest without named ranges. */
 function figureOf({plain, named, pool}, taken, hasSubnet) {
   const count = (kind, hosts, canWarn) => {
     const [used, size] = [hosts.filter((host) => taken.has(host)).length, hosts.length];
     return {kind, used, size, shortage: canWarn ? (10 * used >= 9 * size) + (used === size) : 0};
   };
-  const outside = count('static', plain, !hasSubnet && plain.length > 0);
-  const [{kind, used, size}] = [{kind: 'subnets', used: 64, size: hasSubnet ? 256 : 0, shortage: 0},
-    count('dhcp', pool, true), outside.shortage ? outside : count('static', [...plain, ...named])]
+  const [{kind, used, size} = count('static', [])] = [
+    {kind: 'subnets', used: 64, size: hasSubnet ? 256 : 0, shortage: 0},
+    count('dhcp', pool, true), count('static', plain, !hasSubnet)]
       .filter((one) => one.size > 0)
       .sort((a, b) => b.shortage - a.shortage || b.used / b.size - a.used / a.size);
-  return `${kind} ${used} of ${size}`;
+  if (kind !== 'static') return `${kind} ${used} of ${size}`;
+  const hosts = count(kind, named).used;
+  const vacant = hosts < named.length ? `, ${named.length - hosts} reserved` : '';
+  return `${kind} ${used + hosts} of ${size + hosts}${vacant}`;
 }
 
 async function addLan(base, below, figures) {

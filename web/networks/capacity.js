@@ -41,8 +41,9 @@ export const readFullest = (query) => read('stats/fullest', {...query, order: 's
 export const fullAt = ({state, exhaustion_date: date}) =>
   (state === 'full' ? 0 : date ? Date.parse(date) : Infinity);
 
-export const percentOf = (/** @type {Api.Supply} */ {used, size}) =>
-  (100 * Number(used)) / Number(size);
+/** A wholly reserved supply is only as full as its reservations. @param {Api.Supply} supply */
+export const percentOf = ({used, size, reserved = 0, wholly_reserved: isWhollyReserved}) =>
+  (100 * Number(used)) / (Number(size) + (isWhollyReserved ? Number(reserved) : 0));
 
 /**
  * Whether a chart would show anything. The hosts of a /64 never rise above its axis.
@@ -83,14 +84,41 @@ export function supplyText(cidr, {kind, used, size, state}, adjective = '') {
   return `${format(used)}${state === 'unknown' ? '+' : ''} of ${amount(size, adjective)}`;
 }
 
+/** Returns a text such as "200 reserved". @param {string} cidr @param {Api.Supply} supply */
+export const reservedText = (cidr, {kind, reserved = 0}) =>
+  `${unitOf(cidr, kind).format(reserved)} reserved`;
+
+/**
+ * Is like supplyText(), but names vacant reserved addresses, as in "40 of 53, 200 reserved".
+ * @param {string} cidr
+ * @param {Api.Supply} supply
+ */
+export function figureText(cidr, supply) {
+  const {kind, used, size, reserved} = supply;
+  if (!reserved) return supplyText(cidr, supply);
+  if (size === 0) return `all ${reservedText(cidr, supply)}`;
+  const {format} = unitOf(cidr, kind);
+  return `${format(used ?? 0)} of ${format(size)}, ${reservedText(cidr, supply)}`;
+}
+
 /** Marks a pool in a list, as in "98 of 100 DHCP addresses". @param {Api.Supply} supply */
 export function listedText(/** @type {string} */ cidr, supply) {
   if (supply.used === null) return 'No DHCP data';
-  return supplyText(cidr, supply, supply.kind === 'dhcp' ? 'DHCP' : '');
+  return supply.kind === 'dhcp' ? supplyText(cidr, supply, 'DHCP') : figureText(cidr, supply);
 }
 
-/** A list on a phone has room for only a percentage. @param {Api.Supply} supply */
-function percentText(supply) {
+/**
+ * A list on a phone has room for only a percentage. That would mislead if all vacant addresses are
+ * reserved, so their count is then added in small print.
+ * @param {string} cidr
+ * @param {Api.Supply} supply
+ */
+function narrowText(cidr, supply) {
+  const {used, size, reserved, state} = supply;
+  if (reserved && used === size) {
+    const lead = size === 0 ? 'all' : state === 'full' ? 'Full,' : '100%,';
+    return make('small', {}, `${lead} ${reservedText(cidr, supply)}`);
+  }
   const percent = percentOf(supply);
   const text = percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`;
   return isMeasured(supply) ? text : percent < 1 ? '–' : `${text}+`;
@@ -101,7 +129,7 @@ export const leaseImportCommand = (/** @type {string} */ vrf) => commandLine(
 
 /** @param {{cidr: string, vrf: string}} network @param {Api.Supply} supply */
 export function supplyBar({cidr, vrf}, supply,
-    label = phone.matches ? percentText(supply) : listedText(cidr, supply)) {
+    label = phone.matches ? narrowText(cidr, supply) : listedText(cidr, supply)) {
   const text = make('span', {}, label);
   if (!isMeasured(supply))
     return make('span', {class: 'usage quiet',
@@ -144,7 +172,7 @@ export function capacityFacts(network, supplies) {
   /** @type {import('../core/widgets.js').Entries} */
   const bars = Object.entries(supplyNames).map(([kind, name]) => {
     const supply = supplies.find((one) => one.kind === kind);
-    return supply && [name, supplyBar(network, supply, supplyText(network.cidr, supply)), 'used'];
+    return supply && [name, supplyBar(network, supply, figureText(network.cidr, supply)), 'used'];
   });
   if (!ending) return bars;
   const name = ending.kind === 'subnets' ? 'Subnet' : supplyNames[ending.kind];

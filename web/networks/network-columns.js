@@ -1,12 +1,12 @@
 // How a network is shown in a table and in its header: its capacity, its VLAN and its columns.
 import {parsePrefix} from '../core/addresses.js';
 import {Refusal, read} from '../core/api.js';
-import {make, networkName} from '../core/elements.js';
+import {icon, make, networkName} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {metadataColumn, tagsColumn} from '../table/table-layout.js';
 import {networkLink, vlanLink} from '../core/widgets.js';
-import {forecastOf, fullAt, isMeasured, isRunningOut, listedText, mainSupply, percentOf, supplyBar,
-  supplyNames, supplyText, unitOf} from './capacity.js';
+import {figureText, forecastOf, fullAt, isMeasured, isRunningOut, listedText, mainSupply, percentOf,
+  supplyBar, supplyNames, unitOf} from './capacity.js';
 
 // A network of up to this many addresses is a point-to-point link, as in GET /stats/fullest.
 const linkAddressesMax = 4;
@@ -27,20 +27,6 @@ function holdsOf({cidr, status, children_count: subnets}) {
   return 2 ** hostBits <= linkAddressesMax ? 'link' : 'hosts';
 }
 
-/** Names the supply that is running out, if there is one. @param {Api.Network} network */
-function warningOf({cidr, stats}) {
-  const supply = mainSupply(stats?.capacity);
-  return supply && isRunningOut(supply) &&
-    `Running out: ${supplyNames[supply.kind]}, ${supplyText(cidr, supply)}`;
-}
-
-/** The narrow tree has room for only one word. @param {Api.Network} network */
-function warningWord(network) {
-  const title = warningOf(network);
-  return title && make('span', {class: 'usage warn', title},
-      network.stats?.capacity?.state === 'full' ? 'Full' : 'Low');
-}
-
 /**
  * Returns a getter for networks. Its result is undefined if a network has no supply.
  * @template Result
@@ -53,6 +39,16 @@ const ofSupply = (get) => (/** @type {Api.Network} */ network) => {
 
 /** The bar of a network's main supply. */
 export const usageOf = ofSupply((supply, network) => supplyBar(network, supply));
+
+const usageText = ofSupply((supply, {cidr}) => listedText(cidr, supply));
+
+/** The narrow tree has room for only an icon or a word. */
+const warningMark = ofSupply((supply, {cidr}) => {
+  if (!isRunningOut(supply)) return null;
+  const title = `Running out: ${supplyNames[supply.kind]}, ${figureText(cidr, supply)}`;
+  return make('span', {class: 'usage warn', title, role: 'img', 'aria-label': title},
+      supply.state === 'full' ? 'Full' : icon('warn'));
+});
 
 const freeText = ofSupply((supply, {cidr}) => {
   const {kind, used, size} = supply;
@@ -76,7 +72,7 @@ const fullOrder = ofSupply((supply) => {
 export const capacityExport = {
   capacity_state: (/** @type {Api.Network} */ one) => one.stats?.capacity?.state,
   capacity_supply: ofSupply(({kind}) => kind), capacity_used: ofSupply(({used}) => used),
-  capacity_size: ofSupply(({size}) => size), full_in: fullDate};
+  capacity_size: ofSupply(({size}) => size), full_in: fullDate, capacity_shown: usageText};
 
 /**
  * Returns a map from network IDs to their VLANs. It is empty if the user may not list VLANs.
@@ -126,8 +122,8 @@ export const networkColumns = (table, inset) => [
     isBar: true, width: 260, isStandard: true, phone: 'end',
     order: ofSupply((supply) => (supply.used === null ? null :
       percentOf(supply) + (isRunningOut(supply) ? 100 : 0))),
-    copied: ofSupply((supply, {cidr}) => listedText(cidr, supply)),
-    cell: (one) => (table.isCompact() ? warningWord(one) : usageOf(one)) || ''},
+    copied: usageText,
+    cell: (one) => (table.isCompact() ? warningMark(one) : usageOf(one)) || ''},
   {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
     width: 124, isStandard: true, isOptional: true, cell: freeText, copied: freeText,
     order: ofSupply((one) => (isMeasured(one) ? Number(one.size) - Number(one.used) : null))},

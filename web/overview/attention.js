@@ -5,7 +5,7 @@ import {counted, icon, make, networkName, sentence, unbroken} from '../core/elem
 import {checkHealth, lastHealth, nodeStates, troubledNodes} from '../shell/health.js';
 import {beginNavigation, go, linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink, stateBadge, timeAgo} from '../core/widgets.js';
-import {isRunningOut, supplyText, timeUntil} from '../networks/capacity.js';
+import {isRunningOut, reservedText, supplyText, timeUntil} from '../networks/capacity.js';
 
 const [{countTag, numberText, redraw, repeatWhileShown, unlessRefused}, {networksWithCapacity}] =
   await Promise.all([screenOf('core/cards'), screenOf('overview/running-out')]);
@@ -85,12 +85,13 @@ function supplyProblem({network, supply}) {
   const outlook = state === 'full' ? ' is full.' :
     date ? ` will be full in about ${timeUntil(date)}.` : ' is running out.';
   const figure = supplyText(cidr, supply, kind === 'static' ? kind : '');
+  const reserved = supply.reserved ? `, ${reservedText(cidr, supply)}` : '';
   const name = [networkName(network), site].filter(Boolean).join(' in ');
   return {tone: state === 'full' ? 'bad' : 'warn', icon: 'rise',
     ...(kind === 'dhcp' ? {action: 'Show pool', to: {vrf, view: 'reservations', cidr}} :
       {action: 'Find space', to: () => findSpace(network)}),
     what: [kind === 'dhcp' && 'The DHCP pool of ', networkLink(network), inVrf(vrf), outlook],
-    why: `${name && `${name}: `}${figure} in ${kind === 'subnets' ? kind : 'use'}.`};
+    why: `${name && `${name}: `}${figure} in ${kind === 'subnets' ? kind : 'use'}${reserved}.`};
 }
 
 /** @param {Ranking} ranking @returns {Problem[]} */

@@ -251,7 +251,8 @@ const plainFields = ['hostname', 'name', 'start', 'end', 'vid', 'group', 'descri
 const knownNames = new Set([...plainFields, 'ipam_type', 'vrf', 'cidr', 'ip', 'tags', 'expires_at',
   'lease', 'implied', 'metadata', 'used', 'free', 'allocated_at', 'networks', 'network', 'object',
   'match', 'type', 'discovery', 'last_seen', 'observed_mac', 'observed_hostname', 'ipam_kind',
-  'capacity_state', 'capacity_supply', 'capacity_used', 'capacity_size', 'full_in']);
+  'capacity_state', 'capacity_supply', 'capacity_used', 'capacity_size', 'full_in',
+  'capacity_shown']);
 // The further names that are known in a file with labels.
 const labelNames = new Set(['slug', 'use_count', 'vlans', 'ipv4_allocated', 'ipv4_available',
   'ipv4_total', 'ipv4_used_percent', 'ipv6_allocated', 'ipv6_networks']);
