@@ -40,6 +40,8 @@ bool is_active_host(const boost::json::object& host) {
 // A network that was deleted, or that the token may not read, is shown by its ID.
 boost::json::object network_of_record(Context& context, const boost::json::object& record) {
   const std::string id = text_of(record, "network_id");
+  if (const auto* const known = context.client.known_networks().if_contains(id))
+    return known->as_object();
   const auto network = get_object(context, "/networks/" + id);
   return network ? *network : boost::json::object{{"cidr", id}};
 }

@@ -62,6 +62,8 @@ bool holds_address(const boost::json::object& allocation, const ipam::Address& a
 CommandResult check_vrf_of_holder(Context& context, const std::string& ip,
                                   const boost::json::object& holder, bool is_release) {
   TRY(const VrfMatch match, find_vrf(context, ip));
+  for (const auto& [vrf, network] : match.networks)
+    context.client.known_networks()[text_of(network, "id")] = network;
   if (!match.is_ambiguous()) return base::Ok{};
   for (const auto& [vrf, network] : match.networks) {
     if (text_of(network, "id") != text_of(holder, "network_id")) continue;
