@@ -152,7 +152,6 @@ void note_missing_gateway(Context& context, const boost::json::array& hosts) {
       ipam::to_string(*prefix), ip, commands));
 }
 
-// The usage includes named ranges, so it can look low although automatic allocation finds nothing.
 CommandError with_reservation_advice(Context& context, CommandError error) {
   const Arguments& arguments = context.arguments;
   const auto name = arguments.get(arguments.has("cidr") ? "cidr" : "network-id");
@@ -160,8 +159,9 @@ CommandError with_reservation_advice(Context& context, CommandError error) {
   const auto id = find_network(context, *name);
   if (!id) return error;
   const auto stats = get_object(context, "/networks/" + *id + "/stats");
+  // A server before 1.9.0 counts the vacant reserved addresses in the size.
   const auto has_room = [](const ShownSupply& one) {
-    return one.kind == "static" && one.used != one.size;
+    return one.kind == "static" && (!one.reserved.empty() || one.used != one.size);
   };
   if (stats && text_of(*stats, "available_ips") == "0" &&
       std::ranges::any_of(shown_supplies(*stats), has_room))

@@ -54,15 +54,15 @@ std::string capacity_state_text(const boost::json::object& stats) {
 std::string usage_sparkline(const boost::json::object& network) {
   constexpr std::array bars = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   constexpr std::size_t weeks_per_bar = 8;
-  const auto supply = main_supply(network);
+  const auto supply = measured_main_supply(network);
   const boost::json::array& weeks = client::elements_of(client::member(network, "weeks"));
   std::string line;
   if (!supply || supply->kind == "dhcp" || weeks.size() <= weeks_per_bar) return line;
   const auto count = [&weeks](std::size_t i) {
     return weeks[i].is_string() ? client::string_of(weeks[i]) : boost::json::serialize(weeks[i]);
   };
-  // The weeks can belong to another supply, or lack the hosts of named ranges.
-  if (count(weeks.size() - 1) != supply->used) return line;
+  // The weeks can belong to another supply.
+  if (supply->used == "0" || count(weeks.size() - 1) != supply->used) return line;
   for (std::size_t i = (weeks.size() - 1) % weeks_per_bar; i < weeks.size(); i += weeks_per_bar) {
     const double height = supply->share_of(count(i)) * static_cast<double>(bars.size() - 1);
     line += bars.at(static_cast<std::size_t>(height));

@@ -22,11 +22,11 @@ void add_supply(Card& card, const ShownSupply& supply) {
   if (supply.state == "full")
     card.alert(fmt::format("The network is full, because it has no {} left.", subject), Tone::bad);
   if (supply.state == "low") card.alert(fmt::format("The network is low on {}.", subject));
-  const bool has_unit = supply.used.empty() || supply.is_in_64s;
+  const bool needs_unit = !supply.is_in_64s && supply.reserved.empty();
   card.fact(is_dhcp      ? "DHCP"
             : is_subnets ? "In subnets"
                          : "Static",
-            joined({supply.counts() + (has_unit ? "" : " addresses"),
+            joined({supply.counts(needs_unit ? " addresses" : ""),
                     prefixed("full by", supply.exhaustion_date)}));
   if (supply.used.empty() || supply.state == "unknown")
     card.alert("The DHCP usage is unknown until `ipam observation import` reads recent leases.",

@@ -20,6 +20,20 @@ const boost::json::value& capacity_in(const boost::json::object& network) {
   return client::member(client::member(network, "stats"), "capacity");
 }
 
+std::vector<ShownSupply> supplies_in(const boost::json::object& network, std::string_view list) {
+  const auto prefix = ipam::parse_prefix(text_of(network, "cidr"));
+  const bool has_64s = prefix && prefix->base.family == ipam::Family::ipv6 && prefix->length < 64;
+  std::vector<ShownSupply> supplies;
+  for (const auto& one : client::elements_of(client::member(capacity_in(network), list))) {
+    if (!one.is_object()) continue;
+    const auto text = [&one](const char* key) { return text_of(one.get_object(), key); };
+    supplies.push_back({text("kind"), text("state"), text("used"), text("size"),
+                        text("exhaustion_date"), text("reserved"),
+                        text("wholly_reserved") == "true", has_64s && text("kind") == "subnets"});
+  }
+  return supplies;
+}
+
 std::string usage_cell(const boost::json::object& network) {
   if (const auto supply = main_supply(network)) return supply->figure();
   return has_capacity(network) ? "" : used_share(network);
@@ -35,42 +49,35 @@ std::string usage_sort_text(const boost::json::object& network) {
 }  // namespace
 
 double ShownSupply::share_of(const std::string& count) const {
-  const double share = approximate_count(count) / approximate_count(size);
+  const double vacant = is_wholly_reserved ? approximate_count(reserved) : 0;
+  const double share = approximate_count(count) / (approximate_count(size) + vacant);
   return share > 0 ? std::min(share, 1.0) : 0;
 }
 
-std::string ShownSupply::counts() const {
+std::string ShownSupply::counts(std::string_view note) const {
   if (used.empty()) return "no recent data";
+  if (size == "0") return fmt::format("all {} reserved", figure_count(reserved));
   const auto text = [this](const std::string& count) {
     const double subnets = std::ceil(std::ldexp(approximate_count(count), -64));
     return figure_count(is_in_64s ? fmt::format("{:.0f}", subnets) : count);
   };
-  return fmt::format("{}{} of {}{}", text(used), state == "unknown" ? "+" : "", text(size),
-                     is_in_64s ? " /64s" : "");
+  return fmt::format("{}{} of {}{}{}{}", text(used), state == "unknown" ? "+" : "", text(size),
+                     is_in_64s ? " /64s" : "", note,
+                     reserved.empty() ? "" : fmt::format(", {} reserved", text(reserved)));
 }
 
 std::string ShownSupply::figure() const {
   if (used.empty()) return "no DHCP data";
-  const std::string text = counts() + (kind == "dhcp" ? " DHCP" : "");
-  return is_running_out() ? fmt::format("{} ({})", text, state) : text;
+  const std::string unit = kind == "dhcp" ? " DHCP" : "";
+  return counts(is_running_out() ? fmt::format("{} ({})", unit, state) : unit);
 }
 
 bool has_capacity(const boost::json::object& network) { return !capacity_in(network).is_null(); }
 
 std::vector<ShownSupply> shown_supplies(const boost::json::object& network) {
-  const boost::json::value& capacity = capacity_in(network);
   // A server before 1.7.0 has only `supplies`, in which an unknown pool can come first.
-  const bool is_older = client::member(capacity, "shown").is_null();
-  const auto prefix = ipam::parse_prefix(text_of(network, "cidr"));
-  const bool has_64s = prefix && prefix->base.family == ipam::Family::ipv6 && prefix->length < 64;
-  std::vector<ShownSupply> supplies;
-  for (const auto& one :
-       client::elements_of(client::member(capacity, is_older ? "supplies" : "shown"))) {
-    if (!one.is_object()) continue;
-    const auto text = [&one](const char* key) { return text_of(one.get_object(), key); };
-    supplies.push_back({text("kind"), text("state"), text("used"), text("size"),
-                        text("exhaustion_date"), has_64s && text("kind") == "subnets"});
-  }
+  const bool is_older = client::member(capacity_in(network), "shown").is_null();
+  std::vector<ShownSupply> supplies = supplies_in(network, is_older ? "supplies" : "shown");
   if (is_older)
     base::stable_sort(supplies, [](const ShownSupply& a, const ShownSupply& b) {
       return approximate_count(a.used) > 0 && approximate_count(b.used) == 0;
@@ -81,6 +88,13 @@ std::vector<ShownSupply> shown_supplies(const boost::json::object& network) {
 std::optional<ShownSupply> main_supply(const boost::json::object& network) {
   const std::vector<ShownSupply> supplies = shown_supplies(network);
   return supplies.empty() ? std::nullopt : std::optional(supplies.front());
+}
+
+std::optional<ShownSupply> measured_main_supply(const boost::json::object& network) {
+  const auto shown = main_supply(network);
+  for (const ShownSupply& supply : supplies_in(network, "supplies"))
+    if (shown && supply.kind == shown->kind) return supply;
+  return std::nullopt;
 }
 
 Column usage_column() {

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/common/output.hpp"
@@ -16,12 +17,15 @@ struct ShownSupply {
   std::string used;  // This is empty for pools without recent data.
   std::string size;
   std::string exhaustion_date;
+  std::string reserved;  // the count of vacant reserved addresses, or empty if there are none
+  bool is_wholly_reserved = false;
   bool is_in_64s = false;  // The subnets of a large IPv6 network are counted in /64s.
 
+  // A wholly reserved supply is only as full as its reservations.
   double share_of(const std::string& count) const;
   bool is_running_out() const { return state == "low" || state == "full"; }
-  // Returns a text such as "57 of 60".
-  std::string counts() const;
+  // Returns a text such as "57 of 60" or "40 of 53, 200 reserved". `note` follows the fraction.
+  std::string counts(std::string_view note = "") const;
   // Returns a text for lists, such as "57 of 60 DHCP (low)".
   std::string figure() const;
 };
@@ -32,6 +36,8 @@ bool has_capacity(const boost::json::object& network);
 std::vector<ShownSupply> shown_supplies(const boost::json::object& network);
 // Returns the supply that stands for the network.
 std::optional<ShownSupply> main_supply(const boost::json::object& network);
+// Returns the same supply without the hosts of named ranges, which have no history.
+std::optional<ShownSupply> measured_main_supply(const boost::json::object& network);
 // Shows the figure of the main supply, and sorts by its shortage and then by its share.
 Column usage_column();
 

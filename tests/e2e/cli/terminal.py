@@ -95,6 +95,30 @@ def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
 
 
 @test()
+def terminal_names_vacant_reserved_addresses(env):
+    start_server(env)
+    for lan, (count, first) in enumerate(((0, 2), (20, 2), (40, 55), (53, 55))):
+        env.ipam('network', 'add', f'10.0.{lan}.0/24', '--gateway', 'first')
+        if count:
+            env.ipam('allocate', f'10.0.{lan}.0/24', '--count', str(count))
+        env.ipam('reservation', 'add', f'10.0.{lan}.{first}-10.0.{lan}.254')
+
+    def lines(*arguments):
+        return [' '.join(words) for words in on_terminal(env, *arguments)]
+    figures = ['53 of 53 (full), 200 reserved', '40 of 53, 200 reserved',
+               '20 of 20, 233 reserved', 'all 253 reserved']
+    check_equal(lines('network', 'list', '--sort', '-usage', '--columns', 'usage')[1:], figures,
+                'the sorted list')
+    for figure in figures:
+        check(figure in str(lines('tree')), f'the tree lacks {figure}')
+    check('Static 40 of 53, 200 reserved' in lines('network', 'show', 'net-3'), 'the card')
+    for lan in (1, 3):
+        refused = env.ipam('allocate', f'10.0.{lan}.0/24', expect=1)
+        check('add --reservation' in refused.stderr, refused.stderr)
+        env.ipam('allocate', f'10.0.{lan}.0/24', '--reservation', f'res-{lan + 1}')
+
+
+@test()
 def terminal_shows_the_capacity_of_each_supply(env):
     _, client = start_server(env)
     for cidr, count in (('10.0.1.0/24', 4), ('10.0.2.0/28', 13), ('10.0.3.0/30', 2),
