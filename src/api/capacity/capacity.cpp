@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "ipam/index/usage/shortage.hpp"
-#include "ipam/state_machine.hpp"
 
 namespace api {
 namespace {

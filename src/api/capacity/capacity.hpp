@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "api/capacity/forecast.hpp"
+#include "ipam/state_machine.hpp"
 
 namespace api {
 
