@@ -70,7 +70,7 @@ def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
     check_equal(on_terminal(env, 'network', 'list'),
                 [['CIDR', 'Usage', 'Site', 'VLAN', 'ID'],
                  ['10.0.9.0/24', '0', 'of', '254', 'net-2'],
-                 ['10.0.10.0/28', '4', 'of', '14', 'London', '120', 'net-1']],
+                 ['10.0.10.0/28', '4', 'of', '4,', '10', 'reserved', 'London', '120', 'net-1']],
                 'networks')
     piped = in_pipe(env, 'network', 'list')
     check_equal(piped[0], ['ID', 'CIDR', 'Description', 'Tags', 'Created'], 'columns')
@@ -79,7 +79,7 @@ def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
     check_equal([row[-1] for row in in_pipe(env, 'stats', '10.0.10.0/28')[1:]],
                 ['28.6%', '100.0%'], 'piped stats')
     shown = on_terminal(env, 'network', 'show', '10.0.10.0/28')
-    for line in (['Site', 'London'], ['VLAN', '120'], ['Static', '4', 'of', '14', 'addresses']):
+    for line in (['Site', 'London'], ['VLAN', '120'], 'Static 4 of 4, 10 reserved'.split()):
         check(line in shown, f'{line} is not in {shown}')
     check(['rack', '7'] in on_terminal(env, 'allocation', 'show', 'alloc-1'), 'metadata')
     check('1970' not in str(on_terminal(env, 'vrf', 'list')), 'the default VRF has a date')
