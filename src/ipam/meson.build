@@ -58,6 +58,7 @@ ipam_lib = [static_library('ipam_core', ipam_sources, dependencies: [busy, base]
 
 # This library is separate so that the simulator can replace it without compiling the others again.
 ipam_machine_sources = files(
-  'keys/key_store.cpp', 'rules/upkeep/clock_decisions.cpp', 'rules/limits.cpp', 'state_machine.cpp')
+  'keys/key_store.cpp', 'rules/upkeep/clock_decisions.cpp', 'rules/limits.cpp', 'state_machine.cpp',
+  'write_warnings.cpp')
 ipam = declare_dependency(dependencies: base, link_with: [ipam_lib,
   static_library('ipam_machine', ipam_machine_sources, dependencies: [busy, base])])

@@ -56,21 +56,9 @@ class UnsynchronizedHosts {
   void operator()(const Other&) {}
 
  private:
-  // A network's setting leaves out only hosts with a MAC address. A host's own setting always
-  // counts, because a DHCP server can also know the host by another identifier.
   void examine(const Allocation& host) {
     ++examined_;
-    const std::optional<bool> own = is_dhcp_sync_off(metadata_of(host));
-    if (own ? *own : mac_of(host) && inherits_off(*state_.network(host.network_id)))
-      found_.emplace(host.id, host.first);
-  }
-
-  bool inherits_off(const Network& home) const {
-    bool is_off = false;
-    state_.for_each_network_containing(home.vrf, home.prefix, [&is_off](const Network& network) {
-      is_off = is_dhcp_sync_off(metadata_of(network)).value_or(is_off);
-    });
-    return is_off;
+    if (is_unsynchronized(state_, host)) found_.emplace(host.id, host.first);
   }
 
   const StateMachine& state_;
@@ -79,6 +67,19 @@ class UnsynchronizedHosts {
 };
 
 }  // namespace
+
+// A network's setting leaves out only hosts with a MAC address. A host's own setting always counts,
+// because a DHCP server can also know the host by another identifier.
+bool is_unsynchronized(const StateMachine& state, const Allocation& host) {
+  if (const std::optional<bool> own = is_dhcp_sync_off(metadata_of(host))) return *own;
+  if (!mac_of(host)) return false;
+  const Network& home = *state.network(host.network_id);
+  bool is_off = false;
+  state.for_each_network_containing(home.vrf, home.prefix, [&is_off](const Network& network) {
+    is_off = is_dhcp_sync_off(metadata_of(network)).value_or(is_off);
+  });
+  return is_off;
+}
 
 std::vector<std::string> release_warnings(const StateMachine& state, const CommandBody& body) {
   UnsynchronizedHosts hosts(state);

@@ -10,6 +10,9 @@
 
 namespace ipam {
 
+// Returns whether dhcp.sync is off for the host, by its own setting or an inherited one.
+bool is_unsynchronized(const StateMachine& state, const Allocation& host);
+
 // `state` is the state before the command, because the command may also delete the network from
 // which a host inherits dhcp.sync. The warnings apply only if the command then succeeds.
 std::vector<std::string> release_warnings(const StateMachine& state, const CommandBody& body);

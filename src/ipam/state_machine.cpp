@@ -23,6 +23,7 @@
 #include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/precondition.hpp"
 #include "ipam/state_machine_implementation.hpp"
+#include "ipam/write_warnings.hpp"
 
 namespace ipam {
 
@@ -197,6 +198,7 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   if (auto error = check_limits(command, version)) return std::move(*error);
   AddressPlan& plan = implementation_->plan;
   Counters& counters = implementation_->counters;
+  const auto before = warnings != nullptr ? note_before_write(*this, command) : nullptr;
   plan.set_revision(revision);
   const Counters counters_before = counters;
   const auto mark = plan.journal().begin();
@@ -210,6 +212,8 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   auto error = check_token(plan, command, counters.now);
   Outcome outcome = error ? Outcome(*std::move(error)) : decided(decision, command);
   if (warnings != nullptr) *warnings = std::move(decision.notes.warnings);
+  if (before && !std::holds_alternative<Error>(outcome))
+    add_write_warnings(*before, *this, outcome, changes, *warnings);
   plan.journal().rollback(mark, plan);
   plan.forget_notes();
   counters = counters_before;

@@ -117,13 +117,14 @@ await flow('the activity of a period is listed and exported', async (page) => {
   await checkAccessible(page, 'main');
 }, {...at(`activity/${office}`), timezoneId: 'UTC'});
 
-await network('10.91.3.0/24', {gateway: '10.91.3.1'});
+await api('allocations',
+    {network_id: (await network('10.91.3.0/24', {gateway: '10.91.3.1'})).id});
 await flow('a network is enlarged downwards and split after a preview', async (page) => {
   await pick(pane(page), 'Resize');
   await dialog(page).getByText('becomes 10.91.2.0/23, from 10.91.2.0 to 10.91.3.255. ' +
     'Its hosts need the netmask 255.255.254.0.').waitFor();
   await page.keyboard.type('22'); // This replaces the proposal.
-  await dialog(page).getByText(`It will contain 1 other network: ${office}`).waitFor();
+  await dialog(page).getByText(`has hosts and now overlaps ${office}`).waitFor();
   await checkAccessible(page, 'dialog');
   await enter(dialog(page), {'New prefix length': '33'});
   await dialog(page).getByText('33 is not a prefix length').waitFor();

@@ -125,8 +125,8 @@ await flow('one click adopts a host, and Undo reverses it', async (page) => {
 await flow('a node that refuses the field adopt gets the request without it', async (page) => {
   const sent = [];
   await page.route('**/transactions*', (route) => {
-    const [{adopt}] = route.request().postDataJSON().operations;
-    sent.push(adopt);
+    const {operations: [{adopt}], dry_run: isDryRun} = route.request().postDataJSON();
+    if (!isDryRun) sent.push(adopt);
     return adopt === undefined ? route.fallback() :
       route.fulfill({status: 400, json: {reason: 'UNKNOWN_FIELD', detail: 'unknown field'}});
   });
@@ -161,6 +161,7 @@ await flow('a conflict is forced only in a DHCP pool, and never on the gateway',
   await press(page, 'Adopt selected');
   checkEqual((await sent).postDataJSON().operations.map((one) => [one.ip, one.force ?? false]),
       [[ip(20), false], [ip(51), true]]);
+  await submit(page, 'Adopt anyway'); // Another device was seen at these addresses.
   await page.getByText('Adopted 2 hosts. Skipped 2 hosts').waitFor();
   checkEqual([await holder(1), await holder(61)], [null, null]);
 }, at(office));

@@ -86,7 +86,8 @@ await flow('the checkbox of a DHCP pool and the other tags are independent', asy
   checkEqual(await tags(), ['dhcp', 'wifi']);
   await press(page.getByRole('row', {name: 'Guests'}), 'Edit');
   await dialog(page).getByLabel('DHCP pool').uncheck();
-  await submit(page, 'Save');
+  await press(dialog(page), 'Save');
+  await submit(page, 'Save anyway'); // The addresses leave the pool without a quarantine.
   checkEqual(await tags(), ['wifi']);
 }, at('10.160.2.0/24', '', 'reservations'));
 

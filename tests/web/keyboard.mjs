@@ -36,7 +36,8 @@ await flow('find, edit in place, release', async (page) => {
   const sheet = page.getByRole('complementary');
   await sheet.getByLabel('Hostname').waitFor();
   await page.keyboard.type('db-01');
-  const sent = page.waitForRequest((request) => request.method() === 'PATCH');
+  const sent = page.waitForRequest((request) =>
+    request.method() === 'PATCH' && !request.postDataJSON().dry_run);
   await page.keyboard.press('Enter');
   const fields = Object.keys((await sent).postDataJSON());
   // Unchanged fields are not sent.

@@ -30,7 +30,7 @@ for (const [index, start] of [way.api, way.url].entries()) {
   }, at(`net/${cidr}`));
 
   await flow(`an accepted objection is not repeated as a warning, ${how}`, async (page) => {
-    const checkNoWarning = async (name) => checkEqual(/Lorem|also used|only in case/.exec(
+    const checkNoWarning = async (name) => checkEqual(/Lorem|already used|only in case/.exec(
         await page.locator('.toast p', {hasText: name}).textContent()), null);
     await pane(page).getByRole('button', {name: /^Allocate/}).click();
     await enter(dialog(page), {Address: ip(7), 'MAC address': mac});

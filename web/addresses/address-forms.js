@@ -5,7 +5,7 @@ import {requiredBuiltIns} from '../core/custom-fields.js';
 import {hostName, localTime, make, networkName} from '../core/elements.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
-const [{Objection, ask, form}, {checkGateway}] =
+const [{Objection, ask, form, reviewedWrite}, {checkGateway}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/gateway-offer')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
@@ -68,20 +68,6 @@ export async function explain(error, hasAddress, place = '') {
   error.message = `${message}${names && ` (${names})`}` +
     (canForce ? '. Enter a specific address to allocate it anyway.' : '');
   throw error;
-}
-
-/**
- * Throws an Objection if another allocation in the network has the MAC address.
- * @param {{mac?: string, network_id: string, id?: string}} allocation
- * @param {Once} once
- */
-async function checkMac({mac, network_id: network, id}, once) {
-  if (!mac || once.isRepeat || once.accepted.has('DUPLICATE_MAC')) return;
-  const other = (await readOptional('allocations', {network_id: network, mac, limit: 2})).find(
-      (/** @type {Api.Allocation} */ one) => one.id !== id);
-  if (other)
-    throw new Objection('DUPLICATE_MAC', `The MAC address ${other.mac} is already used by ` +
-      `${other.ip}${hostName(other) && ` (${hostName(other)})`}.`);
 }
 
 /**
@@ -155,10 +141,9 @@ async function makeAllocation(network, {hostname, ...values}, once, recorded) {
   const body = bodyOf({...values, ...(values.name ? {hostname} : hostOf(hostname)),
     network_id: network.id}, 'allocation');
   Object.assign(body, overridesOf(body, once.accepted));
-  await checkMac({mac: body.mac, network_id: network.id}, once);
   try {
     await checkGateway(network, body, once, recorded);
-    return (await write('POST', 'allocations', body, once)).data;
+    return (await reviewedWrite('POST', 'allocations', body, once)).data;
   } catch (error) {
     return explain(error, 'ip' in body);
   }
@@ -247,8 +232,8 @@ export function allocationForm(version, done) {
   return form({button: 'Save', fields, version, done, current: () => read(path),
     said: (one) => `Saved ${one.ip}.`, act: async (values, once) => {
       const body = patchOf(values, version.data, fields);
-      await checkMac({...version.data, mac: body.mac}, once);
-      return (await write('PATCH', path, {...body, ...overridesOf(body, once.accepted)}, once)
+      Object.assign(body, overridesOf(body, once.accepted));
+      return (await reviewedWrite('PATCH', path, body, once)
           .catch((error) => explain(error, false))).data;
     }});
 }
@@ -353,7 +338,7 @@ export const reserve = (network, first) =>
   ask('Reserve addresses', 'Reserve', reservationFields(first), async ({dhcp, ...values}, once) => {
     const body =
       bodyOf({...values, ...rangeOf(values.start, values.end, network.cidr)}, 'reservation');
-    return (await write('POST', `networks/${network.id}/reservations`,
+    return (await reviewedWrite('POST', `networks/${network.id}/reservations`,
         {...body, tags: reservationTags(body.tags, dhcp)}, once)).data;
   }, {said: ({start, end}) => `Reserved ${rangeText(start, end)}.`,
     subtitle: networkLine(network)});
@@ -374,10 +359,11 @@ export async function editReservation(network, {id}) {
         if (dhcp !== undefined || 'tags' in patch)
           patch.tags = reservationTags('tags' in patch ? patch.tags : shown.tags,
               dhcp ?? old.tags.includes(poolTag));
-        if (start === undefined && end === undefined) return write('PATCH', path, patch, once);
+        if (start === undefined && end === undefined)
+          return reviewedWrite('PATCH', path, patch, once);
         const range = rangeOf(start ?? old.start, end ?? (/[-–/]/.test(start) ? '' : old.end),
             network.cidr);
-        return write('PATCH', path, {...patch, ...range}, once);
+        return reviewedWrite('PATCH', path, {...patch, ...range}, once);
       }, {version, current: () => read(path), said: () => 'Saved the reservation.'});
 }
 

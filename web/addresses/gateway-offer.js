@@ -1,5 +1,5 @@
-// The warning that a host is about to get the router's address: the gateway, or the first address
-// of a subnet without one.
+// The warning that a host is about to get the first address of a subnet without a gateway, which
+// often belongs to the router.
 import {formatAddress, parseAddress, parsePrefix, sizeOf} from '../core/addresses.js';
 import {Refusal, newKey, permissionIn, read, reload, screenOf, write} from '../core/api.js';
 import {fill, make} from '../core/elements.js';
@@ -88,13 +88,10 @@ export async function gatewayOffer(network, chosen, recorded) {
  * @param {Recorded} recorded
  */
 export async function checkGateway(network, body, {isRepeat, accepted}, recorded) {
-  const router = parseAddress(network.gateway ?? '') ?? likelyRouter(network);
+  const router = likelyRouter(network);
   const lowest = parseAddress(body.ip ?? body.range_start ?? '')?.value ?? 0n;
   if (!router || lowest > router.value || isRepeat || accepted.has('gateway')) return;
-  if (network.gateway && !body.ip) return; // Automatic allocation skips it.
   const {data: {ip}} = await write('POST', 'allocations', {...body, dry_run: true}, {key: ''});
   if (ip !== formatAddress(router)) return;
-  throw network.gateway ?
-    new Objection('gateway', `${ip} is the gateway, so only the router should get it.`) :
-    new Objection('gateway', warning, undefined, await recordButton(network, ip, recorded));
+  throw new Objection('gateway', warning, undefined, await recordButton(network, ip, recorded));
 }

@@ -4,7 +4,7 @@ import {formatPrefix, parseAddress} from '../core/addresses.js';
 import {read, screenOf, write} from '../core/api.js';
 import {counted, hostName, make, networkName} from '../core/elements.js';
 
-const [{ask, warningLines}, {blockOf, fullAddress, invalid, readOptional}, {explain},
+const [{ask, reviewedWrite, warningLines}, {blockOf, fullAddress, invalid, readOptional}, {explain},
   {previewTable}, {gatewayOffer}] = await Promise.all([
   screenOf('forms/dialogs'), screenOf('forms/fields'),
   screenOf('addresses/address-forms'), screenOf('table/bulk'),
@@ -103,7 +103,7 @@ export async function moveHosts(hosts, given) {
     const {cidr, fields} = await destinationOf(values, source, hosts.length);
     if ('ip' in fields && fields.ip === hosts[0].ip)
       throw invalid(`${fields.ip} is the current address. Enter another one.`);
-    const {data} = await write('POST', 'bulk',
+    const {data} = await reviewedWrite('POST', 'bulk',
         {...request, ...fields, ...(once.accepted.has('force') && {force: true})}, once)
         .catch((error) => refused(error, fields));
     // Another write can still come between the last check of the preview and the move.

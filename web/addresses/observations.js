@@ -310,7 +310,7 @@ export async function adopt(network, observations) {
   let isRetried = false;
   try {
     const present = observations.filter((one) => !isReleased(one));
-    const [{announce}, operations] =
+    const [{announce, ask, dryRunWarnings, warningLines}, operations] =
       await Promise.all([screenOf('forms/dialogs'), operationsForAll(network, present)]);
     const released = observations.length - present.length;
     const reserved = present.length - operations.length;
@@ -321,13 +321,18 @@ export async function adopt(network, observations) {
       say(`Nothing was adopted.${note}`);
       return false;
     }
-    const {revision} = await write('POST', 'transactions', {operations}, {key: newKey(),
+    const what = operations.length === 1 ? operations[0].ip : counted(operations.length, 'host');
+    const trial = await dryRunWarnings('POST', 'transactions', {operations});
+    if (trial.warnings.length > 0 && !await ask(`Adopt ${what}`, 'Adopt anyway', [],
+        async () => true, {text: make('div', {}, ...warningLines(trial.warnings))}))
+      return false;
+    const {revision, warnings} = await write('POST', 'transactions', {operations}, {key: newKey(),
       again: () => {
         isRetried = true;
         say('No response yet. Retrying; the change will not be applied twice.');
       }});
-    const what = operations.length === 1 ? operations[0].ip : counted(operations.length, 'host');
-    announce(`Adopted ${what}.${note}`, revision);
+    announce([`Adopted ${what}.${note}`,
+      ...warnings.filter((one) => !trial.warnings.includes(one))].join(' '), revision);
     return true;
   } catch (error) {
     const isUnknown = error instanceof Refusal && (error.status < 400 || error.status >= 500);
@@ -353,10 +358,12 @@ const dismiss = async (ip, vrf) => (await screenOf('forms/dialogs')).ask(
  * Opens the dialog that gives an allocation the observed MAC address, for a replaced device.
  * @param {Api.Allocation} allocation
  */
-const acceptMac = async ({id, ip, mac: old}, /** @type {string} */ mac) =>
-  (await screenOf('forms/dialogs')).ask(`Change the MAC address of ${ip}`, 'Save', [],
-      (_, once) => write('PATCH', `allocations/${id}`, {mac}, once),
+async function acceptMac({id, ip, mac: old}, /** @type {string} */ mac) {
+  const {ask, reviewedWrite} = await screenOf('forms/dialogs');
+  return ask(`Change the MAC address of ${ip}`, 'Save', [],
+      (_, once) => reviewedWrite('PATCH', `allocations/${id}`, {mac}, once),
       {text: `The observed MAC address ${mac} will replace ${old}.`, said: () => `Saved ${ip}.`});
+}
 
 /**
  * The warning at the top of the address panel, with the actions that resolve it.

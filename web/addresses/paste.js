@@ -5,7 +5,7 @@ import {parseAddress} from '../core/addresses.js';
 import {Refusal, screenOf, write} from '../core/api.js';
 import {counted, hostName, make} from '../core/elements.js';
 
-const {Objection, ask} = await screenOf('forms/dialogs');
+const {Objection, ask, warningLines} = await screenOf('forms/dialogs');
 const [{addressChoice, bodyOf, fullAddress, halves, invalid, tagsField, withCustomFields},
   {explain, hostOf, networkLine, overridesOf, proposedRange}, {previewTable}, {gatewayOffer}] =
   await Promise.all([screenOf('forms/fields'), screenOf('addresses/address-forms'),
@@ -81,7 +81,8 @@ const tableOf = (allocations) =>
  * @param {Host[]} lines
  * @param {Record<string, string>} shared the values that all hosts get
  * @param {Set<string>} accepted
- * @returns {Promise<{made: Api.Allocation[], listed: Api.Allocation[], operations: object[]}>}
+ * @returns {Promise<{made: Api.Allocation[], warnings: string[], listed: Api.Allocation[],
+ *   operations: object[]}>}
  */
 async function preview(id, lines, shared, accepted) {
   // Hosts with an address come first, so that no other host is given one of their addresses.
@@ -92,10 +93,10 @@ async function preview(id, lines, shared, accepted) {
       ...(after && {range_start: after, strategy: 'first'})};
   });
   try {
-    /** @type {{data: Api.Allocation[]}} */
-    const {data: made} =
+    /** @type {{data: Api.Allocation[], warnings: string[]}} */
+    const {data: made, warnings} =
       await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
-    return {made, listed: lines.map((one) => made[hosts.indexOf(one)]),
+    return {made, warnings, listed: lines.map((one) => made[hosts.indexOf(one)]),
       operations: operations.map((one, i) =>
         ('ip' in one ? one : {...one, ...proposedRange(made[i].ip)}))};
   } catch (error) {
@@ -139,7 +140,7 @@ export async function pasteHosts(network) {
       [network, isBack] = [changed, true]; // The hosts need a new preview.
       text.closest('dialog')?.close();
     });
-    const text = make('div', {}, offer, tableOf(plan.listed));
+    const text = make('div', {}, offer, ...warningLines(plan.warnings), tableOf(plan.listed));
     const done = await ask(`Add ${hosts} to ${network.cidr}`, 'Allocate', [], (_, once) =>
       write('POST', 'transactions', {operations: plan.operations}, once).catch((error) => {
         if (error instanceof Refusal && error.reason === 'NETWORK_FULL')

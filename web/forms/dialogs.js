@@ -23,7 +23,9 @@ const namedMax = 4; // "More options" names at most this many fields.
  * @property {(answer: import('../core/api.js').Answer) => void} applied
  * @property {Set<string>} accepted the reasons of the objections that the user has overridden
  * @property {boolean} isRepeat whether an earlier attempt with this key may have been applied
+ * @property {(trial: Warnings) => void} review throws an Objection for warnings that are news
  *
+ * @typedef {Pick<import('../core/api.js').Answer, 'warnings' | 'warningReasons'>} Warnings
  * @typedef {{data: any, etag: string | null}} Version
  */
 
@@ -72,6 +74,28 @@ export const undoWarnings = (/** @type {import('../core/api.js').Answer} */ {war
 /** Returns the paragraphs that show the warnings of a dry run. */
 export const warningLines = (/** @type {string[]} */ warnings) =>
   warnings.map((text) => make('p', {class: 'warn'}, text));
+
+/**
+ * Returns the warnings of a write's dry run. An error is left to the write, which can retry.
+ * @param {string} method @param {string} path @param {object} body
+ * @param {string | null} [etag]
+ * @returns {Promise<Warnings>}
+ */
+export const dryRunWarnings = (method, path, body, etag) =>
+  write(method, path, {...body, dry_run: true}, {key: '', etag}).catch((error) => {
+    if (!(error instanceof Refusal)) throw error;
+    return {warnings: [], warningReasons: {}};
+  });
+
+/**
+ * Performs the write of a form, after the user has accepted the warnings of its dry run.
+ * @param {string} method @param {string} path @param {object} body @param {Once} once
+ */
+export async function reviewedWrite(method, path, body, once) {
+  if (!once.isRepeat && !once.accepted.has('warnings'))
+    once.review(await dryRunWarnings(method, path, body, once.etag));
+  return write(method, path, body, once);
+}
 
 /**
  * Shows a message that a write has succeeded. If `revision` is set, the message has an Undo button.
@@ -316,6 +340,19 @@ export function form({button, fields, version, current, said, back, act, done, d
   };
   const cancel = () => void unlessKept(element.parentNode, () => finish(null));
 
+  /** The reasons, or else the texts, of the warnings in the last objection. @type {string[]} */
+  let asked = [];
+  /** @type {Once['review']} */
+  const review = ({warnings, warningReasons: reasons}) => {
+    // Whoever has forced an address has already confirmed the loss of its protection.
+    const isForced = (/** @type {number} */ i) =>
+      accepted.has('force') && (reasons[i] ?? 'HOST_IN_POOL') === 'HOST_IN_POOL';
+    if (warnings.every((text, i) => isForced(i) || outlook?.element.textContent?.includes(text)))
+      return;
+    asked = warnings.map((text, i) => reasons[i] ?? text);
+    throw new Objection('warnings', warnings.join(' '));
+  };
+
   const send = async () => {
     await derived;
     const values = inputs.changes();
@@ -330,10 +367,11 @@ export function form({button, fields, version, current, said, back, act, done, d
     try {
       if (isPreviewBinding && !isRepeat && accepted.size === 0) await outlook?.confirm();
       const result = await act(values, {key, etag: version?.etag, message: message?.get(), again,
-        accepted, isRepeat, applied: (given) => (answer = given)});
+        accepted, isRepeat, review, applied: (given) => (answer = given)});
       // Omit a warning that the user has already overridden as an objection.
-      const warnings = (answer?.warnings ?? []).filter((_, index) =>
-        !accepted.has(answer?.warningReasons[index] ?? ''));
+      const known = [...accepted, ...(accepted.has('warnings') ? asked : [])];
+      const warnings = (answer?.warnings ?? []).filter((one, index) =>
+        !known.includes(answer?.warningReasons[index] ?? one));
       const text = [said?.(result), ...warnings, !element.isConnected ?
         'The change was applied because it was sent before you canceled.' :
         times > 1 && 'The request succeeded after a retry. It was applied only once.',

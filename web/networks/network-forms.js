@@ -5,7 +5,7 @@ import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{Objection, ask}, {cidrList, resizePreview},
+const [{Objection, ask, reviewedWrite}, {cidrList, resizePreview},
   {placementOf, staysInVlan, vlanField, vlanTitle, withVlan},
   {copyPreview, copyRequest, explainOlderServer, modelValues}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field'),
@@ -337,7 +337,7 @@ export async function editNetwork(version) {
     const body = await withVlan(patchOf(values, version.data, fields), version.data);
     body.gateway &&= gatewayIn(body.gateway, body.cidr ?? version.data.cidr);
     await confirmSharedVlan(version.data.cidr, body, once, version.data);
-    return (await write('PATCH', path, body, once)).data;
+    return (await reviewedWrite('PATCH', path, body, once)).data;
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`,
     preview: ({cidr, gateway, vrf}) =>
       (cidr && gateway === undefined && !vrf ? resizePreview(version.data, cidr) : null)});

@@ -1,11 +1,11 @@
 // The forms that resize and split a network. Each shows the result of a dry run before it writes.
-import {contains, formatAddress, formatPrefix, lastOf, maskOf, parsePrefix,
+import {formatAddress, formatPrefix, lastOf, maskOf, parsePrefix,
   subnetUnitOf} from '../core/addresses.js';
-import {read, screenOf, write} from '../core/api.js';
+import {screenOf, write} from '../core/api.js';
 import {counted, make, networkName} from '../core/elements.js';
 import {prefixOfNetwork} from './network-columns.js';
 
-const [{ask, warningLines}, {invalid}] =
+const [{ask, reviewedWrite, warningLines}, {invalid}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields')]);
 
 const listedMax = 6;
@@ -23,26 +23,19 @@ export function cidrList(networks) {
 }
 
 /**
- * Returns a preview of the network after its CIDR changes to `cidr`. The preview names the
- * neighboring networks that the new CIDR would enclose.
+ * Returns a preview of the network after its CIDR changes to `cidr`.
  * @param {Api.Network} network
  * @param {string} cidr
  */
 export async function resizePreview(network, cidr) {
-  const [before, after] = [prefixOfNetwork(network), parsePrefix(cidr)];
+  const after = parsePrefix(cidr);
   if (!after || cidr === network.cidr) return null;
   const {warnings} =
     await write('PATCH', `networks/${network.id}`, {cidr, dry_run: true}, {key: ''});
-  /** @type {Api.Network[]} */
-  const inside = after.length >= before.length ? [] :
-    (await read('networks', {vrf: network.vrf, within: cidr})).data;
-  const enclosed = inside.filter((one) => !contains(before, prefixOfNetwork(one)));
   return make('div', {},
       make('p', {}, 'The network becomes ', mono(formatPrefix(after)), ', from ',
           mono(formatAddress(after)), ' to ', mono(formatAddress(lastOf(after))), '.',
           after.family === 4 && ` Its hosts need the netmask ${maskOf(after)}.`),
-      enclosed.length > 0 && make('p', {class: 'warn'},
-          `It will contain ${counted(enclosed.length, 'other network')}: `, cidrList(enclosed)),
       ...warningLines(warnings));
 }
 
@@ -73,7 +66,7 @@ export function resize(network) {
   return ask(`Resize ${network.cidr}`, 'Resize',
       [lengthField('A smaller number enlarges the network. Its hosts keep their addresses.')],
       async ({length}, once) =>
-        (await write('PATCH', `networks/${network.id}`, {cidr: cidrOf(length)}, once)).data,
+        (await reviewedWrite('PATCH', `networks/${network.id}`, {cidr: cidrOf(length)}, once)).data,
       {...proposing(network, -1), said: ({cidr}) => `Resized ${network.cidr} to ${cidr}.`,
         preview: ({length}) => (length ? resizePreview(network, cidrOf(length)) : null)});
 }

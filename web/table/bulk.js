@@ -5,9 +5,9 @@ import {attributeName, metadataValue} from '../core/custom-fields.js';
 import {counted, make} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{ask}, {attributes}, {bulkInputs}, {bulkVlans}, {withVlan}] = await Promise.all([
-  screenOf('forms/dialogs'), screenOf('addresses/address-forms'), screenOf('forms/custom-inputs'),
-  screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
+const [{ask, reviewedWrite}, {attributes}, {bulkInputs}, {bulkVlans}, {withVlan}] =
+  await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/address-forms'),
+    screenOf('forms/custom-inputs'), screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
 const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf,
   textField} = await screenOf('forms/fields');
 
@@ -130,8 +130,9 @@ export function bulkEdit(type, objects) {
   return ask(`Edit ${countOf(type, objects)}`, 'Save', fields, async (values, once) => {
     const change = changeOf(values);
     if (!Object.values(change).some(Boolean)) throw invalid('Fill in at least one field.');
-    return (await write('POST', 'bulk', {op: `${type}.update`, ids: objects.map(({id}) => id),
-      ...change, set: change.set && await withVlan(change.set)}, once)).data;
+    const body = {op: `${type}.update`, ids: objects.map(({id}) => id), ...change,
+      set: change.set && await withVlan(change.set)};
+    return (await reviewedWrite('POST', 'bulk', body, once)).data;
   }, {subtitle: 'Empty fields stay unchanged.', said: () => `Saved ${countOf(type, objects)}.`,
     preview: (values) =>
       outlookOf(type, objects, changeOf(values), type === 'network' && vlans.warningsOf(values))});

@@ -4,8 +4,6 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/steps/write.hpp"
-#include "api/core/warnings.hpp"
-#include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/mac.hpp"
 
 namespace api {
@@ -64,51 +62,11 @@ void put_metadata_field(Fields& fields, auto& entries, std::string_view key, con
   entry->second = value;
 }
 
-std::optional<ipam::Allocation> other_holder_of_mac(const ipam::StateMachine& state,
-                                                    const ipam::Allocation& allocation) {
-  const std::string* const mac = ipam::find_value(ipam::metadata_of(allocation), ipam::mac_key);
-  const auto term = mac ? ipam::Term::metadata(ipam::mac_key, *mac) : std::nullopt;
-  std::optional<ipam::Allocation> found;
-  if (!term) return found;
-  std::size_t visits = 0;
-  state.catalog().terms(ipam::Table::allocations).visit(*term, 0, [&](std::uint64_t id) {
-    if (id == allocation.id.value()) return true;
-    auto other = state.allocation(ipam::AllocationId(id));
-    if (other && other->network_id == allocation.network_id && ipam::mac_of(*other) &&
-        ipam::mac_of(*other) == ipam::parse_mac(*mac))
-      found = std::move(other);
-    return !found && ++visits < list_visits_max;
-  });
-  return found;
-}
-
 bool updates_block(const ipam::StateMachine& state, const ipam::CommandBody& body) {
   const auto* const update = std::get_if<ipam::UpdateAllocation>(&body);
   if (update == nullptr) return false;
   const auto allocation = state.allocation(update->id);
   return allocation && allocation->first != allocation->last;
-}
-
-void warn_of_duplicate_mac(const ipam::StateMachine& state, const ipam::Outcome& outcome,
-                           http::Response& response) {
-  const auto* allocation = std::get_if<ipam::Allocation>(&outcome);
-  if (const auto* const scattered = std::get_if<std::vector<ipam::Allocation>>(&outcome))
-    allocation = scattered->data();
-  if (allocation == nullptr) return;
-  if (const auto other = other_holder_of_mac(state, *allocation))
-    add_warning(response, "DUPLICATE_MAC",
-                fmt::format("the MAC address {} is also used by {} ({}) in this network",
-                            ipam::mac_of(*other).value_or(""), ipam::to_string(other->first),
-                            ipam::to_string(other->id)));
-}
-
-Task<http::Response> run_with_mac(Steps& steps, Write& write, bool sets_mac) {
-  if (sets_mac && updates_block(steps.state(), write.command.body))
-    write.early_response = problem(Problem::invalid_field, mac_on_block);
-  const Decided* const decided = co_await propose(steps, write);
-  http::Response response = write.render(decided->outcome);
-  if (!write.early_response) warn_of_duplicate_mac(steps.state(), decided->outcome, response);
-  co_return response;
 }
 
 }  // namespace
@@ -164,11 +122,13 @@ void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command) {
     fields.complain(Problem::invalid_field, std::string(mac_on_block));
 }
 
-void add_mac_checks(Fields& fields, Write& write) {
-  if (!fields.has("mac")) return;
+void refuse_mac_on_block(Fields& fields, Write& write) {
+  if (!read_mac_field(fields)) return;
   ASSERT(!write.run);
-  write.run = [sets_mac = read_mac_field(fields).has_value()](Steps& steps, Write& running) {
-    return run_with_mac(steps, running, sets_mac);
+  write.run = [](Steps& steps, Write& running) {
+    if (updates_block(steps.state(), running.command.body))
+      running.early_response = problem(Problem::invalid_field, mac_on_block);
+    return propose_and_render(steps, running);
   };
 }
 

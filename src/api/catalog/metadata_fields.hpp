@@ -25,10 +25,8 @@ void read_mac(Fields& fields, ipam::Metadata& metadata);
 void read_mac(Fields& fields, std::optional<ipam::MetadataPatch>& patch);
 // Refuses `mac` for a new block of addresses, because only a single address can have a MAC address.
 void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command);
-// Makes the write refuse `mac` for an existing block, and add a Warning header if another
-// allocation in the network already has that MAC address. The warning is not in the body, because a
-// retry must get the same body as the first request.
-// REQUIRES: the command is an Allocate or an UpdateAllocation that was read from `fields`.
-void add_mac_checks(Fields& fields, Write& write);
+// Does the same for an existing block.
+// REQUIRES: the command is an UpdateAllocation that was read from `fields`.
+void refuse_mac_on_block(Fields& fields, Write& write);
 
 }  // namespace api

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <boost/json/value.hpp>
-#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -13,7 +12,6 @@
 #include "api/catalog/metadata_fields.hpp"
 #include "api/catalog/similar_labels.hpp"
 #include "api/core/route_table.hpp"
-#include "api/core/warnings.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/rules/catalog/inherited_labels.hpp"
 
@@ -23,8 +21,6 @@ namespace {
 // The search for a VID in other groups takes one step, so it is limited.
 constexpr std::size_t placement_groups_max = 10'000;
 constexpr std::size_t vlans_elsewhere_max = 20;
-// This keeps the headers short. One more warning counts the remaining networks.
-constexpr std::size_t vlan_move_warnings_max = 5;
 
 // Finds records as one caller sees them. A hidden record is treated as missing.
 struct VisibleRecords {
@@ -200,27 +196,6 @@ Body get_placement(const Call& call) {
               }};
 }
 
-// Returns a string such as "VLAN 50 in Leeds (guest)".
-std::string placed_vlan_title(const VisibleRecords& records, const ipam::VlanPlace& place) {
-  const std::string title = to_string(place) + (place.group.empty() ? " without a group" : "");
-  const auto vlan = records.vlan(place);
-  if (!vlan) return records.caller.is_limited() ? title : title + ", which is new";
-  return vlan->name.empty() ? title : fmt::format("{} ({})", title, vlan->name);
-}
-
-using VlanMove = std::pair<ipam::VlanPlace, std::optional<ipam::VlanPlace>>;  // from and to
-
-std::string vlan_move_warning(const VisibleRecords& records, const VlanMove& move,
-                              const std::vector<ipam::Prefix>& networks) {
-  const bool is_one = networks.size() == 1;
-  const std::string start = is_one ? ipam::to_string(networks.front()) + " leaves"
-                                   : fmt::format("{} networks leave", networks.size());
-  const std::string end = move.second
-                              ? "for " + placed_vlan_title(records, *move.second)
-                              : fmt::format("and {} no VLAN afterwards", is_one ? "has" : "have");
-  return fmt::format("{} {} {}.", start, placed_vlan_title(records, move.first), end);
-}
-
 // Copies only the keys that link a network to its VLAN, because the others may be large.
 ipam::Metadata vlan_link_of(const ipam::Metadata& metadata) {
   ipam::Metadata link;
@@ -231,11 +206,10 @@ ipam::Metadata vlan_link_of(const ipam::Metadata& metadata) {
 
 }  // namespace
 
-VlanMoves::VlanMoves(const ipam::StateMachine& state, const Caller& caller,
-                     const ipam::Transaction& transaction)
+NewVlans::NewVlans(const ipam::StateMachine& state, const Caller& caller,
+                   const ipam::Transaction& transaction)
     : is_limited_(caller.is_limited()) {
   const VisibleRecords records{state, caller};
-  std::map<VlanMove, std::vector<ipam::Prefix>> moves;
   std::set<ipam::VlanPlace> joined;
   std::optional<ipam::Vlan> vlan;
   for (const ipam::Operation& operation : transaction.operations) {
@@ -247,31 +221,13 @@ VlanMoves::VlanMoves(const ipam::StateMachine& state, const Caller& caller,
     const auto before = ipam::vlan_place_of(link);
     if (edit->metadata) link = ipam::patched(std::move(link), *edit->metadata);
     const auto after = ipam::vlan_place_of(linked_to(vlan, std::move(link)));
-    if (after == before) continue;
-    if (before) moves[{*before, after}].push_back(network.prefix);
-    if (after) joined.insert(*after);
+    if (after && after != before) joined.insert(*after);
   }
   for (const ipam::VlanPlace& place : joined)
     if (!records.vlan(place)) new_vlans_.push_back(place);
-  std::size_t others = 0;
-  for (const auto& [move, networks] : moves) {
-    if (warnings_.size() < vlan_move_warnings_max)
-      warnings_.push_back(vlan_move_warning(records, move, networks));
-    else
-      others += networks.size();
-  }
-  if (others == 1) warnings_.emplace_back("1 more network leaves its VLAN.");
-  if (others > 1) warnings_.push_back(fmt::format("{} more networks leave their VLANs.", others));
 }
 
-void VlanMoves::add_warnings_to(http::Response& response) const {
-  // Names can be long, and proxies limit the size of headers.
-  constexpr std::size_t characters_max = 300;
-  for (const std::string& text : warnings_)
-    add_warning(response, "LEAVES_VLAN", fmt::format("{:.{}}", text, characters_max));
-}
-
-void VlanMoves::write_new_vlans(JsonWriter& json) const {
+void NewVlans::write(JsonWriter& json) const {
   if (new_vlans_.empty()) return;
   json.key("new_vlans");
   json.begin_array();

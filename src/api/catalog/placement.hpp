@@ -2,7 +2,6 @@
 // serves GET /placement and bulk changes, and its results are only advice. This code does no I/O.
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "api/core/caller.hpp"
@@ -11,21 +10,19 @@
 
 namespace api {
 
-// The VLANs that the network edits of one transaction leave and create.
-class VlanMoves {
+// The VLANs that the network edits of one transaction create.
+class NewVlans {
  public:
-  VlanMoves() = default;
+  NewVlans() = default;
   // It must be constructed before the transaction is applied.
   // REQUIRES: the edited networks exist, and all operations make the same change.
-  VlanMoves(const ipam::StateMachine& state, const Caller& caller,
-            const ipam::Transaction& transaction);
+  NewVlans(const ipam::StateMachine& state, const Caller& caller,
+           const ipam::Transaction& transaction);
 
-  void add_warnings_to(http::Response& response) const;
   // Writes the member `new_vlans`, unless there are none.
-  void write_new_vlans(JsonWriter& json) const;
+  void write(JsonWriter& json) const;
 
  private:
-  std::vector<std::string> warnings_;
   std::vector<ipam::VlanPlace> new_vlans_;
   bool is_limited_ = false;
 };

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/write_warnings.hpp"
 
 namespace api {
 namespace {
@@ -19,11 +20,13 @@ namespace {
 constexpr std::size_t warning_bytes_max = 2800;
 // An escape takes six bytes, so names in other scripts could otherwise displace later warnings.
 constexpr std::size_t escaped_bytes_max = 1000;
+constexpr std::string_view warning_reason_header = "X-Ipam-Warning-Reason";
 
 std::size_t warning_bytes(const http::Response& response) {
   std::size_t bytes = 0;
   for (const http::Header& header : response.headers)
-    if (header.name == "Warning") bytes += header.name.size() + header.value.size();
+    if (header.name == "Warning" || header.name == warning_reason_header)
+      bytes += header.name.size() + header.value.size();
   return bytes;
 }
 
@@ -111,10 +114,13 @@ void add_warnings(http::Response& response, const std::vector<std::string>& warn
   if (warnings.empty()) return;
   const std::vector<std::string> texts = with_repeats_counted(warnings);
   std::size_t omitted = texts.size();
-  for (const std::string& text : texts) {
-    append_header(response, text);
+  for (std::string_view text : texts) {
+    const std::size_t header_count = response.headers.size();
+    const std::string_view reason = ipam::take_warning_reason(text);
+    if (reason.empty()) append_header(response, text);
+    else add_warning(response, reason, text);
     if (warning_bytes(response) > warning_bytes_max) {
-      response.headers.pop_back();
+      while (response.headers.size() > header_count) response.headers.pop_back();
       break;
     }
     --omitted;
@@ -128,7 +134,7 @@ void add_warnings(http::Response& response, const std::vector<std::string>& warn
 void add_warning(http::Response& response, std::string_view reason, std::string_view text) {
   const auto index = std::ranges::count_if(
       response.headers, [](const http::Header& header) { return header.name == "Warning"; });
-  response.headers.push_back({"X-Ipam-Warning-Reason", fmt::format("{}={}", index, reason)});
+  response.add_header(warning_reason_header, fmt::format("{}={}", index, reason));
   append_header(response, text);
 }
 

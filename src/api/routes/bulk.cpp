@@ -78,7 +78,7 @@ struct BulkChange {
   std::optional<HostMove> move;
   std::vector<BulkObject> matched;  // the objects in the transaction
   std::vector<std::string> warnings;
-  VlanMoves vlan_moves;
+  NewVlans new_vlans;
 
   ipam::Revision revision;  // For a retry, this is the revision of the first request.
 
@@ -292,8 +292,6 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
         ipam::rules_of(version).moves_are_paired;
     change.matched.push_back(bulk_summary(host));
   }
-  for (std::string& warning : move.warnings_for(state, hosts))
-    change.warnings.push_back(std::move(warning));
   return std::nullopt;
 }
 
@@ -380,12 +378,11 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
     json.begin_array();
     for (const BulkObject& object : change.matched) json.text(object.id);
     json.end_array();
-    change.vlan_moves.write_new_vlans(json);
+    change.new_vlans.write(json);
   }
   if (dry_run || change.move) write_bulk_objects(json, change, outcomes, dry_run);
   json.end_object();
   http::Response response = json_response(200, std::move(body));
-  change.vlan_moves.add_warnings_to(response);
   add_warnings(response, change.warnings);
   return response;
 }
@@ -420,7 +417,7 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
       return refusal;
   if (!change.move && std::holds_alternative<ipam::Release>(change.operation.body))
     warn_of_partial_scans(change, state, transaction);
-  change.vlan_moves = VlanMoves(state, change.caller, transaction);
+  if (dry_run) change.new_vlans = NewVlans(state, change.caller, transaction);
   transaction.omits_results = !change.move && ipam::rules_of(version).has_omitted_results;
   command.body = std::move(transaction);
   return std::nullopt;
@@ -469,10 +466,7 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
                                         steps.view().version, write.command);
   }
   const Decided* const decided = co_await propose(steps, write);
-  if (decided->replayed) {  // The warnings describe the state after the change.
-    change.warnings.clear();
-    change.vlan_moves = {};
-  }
+  if (decided->replayed) change.warnings.clear();  // They describe the state after the change.
   change.revision = decided->replayed ? decided->first_revision : decided->revision;
   co_return render_bulk(change, write.is_dry_run, decided->outcome);
 }

@@ -1,21 +1,13 @@
 #include "api/routes/bulk_move.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
-
-#include <array>
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/text.hpp"
-#include "ipam/index/catalog/catalog.hpp"
 
 namespace api {
 namespace {
-
-// The search for a rival is bounded, because all hosts of a move may share one MAC address.
-constexpr std::size_t mac_rivals_examined_max = 16;
-constexpr std::size_t warned_hosts_max = 10;
 
 // A command that names an address may take a gateway or an observed address. Nobody named the
 // addresses in `range`, so this returns a refusal for those, unless the host is that router or that
@@ -59,29 +51,6 @@ std::optional<http::Response> check_computed_range(const ipam::StateMachine& sta
     return !refusal && seen.address < range.last;
   });
   return refusal;
-}
-
-// Returns true if a newer allocation in the network has the host's MAC address.
-bool has_mac_rival(const ipam::StateMachine& state, const ipam::Allocation& host,
-                   ipam::NetworkId network) {
-  const auto mac = ipam::mac_of(host);
-  const auto term = mac ? ipam::Term::metadata(ipam::mac_key, *mac) : std::nullopt;
-  if (!term) return false;
-  const std::array terms{*term};
-  std::uint64_t id = host.id.value();
-  for (std::size_t i = 0; i < mac_rivals_examined_max; ++i) {
-    id = state.catalog().terms(ipam::Table::allocations).next(terms, id + 1);
-    const auto rival = state.allocation(ipam::AllocationId(id));
-    if (!rival) return false;
-    if (rival->network_id == network && ipam::mac_of(*rival) == mac) return true;
-  }
-  return false;
-}
-
-std::string warned_hosts(std::span<const std::string> addresses) {
-  if (addresses.size() <= warned_hosts_max) return fmt::to_string(fmt::join(addresses, ", "));
-  return fmt::format("{} and {} more", fmt::join(addresses.first(warned_hosts_max), ", "),
-                     addresses.size() - warned_hosts_max);
 }
 
 }  // namespace
@@ -150,21 +119,6 @@ base::Result<ipam::Allocate, http::Response> HostMove::allocation_for(
   command.tags = host.tags;
   command.options = std::move(options);
   return command;
-}
-
-std::vector<std::string> HostMove::warnings_for(const ipam::StateMachine& state,
-                                                std::span<const ipam::Allocation> hosts) const {
-  std::vector<std::string> with_rivals;
-  for (const ipam::Allocation& host : hosts) {
-    if (host.first.family == ipam::Family::ipv4 && has_mac_rival(state, host, destination))
-      with_rivals.push_back(ipam::to_string(host.first));
-  }
-  std::vector<std::string> warnings;
-  if (!with_rivals.empty())
-    warnings.push_back(fmt::format(
-        "The DHCP reservation of {} may pass to another allocation with the same MAC address. "
-        "Release one of them or change its MAC address.", warned_hosts(with_rivals)));
-  return warnings;
 }
 
 }  // namespace api

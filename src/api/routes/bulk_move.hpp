@@ -3,9 +3,6 @@
 #pragma once
 
 #include <optional>
-#include <span>
-#include <string>
-#include <vector>
 
 #include "api/core/caller.hpp"
 #include "api/core/json.hpp"
@@ -28,11 +25,6 @@ struct HostMove {
   base::Result<ipam::Allocate, http::Response> allocation_for(const ipam::StateMachine& state,
                                                               const Caller& caller,
                                                               const ipam::Allocation& host) const;
-
-  // Returns warnings about the DHCP reservations that the hosts may lose. The
-  // oldest allocation wins a contested one, and a move makes a host the newest.
-  std::vector<std::string> warnings_for(const ipam::StateMachine& state,
-                                        std::span<const ipam::Allocation> hosts) const;
 };
 
 }  // namespace api

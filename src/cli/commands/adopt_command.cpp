@@ -1,14 +1,10 @@
 // `ipam adopt` allocates observed addresses with their MAC addresses and hostnames. The API has no
 // route for this, so the command reads the observations and sends ordinary allocations.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <span>
 
-#include "base/switch_word.hpp"
 #include "base/try.hpp"
 #include "cli/commands/observation_commands.hpp"
 #include "cli/lists/list.hpp"
@@ -76,71 +72,6 @@ base::Result<boost::json::array, CommandError> complete_list(Context& context,
   return context.client.list(body);
 }
 
-// Returns the ids of the networks whose DHCP pools can serve hosts in this network. These networks
-// form one DHCP subnet, which consists of the outermost network with the DHCP tag and all of its
-// children.
-base::Result<std::set<std::string>, CommandError> networks_of_dhcp_subnet(Context& context,
-                                                                          std::string id) {
-  std::set<std::string> ids;
-  Query subnet;
-  while (!id.empty() && ids.insert(id).second) {
-    TRY(const auto body, context.client.get("/networks/" + id));
-    TRY(const auto network, context.client.object(body));
-    if (has_dhcp_tag(network))
-      subnet = {{"within", text_of(network, "cidr")}, {"vrf", text_of(network, "vrf")}};
-    id = text_of(network, "parent_id");
-  }
-  if (subnet.empty()) return ids;
-  TRY(const auto children, complete_list(context, "/networks", subnet));
-  for (const boost::json::value& child : children) ids.insert(text_of(child.as_object(), "id"));
-  return ids;
-}
-
-// Maps each MAC address to its addresses in DHCP pools. The addresses come from observations and
-// from imported leases.
-using PoolLeases = std::map<std::string, std::set<std::string>>;
-
-base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
-                                                        const std::string& network_id) {
-  TRY(const auto ids, networks_of_dhcp_subnet(context, network_id));
-  PoolLeases leases;
-  for (const std::string& id : ids) {
-    TRY(const auto body, context.client.get("/networks/" + id + "/reservations"));
-    TRY(const auto pools, context.client.list(body));
-    for (const boost::json::value& value : pools) {
-      const boost::json::object& pool = value.as_object();
-      if (!has_dhcp_tag(pool)) continue;
-      TRY(const auto rows,
-          complete_list(context, "/networks/" + id + "/observations",
-                        {{"from", text_of(pool, "start")}, {"to", text_of(pool, "end")}}));
-      for (const boost::json::value& row : rows)
-        for (const char* key : {"mac", "other_mac", "planned_mac"})
-          if (const std::string mac = text_of(row.as_object(), key); !mac.empty())
-            leases[mac].insert(text_of(row.as_object(), "ip"));
-    }
-  }
-  return leases;
-}
-
-// Warns if the adopted host's MAC address also has another address in a DHCP pool. The new
-// allocation becomes a DHCP host reservation, so the DHCP server will move the host to the adopted
-// address. That is wrong if the adopted address is a floating (virtual) IP address.
-void warn_of_pool_lease(Context& context, const PoolLeases& leases,
-                        const boost::json::object& adoption) {
-  const std::string ip = text_of(adoption, "ip");
-  const auto found = leases.find(text_of(adoption, "mac"));
-  if (found == leases.end()) return;
-  if (base::means_off(text_of(client::member(adoption, "metadata"), "dhcp.sync"))) return;
-  std::set<std::string> others = found->second;
-  others.erase(ip);
-  if (others.empty()) return;
-  print_message(context, fmt::format(
-      "Warning: {1}, the MAC address of {0}, also has {2} in a DHCP pool, so `ipam dhcp sync` can "
-      "move that host to {0}. To prevent this, run `ipam allocation edit {0} --network-id {3} "
-      "--metadata dhcp.sync=off`.",
-      ip, found->first, fmt::join(others, " and "), text_of(adoption, "network_id")));
-}
-
 CommandResult adopt_one(Context& context) {
   const Arguments& arguments = context.arguments;
   const std::string& ip = arguments.positional(0);
@@ -165,9 +96,7 @@ CommandResult adopt_one(Context& context) {
   boost::json::object body = adoption_of(seen, network_id, context);
   if (is_in_dhcp_pool(address)) body["override"] = boost::json::array{"reservation"};
   if (arguments.has("dry-run")) body["dry_run"] = true;
-  TRY(const auto leases, read_pool_leases(context, network_id));
   const auto created = post_allocations(context, "/allocations", body);
-  if (created) warn_of_pool_lease(context, leases, body);
   if (created) name_new_records(context, *created);
   if (!created && created.error().can_force)
     return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
@@ -213,15 +142,12 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
   return select_adoptable(context, operations.subspan(half), accepted);
 }
 
-CommandResult adopt_batch(Context& context, Adoptions operations, const PoolLeases& leases,
-                          boost::json::array& adopted) {
+CommandResult adopt_batch(Context& context, Adoptions operations, boost::json::array& adopted) {
   boost::json::array accepted;
   TRY_VOID(select_adoptable(context, operations, accepted));
   if (accepted.empty()) return base::Ok{};
   TRY(const auto body, post_adoptions(context, Adoptions(accepted.data(), accepted.size()),
                                       context.arguments.has("dry-run")));
-  for (const boost::json::value& one : accepted)
-    warn_of_pool_lease(context, leases, one.as_object());
   name_new_records(context, body);
   TRY(const auto results, context.client.list(body));
   adopted.insert(adopted.end(), results.begin(), results.end());
@@ -244,7 +170,6 @@ CommandResult adopt_all(Context& context) {
   TRY(const auto id, find_observed_network(context, context.arguments.positional(0)));
   TRY(const auto rows, complete_list(context, "/networks/" + id + "/observations",
                                      {{"status", "unknown,conflict"}}));
-  TRY(const auto leases, read_pool_leases(context, id));
   boost::json::array operations, adopted;
   for (const boost::json::value& row : rows) {
     const boost::json::object& seen = row.as_object();
@@ -260,7 +185,7 @@ CommandResult adopt_all(Context& context) {
   }
   for (Adoptions rest(operations.data(), operations.size()); !rest.empty();) {
     const std::size_t size = std::min(rest.size(), adoptions_per_transaction);
-    if (auto done = adopt_batch(context, rest.first(size), leases, adopted); !done) {
+    if (auto done = adopt_batch(context, rest.first(size), adopted); !done) {
       if (!adopted.empty()) TRY_VOID(print_adopted(context, adopted));
       return done;
     }

@@ -235,11 +235,10 @@ CommandResult network_edit(Context& context) {
   if (!id) return base::fail(id.error());
   warn_of_missing_keys(context, "/networks/" + *id);
   if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
-  const boost::json::value former_vlan = vlan_at_risk(context, *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
   warn_of_vlan_without_site(context, client::object_of(client::parse_or_null(*answer)));
-  report_placement(context, body, *answer, former_vlan);
+  report_placement(context, body, *answer);
   return print_record(context, answer, network_record(), "Network updated successfully");
 }
 

@@ -129,24 +129,6 @@ std::string joining_command(const Context& context, const boost::json::value& ne
       text_of(vlan, "id"));
 }
 
-// Returns true if the network has left `former`.
-bool warn_of_left_vlan(Context& context, const boost::json::value& network,
-                       const boost::json::value& former, const boost::json::value& vlan) {
-  const auto is_same = [&](const char* key) { return member(former, key) == member(vlan, key); };
-  if (former.is_null() || (is_same("vid") && is_same("group"))) return false;
-  std::string text = fmt::format(
-      "{} leaves {} {}.", text_of(network, "cidr"), vlan_in_words(former, text_of(former, "name")),
-      vlan.is_null() ? "and has no VLAN afterwards"
-                     : "for " + vlan_in_words(vlan, text_of(member(vlan, "existing"), "name")));
-  // An implicit VLAN ends with its last network.
-  if (text_of(former, "implicit") == "false")
-    text += context.arguments.has("dry-run")
-                ? " To keep that VLAN, add --vlan " + text_of(former, "id")
-                : " To put it back, run " + joining_command(context, network, former);
-  context.client.warn(std::move(text));
-  return true;
-}
-
 // Sites commonly reuse VIDs, so the VLAN of another site is no reason to warn.
 void warn_of_missed_vlan(Context& context, const boost::json::value& network,
                          const boost::json::value& vlan) {
@@ -174,21 +156,16 @@ void name_new_records(Context& context, const std::string& response) {
   records.print();
 }
 
-boost::json::value vlan_at_risk(Context& context, const std::string& id,
-                                const boost::json::object& body) {
-  if (body.contains("vlan") || !may_change_vlan(body)) return {};
-  return member(member(look_up_placement(context, {{"network_id", id}}), "vlan"), "existing");
-}
-
 void report_placement(Context& context, const boost::json::object& body,
-                      const std::string& response, const boost::json::value& former_vlan) {
+                      const std::string& response) {
   const boost::json::value written = client::parse_or_null(response);
   // All subnets of one request have the same metadata, unless they copy a model.
   const boost::json::array& subnets = client::elements_of(written);
   const boost::json::value& network = subnets.empty() ? written : subnets.front();
   const boost::json::value& metadata = member(network, "metadata");
-  const bool may_warn =
-      !former_vlan.is_null() || (may_change_vlan(body) && member(metadata, "vlan").is_string());
+  // The server warns if a network leaves its VLAN although the request gives no VID.
+  const bool may_warn = (body.contains("vlan") || sets_metadata_key(body, "vlan")) &&
+                        member(metadata, "vlan").is_string();
   // The server warns about the VLAN that a copy gets from its model.
   const bool is_copy = body.contains("like");
   if (!may_warn || is_copy) name_new_records(context, response);
@@ -198,10 +175,9 @@ void report_placement(Context& context, const boost::json::object& body,
   NewRecords records(context);
   if (!is_copy) records.take(placement);
   records.print();
-  const boost::json::value& vlan = member(placement, "vlan");
   // A string is the id of a VLAN, which leaves no doubt.
-  if (!warn_of_left_vlan(context, network, former_vlan, vlan) && !member(body, "vlan").is_string())
-    warn_of_missed_vlan(context, network, vlan);
+  if (!member(body, "vlan").is_string())
+    warn_of_missed_vlan(context, network, member(placement, "vlan"));
 }
 
 bool needs_bulk_preview(const Context& context, const boost::json::object& body) {

@@ -13,14 +13,10 @@ namespace cli {
 // `response` is the body of its response, which has an object or a list of objects.
 void name_new_records(Context& context, const std::string& response);
 
-// Returns the VLAN that the network is in, if the edit in `body` can take it out of that VLAN
-// without naming another one. Otherwise it returns null. Call this before the edit.
-boost::json::value vlan_at_risk(Context& context, const std::string& id,
-                                const boost::json::object& body);
 // Does what name_new_records() does for the networks that the request in `body` has written. It
-// also warns if they have left `former_vlan`, or have missed an existing VLAN with their VID.
+// also warns if they have missed an existing VLAN with their VID.
 void report_placement(Context& context, const boost::json::object& body,
-                      const std::string& response, const boost::json::value& former_vlan = {});
+                      const std::string& response);
 
 // Returns true if name_new_bulk_records() needs the response to a dry run of this bulk change.
 bool needs_bulk_preview(const Context& context, const boost::json::object& body);

@@ -14,6 +14,7 @@
 #include "ipam/model/outcome_codec.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/release_warnings.hpp"
+#include "ipam/write_warnings.hpp"
 #include "server/replica/storage_advice.hpp"
 
 namespace server {
@@ -394,8 +395,11 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
   }
   lease_expiry_.before_apply(state_machine_, entry.timestamp_ms, *logged);
   std::vector<std::string> advice;
-  if (entry.id.origin == origin_)
+  std::shared_ptr<const ipam::BeforeWrite> before;
+  if (entry.id.origin == origin_) {
     advice = ipam::release_warnings(state_machine_, logged->command.body);
+    before = ipam::note_before_write(state_machine_, logged->command);
+  }
   ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
                                                entry.timestamp_ms, logged->command, logged->version,
                                                keep_leading_);
@@ -407,8 +411,11 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
                                                                 : logged->command.actor);
   }
   if (entry.id.origin != origin_) return logged->version;
-  if (!applied.replayed && !std::holds_alternative<ipam::Error>(applied.outcome))
+  if (!applied.replayed && !std::holds_alternative<ipam::Error>(applied.outcome)) {
     std::ranges::move(advice, std::back_inserter(applied.warnings));
+    if (before)
+      ipam::add_write_warnings(*before, state_machine_, applied.outcome, changes, applied.warnings);
+  }
   Decided decided{std::move(applied.outcome), applied.replayed,
                   ipam::Revision(entry.position.index.value()), applied.first_revision,
                   ipam::last_audit_action(changes), std::move(applied.warnings)};

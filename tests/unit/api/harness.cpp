@@ -1,5 +1,6 @@
 #include "tests/unit/api/harness.hpp"
 
+#include "ipam/write_warnings.hpp"
 #include "tests/unit/api/record.hpp"
 
 namespace api_test {
@@ -82,7 +83,10 @@ std::optional<api::Decided> World::propose(const ipam::Command& command, bool is
   if (!bytes) return std::nullopt;
   const auto decoded = ipam::decode_command(*bytes);
   if (!decoded || !(decoded->command == command)) throw std::runtime_error("codec lost a command");
+  const auto before = ipam::note_before_write(state, command);
   ipam::Applied applied = apply(decoded->command);
+  if (before && !applied.replayed && !std::holds_alternative<ipam::Error>(applied.outcome))
+    ipam::add_write_warnings(*before, state, applied.outcome, applied.changes, applied.warnings);
   return api::Decided{std::move(applied.outcome), applied.replayed, revision_,
                       applied.first_revision, ipam::last_audit_action(applied.changes),
                       std::move(applied.warnings)};

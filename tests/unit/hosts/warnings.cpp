@@ -6,8 +6,12 @@
 namespace hosts {
 
 Warnings::Warnings(const http::Response& response, const boost::json::value& body) {
-  for (const http::Header& header : response.headers)
-    if (header.name == "Warning") read(header.value);
+  // A warning with a reason follows the header that gives it. No such warning excuses a loss.
+  bool has_reason = false;
+  for (const http::Header& header : response.headers) {
+    if (header.name == "Warning" && !has_reason) read(header.value);
+    has_reason = header.name == "X-Ipam-Warning-Reason";
+  }
   if (!body.is_object() || !body.get_object().contains("warnings")) return;
   for (const boost::json::value& warning : body.at("warnings").as_array()) {
     // The warning about a shared pool names all of its addresses, but excuses no loss.

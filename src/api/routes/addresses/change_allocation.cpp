@@ -40,7 +40,7 @@ Body update_allocation(const Call& call) {
   command.fence = fields.whole_number("fence", UINT64_MAX);
   if (fields.problem()) return Answer{*fields.problem()};
   Write write{{.body = std::move(command)}, render_changed};
-  add_mac_checks(fields, write);
+  refuse_mac_on_block(fields, write);
   return write;
 }
 

@@ -191,7 +191,6 @@ Body create_allocation(const Call& call) {
     fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
   read_network(fields, command);
   write.render = render_created_allocation;
-  add_mac_checks(fields, write);
   return body;  // The router responds with the problem of the fields, if they have one.
 }
 

@@ -1,0 +1,528 @@
+#include "ipam/write_warnings.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <optional>
+#include <set>
+#include <tuple>
+
+#include "ipam/index/access/permissions.hpp"
+#include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/release_warnings.hpp"
+
+namespace ipam {
+
+struct BeforeWrite {
+  struct EditedNetwork {
+    Prefix prefix = {};
+    std::optional<VlanPlace> place = {};  // This is only set if the write may change it.
+    VlanId vlan = {};
+    std::string vlan_name = {};
+    bool is_vlan_implicit = true;
+    bool states_vlan = false;  // The request says which VLAN the network gets.
+  };
+
+  Counters counters = {};   // Objects with these or higher ids are new.
+  bool is_limited = false;  // The caller cannot read all VRFs.
+  bool is_bulk = false;
+  std::map<AllocationId, MacNumber> edited_hosts = {};
+  std::set<std::tuple<NetworkId, Address, MacNumber, std::string>> released_hosts = {};
+  std::map<std::pair<NetworkId, MacNumber>, AllocationId> released_macs = {};
+  std::set<ReservationId> edited_reservations = {};
+  std::map<std::pair<VrfId, Address>, Address> pools = {};  // edited or deleted, by last address
+  std::map<NetworkId, EditedNetwork> networks = {};
+  std::vector<std::size_t> from_reservations = {};  // the operations that name a reservation
+};
+
+namespace {
+
+constexpr std::string_view gateway_reason = "GATEWAY_ADDRESS";
+constexpr std::string_view duplicate_mac_reason = "DUPLICATE_MAC";
+constexpr std::string_view pool_lease_reason = "MAC_IN_POOL";
+constexpr std::string_view pool_host_reason = "HOST_IN_POOL";
+constexpr std::string_view enclosure_reason = "ENCLOSES_NETWORK";
+constexpr std::string_view left_vlan_reason = "LEAVES_VLAN";
+constexpr std::array warning_reasons = {gateway_reason,   duplicate_mac_reason, pool_lease_reason,
+                                        pool_host_reason, enclosure_reason,     left_vlan_reason};
+
+// A warning is not counted against the cost of a command, so its searches need limits of their own.
+constexpr std::size_t warning_records_max = 65'536;
+// Routers can share one virtual MAC address across all networks.
+constexpr std::size_t mac_holders_max = 1000;
+// These two keep the headers short.
+constexpr std::size_t warning_examples_max = 3;
+constexpr std::size_t warning_characters_max = 400;
+
+// ---- the earlier state ----
+
+template <class Body>
+bool may_cause_warning(const Body& body) {
+  // Automatic allocation skips gateways and pools, and a MAC address is an option.
+  if constexpr (std::is_same_v<Body, Allocate>) return static_cast<bool>(body.options);
+  if constexpr (std::is_same_v<Body, UpdateAllocation>) return body.metadata.has_value();
+  if constexpr (std::is_same_v<Body, CreateNetwork>) return static_cast<bool>(body.like);
+  return std::is_same_v<Body, CreateReservation> || std::is_same_v<Body, UpdateReservation> ||
+         std::is_same_v<Body, UpdateNetwork> || std::is_same_v<Body, Transaction>;
+}
+
+// Metadata that replaces all keys and repeats the VID does not choose a VLAN.
+bool states_vlan(const UpdateNetwork& edit, const Network& network) {
+  if (edit.vlan) return true;
+  if (!edit.metadata) return false;
+  const auto entry = edit.metadata->entries.find(std::string(vlan_key));
+  if (entry == edit.metadata->entries.end()) return false;
+  const std::string* const vid = find_value(metadata_of(network), vlan_key);
+  return !edit.metadata->clears || vid == nullptr || entry->second != *vid;
+}
+
+// Notes what one operation changes. `target` is the number in the id of its object.
+struct OperationNotes {
+  const StateMachine& state;
+  BeforeWrite& before;
+  std::size_t index = 0;
+  std::uint64_t target = 0;
+
+  void operator()(const Allocate& command) const {
+    if (command.options && command.options->reservation) before.from_reservations.push_back(index);
+  }
+  void operator()(const UpdateAllocation& edit) const {
+    if (!edit.metadata) return;
+    if (const auto host = state.allocation(AllocationId(target)))
+      before.edited_hosts.emplace(host->id, planned_mac_of(*host));
+  }
+  void operator()(const Release&) const {
+    const auto host = state.allocation(AllocationId(target));
+    if (!host) return;
+    const MacNumber mac = planned_mac_of(*host);
+    before.released_hosts.emplace(host->network_id, host->first, mac, host->hostname);
+    before.released_macs.emplace(std::pair(host->network_id, mac), host->id);
+  }
+  void operator()(const UpdateReservation&) const { note_reservation(); }
+  void operator()(const DeleteReservation&) const { note_reservation(); }
+  void operator()(const UpdateNetwork& edit) const {
+    const Network* const network = state.network(NetworkId(target));
+    if (network == nullptr) return;
+    BeforeWrite::EditedNetwork& noted = before.networks[network->id];
+    noted.prefix = network->prefix;
+    if (!edit.metadata && !edit.vlan) return;
+    noted.place = vlan_place_of(metadata_of(*network));
+    noted.states_vlan = noted.states_vlan || states_vlan(edit, *network);
+    const Vlan* const vlan = state.catalog().vlan_of(*network);
+    if (vlan == nullptr) return;
+    noted.vlan = vlan->id;
+    noted.vlan_name = vlan->name;
+    noted.is_vlan_implicit = vlan->is_implicit;
+  }
+  void operator()(const auto&) const {}
+
+  void note_reservation() const {
+    const Reservation* const range = state.reservation(ReservationId(target));
+    if (range == nullptr) return;
+    before.edited_reservations.insert(range->id);
+    if (is_dhcp_pool(*range))
+      before.pools[{state.network(range->network_id)->vrf, range->last}] = range->first;
+  }
+};
+
+std::uint64_t target_number_of(const CommandBody& body) {
+  const auto number_of = [](const auto& command) -> std::uint64_t {
+    if constexpr (requires { command.id.value(); })
+      return command.id.value();
+    else
+      return 0;
+  };
+  return std::visit(number_of, body);
+}
+
+// A reference such as $0.id to an edit names that edit's object. Others lead to new objects.
+void note_operations(const StateMachine& state, const Transaction& transaction,
+                     BeforeWrite& before) {
+  before.is_bulk = transaction.omits_results;
+  std::vector<std::uint64_t> targets;
+  for (const Operation& operation : transaction.operations) {
+    std::uint64_t target = target_number_of(operation.body);
+    for (const Reference& reference : operation.references) {
+      if (reference.into != OperationField::id) continue;
+      const bool is_known =
+          reference.field == ResultField::id && reference.operation < targets.size();
+      target = is_known ? targets[reference.operation] : 0;
+    }
+    std::visit(OperationNotes{state, before, targets.size(), target}, operation.body);
+    targets.push_back(target);
+  }
+}
+
+// ---- the end result ----
+
+std::string range_in_warning(const auto& object) {
+  return to_string(object.first) +
+         (object.last == object.first ? "" : "-" + to_string(object.last));
+}
+
+std::string host_in_warning(const Allocation& host) {
+  return fmt::format("{} ({})", range_in_warning(host),
+                     host.hostname.empty() ? to_string(host.id) : host.hostname);
+}
+
+// Counts strings, and keeps the first few.
+struct Examples {
+  std::vector<std::string> first = {};
+  std::size_t count = 0;
+
+  void add(std::string text) {
+    if (count++ < warning_examples_max) first.push_back(std::move(text));
+  }
+  std::string listed() const {
+    return fmt::format(
+        "{}{}", fmt::join(first, ", "),
+        count > first.size() ? fmt::format(" and {} more", count - first.size()) : std::string());
+  }
+};
+
+// Judges one write. Each check_ function is one rule.
+class WriteReview {
+ public:
+  WriteReview(const BeforeWrite& before, const StateMachine& state, const Outcome& outcome)
+      : before_(before), state_(state) {
+    const auto* const outcomes = std::get_if<Outcomes>(&outcome);
+    for (const std::size_t index : before.from_reservations) {
+      const Outcome& own = outcomes != nullptr ? outcomes->of_operations.at(index) : outcome;
+      if (const auto* const host = std::get_if<Allocation>(&own))
+        from_reservations_.insert(host->id);
+    }
+  }
+
+  void judge(const std::vector<Change>& changes) {
+    std::set<AllocationId> hosts;
+    std::set<ReservationId> ranges;
+    for (const Change& change : changes) {
+      if (const auto* const put = std::get_if<AllocationPut>(&change))
+        if (is_new(put->allocation.id) || before_.edited_hosts.contains(put->allocation.id))
+          hosts.insert(put->allocation.id);
+      if (const auto* const put = std::get_if<ReservationPut>(&change))
+        if (is_new(put->reservation.id) ||
+            before_.edited_reservations.contains(put->reservation.id))
+          ranges.insert(put->reservation.id);
+    }
+    for (const AllocationId id : hosts)
+      if (const auto host = state_.allocation(id)) judge_host(*host);
+    for (const ReservationId id : ranges)
+      if (const Reservation* const range = state_.reservation(id); range && is_dhcp_pool(*range))
+        check_covered_hosts(*range);
+    for (const auto& [id, earlier] : before_.networks)
+      if (const Network* const network = state_.network(id)) {
+        check_enclosure(*network, earlier.prefix);
+        check_vlan(*network, earlier);
+      }
+    warn_of_pool_hosts();
+    warn_of_vlan_moves();
+  }
+
+  // More than a few warnings with one reason become one with a count.
+  void add_to(std::vector<std::string>& warnings) const {
+    for (const auto& [reason, found] : found_) {
+      if (found.texts.count <= warning_examples_max) {
+        for (const std::string& text : found.texts.first)
+          warnings.push_back(fmt::format("{}\t{}", reason, text));
+        continue;
+      }
+      warnings.push_back(fmt::format("{}\t{} There are {} more such warnings, for {}.", reason,
+                                     found.texts.first.front(), found.texts.count - 1,
+                                     found.later_subjects.listed()));
+    }
+  }
+
+ private:
+  struct Found {
+    Examples texts = {};
+    Examples later_subjects = {};
+  };
+  struct VlanMove {
+    const BeforeWrite::EditedNetwork* earlier = nullptr;
+    Examples networks = {};
+  };
+  using PoolLeases = std::map<MacNumber, std::set<Address>>;
+
+  template <class Id>
+  bool is_new(Id id) const {
+    return id.value() >= before_.counters.*id_counter<Id>;
+  }
+  bool may_read_more() { return ++records_read_ < warning_records_max; }
+
+  void warn(std::string_view reason, std::string subject, const std::string& text) {
+    Found& found = found_[reason];
+    if (found.texts.count > 0) found.later_subjects.add(std::move(subject));
+    found.texts.add(fmt::format("{:.{}}", text, warning_characters_max));
+  }
+
+  void judge_host(const Allocation& host) {
+    const MacNumber mac = planned_mac_of(host);
+    if (!is_new(host.id)) {
+      if (mac != 0 && mac != before_.edited_hosts.at(host.id)) check_duplicate_mac(host, mac);
+      return;
+    }
+    if (before_.released_hosts.contains({host.network_id, host.first, mac, host.hostname})) return;
+    const Network& network = *state_.network(host.network_id);
+    check_gateway(host, network);
+    if (mac == 0) return check_forced_host(host, network);
+    check_duplicate_mac(host, mac);
+    check_pool_lease(host, mac, network);
+  }
+
+  // The host may be the router, so this gives no advice.
+  void check_gateway(const Allocation& host, const Network& network) {
+    const auto gateway = network.gateway();
+    if (!gateway || *gateway < host.first || host.last < *gateway) return;
+    warn(gateway_reason, to_string(*gateway),
+         fmt::format("{} is the gateway of {}.", to_string(*gateway), to_string(network.prefix)));
+  }
+
+  std::optional<Allocation> oldest_rival(const Allocation& host, MacNumber mac) {
+    std::optional<Allocation> found;
+    std::size_t visits = 0;
+    const Term term = Term::metadata(mac_key, mac_text(mac)).value();
+    state_.catalog().terms(Table::allocations).visit(term, 0, [&](std::uint64_t id) {
+      if (id == host.id.value()) return true;
+      auto other = state_.allocation(AllocationId(id));
+      if (other && other->network_id == host.network_id && planned_mac_of(*other) == mac)
+        found = std::move(other);
+      return !found && ++visits < mac_holders_max && may_read_more();
+    });
+    return found;
+  }
+
+  void check_duplicate_mac(const Allocation& host, MacNumber mac) {
+    const auto rival = oldest_rival(host, mac);
+    if (!rival) return;
+    // If the write gave the MAC address to both hosts, only the newer one gets the warning.
+    const auto edited = before_.edited_hosts.find(rival->id);
+    const bool is_given =
+        is_new(rival->id) || (edited != before_.edited_hosts.end() && edited->second != mac);
+    if (is_given && host.id < rival->id) return;
+    // The oldest host gets the DHCP reservation. A move makes a host the newest, which changes
+    // nothing if it was already behind its rival.
+    const auto moved = before_.released_macs.find({host.network_id, mac});
+    if (!is_given && moved != before_.released_macs.end() && rival->id < moved->second) return;
+    warn(duplicate_mac_reason, to_string(host.first),
+         fmt::format("The MAC address {} of {} is already used by {}.", mac_text(mac),
+                     to_string(host.first), host_in_warning(*rival)));
+  }
+
+  // A DHCP subnet is the outermost network with the tag, together with its subnets.
+  const Network& dhcp_subnet_of(const Network& network) const {
+    const Network* subnet = nullptr;
+    state_.for_each_network_containing(network.vrf, network.prefix, [&](const Network& around) {
+      if (subnet == nullptr && std::ranges::count(around.tags, dhcp_pool_tag) > 0) subnet = &around;
+    });
+    return subnet != nullptr ? *subnet : network;
+  }
+
+  void visit_hosts_in(const Reservation& pool, VrfId vrf, const auto& visit) {
+    const auto holder = state_.allocation_of(pool.first, vrf);
+    const Address from = holder ? holder->first : pool.first;
+    state_.visit_allocations_in(pool.network_id, from, [&](const Allocation& host) {
+      if (pool.last < host.first) return false;
+      visit(host);
+      return may_read_more();
+    });
+  }
+
+  void add_leases(const Reservation& pool, VrfId vrf, PoolLeases& leases) {
+    const Day today = day_of(state_.counters().now);
+    state_.visit_observations(vrf, pool.first, [&](const Observation& seen) {
+      if (pool.last < seen.address) return false;
+      if (seen.released_on != 0) return may_read_more();
+      if (is_recent(seen.last_seen, today)) leases[seen.mac].insert(seen.address);
+      if (is_recent(seen.other_mac_seen, today)) leases[seen.other_mac].insert(seen.address);
+      return may_read_more();
+    });
+    visit_hosts_in(pool, vrf, [&](const Allocation& host) {
+      leases[planned_mac_of(host)].insert(host.first);
+    });
+  }
+
+  PoolLeases& leases_in(const Network& subnet) {
+    const auto [entry, is_first] = leases_.try_emplace(subnet.id);
+    PoolLeases& leases = entry->second;
+    if (!is_first) return leases;
+    state_.visit_networks_within(subnet.vrf, subnet.prefix, [&](const Network& network) {
+      state_.visit_reservations_in(network.id, 0, [&](const Reservation& range) {
+        if (is_dhcp_pool(range)) add_leases(range, subnet.vrf, leases);
+        return may_read_more();
+      });
+      return may_read_more();
+    });
+    return leases;
+  }
+
+  // The allocation becomes a DHCP reservation, which is wrong for a floating address.
+  void check_pool_lease(const Allocation& host, MacNumber mac, const Network& network) {
+    const auto seen = state_.observation(host.first, network.vrf);
+    if (!seen || (seen->mac != mac && seen->other_mac != mac)) return;
+    if (host.first.family != Family::ipv4 || is_unsynchronized(state_, host)) return;
+    const std::set<Address>& leased = leases_in(dhcp_subnet_of(network))[mac];
+    Examples others;
+    for (const Address& address : leased) {
+      if (address != host.first) others.add(to_string(address));
+      if (others.count == warning_examples_max) break;
+    }
+    if (others.count == 0) return;
+    others.count = leased.size() - leased.count(host.first);
+    warn(pool_lease_reason, to_string(host.first),
+         fmt::format("{1}, the MAC address of {0}, also has {2} in a DHCP pool, so DHCP "
+                     "synchronization can move that host to {0}. To prevent this, set "
+                     "dhcp.sync=off on the allocation.",
+                     to_string(host.first), mac_text(mac), others.listed()));
+  }
+
+  // A pool never leases the gateway's address.
+  void note_pool_host(const Reservation& pool, const Allocation& host, const Network& network) {
+    if (host.first != host.last || network.gateway() != host.first)
+      pool_hosts_[pool.id].emplace(host.first, host.id);
+  }
+
+  // An allocation from a reservation has the decision's warning about pools instead.
+  void check_forced_host(const Allocation& host, const Network& network) {
+    if (from_reservations_.contains(host.id)) return;
+    const Reservation* const around = state_.reservation_of(host.first, network.vrf);
+    const U128 from = (around != nullptr ? around->first : host.first).value;
+    state_.visit_reservations_in(network.id, from, [&](const Reservation& range) {
+      if (host.last < range.first) return false;
+      if (is_dhcp_pool(range)) note_pool_host(range, host, network);
+      return may_read_more();
+    });
+  }
+
+  void check_covered_hosts(const Reservation& pool) {
+    const Network& network = *state_.network(pool.network_id);
+    const auto was_in_pool = [&](const Allocation& host) {
+      const auto earlier = before_.pools.lower_bound({network.vrf, host.first});
+      return earlier != before_.pools.end() && earlier->first.first == network.vrf &&
+             earlier->second <= host.last;
+    };
+    visit_hosts_in(pool, network.vrf, [&](const Allocation& host) {
+      if (planned_mac_of(host) == 0 && !was_in_pool(host) && !from_reservations_.contains(host.id))
+        note_pool_host(pool, host, network);
+    });
+  }
+
+  void warn_of_pool_hosts() {
+    for (const auto& [pool, hosts] : pool_hosts_) {
+      Examples named;
+      for (const auto& [address, id] : hosts)
+        if (named.count < warning_examples_max)
+          named.add(host_in_warning(state_.allocation(id).value()));
+      named.count = hosts.size();
+      const std::string range = range_in_warning(*state_.reservation(pool));
+      warn(pool_host_reason, range,
+           fmt::format("The DHCP pool {} covers {} without a MAC address: {}.", range,
+                       named.count == 1 ? "a host" : fmt::format("{} hosts", named.count),
+                       named.listed()));
+    }
+  }
+
+  void check_enclosure(const Network& network, const Prefix& earlier) {
+    if (network.prefix.length >= earlier.length || state_.allocation_count_in(network.id) == 0)
+      return;
+    Examples enclosed;
+    state_.visit_children_of(network.id, network.prefix.base, [&](const Network& child) {
+      if (!earlier.contains(child.prefix)) enclosed.add(to_string(child.prefix));
+      return may_read_more();
+    });
+    if (enclosed.count == 0) return;
+    warn(enclosure_reason, to_string(network.prefix),
+         fmt::format("{} has hosts and now overlaps {}.", to_string(network.prefix),
+                     enclosed.listed()));
+  }
+
+  // A bulk change does not name the VLANs that its networks have, so it always gets the warning.
+  void check_vlan(const Network& network, const BeforeWrite::EditedNetwork& earlier) {
+    if (!earlier.place || (earlier.states_vlan && !before_.is_bulk)) return;
+    const auto place = vlan_place_of(metadata_of(network));
+    const Vlan* const vlan = state_.catalog().vlan_of(network);
+    if (place == earlier.place || (vlan != nullptr && vlan->id == earlier.vlan)) return;
+    VlanMove& move = vlan_moves_[{*earlier.place, place}];
+    move.earlier = &earlier;
+    move.networks.add(to_string(network.prefix));
+  }
+
+  // Returns a string such as "VLAN 50 in Leeds (guest)". The VID and the group come from the
+  // network's own metadata. A limited caller learns no more, because VLANs span VRFs.
+  std::string vlan_in_warning(const VlanPlace& place, const std::string& name, bool is_created) {
+    std::string title = to_string(place) + (place.group.empty() ? " without a group" : "");
+    if (before_.is_limited) return title;
+    if (is_created) return title + ", which is new";
+    return name.empty() ? title : fmt::format("{} ({})", title, name);
+  }
+
+  void warn_of_vlan_moves() {
+    for (const auto& [places, move] : vlan_moves_) {
+      const auto& [from, to] = places;
+      const bool is_one = move.networks.count == 1;
+      const std::string subject =
+          is_one ? move.networks.listed() : fmt::format("{} networks", move.networks.count);
+      std::string end = fmt::format("and {} no VLAN afterwards", is_one ? "has" : "have");
+      if (to) {
+        const Vlan* const vlan = state_.catalog().vlan(*to);
+        end = "for " + vlan_in_warning(*to, vlan ? vlan->name : "", vlan && is_new(vlan->id));
+      }
+      std::string text = fmt::format("{} {} {} {}.", subject, is_one ? "leaves" : "leave",
+                                     vlan_in_warning(from, move.earlier->vlan_name, false), end);
+      // An implicit VLAN ends with its last network.
+      if (!before_.is_bulk && !before_.is_limited && !move.earlier->is_vlan_implicit &&
+          state_.catalog().vlan(move.earlier->vlan) != nullptr)
+        text += fmt::format(" To keep that VLAN, give its ID, {}, as the VLAN.",
+                            to_string(move.earlier->vlan));
+      warn(left_vlan_reason, is_one ? subject : subject + " of " + to_string(from), text);
+    }
+  }
+
+  const BeforeWrite& before_;
+  const StateMachine& state_;
+  std::size_t records_read_ = 0;
+  std::set<AllocationId> from_reservations_;
+  std::map<NetworkId, PoolLeases> leases_;  // by DHCP subnet
+  std::map<ReservationId, std::map<Address, AllocationId>> pool_hosts_;
+  std::map<std::pair<VlanPlace, std::optional<VlanPlace>>, VlanMove> vlan_moves_;
+  std::map<std::string_view, Found> found_;  // by reason
+};
+
+}  // namespace
+
+std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
+                                                     const Command& command) {
+  if (!std::visit([](const auto& body) { return may_cause_warning(body); }, command.body))
+    return nullptr;
+  const auto before = std::make_shared<BeforeWrite>();
+  before->counters = state.counters();
+  if (const auto* const transaction = std::get_if<Transaction>(&command.body))
+    note_operations(state, *transaction, *before);
+  else
+    std::visit(OperationNotes{state, *before, 0, target_number_of(command.body)}, command.body);
+  if (!before->networks.empty() && (command.token || !command.groups.empty()))
+    before->is_limited =
+        !state.permissions(state.token(command.token), command.groups).vrfs().empty();
+  return before;
+}
+
+void add_write_warnings(const BeforeWrite& before, const StateMachine& state,
+                        const Outcome& outcome, const std::vector<Change>& changes,
+                        std::vector<std::string>& warnings) {
+  WriteReview review(before, state, outcome);
+  review.judge(changes);
+  review.add_to(warnings);
+}
+
+std::string_view take_warning_reason(std::string_view& warning) {
+  const std::string_view reason = warning.substr(0, warning.find('\t'));
+  if (reason == warning || std::ranges::count(warning_reasons, reason) == 0) return {};
+  warning.remove_prefix(reason.size() + 1);
+  return reason;
+}
+
+}  // namespace ipam

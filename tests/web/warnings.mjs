@@ -1,0 +1,39 @@
+// Forms and actions ask once about the warnings of their dry run.
+import {api, check, flow} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
+
+const [vrf, cidr, mac] = ['warnings', '10.61.0.0/24', '02:00:00:00:61:01'];
+const at = (host) => ({hash: `#/vrf/${vrf}/net/${cidr}?sel=10.61.0.${host}`});
+const holder = async (host) => (await api(`addresses/10.61.0.${host}?vrf=${vrf}`)).allocation;
+const toast = (page, text) => page.locator('.toast p > span', {hasText: text}).textContent();
+
+await api('vrfs', {name: vrf});
+const {id} = await api('networks', {vrf, cidr, gateway: '10.61.0.1', tags: ['dhcp']});
+await api('allocations', {network_id: id, ip: '10.61.0.10', mac: '02:00:00:00:61:10'});
+await api(`networks/${id}/reservations`,
+    {start: '10.61.0.100', end: '10.61.0.199', tags: ['dhcp']});
+await api('observations',
+    {vrf, trust: true, hosts: [20, 150].map((host) => ({ip: `10.61.0.${host}`, mac}))});
+
+await flow('a form asks once about all warnings, and does not repeat them', async (page) => {
+  await pane(page).locator('.page-head .first').click();
+  await enter(dialog(page), {Address: '10.61.0.1', 'MAC address': '02:00:00:00:61:10'});
+  await press(dialog(page), 'Allocate');
+  await dialog(page).getByRole('alert')
+      .getByText(/is already used by 10\.61\.0\.10.*10\.61\.0\.1 is the gateway/).waitFor();
+  checkEqual(await holder(1), null);
+  await submit(page, 'Allocate anyway');
+  checkEqual(await toast(page, 'Allocated'), 'Allocated 10.61.0.1.');
+}, {hash: `#/vrf/${vrf}/net/${cidr}`});
+
+await flow('the adoption of a floating address asks first, and can be canceled', async (page) => {
+  await press(page, 'Adopt this host');
+  await dialog(page).getByText('also has 10.61.0.150 in a DHCP pool').waitFor();
+  await checkAccessible(page, 'dialog');
+  await submit(page, 'Cancel');
+  checkEqual(await holder(20), null);
+  await press(page, 'Adopt this host');
+  await submit(page, 'Adopt anyway');
+  checkEqual(await toast(page, 'Adopted'), 'Adopted 10.61.0.20.');
+  check((await holder(20)).mac === mac, 'the host was not adopted');
+}, at(20));
