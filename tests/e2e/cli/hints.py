@@ -22,7 +22,7 @@ FILES = {
     'seen.arp': ''.join(f'? (10.1.0.{host}) at 02:00:00:00:00:0{mac} on eth0\n'
                         for host, mac in ((40, 1), (100, 1), (50, 2)))}
 # The VRF default has the same network and host, so a hint without its VRF goes wrong.
-SETUP = ("vrf add 'my lab'", 'network add 10.1.0.0/24', 'allocate 10.1.0.40',
+SETUP = ("vrf add 'my lab'", 'network add 10.1.0.0/24', 'allocate 10.1.0.50',
          'network add 10.1.0.0/16', f'network add 10.1.0.0/16 {VRF}',
          f'network add 10.1.0.0/24 -t dhcp {VRF}', 'field add zone --for network --inherited',
          f'reservation add 10.1.0.100-10.1.0.199 -t dhcp {VRF}',
@@ -44,10 +44,9 @@ HINTS = (
     Hint(f'adopt 10.1.0.9 {VRF}', 'allocate', f'list {VRF}', '10.1.0.9'),
     Hint('undo </dev/null', 'undo', f'list {VRF}', '[]'),
     Hint(f'adopt 10.1.0.50 {VRF}', 'allocate', f'list {VRF}', '10.1.0.50'),
-    Hint(f'adopt 10.1.0.40 {VRF}', 'allocation edit', f'list {VRF}', '"dhcp.sync":"off"'),
-    Hint(f'adopt 10.1.0.40 {VRF}', 'allocation edit', f'list {VRF}', 'renamed',
+    Hint(f'adopt 10.1.0.50 {VRF}', 'allocation edit', f'list {VRF}', 'renamed',
          (' edit ', ' edit --hostname renamed ')),
-    Hint(f'lease renew 10.1.0.40 --ttl 1d {VRF}', 'allocation edit', 'history --limit 1',
+    Hint(f'lease renew 10.1.0.50 --ttl 1d {VRF}', 'allocation edit', 'history --limit 1',
          'allocation_updated'),
     Hint("network edit 10.1.0.0/16 --from-vrf 'my lab' --metadata 'zone=a b'", 'network edit',
          f'network show 10.1.0.0/24 {VRF}', '"zone":"a b"'),

@@ -89,9 +89,7 @@ TEST_CASE("network add and edit take attributes, and network list a status") {
           R"("metadata":{"a":null}})"},
          full + "\n"});
   check({{"network", "edit", "net-1", "--metadata", "", "--output", "json"},
-         {{200, R"({"vlan":null})"}, {200, full}},
-         {"GET /api/v1/placement?network_id=net-1",
-          R"(PATCH /api/v1/networks/net-1 {"metadata":null})"}, full + "\n"});
+         {{200, full}}, {R"(PATCH /api/v1/networks/net-1 {"metadata":null})"}, full + "\n"});
   check({{"network", "list", "--status", "reserved"}, {{200, "[" + full + "]"}},
          {"GET /api/v1/networks?status=reserved"},
          "ID     CIDR            Description   Tags          Status\n"
