@@ -10,16 +10,18 @@ import json
 import os
 import pathlib
 import shutil
+import sys
 import time
 from typing import Any
 
-from aged_data import add_data_options, provide_data  # This also sets the path for other imports.
-
-from api.grants import bearer
-from cluster.membership import is_voter, member
-from harness import Cluster, Environment, Node, check_equal, wait_until
-from harness.retrying import RetryingLoad
-from installation import DATA, SECONDS_MAX, environment, wait_for_state_db
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path += [os.path.join(HERE, folder) for folder in ('../../tests/e2e', 'route_costs', 'search')]
+from api.grants import bearer  # noqa: E402
+from cluster.membership import is_voter, member  # noqa: E402
+from harness import Cluster, Environment, Node, check_equal, wait_until  # noqa: E402
+from harness.retrying import RetryingLoad  # noqa: E402
+from installation import DATA, SECONDS_MAX, environment, wait_for_state_db  # noqa: E402
+from measured_server import generate  # noqa: E402
 
 CLIENTS = 4
 PAUSE_SECONDS = 0.02  # Each client waits this long before a write.
@@ -79,7 +81,10 @@ def provide_nodes(env: Environment, nodes: list[TokenNode], options: argparse.Na
     if options.nodes and options.nodes.exists():
         shutil.copytree(options.nodes, env.directory, dirs_exist_ok=True)
         return
-    provide_data(env, options)
+    if options.data:
+        shutil.copytree(options.data, env.path(DATA))
+    else:
+        generate(env, options.hosts // 1000)
     form(env, nodes)
     for node in nodes if options.nodes else ():
         shutil.copytree(node.directory, options.nodes / f'node{node.id}')
@@ -132,7 +137,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('old', help='the binary of an earlier release')
     parser.add_argument('new', help='a binary with a higher command version')
-    add_data_options(parser)
+    source = parser.add_mutually_exclusive_group()
+    source.add_argument('--hosts', type=int, default=300_000, choices=(3000, 30_000, 300_000),
+                        help='active hosts of the generated address plan (default: 300000)')
+    source.add_argument('--data', metavar='DIR',
+                        help="use a copy of this stopped server's data instead")
     parser.add_argument('--nodes', metavar='DIR', type=pathlib.Path,
                         help='keep the three old nodes in this folder, and reuse them')
     options = parser.parse_args()
