@@ -129,13 +129,17 @@ void TableLayout::leave_out_columns() {
     if (!measured.is_hidden && (measured.column.is_secondary || ++shown > columns_kept) &&
         !measured.column.is_required)
       measured.is_hidden = measured.is_left_out = true;
-  for (const int rank : {0, 1, 2}) {
+  // A secondary column may cut the others less than a main one, and an extra one not at all.
+  for (const std::size_t cell_width : {cell_width_min, cell_width_comfortable, SIZE_MAX}) {
     for (MeasuredColumn& measured : columns_) {
-      const bool is_secondary = measured.column.is_secondary;
-      if (!measured.is_left_out || is_secondary + measured.column.is_extra != rank) continue;
+      const Column& column = measured.column;
+      const std::size_t own_width = column.is_extra       ? SIZE_MAX
+                                    : column.is_secondary ? cell_width_comfortable
+                                                          : cell_width_min;
+      if (!measured.is_left_out || own_width != cell_width) continue;
       measured.is_hidden = false;
-      measured.is_hidden = measured.is_left_out =
-          line_width(is_secondary ? cell_width_comfortable : cell_width_min) > canvas_.width;
+      measured.is_hidden = line_width(cell_width) > canvas_.width;
+      measured.is_left_out = measured.is_hidden && !column.is_extra;
     }
   }
 }

@@ -105,3 +105,16 @@ TEST_CASE("a time for people has no milliseconds") {
   CHECK(cli::shown_time("2026-01-15T10:30:07Z", cli::TimeDetail::day) == "2026-01-15");
   CHECK(cli::shown_time("never") == "never");
 }
+
+TEST_CASE("an extra column cuts no other column, and is not reported as missing") {
+  const std::vector<cli::Column> columns = {
+      {.title = "IP", .text = cli::field("ip")},
+      {.title = "MAC", .text = cli::field("mac"), .is_secondary = true, .is_extra = true},
+      {.title = "Description", .text = cli::field("text"), .shrinks = true}};
+  const std::string text = "The printer on the second floor by the window";
+  boost::json::array rows;
+  rows.emplace_back(
+      boost::json::object{{"ip", "10.9.2.6"}, {"mac", "02:00:00:00:00:02"}, {"text", text}});
+  CHECK(cli::render_table(columns, rows, {74}).ends_with("02:00:00:00:00:02  " + text + "\n"));
+  CHECK(cli::render_table(columns, rows, {73}).ends_with("10.9.2.6  " + text + "\n"));
+}
