@@ -41,15 +41,14 @@ constexpr Synonyms suggested_nouns[] = {{"subnet,prefix,net", "network"},
 
 constexpr Synonyms suggested_commands[] = {
     {"lease add,lease create,lease new", "allocate --ttl"},
-    {"assign,next,address next,address assign", "allocate"},
-    {"deallocate,unassign,address free", "release"},
+    {"assign,address assign", "allocate"},
+    {"deallocate,unassign", "release"},
     {"reserve,address reserve,network reserve", "reservation add"},
     {"find,lookup,address find,network find", "search"},
     {"ls", "list"},
     {"log,changes", "history"},
     {"revert,rollback", "undo"},
     {"usage,utilization", "stats"},
-    {"status", "cluster status"},
     {"start,run", "server"}};
 
 std::vector<std::string> meanings_of(std::span<const Synonyms> table, const std::string& typed) {
@@ -153,7 +152,9 @@ std::string CommandNames::guess_in_group(const std::string& noun, const std::str
   if (const auto found = find("allocation " + verb); found && noun == "lease")
     return found->command;
   // Most commands of one word, such as `tree` and `history`, work on networks and addresses.
-  if ((noun == "network" || noun == "address" || noun == "allocation") && find(verb)) return verb;
+  // `restore` works on a backup.
+  if ((noun == "network" || noun == "address" || noun == "allocation") && find(verb))
+    return verb == "restore" ? "" : verb;
   return with_verb(nearest(verb, verbs_of(noun)));
 }
 
@@ -164,12 +165,17 @@ std::string CommandNames::guess(const std::string& first, const std::string& sec
     if (std::string words = guess_in_group(object, first); !words.empty()) return words;
   if (const auto meant = meanings_of(suggested_commands, first); !meant.empty()) return meant[0];
   if (noun.empty()) {
-    if (const auto found = find("network " + first)) return found->words;
+    // A general verb does not tell which group is meant, and it is no misspelling either.
+    if (first == "init" || !meanings_of(verb_synonyms, first).empty() ||
+        !meanings_of(suggested_verbs, first).empty())
+      return "";
     std::vector<std::string> first_words;
+    std::vector<std::string> with_verb;
     for (const CommandName& name : names_) {
-      if (name.words.ends_with(" " + first)) return name.words;
+      if (name.words.ends_with(" " + first)) with_verb.push_back(name.words);
       first_words.push_back(noun_and_verb(name.words).first);
     }
+    if (!with_verb.empty()) return with_verb.size() == 1 ? with_verb[0] : "";
     noun = nearest(first, first_words);
   }
   if (!is_group(noun)) return noun;

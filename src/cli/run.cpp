@@ -242,10 +242,28 @@ CommandResult check_stale(const CommandSpec& spec, const std::vector<std::string
       "data. Changes need a cluster that has a leader", spec.words)));
 }
 
+bool offers_option(const CommandSpec& spec, const std::string& name) {
+  return std::ranges::count(spec.options, name, &OptionSpec::name) > 0;
+}
+
 CommandError with_stale_advice(CommandError error, const Command& command, const Context& context) {
-  if (context.client.lacks_leader() && is_read_command(command.spec) &&
-      !context.arguments.has("stale"))
+  if (!context.client.lacks_leader()) return error;
+  if (is_read_command(command.spec) && !context.arguments.has("stale"))
     error.message += ". To read a node's local data, which may lack recent writes, add --stale";
+  // The writes of a command that has a dry run report their revisions.
+  if (offers_option(command.spec, "dry-run") && context.client.written_revisions().empty())
+    error.message += ". Nothing was changed";
+  return error;
+}
+
+// The default VRF always exists, so only a token that is limited to other VRFs does not find it.
+CommandError with_vrf_advice(CommandError error, const CommandSpec& spec,
+                             const Arguments& arguments) {
+  const bool lacks_vrf =
+      offers_option(spec, "vrf") && !arguments.has("vrf") && !arguments.has("from-vrf");
+  if (error.reason == "VRF_NOT_FOUND" && lacks_vrf &&
+      (error.message.ends_with(": vrf-1") || error.message.ends_with(": default")))
+    error.message = "VRF not found: this token cannot use the default VRF; choose one with --vrf";
   return error;
 }
 
@@ -333,6 +351,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
     print_message(context, "Warning: " + warning);
   if (!done) {
     CommandError error = with_stale_advice(done.error(), command, context);
+    error = with_vrf_advice(std::move(error), command.spec, *arguments);
     error = with_login_advice(std::move(error), *target, !token->empty());
     return fail_with(io, error, context.hints);
   }

@@ -1,7 +1,7 @@
 // Signs the user in with a token, with a directory password or at an OpenID provider. While the
 // user is at the provider, sessionStorage keeps the OAuth state, the PKCE verifier and the current
 // link. The session is a cookie that scripts cannot read.
-import {Refusal, commandLine, postOnce, readOnce, setToken, token} from '../core/api.js';
+import {Refusal, postOnce, readOnce, setToken, token} from '../core/api.js';
 import {fill, logo, make, say, sentence} from '../core/elements.js';
 
 /**
@@ -149,8 +149,9 @@ function tokenForm(isFirst, done) {
       isFirst ? 'Sign in' : 'Sign in with a token'),
   () => tryToken(secret.value.trim(), keep.checked).then(done), '',
   make('label', {class: 'secret'}, make('b', {}, 'Token'), secret),
-  make('p', {id: 'token-help', class: 'quiet small'}, 'An administrator can create one: ',
-      make('code', {}, commandLine('token create NAME --role ROLE'))),
+  make('p', {id: 'token-help', class: 'quiet small'},
+      'Ask an administrator for one. To create the first token, run this on the server, with ',
+      'access to its data directory: ', make('code', {}, 'ipam token create NAME --role admin')),
   make('label', {class: 'line'}, keep, 'Stay signed in on this browser'));
 }
 

@@ -245,8 +245,7 @@ async function undo(shown, verb) {
     const conflicts = error.problem.conflict_details;
     await ask('This change cannot be undone', 'OK', [], async () => null, {subtitle,
       hasCancel: false, text: !conflicts ? text('', [[error.message]]) :
-        text('Undo these later changes first, or make the change manually:',
-            await explainConflicts(conflicts))});
+        text('These conflicts prevent it:', await explainConflicts(conflicts))});
     return;
   }
   /** @type {Api.UndoReport} */

@@ -65,8 +65,7 @@ export async function explain(error, hasAddress, place = '') {
   if (error.reason === 'HOSTNAME_IN_USE') throw new Objection('hostname', `${message}.`);
   const holder = id?.startsWith('alloc-') ? await readOptional(`allocations/${id}`) : {};
   const names = [hostName(holder), holder.description, holder.owner].filter(Boolean).join(', ');
-  error.message = `${message}${names && ` (${names})`}` +
-    (canForce ? '. Enter a specific address to allocate it anyway.' : '');
+  error.message = `${message}${names && ` (${names})`}`;
   throw error;
 }
 

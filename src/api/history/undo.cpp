@@ -360,9 +360,8 @@ http::Response render_conflicts(std::string_view lines, ipam::Revision revision)
   const auto shown =
       std::span(conflicts).first(std::min(conflicts.size(), conflicts_in_detail_max));
   return problem_with_conflicts(
-      fmt::format("revision {} was not undone, and nothing was changed: {}{}. Undo the later "
-                  "writes first, or make the change manually",
-                  revision.value(), fmt::join(shown, "; "),
+      fmt::format("revision {} was not undone, and nothing was changed: {}{}", revision.value(),
+                  fmt::join(shown, "; "),
                   shown.size() < conflicts.size() ? "; and there are more conflicts" : ""),
       conflicts);
 }

@@ -26,7 +26,8 @@ std::optional<http::Response> check_computed_range(const ipam::StateMachine& sta
         fmt::format("nothing was moved, because {} cannot move: {} {}", ipam::to_string(host.first),
                     ipam::to_string(address), reason);
     refusal = problem({.problem = kind,
-                       .detail = summary + "; to allocate it anyway, set force: true",
+                       .detail = summary + "; choose another address or, to allocate it anyway, "
+                                           "set force: true",
                        .summary = summary,
                        .can_force = true});
   };

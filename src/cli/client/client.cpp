@@ -221,7 +221,9 @@ std::string Client::host_of(const std::string& allocation_id) {
 
 base::Result<http::Response, CommandError> Client::take_result(
     const http::Request& request, base::Result<http::Response, client::ConnectionError> result) {
-  lacks_leader_ = !result && result.error().lacks_leader;
+  lacks_leader_ = !result && result.error().lacks_leader &&
+                  (client::is_read_only(request) ||
+                   result.error().kind != client::ConnectionError::Kind::no_answer);
   const auto is_temporary = [](const client::NodeFailure& failure) {
     return !failure.problem || failure.problem->status >= 500;
   };

@@ -98,9 +98,12 @@ CommandResult adopt_one(Context& context) {
   if (arguments.has("dry-run")) body["dry_run"] = true;
   const auto created = post_allocations(context, "/allocations", body);
   if (created) name_new_records(context, *created);
-  if (!created && created.error().can_force)
-    return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
-                                         created.error().message, printable(network_id), ip)));
+  if (!created && created.error().can_force) {
+    const std::string& message = created.error().message;
+    return base::fail(failed(fmt::format(
+        "{}; give the host another address or, to record it there, run `ipam allocate {} --ip {} "
+        "--force`", message.substr(0, message.rfind("; ")), printable(network_id), ip)));
+  }
   if (created && text_of(seen, "status") == "conflict")
     context.io.print_note(printable(fmt::format("Warning: {} also used {}. Check both hosts.",
                                                 text_of(seen, "other_mac"), ip)));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/capacity/host_network.hpp"
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
@@ -170,6 +171,66 @@ CommandError with_reservation_advice(Context& context, CommandError error) {
   return error;
 }
 
+// Returns the revision that released the address's last holder, if undoing it restores only that
+// host. `hostname` is the name that the user wants for the address, or is empty.
+std::string restoring_revision(Context& context, const std::string& ip, const std::string& vrf,
+                               const std::string& hostname) {
+  const auto address = get_object(context, "/addresses/" + ip, {{"vrf", vrf}, {"limit", "1"}});
+  if (!address) return "";
+  const boost::json::array& holders = client::elements_of(client::member(*address, "history"));
+  if (holders.empty()) return "";
+  const boost::json::value& holder = holders.front();
+  if (!hostname.empty() && !base::equal_ignoring_case(hostname, text_of(holder, "hostname")))
+    return "";
+  const auto history =
+      context.client.get("/history", {{"resource", text_of(holder, "id")}, {"limit", "1"}});
+  const boost::json::value changes = client::parse_or_null(history ? *history : "");
+  for (const boost::json::value& change : client::elements_of(changes)) {
+    if (text_of(change, "action") != "ip_released") continue;
+    const std::string revision = text_of(change, "revision");
+    const auto trial = context.client.post("/revisions/" + revision + "/undo", {{"dry_run", true}});
+    context.client.take_warnings(false);  // They are not about this command.
+    const boost::json::value report = client::parse_or_null(trial ? *trial : "");
+    if (client::elements_of(client::member(report, "objects")).size() == 1) return revision;
+  }
+  return "";
+}
+
+// Replaces the server's advice, which ends with --force, if the request shows a better remedy.
+CommandError with_better_advice(Context& context, const boost::json::object& body,
+                                CommandError error) {
+  const std::string fact = error.message.substr(0, error.message.rfind("; "));
+  const std::string ip = text_of(body, "ip");
+  if (ip.empty()) {
+    error.message = fact;
+    return error;
+  }
+  const bool is_in_quarantine = error.reason == "ADDRESS_IN_QUARANTINE";
+  if (!is_in_quarantine && error.reason != "NETWORK_NOT_ACTIVE") return error;
+  const auto match = find_vrf(context, ip, context.arguments.get("vrf"));
+  if (!match) return error;
+  const auto found = std::ranges::find_if(match->networks, [&](const auto& one) {
+    return body.contains("cidr") ? text_of(one.second, "cidr") == text_of(body, "cidr") &&
+                                       one.first == match->vrf
+                                 : text_of(one.second, "id") == text_of(body, "network_id");
+  });
+  if (found == match->networks.end()) return error;
+  const auto& [vrf, network] = *found;
+  const std::string hostname = context.arguments.get("hostname").value_or("");
+  if (!is_in_quarantine) {
+    if (text_of(network, "status") == "container")
+      error.message = fmt::format(
+          "no subnet of the container {} contains {}; check the address, or add its subnet with "
+          "`ipam network add CIDR{}`",
+          text_of(network, "cidr"), ip, vrf == "default" ? "" : shell_option("vrf", vrf));
+  } else if (const auto revision = restoring_revision(context, ip, vrf, hostname);
+             !revision.empty()) {
+    error.message = fmt::format("{}; to restore that host, run `ipam undo {}`{}", fact, revision,
+                                hostname.empty() ? ". For another host, use --force" : "");
+  }
+  return error;
+}
+
 base::Result<View, CommandError> new_hosts_view(Context& context, const std::string& answer) {
   View view{.json = answer};
   boost::json::array hosts;
@@ -197,6 +258,8 @@ CommandResult allocate(Context& context) {
   auto body = allocation_body(context);
   if (!body) return base::fail(body.error());
   auto answer = post_allocations(context, "/allocations", with_dry_run(context.arguments, *body));
+  if (!answer && answer.error().can_force)
+    return base::fail(with_better_advice(context, *body, answer.error()));
   if (!answer) return base::fail(with_reservation_advice(context, answer.error()));
   name_new_records(context, *answer);
   TRY(const View view, new_hosts_view(context, *answer));

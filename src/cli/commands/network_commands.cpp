@@ -379,6 +379,15 @@ CommandResult network_show(Context& context) {
   return print(context, view);
 }
 
+CommandError with_emptying_advice(Context& context, const std::string& id, CommandError error) {
+  if (error.reason != "NETWORK_HAS_ALLOCATIONS") return error;
+  error.message += fmt::format("; to release them first, run `ipam network release {}`", id);
+  const auto network = get_object(context, "/networks/" + id);
+  if (network && !text_of(*network, "parent_id").empty())
+    error.message += ". To move them to the parent network instead, add --keep-allocations";
+  return error;
+}
+
 CommandResult network_delete(Context& context) {
   if (context.arguments.has("where")) {
     boost::json::object fields;
@@ -390,7 +399,7 @@ CommandResult network_delete(Context& context) {
   Query query = dry_run_query(context.arguments);
   if (context.arguments.has("keep-allocations")) query.emplace_back("allocations", "to_parent");
   auto answer = context.client.remove("/networks/" + *id, query);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return base::fail(with_emptying_advice(context, *id, answer.error()));
   return print(context, {.message = context.arguments.has("dry-run")
                                         ? "Nothing was changed; the network would be deleted"
                                         : "Network deleted successfully"});

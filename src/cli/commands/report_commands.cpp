@@ -128,7 +128,7 @@ CommandResult stats(Context& context) {
 
 CommandResult check_stats(const Arguments& arguments) {
   if (arguments.has("vrf") && !arguments.has("network-id"))
-    return base::fail(usage("--vrf requires a network; for a whole VRF, use `ipam tree --vrf`"));
+    return base::fail(usage("--vrf requires a network"));
   if (arguments.get("network-id") == "")
     return base::fail(usage("--network-id must not be empty"));
   return base::Ok{};

@@ -126,6 +126,7 @@ std::string suggested_option(const std::string& name, const std::vector<std::str
       {"--format", "--output"},
       {"--user,--username,--author,--by", "--actor"},
       {"--filter", "--where"}};
+  if (name == "--force") return "";  // It is no misspelling of --fence or --format.
   if (name == "--json" || name == "--csv" || name == "--wide" || name == "--table")
     return "--output " + name.substr(2);
   std::string near = name.starts_with("--") ? nearest(name, known) : "";

@@ -89,13 +89,21 @@ bool narrows_allocation(const Arguments& arguments) {
 }
 
 std::string search_advice(const std::string& name) {
-  if (api::has_secret(name)) return "";
-  return fmt::format("; to find the address of a host, run `ipam search {}`",
+  const bool is_mistyped_address =
+      name.find('/') != name.npos || name.find_first_not_of("0123456789.") == name.npos;
+  if (api::has_secret(name) || is_mistyped_address) return "";
+  // Unlike `ipam search`, this command also finds a released host.
+  return fmt::format("; to find the address of a host, run `ipam list --all --query {}`",
                      base::shell_quoted(printable(name)));
 }
 
 FoundObject find_holder(Context& context, const std::string& name, bool is_release) {
   const auto address = ipam::parse_address(name);
+  if (is_release && ipam::parse_prefix(name))
+    if (const auto id = find_network(context, name))
+      return base::fail(failed(fmt::format(
+          "{} is a network; to release all its addresses, run `ipam network release {}`", name,
+          *id)));
   if (!address)
     return base::fail(
         failed(fmt::format("invalid IP address '{}'{}", printable(name), search_advice(name))));
@@ -195,8 +203,7 @@ FoundId find_network_in(Context& context, const std::string& name,
 }
 
 CommandError with_search_advice(CommandError error, const std::string& subject) {
-  if (error.status == 400 && !ipam::parse_address(subject) && subject.find('/') == subject.npos)
-    error.message += search_advice(subject);
+  if (error.status == 400 && !ipam::parse_address(subject)) error.message += search_advice(subject);
   return error;
 }
 

@@ -140,7 +140,7 @@ void warn_of_missed_vlan(Context& context, const boost::json::value& network,
   for (const boost::json::value& other : client::elements_of(member(vlan, "elsewhere"))) {
     const std::string its_site = text_of(member(other, "metadata"), "site");
     if (text_of(other, "implicit") == "true") continue;
-    if (!site.empty() && !its_site.empty() && its_site != site) continue;
+    if (!its_site.empty() && its_site != site) continue;
     return context.client.warn(fmt::format(
         "{} is in an unnamed {}, not in the existing {}. To use that one, run {}",
         text_of(network, "cidr"), vlan_in_words(vlan, ""),

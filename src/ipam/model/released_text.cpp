@@ -21,18 +21,23 @@ namespace {
 constexpr std::array rewordings{
     Rewording{ErrorCode::address_not_usable,
               "; with force: true it is recorded all the same",
-              "; to record it anyway, set force: true"},
+              "; choose another address or, to record it anyway, set force: true"},
     Rewording{ErrorCode::address_in_quarantine,
               "with force: true it is handed out all the same",
-              "to allocate it anyway, set force: true"},
+              "choose another address or, to allocate it anyway, set force: true"},
     Rewording{ErrorCode::address_reserved,
               "with force: true it is handed out all the same",
-              "to allocate it anyway, set force: true"},
+              "choose another address or, to allocate it anyway, set force: true"},
+    Rewording{ErrorCode::network_not_active,
+              "is container: it hands out no addresses by itself; one that is named by ip is "
+              "handed out with force: true",
+              "is a container, whose hosts belong in subnets; choose a subnet, or add one. For an "
+              "address outside every subnet, give ip and set force: true"},
     Rewording{ErrorCode::network_not_active,
               "it hands out no addresses by itself; one that is named by ip is handed out with "
               "force: true",
-              "it does not allocate addresses automatically; to allocate a specific address, give "
-              "ip and set force: true"},
+              "it does not allocate addresses automatically; choose another network or, for a "
+              "specific address, give ip and set force: true"},
     Rewording{ErrorCode::network_not_active,
               "it hands out no blocks by itself; a network in it can be added by its CIDR",
               "it does not allocate subnets automatically; add the subnet by its CIDR instead"},
@@ -71,7 +76,7 @@ constexpr std::array rewordings{
     Rewording{ErrorCode::network_full, "wanted, the longest", "requested, but the longest"},
     Rewording{ErrorCode::network_full,
               "wanted, within what range, exclude and align leave",
-              "requested, but too few are free within the given range, exclude and align"},
+              "requested, but too few are available"},
     Rewording{ErrorCode::stale_fence,
               "its address was handed out anew; look with GET before you change it",
               "its address was allocated again; check the current allocation before you change it"},
@@ -100,6 +105,10 @@ constexpr std::array rewordings{
     Rewording{ErrorCode::too_much_to_move,
               "send it in several requests",
               "send them in several requests"},
+    // No grant applies to a token without a group.
+    Rewording{ErrorCode::forbidden,
+              " is in no group. Nothing was changed. An admin can add a grant",
+              " is in no group. Nothing was changed."},
     Rewording{ErrorCode::forbidden,
               "and this is not about one of their networks",
               "and this request is not for a network in one of them"},

@@ -15,7 +15,8 @@ REFUSED = (
     (f'allocate {CIDR} --ip 10.5.0.1', 'printer (alloc-1)'),
     (f'allocate {CIDR} --ip 10.6.0.1', None),
     ('adopt 10.5.0.9', '--ip 10.5.0.9 --force'),
-    ('label rename site York Leeds', 'ipam label merge'),
+    ('label rename site LEEDS Leeds', 'ipam label merge'),
+    ('label rename site York Leeds', None),
     ('label edit site York --slug leeds', None),
     ('release alloc-1 --fence 999', 'ipam allocation show'),
     ('import networks.csv', '--on-conflict skip'),
@@ -46,7 +47,7 @@ def ipam_at(env, port, line, expect=1):
 def reasons_decide_the_advice_of_the_cli(env):
     client = start_with_obstacles(env)
     client.post('/observations', {'hosts': [{'ip': '10.5.0.9'}]}, 200)
-    for name in ('York', 'Leeds'):
+    for name in ('York', 'Leeds', 'LEEDS'):
         client.post('/labels', {'kind': 'site', 'name': name})
     for name, text in (('networks', f'cidr,description\n{CIDR},other\n'),
                        ('hosts', 'ip,hostname\n10.5.0.9,late\n')):
@@ -83,8 +84,10 @@ def reasons_tell_the_cli_of_a_missing_leader(env):
             node.kill()
     ports = three_ways(env, survivor.http_port).values()
     with concurrent.futures.ThreadPoolExecutor() as threads:
+        write = threads.submit(ipam_at, env, survivor.http_port, f'allocate {CIDR}')
         for error in threads.map(lambda port: ipam_at(env, port, 'network list'), ports):
             check('add --stale' in error and 'consistency=' not in error, error)
+        check('Nothing was changed' in write.result(), write.result())
 
 
 @test()

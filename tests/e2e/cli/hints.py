@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from api.tls import Server, make_certificates
+from cli.demo import start_demo
 from cli.login import log_in
 from cli.standalone import EXIT_FAILED, EXIT_USAGE, complains, says, start_server
 from cli.terminal import add_networks, terminal_output
@@ -60,6 +61,41 @@ HINTS = (
                          ('scan 127.0.0.0/30 --interface lo', '127.0.0.0/30'))),
     Hint("token create team --role viewer --group 'net ops'", 'grant add', 'grant list', 'net ops',
          ('ROLE', 'viewer')))
+
+
+class Mistake(NamedTuple):
+    line: str  # This is the mistake.
+    query: str  # This command shows the state that the person wanted.
+    wanted: str  # The query's JSON matches this pattern in that state.
+    before: str = ''  # This command prepares the mistake.
+    # This is what the person does without a suggestion. If it is empty, a suggestion is required.
+    unaided: str = ''
+    cidr: str = ''  # The person puts this in place of CIDR.
+
+
+CACHE = '10.10.10.13 -H cache-01.lon.example.com'
+MISTAKES_IN_DEMO = (
+    Mistake('network add 10.10.51.0/24 --vlan 10', 'vlan show 10 --site London',
+            r'10\.10\.51\.0/24', unaided='network edit 10.10.51.0/24 --site London'),
+    Mistake('allocate 10.10.55.7 -H new', 'address show 10.10.55.7',
+            r'"status":"allocated","network":\{[^{]*"10\.10\.55\.0/24"', cidr='10.10.55.0/24'),
+    Mistake('allocate 10.30.0.0/16 -H lost', 'list 10.30.10.0/24', '"lost"',
+            unaided='allocate 10.30.10.0/24 -H lost'),
+    Mistake(f'allocate {CACHE}', 'list 10.10.10.0/24 -H cache-01.lon.example.com', '"mac":"\\w',
+            before='release 10.10.10.13'),
+    Mistake('allocate 10.20.20.239 -H nas', 'list -H nas', r'"10\.20\.20\.239"'),
+    Mistake('rm 10.30.99.200', 'list -H old', r'^\[\]', before='allocate 10.30.99.200 -H old',
+            unaided='release 10.30.99.200'),
+    Mistake('alocate 10.30.99.201 -H typo', 'list -H typo', '"typo"'),
+    Mistake('release 10.30.99.201 --force', 'list -H typo', r'^\[\]',
+            unaided='release 10.30.99.201'),
+    Mistake('release 10.30.30.0/24', 'list 10.30.30.0/24', r'^\[\]'),
+    Mistake('network delete 10.30.99.0/24', 'network list --contains 10.30.99.1',
+            r'^(?!.*10\.30\.99\.0/24)'),
+    Mistake('site rename Frankfurt London', 'site list', '(?=.*"London")(?=.*"Mainz")',
+            unaided='site rename Frankfurt Mainz'),
+    Mistake('site rename london London', 'site list', '^(?!.*"name":"london")',
+            before='network add 10.10.52.0/24 --site london'))
 
 
 def shell(env: Environment, line: str) -> str:
@@ -119,6 +155,71 @@ def hints_change_the_database_and_vrf_that_printed_them(env: Environment) -> Non
         check_equal(shell(env, others), untouched, f'other data after {commands}')
 
 
+def suggestions_in(text: str, mistake: Mistake) -> list[list[str]]:
+    """Returns the lines that follow each suggestion, except those that offer an undo of a write
+    that has succeeded."""
+    text = re.sub(r'\s+', ' ', text)
+    line = f'ipam {mistake.line}'
+    has_failed = 'Error: ' in text
+    ways = []
+    for command in re.findall(r'`(ipam [^`]*)`', text):
+        if has_failed or not command.startswith('ipam undo'):
+            # After a preparation, the person repeats the command that was refused.
+            is_preparation = has_failed and re.match('ipam network (add|release)', command)
+            ways.append([command.replace('CIDR', mistake.cidr), *[line] * bool(is_preparation)])
+    if guess := re.search(r"unknown \w+ '(.*?)'.*did you mean '(.*?)'", text):
+        ways.append([line.replace(guess[1], guess[2], 1)])
+    options = re.findall(r'(?:use|add) (--force|--keep-allocations)', text)
+    return ways + [[f'{line} {option}'] for option in options]
+
+
+@test()
+def hints_on_the_demo_lead_to_the_wanted_state(env: Environment) -> None:
+    demo, client = start_demo(env)
+    env.ipam('backup', 'demo.db', '--server', f'http://127.0.0.1:{client.port}')
+    client.close()
+    demo.popen.terminate()
+    demo.wait()
+    env.ipam('restore', 'demo.db', '--data-dir', 'trial')
+    env.variables['IPAM_DB_PATH'] = 'trial'
+    for mistake in MISTAKES_IN_DEMO:
+        def is_wanted() -> bool:
+            return bool(re.search(mistake.wanted, shell(env, f'ipam {mistake.query} -o json')))
+        if mistake.before:
+            type_in(env, f'ipam {mistake.before}', expect=0)
+        text = type_in(env, f'ipam {mistake.line}')
+        check(not is_wanted(), f'{mistake.line} is no mistake')
+        ways = suggestions_in(text, mistake)
+        check(ways or mistake.unaided, f'no suggestion in {text}')
+        shell(env, 'rm -rf start; cp -a trial start')
+        for lines in ways or [[f'ipam {mistake.unaided}']]:
+            shell(env, 'rm -rf trial; cp -a start trial')
+            type_in(env, lines[0], expect=0)
+            for line in lines[1:]:
+                type_in(env, line)
+            check(is_wanted(), f'{lines} did not give the wanted state after: {text}')
+
+
+@test()
+def hints_find_a_released_host_and_fit_the_token(env: Environment) -> None:
+    url = production(env)
+    for line in ('vrf add lab', 'network add 10.0.0.0/24', 'allocate 10.0.0.7 -H db.example.com',
+                 'release 10.0.0.7'):
+        shell(env, f'ipam {line}')
+    hint, = hints_in(type_in(env, 'ipam history db.example.com', expect=EXIT_FAILED), 'list')
+    check('10.0.0.7' in shell(env, hint), hint)
+
+    def add_network(token: str, options: str, expect: int) -> str:
+        line = f'ipam network add 10.1.0.0/24 --server {url} --token {token} {options}'
+        return type_in(env, line, expect)
+    limited = secret_in(shell(env, 'ipam token create lab --role editor --vrf lab'))
+    check('--vrf' in add_network(limited, '', EXIT_FAILED), 'the option is not named')
+    add_network(limited, '--vrf lab', 0)
+    allocator = secret_in(shell(env, 'ipam token create ci --role allocator'))
+    refusal = add_network(allocator, '', EXIT_FAILED)
+    check('no group' in refusal and 'grant' not in refusal, refusal)
+
+
 @test()
 def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
     url = production(env)
@@ -158,10 +259,10 @@ def hints_name_the_right_option_or_a_search(env: Environment) -> None:
     for command in ('history', 'address show', 'release'):
         for name in ('web', 'web.example.com', "Bob's"):
             done = env.ipam(*command.split(), name, '--db', 'trial', expect=EXIT_FAILED)
-            check('10.0.0.1' in shell(env, hints_in(done.stderr, 'search')[0]), done.stderr)
+            check('10.0.0.1' in shell(env, hints_in(done.stderr, 'list')[0]), done.stderr)
     complains(env.ipam('release', '`ipam list`', '--db', 'trial', expect=None), EXIT_FAILED,
               "address '`ipam list`'; to find the address of a host, run "
-              "`ipam search '`ipam list`' --db trial`")
+              "`ipam list --all --query '`ipam list`' --db trial`")
 
 
 @test()

@@ -91,6 +91,12 @@ void cause_allocation_errors(Refusals& refusals) {
   refusals.begin(R"("cidr":"10.0.0.0/24","status":"reserved")");
   refusals.refuse_allocation(R"("count":1)");
   refusals.refuse("networks/net-1/subnets", R"("prefix_length":26)");
+
+  refusals.begin(R"("cidr":"10.0.0.0/16","status":"container")");
+  refusals.refuse_allocation(R"("ip":"10.0.5.7")");
+  refusals.accept("tokens", R"("name":"ci","role":"allocator")");
+  refusals.refuse_command(
+      {.body = ipam::DeleteNetwork{ipam::NetworkId(1)}, .token = ipam::TokenId(1)});
 }
 
 void cause_reshaping_errors(Refusals& refusals) {
@@ -236,7 +242,8 @@ TEST_CASE("an error names the holder and the override, also in a retry and a tra
   CHECK(text_at(unusable, "can_force") == "true");
   // Released clients look for both ends of this detail.
   CHECK(text_at(unusable, "detail") == "operations[0]: " + text_at(unusable, "summary") +
-                                           "; to record it anyway, set force: true");
+                                           "; choose another address or, to record it anyway, "
+                                           "set force: true");
   const auto outside = send(world, Refusals::allocation(R"("ip":"10.9.0.1")"));
   CHECK_FALSE(parsed(outside).as_object().contains("can_force"));
   CHECK(text_at(send(world, get("networks?cursor=x")), "field") == "cursor");

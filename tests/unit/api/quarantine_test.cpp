@@ -66,5 +66,6 @@ TEST_CASE("the error for a quarantined address names the quarantine and advises 
   const std::string detail = text_at(
       world.perform(post("allocations", R"({"network_id":"net-1","ip":"10.0.0.1"})")), "detail");
   CHECK(detail.starts_with("10.0.0.1 is in quarantine until "));
-  CHECK(detail.ends_with(", after the end of alloc-1; to allocate it anyway, set force: true"));
+  CHECK(detail.ends_with(", after the end of alloc-1; choose another address or, to allocate it "
+                         "anyway, set force: true"));
 }

@@ -88,6 +88,16 @@ TEST_CASE("plurals, typing errors and swapped words are suggested and never run"
   }
 }
 
+TEST_CASE("a verb that does not tell its group gets no suggestion") {
+  for (const std::string line : {"show 10.0.0.1", "rm 10.0.0.1", "set", "free", "status", "init",
+                                 "resize", "address free", "address restore"}) {
+    World world;
+    CHECK(world.run(typed_words(line)) == 2);
+    CAPTURE(world.err);
+    CHECK(world.err.find("did you mean") == std::string::npos);
+  }
+}
+
 TEST_CASE("an alias sends the same requests as its command") {
   const std::map<std::string, std::string> lines = {
       {"network create 10.0.0.0/8 -d core", "network add 10.0.0.0/8 -d core"},

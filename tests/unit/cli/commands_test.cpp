@@ -527,7 +527,7 @@ TEST_CASE("release refuses what is not held, held twice, or inside a block") {
          "its first address 192.168.1.1, which releases the whole block"},
         "contains=192.168.1.3"), 1);
   check_failure({{"release", "not-an-ip"}, {}, {}, "invalid IP address 'not-an-ip'; to find the "
-                 "address of a host, run `ipam search 'not-an-ip'`"}, 1);
+                 "address of a host, run `ipam list --all --query 'not-an-ip'`"}, 1);
   check_failure({{"release", "192.168.1.1", "-n", ""}, {}, {},
                  "--network-id must not be empty"}, 2);
   check_failure({{"release"}, {}, {},
