@@ -145,11 +145,11 @@ CommandResult label_edit(Context& context) {
   boost::json::object body = *label_body(context.arguments, true);
   if (context.arguments.positionals().size() > 2) body["name"] = context.arguments.positional(2);
   auto edited = edit_record(context, label_layout(), label_path(context), body);
+  if (edited || context.arguments.positionals().size() < 2) return edited;
   const std::string& name = context.arguments.positional(1);
   const std::string new_name = text_of(body, "name");
   // Only two spellings of one name are known to mean the same label.
-  if (edited || edited.error().holder.empty() || !base::equal_ignoring_case(name, new_name))
-    return edited;
+  if (edited.error().holder.empty() || !base::equal_ignoring_case(name, new_name)) return edited;
   CommandError error = edited.error();
   error.message += printable(fmt::format("; to combine the two, run `ipam label merge {} {} {}`",
                                          context.arguments.positional(0), base::shell_word(name),
