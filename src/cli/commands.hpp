@@ -89,9 +89,6 @@ std::vector<Command> plan_commands();
 void print_message(Context& context, const std::string& message);
 // Prints a body as --output json promises: as it came, and a newline.
 void print_json(Io& io, const std::string& body);
-// Prints rows as table or csv, and applies --sort and --columns. REQUIRES: the format is not json.
-void print_rows(Context& context, const std::vector<Column>& columns,
-                const boost::json::array& rows);
 
 // --at of what can be asked of the past.
 OptionSpec at_option();

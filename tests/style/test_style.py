@@ -111,7 +111,7 @@ TEST_SLEEP = re.compile(r'\bsleep_(?:for|until)\b|' + CALL + r'(?:usleep|sleep|n
 # After a fork, a lock of the allocator that another thread held stays locked in the child.
 FORK = re.compile(CALL + r'v?fork\s*\(')
 # A command describes its view, and cli/view or the list printer chooses the format.
-DESCRIBES_VIEWS = re.compile(r'src/cli/(?:piped|commands|support)/(?!import)')
+DESCRIBES_VIEWS = re.compile(r'src/cli/(?:piped|commands|support)/')
 CHOOSES_FORMAT = re.compile(r'\bOutputFormat::|\bis_(?:for_)?terminal\b')
 # In libstdc++ 12, these call a deprecated function. Only the builds with clang would report that.
 BUFFERED = re.compile(r'\bstd::(?:ranges::)?(?:stable_sort|stable_partition|inplace_merge)\b')

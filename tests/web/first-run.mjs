@@ -1,7 +1,7 @@
 // The three choices of an empty address plan, on a server that no other part uses.
 import {execSync} from 'node:child_process';
 import {api, check, flow, heading} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, press, submit, untilEqual} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, press, submit, untilEqual} from './steps.mjs';
 
 const title = 'Start your address plan';
 const counts = () => Promise.all(['networks', 'allocations', 'vlans', 'labels', 'vrfs'].map(
@@ -33,11 +33,18 @@ await flow('one Undo removes the sample data, which can then be loaded again', a
 await flow('the main buttons lead to a block, a subnet with a gateway and a host', async (page) => {
   const pressMain = (hasText) => page.locator('main button.first', {hasText}).click();
   await pressMain('Add a network');
+  const status = dialog(page).getByRole('combobox', {name: 'Status'});
+  for (const [cidr, wanted] of [['10.0.0.0/16', 'container'], ['10.0.0.0/17', 'active'],
+    ['fd00::/56', 'container'], ['fd00::/57', 'active']]) {
+    await enter(dialog(page), {'CIDR or size': cidr});
+    await untilEqual(() => status.inputValue(), wanted);
+  }
   await submit(page, 'Create', {'CIDR or size': '10.0.0.0/8'});
   await pressMain('Add subnet');
   await dialog(page).getByText('This creates 1 subnet: 10.0.0.0/24').waitFor();
   await submit(page, 'Create', {VLAN: '10'});
   const [block, subnet] = await api('networks');
+  checkEqual([block.status, subnet.status], ['container', 'active']);
   await pressMain('Allocate 10.0.0.2');
   await api(`networks/${block.id}`, {metadata: {'dhcp.dns': '10.9.0.53 10.9.1.53'}}, 'PATCH');
   await submit(page, 'Allocate', {Hostname: 'web-1'});
@@ -55,7 +62,8 @@ for (const [vrf, home] of [['lab', 'VRF lab'], ['default', 'All VRFs']]) {
   await flow(`the suggested command reaches this server and the VRF ${vrf}`, async (page) => {
     execSync(`./${await page.locator('.first-run code').textContent()}`);
     await heading(page, 'Overview');
-    checkEqual((await api(`networks?vrf=${vrf}`)).map(({cidr}) => cidr), ['10.0.0.0/8']);
+    checkEqual((await api(`networks?vrf=${vrf}`)).map(({cidr, status}) => [cidr, status]),
+        [['10.0.0.0/8', 'container']]);
   }, {hash: `#/vrf/${vrf}`});
 
   await flow(`the home page covers all networks: ${home}`, (page) =>

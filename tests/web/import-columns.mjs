@@ -163,7 +163,7 @@ const mostlyFree = ['IP,Hostname,Status', ...Array.from({length: 250}, (_, i) =>
 
 await flow('a named host comes first among hundreds of unused rows', async (page) => {
   await open(page, 'all.csv', mostlyFree.join('\n'));
-  await press(page, '245 rows not used, 1 of them unlike the rest');
+  await press(page, '245 rows will be skipped, 1 of them unlike the rest');
   await untilEqual(() => page.locator('.unused-groups td:nth-child(2)').allTextContents(),
       ['1 row', '244 similar rows']);
   await checkAccessible(page, 'dialog');
@@ -174,8 +174,8 @@ await flow('a named host comes first among hundreds of unused rows', async (page
 await flow('a node of 1.7.0 lists unused rows and keeps a guessed column', async (page) => {
   await imitateOlderNode(page);
   await open(page, 'servers.csv', `${servers}#old,10.81.0.7,\n`);
-  await press(page, '1 row not used');
-  await untilEqual(() => page.locator('.row-result').allTextContents(), ['Not used']);
+  await press(page, '1 row will be skipped');
+  await untilEqual(() => page.locator('.row-result').allTextContents(), ['Skip']);
   await choose(page, 'iLO IP', 'ip');
   await shown(page, '4 allocations will be created');
 }, await inNewVrf('older'));
@@ -186,11 +186,36 @@ await flow('a table shows only its own offers, and every warning is counted', as
     '| 10.81.8.0/24 | Guests | a |\n| 10.81.9.0/24 | Staff | b |\n');
   const offers = () => page.getByRole('button', {name: 'as the name'}).allTextContents();
   checkEqual(await offers(), ['Use "Device" as the name']);
+  await shown(page, 'Example: "Till" for 10.81.0.1');
   await page.getByRole('tab', {name: 'Table 2'}).click();
   checkEqual(await offers(), ['Use "Purpose" as the name']);
   await press(page, '1 warning');
   await page.getByRole('list', {name: 'Warnings'}).getByText('all readers').waitFor();
 }, await inNewVrf('offers'));
+
+await flow('one click keeps rooms from becoming sites', async (page) => {
+  await open(page, 'printers.csv', 'IP,Hostname,Location\n10.81.0.5,prn-1,Room 912\n');
+  await shown(page, '1 new site:');
+  await press(page, 'Store "Location" without making sites');
+  await dialog(page).getByText('1 new site:').waitFor({state: 'detached'});
+  await submit(page, 'Import');
+  checkEqual((await hostsIn('rooms')).map(({metadata}) => metadata), [{location: 'Room 912'}]);
+}, await inNewVrf('rooms'));
+
+await flow('one click puts the hosts of a container into subnets', async (page) => {
+  await api('networks', {vrf: 'blocks', cidr: '10.83.0.0/16', status: 'container'});
+  await open(page, 'hosts.csv', 'IP,Hostname\n10.83.4.5,one\n');
+  await shown(page, 'go directly into the container 10.83.0.0/16');
+  await press(page, 'Put them into /24 subnets');
+  await shown(page, '1 network and 1 allocation will be created');
+  checkEqual(await dialog(page).getByText('go directly into').count(), 0);
+}, await inNewVrf('blocks'));
+
+await flow('the result says that the history keeps a stored secret', async (page) => {
+  await open(page, 'hosts.csv', 'IP,Hostname,metadata.token\n10.81.0.5,one,abc\n');
+  await submit(page, 'Import');
+  await page.locator('.toast').getByText('The history keeps the values').waitFor();
+}, await inNewVrf('kept'));
 
 await flow('a repeated address is not compared with existing values', async (page) => {
   await open(page, 'hosts.csv', 'IP,Hostname\n10.81.0.5,one\n10.81.0.5,two\n10.81.0.5,three\n');

@@ -27,7 +27,7 @@ async function inNewVrf(name) {
 
 await flow('task: leave out a bad row and a sheet of a workbook', async (page) => {
   await upload(page, 'hosts.xlsx', readFileSync('hosts.xlsx'));
-  await listed(page, ['2 Read', '3 Error', '4 Not used']);
+  await listed(page, ['2 Read', '3 Error', '4 Skip']);
   check(await importButton(page).isDisabled(), 'a file with an error can be imported');
   check(!(await dialog(page).innerHTML()).includes('hunter2'), 'a password is shown');
   await checkAccessible(page, 'dialog');
@@ -36,10 +36,11 @@ await flow('task: leave out a bad row and a sheet of a workbook', async (page) =
   await press(page, '1 row cannot be imported');
   await listed(page, ['3 Error']);
   await press(page, 'Leave out the rows with errors');
-  await listed(page, ['2 Create', '3 Left out', '4 Not used']);
-  await page.getByRole('button', {name: 'rows not used'}).click();
-  await page.getByRole('tabpanel', {name: 'Unused rows'}).getByText('#10.80.0.7 | spare').waitFor();
-  await page.getByRole('button', {name: 'rows not used'}).click();
+  await listed(page, ['2 Create', '3 Left out', '4 Skip']);
+  await page.getByRole('button', {name: 'rows will be skipped'}).click();
+  await page.getByRole('tabpanel', {name: 'Skipped rows'})
+      .getByText('#10.80.0.7 | spare').waitFor();
+  await page.getByRole('button', {name: 'rows will be skipped'}).click();
   await tab(page, 'Old, 2019').click();
   await page.getByLabel('Include all listed rows').uncheck();
   await tab(page, 'Old, 2019 left out').waitFor();
@@ -84,7 +85,7 @@ await flow('an unused row does not show the result of the table beside it', asyn
   await upload(page, 'racks.csv', 'IP,Hostname,,IP,Hostname\n10.80.1.1,a,,10.80.2.1,x\n' +
     '10.80.1.2,b,,,planned\n10.80.1.3,c,,10.80.2.3,z\n');
   await tab(page, 'Table 2').click();
-  await listed(page, ['2 Create', '3 Not used', '4 Create']);
+  await listed(page, ['2 Create', '3 Skip', '4 Create']);
   await shown(page, 'also apply to the table beside this one');
 }, await inNewVrf('racks'));
 

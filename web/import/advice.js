@@ -28,12 +28,19 @@ function mappingOf(/** @type {string} */ value) {
 }
 
 /** @param {Preview} preview @param {Advice} advice */
-function nameOffer(preview, {count, value}) {
+function nameOffer(preview, {count, value, example}) {
   const [header, field] = mappingOf(value);
   const noun = field === 'name' ? 'host' : field === 'reason' ? 'range' : 'network';
   return make('p', {class: 'line'}, `No column gives a name to ${counted(count, noun)}.`,
       remedy(preview, `Use "${header}" as the name`, () => preview.columns.choose(header, field),
-          'link'));
+          'link'), example && make('span', {class: 'quiet'}, `Example: ${example}`));
+}
+
+/** Offers to store a column Location without making sites. @param {Preview} preview */
+export function siteRemedy(preview, mapping = '') {
+  const [header, field] = mappingOf(mapping);
+  return mapping !== '' && remedy(preview, `Store "${header}" without making sites`,
+      () => preview.columns.choose(header, field), 'link');
 }
 
 /**
@@ -51,11 +58,14 @@ export function nameOffers(preview, advice, {columns}) {
 }
 
 /**
- * Returns the button that maps the column of a warning as the server proposes.
+ * Returns the button that applies what the server proposes for a warning.
  * @param {Preview} preview
  * @param {import('./sheet-rows.js').Warning} warning
  */
 export function warningRemedy(preview, {column, remedy: proposed}) {
+  if (proposed?.parameter === 'create_subnets')
+    return remedy(preview, `Put them into /${proposed.values[0].replace(',', ' and /')} subnets`,
+        () => (preview.options.subnets = proposed.values[0]), 'link');
   const [header, field] = proposed?.values.map(mappingOf).find(([one]) => one === column) ?? [];
   // The mappings for a guess only repeat it.
   const isNew = !preview.known.columns?.some((one) => one.header === header && one.field === field);

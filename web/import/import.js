@@ -17,7 +17,11 @@ function resultOf(report) {
     `${updated.toLocaleString('en')} updated` +
     `${skipped > 0 ? `, ${skipped.toLocaleString('en')} skipped` : ''}` +
     `${refused.length > 0 ? `, ${counted(refused.length, 'row')} not imported` : ''}.`;
-  return [totals, ...newRecordsOf(report).flat()].join(' ');
+  const secrets = (report.warnings ?? []).filter(
+      ({remedy}) => remedy?.values[0]?.endsWith('=ignore')).map(({column}) =>
+    `The history keeps the values of "${column}" even after an undo. ` +
+      'If they are secrets, change them.');
+  return [totals, ...newRecordsOf(report).flat(), ...secrets].join(' ');
 }
 
 /**

@@ -289,7 +289,7 @@ export class Preview {
         !failure && rows.length === 0 && make('p', {}, 'The file contains no records.'),
         ...offersOf(this, advice), leaseNotice(this.vrf, rows, format),
         filters.length > Number(isOnlyWaiting) && make('div', {class: 'toolbar'}, ...filters),
-        newRecordsLine(report), warningList(this, otherWarnings), limitsLine(report),
+        newRecordsLine(this, report), warningList(this, otherWarnings), limitsLine(report),
         ...(hasSheets ? [] : this.plainList(rows))));
     if (!hasSheets) return this.sheets.element.remove();
     if (!this.sheets.element.parentNode) this.element.append(this.sheets.element);

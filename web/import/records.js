@@ -32,7 +32,7 @@ export const outcomes = {error: ['Error', 'cannot be imported'],
   conflict: ['Skip', 'will be skipped because the existing values differ'],
   create: ['Create', 'will be created'], update: ['Update', 'will be updated'],
   unchanged: ['No change', 'will stay unchanged'],
-  repeated: ['Repeated', 'will be skipped as repeated in the file']};
+  repeated: ['Skip', 'will be skipped as repeated in the file']};
 
 /** Returns a text such as "Hosts, row 7". @param {{source?: string, position?: number}} row */
 export const placeOf = ({source, position}) =>

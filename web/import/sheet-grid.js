@@ -10,7 +10,7 @@ const [{warningRemedy}, {detailsOf, errorKindOf, outcomes}] =
  * @typedef {import('./records.js').Row} Row
  */
 
-const stateNames = {heading: 'Heading', used: 'Read', unused: 'Not used', refused: 'Error',
+const stateNames = {heading: 'Heading', used: 'Read', unused: 'Skip', refused: 'Error',
   omitted: 'Left out', waiting: 'Needs subnet'};
 const recordsMax = 6; // One row can create many subnets.
 

@@ -163,7 +163,7 @@ export class Sheets {
       fill(this.tabs, ...this.sheets.map((one, at) => this.tabOf(at, one.name, this.tagsOf(one))),
           others.length > 0 && this.tabOf(this.sheets.length, 'Other records', []));
       this.tabs.hidden = list !== null || (this.tabCount() === 1 && !sheet?.table.source);
-      this.panel.setAttribute('aria-label', list ? 'Unused rows' : sheet?.name ?? 'Other records');
+      this.panel.setAttribute('aria-label', list ? 'Skipped rows' : sheet?.name ?? 'Other records');
       fill(this.notes, ...(sheet ? this.preview.notesOn(sheet.table) : []));
       fill(this.panel, sheet ? this.gridOf(sheet) : list ??
         listOf(others.filter(({outcome}) => !filter || outcome === filter), []));
@@ -189,7 +189,7 @@ export class Sheets {
     const isUsual = rows.every(({state, isAlike}) => state !== 'unused' || isAlike);
     return [...(count('error') > 0 ? [tag(counted(count('error'), 'error'), 'bad')] : []),
       ...(warningCount > 0 ? [tag(counted(warningCount, 'warning'), 'warn')] : []),
-      ...(count('unused') > 0 ? [tag(`${count('unused')} not used`, isUsual ? '' : 'warn')] : [])];
+      ...(count('unused') > 0 ? [tag(`${count('unused')} skipped`, isUsual ? '' : 'warn')] : [])];
   }
 
   /** @param {Sheet} sheet */

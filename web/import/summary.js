@@ -3,7 +3,7 @@
 import {screenOf} from '../core/api.js';
 import {counted, icon, make, sentence} from '../core/elements.js';
 
-const [{warningRemedy}, {kindsOf, outcomes, placeOf}] =
+const [{siteRemedy, warningRemedy}, {kindsOf, outcomes, placeOf}] =
   await Promise.all([screenOf('import/advice'), screenOf('import/records')]);
 
 /**
@@ -19,7 +19,7 @@ const partOfRow = / beyond |^value /;
 function unusedText({row_counts: counts, unused_groups: groups = []}) {
   const singleCount = groups.filter(({count}) => count === 1).length;
   const standsOut = singleCount > 0 && singleCount < groups.length;
-  return `${counted(counts?.unused ?? 0, 'row')} not used` +
+  return `${counted(counts?.unused ?? 0, 'row')} will be skipped` +
     `${standsOut ? `, ${singleCount.toLocaleString('en')} of them unlike the rest` : ''}`;
 }
 
@@ -49,11 +49,12 @@ export const newRecordsOf = ({new: added}) =>
           `${names.join(', ')}${more > 0 ? ` and ${more.toLocaleString('en')} more` : ''}.`]];
       });
 
-/** @param {Report} report */
-export function newRecordsLine(report) {
+/** @param {Preview} preview @param {Report} report */
+export function newRecordsLine(preview, report) {
   const kinds = newRecordsOf(report);
   return kinds.length > 0 && make('p', {class: 'new-records'},
-      ...kinds.map(([count, names]) => make('span', {}, make('b', {}, count), ` ${names} `)));
+      ...kinds.map(([count, names]) => make('span', {}, make('b', {}, count), ` ${names} `)),
+      siteRemedy(preview, report.new?.sites.prevented_by));
 }
 
 /** Returns the notes on what the preview or the import lacks. @param {Report} report */

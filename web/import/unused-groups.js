@@ -22,7 +22,7 @@ export function groupList(groups, rowCount, open) {
         make('td', {}, text, lastText && make('span', {class: 'quiet'}, ' … '), lastText));
   });
   return make('table', {class: 'sheet-grid unused-groups'},
-      make('thead', {}, make('tr', {}, ...['First row', 'Not used', 'Cells'].map(
+      make('thead', {}, make('tr', {}, ...['First row', 'Skipped', 'Cells'].map(
           (name) => make('th', {scope: 'col'}, name)))),
       make('tbody', {}, ...rows, restCount > 0 &&
         make('tr', {}, make('td'), make('td', {colspan: 2}, counted(restCount, 'more row')))));

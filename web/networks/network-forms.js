@@ -223,18 +223,32 @@ function explainLackOfRoom(error, parent) {
 const createdText = (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
   `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`);
 
+/** Returns whether the network is so large that it probably groups subnets. */
+const isBlock = (/** @type {Values} */ {cidr}) =>
+  (parsePrefix(cidr)?.length ?? Infinity) <= (cidr.includes(':') ? 56 : 16);
+
+const firstStatusField = {isMore: false,
+  isShown: (/** @type {Values} */ {cidr}) => Boolean(parsePrefix(cidr)),
+  hint: (/** @type {Values} */ {status}) =>
+    (status === 'container' ? 'A container is divided into subnets, which hold the hosts.' : '')};
+
+/** @param {string} vrf one that has no networks */
+export const makeFirstNetwork = (vrf) => makeNetwork(vrf, '', {}, undefined, true);
+
 /**
  * Opens the dialog that creates a network from a CIDR, or subnets from a size.
  * @param {string} vrf
  * @param {string} cidr
  * @param {Record<string, string>} preset initial values by field name
  * @param {Api.Network} [within] the network that must contain the new ones
+ * @param {boolean} isFirst whether to show the status, and to propose one by the network's size
  * @returns {Promise<Api.Network[] | null>}
  */
-export async function makeNetwork(vrf, cidr, preset = {}, within) {
+export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = false) {
   await loadDefinitions(); // The shortcut works before a screen is drawn.
   const fields = (await newFields(vrf, within)).map(
-      (field) => ({value: field.name === 'cidr' ? cidr : preset[field.name], ...field}));
+      (field) => ({value: field.name === 'cidr' ? cidr : preset[field.name], ...field,
+        ...(isFirst && field.name === 'status' && firstStatusField)}));
   const findParent = parentFinder(vrf, within);
   // If the preset VLAN has no group, the site must stay empty, because with a site the VID would
   // refer to a different VLAN.
@@ -244,6 +258,7 @@ export async function makeNetwork(vrf, cidr, preset = {}, within) {
     if (within) values.cidr ||= `/${usualLength(within.cidr)}`;
     const parent = await findParent(values);
     return {cidr: values.cidr, gateway: await usualGateway(values, parent), ...subnetValues(parent),
+      ...(isFirst && {status: isBlock(values) ? 'container' : 'active'}),
       ...Object.fromEntries(fixed)};
   };
   const preview = async (/** @type {Values} */ values) => {

@@ -37,6 +37,12 @@ export async function show(element, {place: {vrf}, actions}, areAllEmpty) {
     actions.choose('', result.name ?? 'default');
     await actions.changed();
   };
+  const addNetwork = async () => {
+    const made = await (await screenOf('networks/network-forms')).makeFirstNetwork(vrf);
+    if (!made) return;
+    actions.choose(made[0].cidr, made[0].vrf);
+    await actions.changed();
+  };
   const isDefault = vrf === 'default';
   fill(element, make('div', {class: 'first-run', 'data-sample': String(hasSample)},
       make('div', {class: 'halves desktop', 'aria-hidden': 'true'},
@@ -48,7 +54,7 @@ export async function show(element, {place: {vrf}, actions}, areAllEmpty) {
       make('div', {class: 'choices'},
           choice('plus', 'Start from scratch',
               'Enter your largest block, such as 10.0.0.0/8, and then divide it into subnets.',
-              {text: 'Add a network', needs: 'editor', act: () => actions.makeNetwork('')},
+              {text: 'Add a network', needs: 'editor', act: addNetwork},
               'do first'),
           choice('load', 'Bring your data',
               'Import a spreadsheet, or an export from NetBox or phpIPAM. You see a preview first.',
@@ -60,8 +66,8 @@ export async function show(element, {place: {vrf}, actions}, areAllEmpty) {
                 'copy with history and observations, run "ipam demo".',
               {text: 'Load sample data', needs: 'catalog', act: loadSample})),
       make('p', {class: 'quiet'}, 'Or use the command line: ',
-          make('code', {}, commandLine(
-              `network add 10.0.0.0/8${isDefault ? '' : ` --vrf ${shellWord(vrf)}`}`))),
+          make('code', {}, commandLine('network add 10.0.0.0/8 --status container' +
+            (isDefault ? '' : ` --vrf ${shellWord(vrf)}`)))),
       !isDefault && make('div', {class: 'buttons'},
           actionButton({text: 'Edit VRF', needs: 'catalog', act: onVrf('editVrf')}, 'plain'),
           actionButton({text: 'Delete VRF', needs: 'catalog', act: onVrf('deleteVrf')}, 'plain'))));

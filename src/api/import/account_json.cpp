@@ -93,17 +93,21 @@ void write_import_columns(JsonWriter& json, const std::vector<transfer::ColumnUs
   json.end_array();
 }
 
+void write_remedy(JsonWriter& json, std::string_view detail, std::string_view parameter,
+                  const std::vector<std::string>& values) {
+  json.key("remedy");
+  json.begin_object();
+  json.text("detail", detail);
+  json.text("parameter", parameter);
+  write_import_strings(json, "values", values);
+  json.end_object();
+}
+
 void write_column_remedy(JsonWriter& json, const transfer::ReadError& warning,
                          const transfer::ColumnRemedies& remedies) {
   if (!warning.column.empty()) json.text("column", warning.column);
-  const auto remedy = remedies.remedy_for(warning);
-  if (!remedy) return;
-  json.key("remedy");
-  json.begin_object();
-  json.text("detail", remedy->detail);
-  json.text("parameter", "column");
-  write_import_strings(json, "values", remedy->values);
-  json.end_object();
+  if (const auto remedy = remedies.remedy_for(warning))
+    write_remedy(json, remedy->detail, "column", remedy->values);
 }
 
 void write_row_account(JsonWriter& json, const transfer::RowAccount& account, bool has_tables) {

@@ -14,5 +14,7 @@ void write_column_remedy(JsonWriter& json, const transfer::ReadError& warning,
                          const transfer::ColumnRemedies& remedies);
 // Unless `has_tables` is true, this writes nothing for a file without unused or omitted rows.
 void write_row_account(JsonWriter& json, const transfer::RowAccount& account, bool has_tables);
+void write_remedy(JsonWriter& json, std::string_view detail, std::string_view parameter,
+                  const std::vector<std::string>& values);
 
 }  // namespace api

@@ -143,7 +143,10 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
   if (errors.empty()) {
     transfer::arrange(piece.plan.rows);
     NameAdvisor names;
-    for (const transfer::Row& row : piece.plan.rows) names.add(row);
+    for (const transfer::Row& row : piece.plan.rows) {
+      names.add(row);
+      piece.plan.location_sites.add(row);
+    }
     piece.plan.advice = names.advice(findings);
     return std::nullopt;
   }

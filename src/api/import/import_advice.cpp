@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "api/core/text.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "transfer/rows/columns.hpp"
@@ -19,6 +20,8 @@ namespace {
 // These limits bound the memory for each sheet.
 constexpr std::uint64_t sampled_names_max = 200;
 constexpr std::size_t sampled_columns_max = 200;
+// A report names only the first new sites, so later locations need not be remembered.
+constexpr std::size_t location_sites_max = 10'000;
 
 bool is_wording(std::string_view value) {
   return value.find_first_not_of("0123456789 .,:/%+-") != std::string_view::npos &&
@@ -160,6 +163,10 @@ void NameAdvisor::add(const transfer::Row& row) {
       column.text_hashes.insert(std::hash<std::string_view>()(value));
     if (is_named) continue;
     ++column.unnamed;
+    if (column.example.empty() && !value.empty())
+      column.example = fmt::format("{} for {}", api::quoted(value),
+                                   network ? ipam::to_string(network->prefix)
+                                           : ipam::to_string(host ? host->first : range->first));
     if (host != nullptr && host->description.empty()) ++column.undescribed;
     if (column.first == 0 && column.unnamed <= sampled_names_max && is_wording(value))
       column.first = sheet.count;
@@ -221,7 +228,7 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
         return other->first <= column.last && column.first <= other->last;
       };
       if (column.first == 0 || !helps || std::ranges::any_of(chosen, shares_rows) ||
-          has_own_purpose(found->first, findings.options()))
+          use.is_secret || has_own_purpose(found->first, findings.options()))
         continue;
       chosen.push_back(&column);
       ImportAdvice& one = by_header[use.header];
@@ -231,6 +238,7 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
       if (has_hosts || one.value.empty() || one.value.ends_with("=reason"))
         one.value = fmt::format("{}={}", use.header, place.second);
       one.count += column.unnamed;
+      if (one.example.empty()) one.example = column.example;
     }
     if (chosen.empty())
       new_columns[has_hosts ? "Name" : place.second == "reason" ? "Reason" : "Description"] +=
@@ -242,6 +250,36 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
   for (const auto& [heading, count] : new_columns)
     if (count > 0) all.push_back({std::string(ImportAdvice::for_new_column), heading, count});
   return all;
+}
+
+void LocationSites::add(const transfer::Row& row) {
+  const auto note = [&](const auto& object) {
+    if constexpr (requires { object.metadata; }) {
+      const std::string* const site = ipam::find_value(object.metadata, ipam::site_key);
+      const std::string* const location = ipam::find_value(object.metadata, "location");
+      if (site != nullptr && location != nullptr && *site == *location &&
+          sites_.size() < location_sites_max)
+        sites_[*site] |= row.hints.derives(ipam::site_key);
+    }
+  };
+  std::visit(note, row.object);
+}
+
+std::string LocationSites::mapping_against(const std::vector<std::string>& new_sites,
+                                           const std::vector<transfer::ColumnUse>& columns) const {
+  const auto location = std::ranges::find_if(columns, [](const transfer::ColumnUse& use) {
+    return use.field == "metadata.location" && transfer::squeezed(use.header) == "location";
+  });
+  const bool may_name_sites = std::ranges::any_of(columns, [](const transfer::ColumnUse& use) {
+    return transfer::is_one_of(transfer::squeezed(transfer::metadata_key(use.field)),
+                               {"site", "sitename", "scope"});
+  });
+  const auto is_from_location = [&](const std::string& name) {
+    const auto found = sites_.find(name);
+    return found != sites_.end() && (found->second || !may_name_sites);
+  };
+  if (location == columns.end() || std::ranges::none_of(new_sites, is_from_location)) return {};
+  return transfer::on_one_line(location->header) + "=" + location->field;
 }
 
 std::optional<SubnetLengths> parse_subnet_lengths(std::string_view text) {

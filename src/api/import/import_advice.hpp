@@ -25,6 +25,7 @@ struct ImportAdvice {
   std::string parameter;  // the parameter of POST /import that supplies what is missing
   std::string value;
   std::uint64_t count = 0;  // the number of rows that lack it
+  std::string example = {};  // one of the proposed names, such as `"Till" for 10.0.0.5`
 
   std::string detail() const;
 };
@@ -55,6 +56,7 @@ class NameAdvisor {
     std::uint64_t first = 0;  // 0 if no such row has text
     std::uint64_t last = 0;
     std::set<std::size_t> text_hashes;  // from the first values only
+    std::string example;                // from the first unnamed row
   };
   struct Sheet {
     std::uint64_t count = 0;
@@ -67,6 +69,20 @@ class NameAdvisor {
 
   // The key has the sheet's name and the field to propose, which differs for hosts and networks.
   std::map<std::pair<std::string, std::string_view>, Sheet> sheets_;
+};
+
+// Finds out whether new sites come from a column Location, which often names rooms instead.
+class LocationSites {
+ public:
+  void add(const transfer::Row& row);
+  // Returns the mapping that stores the column without making sites, or an empty string.
+  std::string mapping_against(const std::vector<std::string>& new_sites,
+                              const std::vector<transfer::ColumnUse>& columns) const;
+
+ private:
+  // The sites that equal the location of a row. The value is true if the row names no site itself,
+  // which is known only for hosts and ranges.
+  std::map<std::string, bool> sites_;
 };
 
 // The prefix lengths of the subnets that an import creates for addresses outside all networks.

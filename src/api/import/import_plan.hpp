@@ -40,6 +40,9 @@ struct ImportPlan {
   // prefix.
   std::set<std::pair<std::string, ipam::Prefix>> implied;
   std::vector<ImportAdvice> advice = {};
+  LocationSites location_sites = {};
+  // The subnets that would take the new hosts which go directly into a container.
+  SubnetLengths container_remedy = {};
 };
 
 ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail);

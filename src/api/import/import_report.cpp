@@ -8,6 +8,7 @@
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
 #include "api/import/account_json.hpp"
+#include "api/import/missing_subnets.hpp"
 #include "base/stable_sort.hpp"
 #include "ipam/model/released_text.hpp"
 
@@ -40,6 +41,10 @@ void write_file_messages(JsonWriter& json, std::string_view key, const ImportedF
       json.text("kind", ipam::warning_kind_name(message.kind));
     write_import_detail(json, message.text, file);
     write_column_remedy(json, message, remedies);
+    if (file.is_dry_run && !file.plan.container_remedy.empty() &&
+        message.text.starts_with(hosts_in_container_mark))
+      write_remedy(json, "To put them into subnets", ImportAdvice::for_subnets,
+                   {subnet_lengths_text(file.plan.container_remedy)});
     json.end_object();
   }
   json.end_array();
@@ -73,6 +78,7 @@ void write_import_advice(JsonWriter& json, std::vector<ImportAdvice> advice) {
     json.count("count", one.count);
     json.text("parameter", one.parameter);
     json.text("value", one.value);
+    if (!one.example.empty()) json.text("example", one.example);
     json.end_object();
   }
   json.end_array();
@@ -280,6 +286,14 @@ std::string reason_of_concern(ipam::RowConcern concern) {
   return {};
 }
 
+// A dry run has nothing to undo. The state machine's text is stored, so it cannot change.
+std::string without_undo_advice(std::string detail) {
+  constexpr std::string_view advice = "undo the import that added them, or release them";
+  if (!detail.ends_with(advice)) return detail;
+  detail.resize(detail.size() - advice.size());
+  return detail + "remove them from the file, and release those that exist";
+}
+
 std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& report,
                                                   const ImportedFile& file) {
   const std::vector<transfer::Row>& rows = file.plan.rows;
@@ -287,7 +301,8 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
   warnings.insert(warnings.end(), file.plan.warnings.begin(), file.plan.warnings.end());
   for (const ipam::RowWarning& warning : report.warnings) {
     if (warning.detail.empty()) continue;
-    warnings.push_back({0, warning.detail, {}, reason_of_concern(warning.concern), warning.kind});
+    warnings.push_back({0, file.is_dry_run ? without_undo_advice(warning.detail) : warning.detail,
+                        {}, reason_of_concern(warning.concern), warning.kind});
     if (decided_rows(report) != rows.size() || warning.row >= rows.size()) continue;
     warnings.back().position = rows[warning.row].position;
     warnings.back().source = rows[warning.row].source;
@@ -295,9 +310,11 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
   return warnings;
 }
 
-void write_new_records(JsonWriter& json, const ipam::ImportReport& report) {
+void write_new_records(JsonWriter& json, const ipam::ImportReport& report,
+                       const ImportedFile& file) {
   if (report.new_sites.count + report.new_tenants.count + report.new_vlans.count == 0) return;
-  const auto write = [&json](std::string_view key, const ipam::NewNames& records) {
+  const auto write = [&json](std::string_view key, const ipam::NewNames& records,
+                             std::string_view mapping = {}) {
     json.key(key);
     json.begin_object();
     json.count("count", records.count);
@@ -305,11 +322,13 @@ void write_new_records(JsonWriter& json, const ipam::ImportReport& report) {
     json.begin_array();
     for (const std::string& name : records.names) json.text(name);
     json.end_array();
+    if (!mapping.empty()) json.text("prevented_by", mapping);
     json.end_object();
   };
   json.key("new");
   json.begin_object();
-  write("sites", report.new_sites);
+  write("sites", report.new_sites,
+        file.plan.location_sites.mapping_against(report.new_sites.names, file.columns));
   write("tenants", report.new_tenants);
   write("vlans", report.new_vlans);
   json.end_object();
@@ -342,7 +361,7 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
     json.end_object();
   }
   json.end_array();
-  write_new_records(json, report);
+  write_new_records(json, report, file);
   std::vector<transfer::ReadError> warnings = all_row_warnings(report, file);
   std::vector<ImportAdvice> advice = file.plan.advice;
   for (transfer::ReadError& warning : settle_advice(advice, report.created == 0 && refused.empty()))

@@ -1,6 +1,7 @@
 #include "api/import/missing_subnets.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <deque>
@@ -163,6 +164,64 @@ class ListedAddresses {
   std::map<std::string, transfer::RangeSet> by_vrf_;
 };
 
+// A container accepts a row at either end of a new subnet, which the subnet could refuse.
+bool is_obstructed(const std::string& vrf, const ipam::Prefix& prefix, const KnownSubnets& known,
+                   ListedAddresses& listed) {
+  return known.encloses_objects(vrf, prefix) ||
+         (prefix.length < ipam::bits_of(prefix.base.family) - 1 &&
+          (listed.has(vrf, prefix.base) || listed.has(vrf, prefix.last())));
+}
+
+// Returns a text such as "10.0.0.0/8, 172.16.0.0/12".
+std::string blocks_text(const std::set<ipam::Prefix>& blocks) {
+  constexpr std::size_t listed_max = 5;
+  std::vector<std::string> names;
+  for (const ipam::Prefix& block : blocks)
+    if (names.size() < listed_max) names.push_back(ipam::to_string(block));
+  const std::size_t more = blocks.size() - names.size();
+  return fmt::format("{}{}", fmt::join(names, ", "),
+                     more > 0 ? fmt::format(" and {} more", more) : "");
+}
+
+// Warns about new hosts in a container, or in a network that is larger than `lengths` asks for.
+// The subnets in `obstructed` have their own warnings.
+void warn_of_hosts_in_blocks(ImportPlan& plan, const SubnetLengths& lengths,
+                             const std::set<ipam::Prefix>& obstructed, const KnownSubnets& known,
+                             ListedAddresses& listed) {
+  std::set<ipam::Prefix> containers;
+  std::set<ipam::Prefix> larger;
+  for (const transfer::Row& row : plan.rows) {
+    const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
+    if (host == nullptr || ipam::parse_export_stamp(transfer::revision_in(row.object))) continue;
+    const auto parent = known.around(host->vrf, host->first);
+    const int own_length = host->has_network ? host->network.length : 0;
+    if (!parent || parent->prefix.length < own_length) continue;
+    const ipam::Family family = host->first.family;
+    const bool is_asked = lengths.contains(family);
+    const int usual = family == ipam::Family::ipv4 ? proposed_ipv4_length : proposed_ipv6_length;
+    const int length = host->has_network ? own_length : is_asked ? lengths.at(family) : usual;
+    const ipam::Prefix subnet = subnet_around(host->first, length);
+    const bool is_larger = parent->prefix.length < length;
+    if (!(parent->is_container() || (is_asked && is_larger)) || obstructed.contains(subnet) ||
+        known.is_taken(host->vrf, host->first))
+      continue;
+    (parent->is_container() ? containers : larger).insert(parent->prefix);
+    if (!is_asked && is_larger && !plan.container_remedy.contains(family) &&
+        subnet.contains(host->last) && !is_obstructed(host->vrf, subnet, known, listed))
+      plan.container_remedy.emplace(family, length);
+  }
+  if (!plan.container_remedy.empty()) plan.container_remedy.insert(lengths.begin(), lengths.end());
+  if (!containers.empty())
+    plan.warnings.push_back({0, fmt::format("{}{} {}", hosts_in_container_mark,
+                                            containers.size() > 1 ? "s" : "",
+                                            blocks_text(containers))});
+  if (!larger.empty())
+    plan.warnings.push_back(
+        {0, fmt::format("new hosts go directly into {}, because an import creates subnets only in "
+                        "a container or outside all networks",
+                        blocks_text(larger))});
+}
+
 struct HostGateway {
   const transfer::Row* row;
   ipam::Address address;
@@ -266,11 +325,7 @@ void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
                           !std::holds_alternative<transfer::AllocationRow>(row.object) ||
                           known.is_taken(needed->vrf, needed->address)))
         continue;
-      // The container accepts a row at either end of the subnet, which the subnet could refuse.
-      if (has_network &&
-          (known.encloses_objects(needed->vrf, prefix) ||
-           (length < ipam::bits_of(family) - 1 &&
-            (listed.has(needed->vrf, prefix.base) || listed.has(needed->vrf, prefix.last()))))) {
+      if (has_network && is_obstructed(needed->vrf, prefix, known, listed)) {
         if (obstructed.insert(prefix).second)
           plan.warnings.push_back(
               {row.position,
@@ -293,6 +348,7 @@ void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
     propose_length_for(*needed, proposed);
     ++lacking_count;
   }
+  warn_of_hosts_in_blocks(plan, lengths, obstructed, known, listed);
   if (!added.empty()) tag_subnets_with_pools(plan.rows, known);
   std::vector<transfer::Row> routers = apply_host_gateways(plan, known, listed);
   plan.rows.insert(first_host, std::make_move_iterator(added.begin()),

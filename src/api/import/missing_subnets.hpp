@@ -6,6 +6,10 @@
 
 namespace api {
 
+// The beginning of the warning to which ImportPlan::container_remedy belongs.
+inline constexpr std::string_view hosts_in_container_mark =
+    "new hosts go directly into the container";
+
 // Adds a row for each missing subnet whose family has a length, and advice about the others. If a
 // row names its network, that network is added instead. Also applies the gateways that hosts name.
 // REQUIRES: the rows are arranged.

@@ -16,6 +16,7 @@
 #include "api/import/import_rows.hpp"
 #include "base/stable_sort.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/imported_file.hpp"
 #include "cli/support/imports/earlier_rows.hpp"
@@ -255,6 +256,7 @@ class Importer {
   CommandResult spool_rows(const std::vector<transfer::Row>& rows) {
     for (const transfer::Row& row : rows) {
       names_.add(row);
+      totals_.location_sites.add(row);
       if (errors_.empty() && !spool_.add(row))
         return base::fail(failed("not enough disk space for temporary files: nothing was "
                                  "imported"));
@@ -430,6 +432,14 @@ class Importer {
       // The reader here has already reported repeated rows.
       if (text.find(transfer::earlier_row_mark) != std::string::npos) continue;
       const Place place = place_of(value.get_object());
+      const boost::json::value& remedy = client::member(value, "remedy");
+      if (client::view_of(client::member(remedy, "parameter")) == api::ImportAdvice::for_subnets)
+        for (const auto& lengths : client::elements_of(client::member(remedy, "values")))
+          text += fmt::format(". {}, add --create-subnets {}",
+                              client::view_of(client::member(remedy, "detail")),
+                              client::view_of(lengths));
+      // Each batch can repeat a warning about the entire file.
+      if (place.position == 0 && !file_warnings_.insert(text).second) continue;
       reader_.findings().add_warning(
           {place.position, std::move(text), place.source, text_of(value.get_object(), "reason"),
            kind_of_import_warning(value)});
@@ -623,6 +633,7 @@ class Importer {
   std::vector<Place> positions_;  // in the file, of the rows of the piece
   std::optional<std::vector<ipam::CustomField>> custom_fields_;  // read when a table needs them
   std::optional<CommandError> fields_error_;
+  std::set<std::string> file_warnings_;
   api::NameAdvisor names_;
   ImportProgress progress_{context_.io};
   ImportTotals totals_;
@@ -675,17 +686,20 @@ CommandResult check_import(const Arguments& arguments) {
 }
 
 CommandResult report_import(Context& context, const Importer& importer, const CommandResult& done) {
-  if (done || !importer.totals().refused.empty())
-    print_import_report(context, importer.totals(), importer.reader());
-  else
-    print_import_failure(context, importer.totals(), importer.reader());
-  if (!done || context.format != OutputFormat::json)
-    print_import_advice(context, importer.totals(), importer.reader());
+  const ImportTotals& totals = importer.totals();
+  const auto advise = [&] { print_import_advice(context, totals, importer.reader()); };
+  if (done) {
+    TRY_VOID(print_import_report(context, totals, importer.reader(), advise));
+  } else {
+    if (totals.refused.empty()) print_import_failure(context, totals, importer.reader());
+    else (void)print_import_report(context, totals, importer.reader(), [] {});
+    advise();
+  }
   const transfer::SecretMask secrets(importer.reader().findings());
   for (const std::string& warning : context.client.take_warnings(false))
     print_message(context, "Warning: " + secrets.masked(warning));
   if (!done) return done;
-  const std::size_t refused = importer.totals().refused.size();
+  const std::size_t refused = totals.refused.size();
   if (refused == 0) return base::Ok{};
   return base::fail(
       failed(fmt::format("{} {} refused", refused, refused == 1 ? "row was" : "rows were")));

@@ -201,12 +201,4 @@ CommandResult read_rows(Client& client, const ListRequest& request, const RowPar
   return parse_list(client, request, take, restart, [] { return false; });
 }
 
-void print_rows(Context& context, const std::vector<Column>& columns,
-                const boost::json::array& rows) {
-  ASSERT(context.format != OutputFormat::json);
-  // On failure, mark the output stream as bad. The CLI's run() function then reports the error.
-  if (!table_of(context, {columns}, rows).print(context.io))
-    context.io.out.setstate(std::ios::badbit);
-}
-
 }  // namespace cli

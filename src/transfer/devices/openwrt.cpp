@@ -271,7 +271,7 @@ class OpenWrtConfig {
     if (found == networks_.end()) {
       findings.ignore("DHCP pool without a network");
       return findings.warn(
-          pool.line, fmt::format("the DHCP pool in line {} was not imported, because the file does "
+          pool.line, fmt::format("the DHCP pool in line {} is not imported, because the file does "
                                  "not have the address of its interface. Import the output of "
                                  "`uci export network; uci export dhcp` as one file", pool.line));
     }
@@ -294,7 +294,7 @@ class OpenWrtConfig {
     range.first.value = std::max(usable.first.value, network.base.value + *offset);
     range.last.value = std::min(usable.last.value, range.first.value + *limit - 1);
     if (range.first <= range.last) return inventory_.add_pool(pool.line, {range});
-    findings.warn(pool.line, fmt::format("the DHCP pool of {} was not imported, because start and "
+    findings.warn(pool.line, fmt::format("the DHCP pool of {} is not imported, because start and "
                                          "limit select none of its addresses", to_string(network)));
   }
 

@@ -158,7 +158,7 @@ class FirewallConfig {
     const auto last = read_address(to.text);
     if (!first || !last) return;
     inventory_.findings().warn(
-        from.line, fmt::format("the DHCP range {} was not imported, because its interface has no "
+        from.line, fmt::format("the DHCP range {} is not imported, because its interface has no "
                                "fixed IPv6 prefix: reserve the full addresses manually",
                                range_text({*first, *last})));
   }

@@ -81,7 +81,7 @@ void read_export_lease(const XmlElement& lease, Inventory& inventory) {
     if (end) findings.warn(lease.line, "LeaseExpiryTime has no time zone, so it was read as UTC");
   }
   if (!end && !time.empty()) {
-    findings.warn(lease.line, "leases were not imported, because their LeaseExpiryTime is not a "
+    findings.warn(lease.line, "leases are not imported, because their LeaseExpiryTime is not a "
                               "time such as 2030-01-31T12:00:00Z");
     return findings.ignore("lease with an unknown end");
   }

@@ -308,7 +308,7 @@ class ZoneFile {
                                   "records are unknown: begin the file with a line such as "
                                   "$ORIGIN 2.0.192.in-addr.arpa.");
     if (!is_service)
-      findings_.warn(line, "PTR records whose names are not addresses were not imported: check "
+      findings_.warn(line, "PTR records whose names are not addresses are not imported: check "
                            "$ORIGIN and the final dots of the names");
     findings_.ignore("DNS record without an address");
   }
@@ -357,7 +357,7 @@ class ZoneFile {
                                         "file includes itself");
     const auto leave_out = [&](std::string_view reason) {
       findings_.ignore("$INCLUDE");
-      findings_.warn(entry.line, fmt::format("the records in {:?} were not imported: {}", path,
+      findings_.warn(entry.line, fmt::format("the records in {:?} are not imported: {}", path,
                                              reason));
     };
     if (!read_include) return leave_out("only `ipam import` reads included files");

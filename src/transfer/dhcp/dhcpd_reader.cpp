@@ -297,7 +297,7 @@ class DhcpdParser {
         option.empty() ? setting_name(name) : "option " + setting_name(option);
     if (!scopes_.read(statement)) findings_.ignore(setting);
     if (name.starts_with("ldap-server"))
-      findings_.warn(statement.line, "the subnets and hosts in LDAP were not imported");
+      findings_.warn(statement.line, "the subnets and hosts in LDAP are not imported");
     note_skipped(statement, setting);
   }
 

@@ -127,7 +127,7 @@ class DnsmasqParser {
     const std::string& setting = line.setting;
     findings_.ignore(setting_name(setting));
     if (setting.empty())
-      return findings_.warn(number, "this line is not a setting of dnsmasq and was not imported");
+      return findings_.warn(number, "this line is not a setting of dnsmasq and is not imported");
     if (is_one_of(setting, {"addn-hosts", "hostsdir", "read-ethers", "conf-script"}))
       return findings_.warn(number, fmt::format("the hosts that dnsmasq gets through {} were not "
                                                 "read: import them separately", setting));
@@ -163,7 +163,7 @@ class DnsmasqParser {
     // The address of a host with "ignore" is imported, because dnsmasq also keeps that address out
     // of its pools.
     if (std::ranges::count(line.values, "ignore") > 0)
-      findings_.warn(number, "dnsmasq ignores this host, but its address was imported: release "
+      findings_.warn(number, "dnsmasq ignores this host, but its address is imported: release "
                              "the address if it is not in use");
     const Host host{.name = hostname,
                     .identifiers = macs,
@@ -186,7 +186,7 @@ class DnsmasqParser {
   void skip_suffix(const Range& range, std::uint64_t number) {
     findings_.ignore("address without a prefix");
     if (range.last.value == 0) return;
-    findings_.warn(number, fmt::format("{} was not imported, because dnsmasq takes its prefix from "
+    findings_.warn(number, fmt::format("{} is not imported, because dnsmasq takes its prefix from "
                                        "an interface: allocate or reserve the full address "
                                        "manually", range_text(range)));
   }

@@ -210,7 +210,7 @@ class KeaConfiguration {
     if (is_one_of(key, {"hosts-database", "hosts-databases", "config-control"}) &&
         !member.children.empty())
       findings_.warn(at(member), fmt::format("the subnets or reservations in the database of {} "
-                                             "were not imported", key));
+                                             "are not imported", key));
     if (key == "client-classes")
       for (const KeaNode* child : member.children)
         read_options_of(*child, level, RouterRank::of_client);

@@ -260,7 +260,7 @@ void Inventory::merge(HostEntry& known, HostEntry more, const ipam::Address& at)
   const bool have_one_name = !more.name.empty() && more.name == known.name;
   if ((are_declarations || both_have_macs) && known.macs != more.macs && !have_one_name)
     findings_.warn(more.location.line,
-                   fmt::format("several hosts have the address {}, and they were imported as one "
+                   fmt::format("several hosts have the address {}, and they are imported as one "
                                "allocation: check that they are one device",
                                to_string(at)));
 

@@ -114,7 +114,7 @@ void Inventory::note_if_outside(const ipam::Address& address) {
 
 void Inventory::leave_out(std::uint64_t line, std::string_view kind, std::string_view addresses) {
   findings_.ignore(fmt::format("{} outside the networks of the file", kind));
-  findings_.warn(line, fmt::format("the {} {} was not imported, because it is in none of the "
+  findings_.warn(line, fmt::format("the {} {} is not imported, because it is in none of the "
                                    "networks of the file",
                                    kind, addresses));
 }
@@ -250,7 +250,7 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
   if (is_outside && skips_outside()) return leave_out(line, "host", to_string(at));
   if (is_outside && host.kind == Host::Kind::dns_record) {
     findings_.ignore("host-record outside the subnets");
-    return findings_.warn(line, fmt::format("the host-record for {} was not imported, because no "
+    return findings_.warn(line, fmt::format("the host-record for {} is not imported, because no "
                                             "subnet of the file contains it",
                                             to_string(at)));
   }
@@ -298,7 +298,7 @@ void Inventory::write_delegation(std::uint64_t line, const Delegation& delegatio
                       {.range = addresses, .reason = "DHCP prefix delegation", .is_leased = false});
   findings_.ignore(delegation.setting);
   findings_.warn(line, fmt::format("the delegated prefixes {} are in no subnet of the file and "
-                                   "were not imported: unless they are already reserved, add a "
+                                   "are not imported: unless they are already reserved, add a "
                                    "network for them and reserve this range",
                                    range_text(addresses)));
 }

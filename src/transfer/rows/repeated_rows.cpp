@@ -317,17 +317,17 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
   }
   if (is_shared)
     warn_at_row(row,
-                "the rows of an address with a shared role, such as VRRP or anycast, were imported "
+                "the rows of an address with a shared role, such as VRRP or anycast, are imported "
                 "as one allocation with the values of all its interfaces",
                 findings);
   if (!lost_status.empty())
     warn_at_row(row,
-                fmt::format("{}, so it was imported once, as active and not as {:?}",
+                fmt::format("{}, so it is imported once, as active and not as {:?}",
                             repetition_text(first, row), lost_status),
                 findings);
   if (!combiner.joined_key.empty())
     warn_at_row(row,
-                fmt::format("{}, so it was imported once, with both values of {:?}",
+                fmt::format("{}, so it is imported once, with both values of {:?}",
                             repetition_text(first, row), combiner.joined_key),
                 findings);
   first.object = std::move(combined);

@@ -67,7 +67,7 @@ std::string skipped_warning_text(std::string_view location, std::string_view add
     return fmt::format(
         "{} uses {}, which {} not imported: add a network or a reservation, so that "
         "these addresses are not allocated again",
-        location, addresses, is_one ? "was" : "were");
+        location, addresses, is_one ? "is" : "are");
   const std::string ending = remedy.empty() ? "" : fmt::format(". {}", remedy);
   if (is_one && addresses.find('-') == std::string_view::npos)
     return fmt::format(

@@ -58,7 +58,7 @@ std::vector<std::string> Overflow::move_into(std::string* comments) {
 
 std::string incomplete_text_warning(std::string_view object,
                                     const std::vector<std::string>& fields) {
-  return fmt::format("{:?} was imported, but has no room for the complete text of: {}",
+  return fmt::format("{:?} is imported, but has no room for the complete text of: {}",
                      description_from(object),
                      description_from(fmt::format("{}", fmt::join(fields, ", "))));
 }

@@ -244,7 +244,7 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
   if (is_skipped_) {
     mentions_.note(row, findings);
     if (std::ranges::any_of(row.cells, mentions_address))
-      findings.warn(row.line, fmt::format("the table that begins at line {} was not imported, "
+      findings.warn(row.line, fmt::format("the table that begins at line {} is not imported, "
                                           "because no column was recognized as complete addresses: "
                                           "{}", header_.line, mapping_remedy(header_, row)));
     note_skipped_row(row, findings);
@@ -252,8 +252,8 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
   }
   if (setting_.dialect == TableDialect::kea) return hold_lease(row, findings);
   if (skips_heading(row, findings) || skips_unused(row, findings)) return;
-  mentions_.note(row, findings);
   read_fields(row, findings);
+  mentions_.note(row, findings, interpreter_.strays().warned_columns());
 }
 
 // Returns whether the row is a heading, a remark or a total, which is not imported as an object.
@@ -290,20 +290,20 @@ bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const 
   const RowUse use = free_rows_.use_of(row, interpreter_.networks());
   if (use == RowUse::disputed) {
     findings.warn(row.line, "rows that are marked as not in use but have a name or a MAC address "
-                            "were imported as allocations: if such addresses are free, remove "
+                            "are imported as allocations: if such addresses are free, remove "
                             "their rows");
     return false;
   }
   if (use == RowUse::used || (findings.clears_empty() && use <= RowUse::empty)) return false;
   if (use <= RowUse::empty && begins_masked_network(row, columns_)) return false;
   if (use == RowUse::unclear) {
-    findings.warn(row.line, "rows that have only an address were imported as allocations: if such "
+    findings.warn(row.line, "rows that have only an address are imported as allocations: if such "
                             "addresses are free, remove their rows");
     return false;
   }
   if (use == RowUse::empty)
     findings.warn(row.line, "the table lists consecutive addresses, so rows that have only an "
-                            "address were left free: if such an address is in use, enter a "
+                            "address are left free: if such an address is in use, enter a "
                             "hostname or a description");
   findings.ignore(use == RowUse::boundary ? "network or broadcast address" : "free address");
   return true;
@@ -351,7 +351,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
     const bool is_vrf = !is_vlan && may_list_vrfs_ && filled_field(fields, "name") != nullptr;
     if (!is_vlan && !is_vrf) {
       if (std::ranges::any_of(row.cells, mentions_address))
-        findings.warn(row.line, "a row was not imported, because it has an address only in a "
+        findings.warn(row.line, "a row is not imported, because it has an address only in a "
                                 "column with another meaning: check the column mapping");
       note_skipped_row(row, findings);
       return findings.ignore(std::string(placeless_row_kind));

@@ -85,7 +85,7 @@ void MarkdownReader::read_running_text(std::uint64_t line, std::string_view text
   note_mentions(line, text, findings);
   findings.note_skipped(line, "the text outside the tables", text);
   if (mentions_address(text))
-    findings.warn(line, "the document has addresses outside its tables, which were not imported: "
+    findings.warn(line, "the document has addresses outside its tables, which are not imported: "
                         "if they are in use, add them to a table with the columns Name and IP, or "
                         "Name and Subnet");
 }
@@ -222,7 +222,7 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
     }
     if (std::ranges::count_if(row.cells, mentions_address) != 1) {
       if (std::ranges::any_of(row.cells, mentions_address))
-        findings.warn(row.line, "a table with addresses was not imported, because its column names "
+        findings.warn(row.line, "a table with addresses is not imported, because its column names "
                                 "are unknown: " + mapping_remedy(*header_, row));
       note_skipped_row(row, findings);
       mentions_.note(row, findings);

@@ -64,6 +64,7 @@ RowMentions::RowMentions(const TableColumns& columns) {
   for (const TableColumn& column : columns) {
     if (column.field == "vrf") vrf_column_ = roles_.size();
     roles_.push_back(role_of(column));
+    labels_.push_back(column.label);
   }
 }
 
@@ -77,11 +78,13 @@ RowMentions::Role RowMentions::role_of(const TableColumn& column) {
   return Role::text;
 }
 
-void RowMentions::note(const CsvRecord& row, Findings& findings) const {
+void RowMentions::note(const CsvRecord& row, Findings& findings,
+                       const std::set<std::string>& warned) const {
   for (std::size_t i = 0; i < std::min(row.cells.size(), roles_.size()); ++i) {
     const std::string& cell = row.cells[i];
     const bool is_read = roles_[i] != Role::text && !cell.ends_with(')');
     if (roles_[i] == Role::unchecked || is_read || !may_have_address(cell)) continue;
+    if (warned.contains(labels_[i])) continue;
     const std::string vrf = vrf_column_ < row.cells.size() ? cleaned(row.cells[vrf_column_]) : "";
     note_mentions(row.line, cell, findings, vrf);
   }

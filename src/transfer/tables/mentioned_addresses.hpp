@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -20,7 +22,9 @@ class RowMentions {
   RowMentions() = default;  // It notes nothing.
   explicit RowMentions(const TableColumns& columns);
 
-  void note(const CsvRecord& row, Findings& findings) const;
+  // `warned` has the labels of the columns that already have a warning about their addresses.
+  void note(const CsvRecord& row, Findings& findings,
+            const std::set<std::string>& warned = {}) const;
 
  private:
   enum class Role : std::uint8_t {
@@ -32,6 +36,7 @@ class RowMentions {
   static Role role_of(const TableColumn& column);
 
   std::vector<Role> roles_;
+  std::vector<std::string> labels_;
   std::size_t vrf_column_ = SIZE_MAX;
 };
 

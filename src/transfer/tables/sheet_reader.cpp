@@ -97,7 +97,7 @@ class SheetReader::Grid {
     if (infoblox_) infoblox_->finish(findings);
     if (has_table || (!has_content_ && !is_skipped_)) return;
     if (setting_.is_embedded) {
-      std::string text = fmt::format("the sheet {:?} was not imported, because it has no table of "
+      std::string text = fmt::format("the sheet {:?} is not imported, because it has no table of "
                                      "networks or addresses", setting_.sheet_name);
       if (!is_skipped_ && is_one_of(setting_.sheet_name, {"VLANs", "VRFs", "Sections"}))
         text += fmt::format(". {}", phpipam_language_advice);

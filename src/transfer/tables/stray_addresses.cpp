@@ -57,7 +57,7 @@ bool names_other_subnet(const Mention& mention, std::string_view label, const Ob
 
 void note_skipped_row(const CsvRecord& row, Findings& findings) {
   for (const std::string& cell : row.cells)
-    findings.note_skipped(row.line, "a row that was not imported", cell);
+    findings.note_skipped(row.line, "a row that is not imported", cell);
 }
 
 std::string mapping_remedy(const CsvRecord& header, const CsvRecord& row) {

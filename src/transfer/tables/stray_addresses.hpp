@@ -31,6 +31,7 @@ class StrayAddresses {
   // Warns if the cell contains an address that is not imported. The cell is one that is ignored or
   // stored only as text, and `object` is the object from the same row.
   void check(const Field& cell, const Object& object, std::uint64_t line, Findings& findings);
+  const std::set<std::string>& warned_columns() const { return warned_; }
 
  private:
   bool is_imported(const ipam::Address& address) const;

@@ -127,20 +127,31 @@ class ColumnJudge {
     for (std::size_t i = 0; i < columns_.size(); ++i)
       if (is_loose(i) && columns_[i].field == "comments" && !has({"description"}))
         columns_[i].field = "description";
-    for (const std::size_t i : guessed_) {
-      if (columns_[i].field.empty()) continue;
-      columns_[i].is_guessed = true;
-      findings_.warn_about_column(
-          line_,
-          fmt::format("the column {:?} was read as {} because of its values: if that is wrong, "
-                      "map the column to another field",
-                      columns_[i].header, columns_[i].field),
-          columns_[i].header, ColumnConcern::guess);
-    }
+    report_guesses();
     return std::move(columns_);
   }
 
  private:
+  void report_guesses() {
+    std::erase_if(guessed_, [this](std::size_t i) { return columns_[i].field.empty(); });
+    if (guessed_.empty()) return;
+    std::string text;
+    for (const std::size_t i : guessed_) {
+      TableColumn& column = columns_[i];
+      column.is_guessed = true;
+      if (text.empty())
+        text = fmt::format("the column {:?} was read as {}", column.header, column.field);
+      else
+        text += fmt::format("{} {:?} as {}", i == guessed_.back() ? " and" : ",", column.header,
+                            column.field);
+    }
+    text += guessed_.size() == 1
+                ? " because of its values: if that is wrong, map the column to another field"
+                : " because of their values: if that is wrong, map a column to another field";
+    findings_.warn_about_column(line_, std::move(text), columns_[guessed_.front()].header,
+                                ColumnConcern::guess);
+  }
+
   bool has(std::initializer_list<std::string_view> fields) const {
     return has_column_for(columns_, fields);
   }
@@ -510,6 +521,7 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
     if (is_address_field(field) || field == "dhcp_start" ||
         (field == "dhcp_range" && name != "dhcp"))
       match.key = std::min(match.key, i);
+    if (match.key == i) match.is_key_mapped_to_cidr = field == "cidr" && use != nullptr;
     if (is_one_of(field, {"vlan", "vid"})) vids = std::min(vids, i);
     match.has_name = match.has_name || field == "name";
     has_vlan_detail = has_vlan_detail || is_one_of(field, {"description", "name"}) ||

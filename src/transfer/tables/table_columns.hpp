@@ -63,6 +63,7 @@ struct HeaderMatch {
   bool has_name = false;
   // The index of the first address column. If there is none, the index of the first VID column.
   std::size_t key = SIZE_MAX;
+  bool is_key_mapped_to_cidr = false;
 };
 HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOptions& options);
 

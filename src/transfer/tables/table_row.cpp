@@ -375,7 +375,7 @@ bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& f
   if (!time) {
     if (end->value.find_first_of("0123456789") != std::string::npos)
       findings.warn(line, fmt::format("the column {:?} has a time that could not be read, so the "
-                                      "lease was imported without an end", end->label));
+                                      "lease is imported without an end", end->label));
     end->name.clear();
     return false;
   }
@@ -617,7 +617,7 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
         span = block->length > network->length ? AddressSpan{block->base, block->last()} : *span;
       if (!span && !mention.last.empty())
         findings.warn(line, fmt::format("the range {:?} in the column {:?} is not clearly inside "
-                                        "{}, so it was not reserved: write both addresses in full",
+                                        "{}, so it is not reserved: write both addresses in full",
                                         field.value, field.label, ipam::to_string(*network)));
       // A single address under "DHCP" is the server, and a plain number may be a count.
       const bool takes_single = !is_dhcp && !is_whole_number(field.value);

@@ -36,6 +36,7 @@ class RowInterpreter {
   const std::vector<ipam::Prefix>& networks() const { return networks_; }
   // Records hosts that the table lists, so that other columns may mention them without a warning.
   void expect_hosts(const std::vector<ipam::Address>& hosts);
+  const StrayAddresses& strays() const { return strays_; }
   FieldCells& field_cells() { return field_cells_; }
   const FieldCells& field_cells() const { return field_cells_; }
 

@@ -228,8 +228,10 @@ bool TableStack::continues_table(const GridRow& row, bool follows_gap) const {
 void TableStack::open(CsvRecord header, Findings& findings, std::vector<std::string> groups) {
   close(findings);
   header_ = header.cells;
-  key_ = match_header(header_, findings.options()).key;
-  lists_networks_ = table_field_of(grid_cell(header, key_)) == "cidr";
+  const HeaderMatch match = match_header(header_, findings.options());
+  key_ = match.key;
+  lists_networks_ =
+      match.is_key_mapped_to_cidr || table_field_of(grid_cell(header, key_)) == "cidr";
   is_export_ = is_export_header(header_) || (header_.size() > 3 && header_[0] == "type" &&
                                              header_[1] == "name" && header_[2] == "vrf");
   has_rows_ = false;

@@ -135,7 +135,7 @@ class TitleParser {
       const std::string subject = mention.last.empty()
                                       ? fmt::format("address {}", mention.first)
                                       : fmt::format("range {}-{}", mention.first, mention.last);
-      findings_.warn(detail.line, fmt::format("the {} is outside a table and was not imported: if "
+      findings_.warn(detail.line, fmt::format("the {} is outside a table and is not imported: if "
                                               "it is in use, add a row for it", subject));
     }
     std::vector<ipam::Prefix> prefixes;

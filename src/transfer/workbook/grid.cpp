@@ -85,7 +85,7 @@ void Grid::skip_hidden_sheet(std::string_view name) {
   count_sheet();
   findings_.ledger().begin_sheet(shortened_name(name));
   if (findings_.options().omitted.contains(shortened_name(name), 0)) return;
-  findings_.warn(0, fmt::format("the sheet {:?} is hidden and was not imported: unhide it if you "
+  findings_.warn(0, fmt::format("the sheet {:?} is hidden and is not imported: unhide it if you "
                                 "want to import it", shortened_name(name)));
 }
 

@@ -336,7 +336,7 @@ def from_netbox_keeps_untidy_text_and_reports_changed_statuses(env):
     netbox.lists['ipam/aggregates'][30]['rir'] = 'RIPE'
     text = netbox.run().stdout
     for warning in ('"planned" count as active', 'as active and not as "deprecated"',
-                    '"wordy" was imported, but has no room'):
+                    '"wordy" is imported, but has no room'):
         check(warning in text, text)
     rows = exported(env)
     only_row(rows, ip='10.20.1.30', description='a b', comments=f'c\n\nnotes: {long}')

@@ -192,7 +192,7 @@ TEST_CASE("the name of a zone without $ORIGIN is never guessed") {
 
 TEST_CASE("a zone includes files only through the caller") {
   const std::string_view zone = "$ORIGIN a.test.\n$INCLUDE \"more\" lab\nw A 10.0.0.5\n";
-  CHECK(mentions(read_device(Format::zone, zone).warnings, "\"more\" were not imported"));
+  CHECK(mentions(read_device(Format::zone, zone).warnings, "\"more\" are not imported"));
   std::string included = "x A 10.0.0.6\n";
   transfer::ReadOptions options;
   options.read_include = [&included](std::string_view) {

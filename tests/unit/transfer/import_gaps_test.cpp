@@ -91,7 +91,7 @@ add src-address=10.7.0.0/24 to-addresses=10.7.0.20-10.7.0.29
 )",
                  {"a WireGuard peer names 10.7.0.2,", "a PPP user or profile names 10.7.0.3,",
                   "a DHCP setting names 10.7.0.4,", "names 10.7.0.20-10.7.0.29,", "names 10.7.0.5,",
-                  "uses 2001:db8:7::/48, which was not imported"});
+                  "uses 2001:db8:7::/48, which is not imported"});
 }
 
 TEST_CASE("the tunnel networks and pools of a firewall are reported") {

@@ -137,7 +137,7 @@ TEST_CASE("DHCP ranges become reservations") {
   });
   Imported wide;
   CHECK(wide.file("Subnet,DHCP\n10.0.0.0/23,100-200\n") == "10.0.0.0/23 dhcp=100-200\n");
-  CHECK(wide.warns_of("was not reserved"));
+  CHECK(wide.warns_of("is not reserved"));
   CHECK(
       Imported().file("Subnet,Gateway\n10.0.0.0/23,.254\n").starts_with("Gateway: \".254\" does"));
 }
@@ -275,7 +275,7 @@ TEST_CASE("phpIPAM's sheets of sections and domains create nothing, whatever the
     CAPTURE(rows);
     Imported sections;
     CHECK(sections.sheet("Sections", "Name,Description,Parent\nHQ,Main,/\n" + rows) == "no table");
-    CHECK(sections.warns_of("\"Sections\" was not imported"));
+    CHECK(sections.warns_of("\"Sections\" is not imported"));
     CHECK(Imported().sheet("Domains", "Name,Description\ndefault,Main\n" + rows) == "no table");
   }
 }

@@ -10,6 +10,7 @@
 #include "api/core/warnings.hpp"
 #include "api/import/account_json.hpp"
 #include "base/shell_quoting.hpp"
+#include "cli/lists/list.hpp"
 #include "client/released_text.hpp"
 #include "transfer/tables/secret_columns.hpp"
 
@@ -182,6 +183,11 @@ void add_account_members(boost::json::object& report, const transfer::RowAccount
     for (const auto& member : *object) report[member.key()] = member.value();
 }
 
+std::string mapping_against_sites(const ImportTotals& totals, const transfer::Reader& reader) {
+  return totals.location_sites.mapping_against(totals.new_records.site_names(),
+                                               reader.findings().columns());
+}
+
 boost::json::object import_report_json(const ImportTotals& totals, const transfer::Reader& reader,
                                        bool is_dry_run) {
   boost::json::array columns;
@@ -204,14 +210,18 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
                                 {"ignored", totals.ignored},
                                 {"format", std::string(transfer::to_string(reader.format()))}};
   totals.new_records.write_to(report);
+  if (const std::string mapping = mapping_against_sites(totals, reader); !mapping.empty())
+    report["new"].at("sites").as_object()["prevented_by"] = mapping;
   report["columns"] = std::move(columns);
   report["warnings"] = std::move(warnings);
   boost::json::array advice;
-  for (const api::ImportAdvice& one : totals.advice)
+  for (const api::ImportAdvice& one : totals.advice) {
     advice.push_back({{"detail", one.detail()},
                       {"count", one.count},
                       {"parameter", one.parameter},
                       {"value", one.value}});
+    if (!one.example.empty()) advice.back().as_object()["example"] = one.example;
+  }
   if (!advice.empty()) report["advice"] = std::move(advice);
   if (!totals.source_lists.empty()) {
     report["source"] = source_counts(totals);
@@ -228,7 +238,7 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
   return report;
 }
 
-void print_refused_as_csv(Context& context, const boost::json::array& refused) {
+Content refused_rows_table(Context& context, const boost::json::array& refused) {
   std::vector<Column> columns = {{.title = "Position", .text = field("position")},
                                  {.title = "Reason", .text = field("reason")},
                                  {.title = "Detail", .text = field("detail")}};
@@ -237,7 +247,7 @@ void print_refused_as_csv(Context& context, const boost::json::array& refused) {
   };
   if (std::any_of(refused.begin(), refused.end(), has_source))
     columns.push_back({.title = "Source", .text = field("source")});
-  print_rows(context, columns, refused);
+  return table_of(context, {columns}, refused);
 }
 
 // Returns a text such as "rows 3-7, 9".
@@ -290,30 +300,43 @@ bool is_omission_useful(const ImportTotals& totals, const transfer::Reader& read
   return account.has_used_rows || account.is_truncated || !account.is_complete;
 }
 
-// Another import would keep what this one has stored for such columns.
-void advise_undo_for_columns(Context& context, const transfer::Reader& reader) {
-  const auto needs_choice = [](const transfer::ReadError& warning) {
-    return warning.concern == transfer::ColumnConcern::secret ||
-           warning.concern == transfer::ColumnConcern::addresses;
-  };
+// Another import would keep what this one has stored for such columns, so they need an undo.
+void advise_on_columns(Context& context, const ImportTotals& totals,
+                       const transfer::Reader& reader) {
+  const bool is_stored = totals.created + totals.updated > 0 && !context.arguments.has("dry-run");
+  const std::string mapping = mapping_against_sites(totals, reader);
+  bool needs_choice = !mapping.empty();
+  std::string out;
+  for (const transfer::ReadError& warning : reader.findings().warnings()) {
+    const bool is_secret = warning.concern == transfer::ColumnConcern::secret;
+    needs_choice |= is_secret || warning.concern == transfer::ColumnConcern::addresses;
+    if (is_secret && is_stored)
+      out += fmt::format("advice: the history keeps the values of the column {:?} even after an "
+                         "undo. If they are secrets, change them.\n", warning.column);
+  }
+  if (!mapping.empty())
+    out += fmt::format("advice: new sites come from the column {:?}. To store it without making "
+                       "sites, import the file with --column {}\n",
+                       mapping.substr(0, mapping.rfind('=')),
+                       printable(base::shell_quoted(mapping)));
   const std::vector<std::string>& revisions = context.client.written_revisions();
-  if (revisions.size() != 1 || std::ranges::none_of(reader.findings().warnings(), needs_choice))
-    return;
-  context.io.print_notes(context.hints.in_message(fmt::format(
-      "advice: the rows are stored. To change a column, run `ipam undo {}` and import again.\n",
-      revisions.front())));
+  if (is_stored && totals.created > 0 && needs_choice && revisions.size() == 1)
+    out += context.hints.in_message(fmt::format(
+        "advice: the rows are stored. To change a column, run `ipam undo {}` and import again.\n",
+        revisions.front()));
+  context.io.print_notes(out);
 }
 
-void print_import_changes(Context& context, const ImportTotals& totals, bool is_below) {
-  if (totals.changes.empty() && totals.outcomes.empty()) return;
+Content changes_table(Context& context, const ImportTotals& totals, bool is_below) {
+  if (totals.changes.empty() && totals.outcomes.empty()) return {};
   const auto changes = [](const auto& row) { return printable(text_of(row, "text")); };
-  print_rows(context,
-             {{.title = "Source", .text = field("source"), .hidden_if_empty = true},
-              {"At", field("position")},
-              required({"Action", field("action")}),
-              required({"Object", field("object")}),
-              {.title = "Changes", .text = changes, .hidden_if_empty = true, .is_below = is_below}},
-             described_changes(totals));
+  const std::vector<Column> columns = {
+      {.title = "Source", .text = field("source"), .hidden_if_empty = true},
+      {"At", field("position")},
+      required({"Action", field("action")}),
+      required({"Object", field("object")}),
+      {.title = "Changes", .text = changes, .hidden_if_empty = true, .is_below = is_below}};
+  return table_of(context, {columns}, described_changes(totals));
 }
 
 std::vector<transfer::ReadError> refusals_of(const ImportTotals& totals) {
@@ -415,11 +438,9 @@ void print_import_failure(Context& context, const ImportTotals& totals,
   if (totals.rows > 0) {  // This concerns the batches that were imported.
     context.io.print_notes(totals.new_records.text() + how_read_text(context.hints, reader));
   } else if (!totals.has_printed_warnings) {
-    // The next attempt may store the secrets.
+    // The next attempt may store the columns as they were read.
     std::vector<transfer::ReadError> warnings = shown_import_warnings(reader.findings());
-    std::erase_if(warnings, [](const transfer::ReadError& one) {
-      return one.concern != transfer::ColumnConcern::secret;
-    });
+    std::erase_if(warnings, [](const transfer::ReadError& one) { return one.column.empty(); });
     context.io.print_notes(import_warnings_text(context.hints, warnings));
   }
   if (is_dry_run || totals.rows > 0)
@@ -436,7 +457,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
             ? fmt::format("To erase such values, add --clear-empty{}",
                           updates ? "" : " --on-conflict update")
         : one.parameter == api::ImportAdvice::for_names
-            ? fmt::format("To set the names, {} --column {}",
+            ? fmt::format("To set the names, such as {}, {} --column {}", one.example,
                           is_stored ? "repeat the import with --on-conflict update" : "add",
                           base::shell_quoted(one.value))
             : fmt::format("To create the subnets, add --create-subnets {}, or your own prefix "
@@ -444,7 +465,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
                           one.value);
     context.io.print_notes(fmt::format("advice: {}. {}\n", one.detail(), printable(remedy)));
   }
-  if (is_stored) advise_undo_for_columns(context, reader);
+  advise_on_columns(context, totals, reader);
   if (context.arguments.positionals().empty() || !is_omission_useful(totals, reader)) return;
   std::string options;
   for (const api::ImportAdvice& one : api::omission_advice(totals.bad_rows))
@@ -464,34 +485,38 @@ std::string how_read_text(const Hints& hints, const transfer::Reader& reader) {
   return out + import_warnings_text(hints, shown_import_warnings(reader.findings()));
 }
 
-void print_import_report(Context& context, const ImportTotals& totals,
-                         const transfer::Reader& reader) {
+CommandResult print_import_report(Context& context, const ImportTotals& totals,
+                                  const transfer::Reader& reader,
+                                  const std::function<void()>& advise) {
   const bool is_dry_run = context.arguments.has("dry-run");
+  const auto as_json = [&] {
+    return boost::json::serialize(import_report_json(totals, reader, is_dry_run));
+  };
   const auto as_csv = [&] {
     context.io.err << totals.new_records.text() << source_report_text(totals, is_dry_run)
                    << how_read_text(context.hints, reader)
                    << unused_rows_text(totals, reader, is_dry_run);
-    print_refused_as_csv(context, totals.refused);
-    return base::Ok{};
+    advise();
+    return refused_rows_table(context, totals.refused);
   };
   const auto for_pipe = [&] {
-    print_import_changes(context, totals, false);
     std::string errors;  // A script gets one line for each row.
     for (const transfer::ReadError& error : refusals_of(totals))
       errors += context.hints.in_message(import_message(error));
-    return import_summary(context, totals, reader, errors);
+    return Content::sequence(
+        {changes_table(context, totals, false), import_summary(context, totals, reader, errors)});
   };
   const auto for_people = [&] {
-    print_import_changes(context, totals, true);
     const std::string errors = import_errors_text(context.hints, reader, refusals_of(totals));
-    return wrapped_report(import_summary(context, totals, reader, errors), context.io.canvas());
+    return Content::sequence(
+        {changes_table(context, totals, true),
+         wrapped_report(import_summary(context, totals, reader, errors), context.io.canvas())});
   };
-  const auto as_json = [&] {
-    return boost::json::serialize(import_report_json(totals, reader, is_dry_run));
-  };
-  if (context.format == OutputFormat::json) return print_json(context.io, as_json());
-  if (context.format == OutputFormat::csv) as_csv();
-  else context.io.out << (context.io.is_terminal ? for_people() : for_pipe());
+  return print(context, {.json = as_json,
+                         .csv = as_csv,
+                         .piped = for_pipe,
+                         .for_people = for_people,
+                         .notes = advise});
 }
 
 }  // namespace cli

@@ -3,6 +3,7 @@
 
 #include <boost/json/array.hpp>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "cli/commands.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "cli/support/imports/new_records.hpp"
+#include "cli/view.hpp"
 #include "transfer/reader.hpp"
 
 namespace cli {
@@ -26,6 +28,7 @@ struct ImportTotals {
   boost::json::array refused;
   boost::json::array ignored;
   NewRecordTotals new_records;
+  api::LocationSites location_sites;
   boost::json::array changes;   // Only a dry run has these.
   boost::json::array outcomes;  // the `rows` of a dry run
   // Only a completed import from a running system has these.
@@ -56,8 +59,10 @@ void print_import_advice(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader);
 // Says how the file was interpreted: its format, its columns, and the reader's warnings.
 std::string how_read_text(const Hints& hints, const transfer::Reader& reader);
-void print_import_report(Context& context, const ImportTotals& totals,
-                         const transfer::Reader& reader);
+// `advise` runs after the text or the CSV. JSON has the advice in a member instead.
+CommandResult print_import_report(Context& context, const ImportTotals& totals,
+                                  const transfer::Reader& reader,
+                                  const std::function<void()>& advise);
 
 // Returns the kind of a warning in a server's report.
 ipam::WarningKind kind_of_import_warning(const boost::json::value& warning);

@@ -17,6 +17,7 @@ class NewRecordTotals {
   void write_to(boost::json::object& report) const;
   // Returns a line such as "2 new sites: Leeds, York" for each kind that has any.
   std::string text() const;
+  const std::vector<std::string>& site_names() const { return kinds_.front().names; }
 
  private:
   struct Kind {
