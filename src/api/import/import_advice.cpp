@@ -194,6 +194,12 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
   std::map<std::string, ImportAdvice> by_header;
   std::map<std::string, std::uint64_t> new_columns;
   const std::vector<transfer::ColumnUse> uses = name_candidates(findings);
+  // The example would show the value. A VLAN's name can come from the cell of its VID.
+  const transfer::SecretMask secrets(findings);
+  const auto is_secret = [&secrets](const std::string& key) {
+    return secrets.hides("metadata." + key) ||
+           (key == "vlan_name" && secrets.hides("metadata.vlan"));
+  };
   for (const auto& [place, sheet] : sheets_) {
     std::vector<const Column*> chosen;
     const bool has_hosts = place.second == "name";
@@ -228,7 +234,7 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
         return other->first <= column.last && column.first <= other->last;
       };
       if (column.first == 0 || !helps || std::ranges::any_of(chosen, shares_rows) ||
-          use.is_secret || has_own_purpose(found->first, findings.options()))
+          is_secret(found->first) || has_own_purpose(found->first, findings.options()))
         continue;
       chosen.push_back(&column);
       ImportAdvice& one = by_header[use.header];
