@@ -54,9 +54,11 @@ constexpr std::array warning_reasons = {gateway_reason,   duplicate_mac_reason, 
 constexpr std::size_t warning_records_max = 65'536;
 // Routers can share one virtual MAC address across all networks.
 constexpr std::size_t mac_holders_max = 1000;
-// These two keep the headers short.
-constexpr std::size_t warning_examples_max = 3;
-constexpr std::size_t warning_characters_max = 400;
+// These keep the headers short.
+constexpr std::size_t separate_warnings_max = 3;
+constexpr std::size_t warning_examples_max = 10;
+constexpr std::size_t example_bytes_max = 200;  // A list ends with the example that reaches this.
+constexpr std::size_t warning_characters_max = 500;
 
 // ---- the earlier state ----
 
@@ -173,9 +175,12 @@ std::string host_in_warning(const Allocation& host) {
 struct Examples {
   std::vector<std::string> first = {};
   std::size_t count = 0;
+  std::size_t bytes = 0;
 
   void add(std::string text) {
-    if (count++ < warning_examples_max) first.push_back(std::move(text));
+    if (count++ >= warning_examples_max || bytes >= example_bytes_max) return;
+    bytes += text.size();
+    first.push_back(std::move(text));
   }
   std::string listed() const {
     return fmt::format(
@@ -223,23 +228,22 @@ class WriteReview {
     warn_of_vlan_moves();
   }
 
-  // More than a few warnings with one reason become one with a count.
+  // More than a few warnings with one reason become one that lists the other subjects.
   void add_to(std::vector<std::string>& warnings) const {
     for (const auto& [reason, found] : found_) {
-      if (found.texts.count <= warning_examples_max) {
-        for (const std::string& text : found.texts.first)
+      if (found.later_subjects.count < separate_warnings_max) {
+        for (const std::string& text : found.texts)
           warnings.push_back(fmt::format("{}\t{}", reason, text));
         continue;
       }
-      warnings.push_back(fmt::format("{}\t{} There are {} more such warnings, for {}.", reason,
-                                     found.texts.first.front(), found.texts.count - 1,
-                                     found.later_subjects.listed()));
+      warnings.push_back(fmt::format("{}\t{} Similar warnings apply to {}.", reason,
+                                     found.texts.front(), found.later_subjects.listed()));
     }
   }
 
  private:
   struct Found {
-    Examples texts = {};
+    std::vector<std::string> texts = {};
     Examples later_subjects = {};
   };
   struct VlanMove {
@@ -256,8 +260,9 @@ class WriteReview {
 
   void warn(std::string_view reason, std::string subject, const std::string& text) {
     Found& found = found_[reason];
-    if (found.texts.count > 0) found.later_subjects.add(std::move(subject));
-    found.texts.add(fmt::format("{:.{}}", text, warning_characters_max));
+    if (!found.texts.empty()) found.later_subjects.add(std::move(subject));
+    if (found.texts.size() < separate_warnings_max)
+      found.texts.push_back(fmt::format("{:.{}}", text, warning_characters_max));
   }
 
   void judge_host(const Allocation& host) {
@@ -307,10 +312,15 @@ class WriteReview {
     // The oldest host gets the DHCP reservation. A move makes a host the newest, which changes
     // nothing if it was already behind its rival.
     const auto moved = before_.released_macs.find({host.network_id, mac});
-    if (!is_given && moved != before_.released_macs.end() && rival->id < moved->second) return;
-    warn(duplicate_mac_reason, to_string(host.first),
-         fmt::format("The MAC address {} of {} is already used by {}.", mac_text(mac),
-                     to_string(host.first), host_in_warning(*rival)));
+    const bool is_moved = moved != before_.released_macs.end();
+    if (!is_given && is_moved && rival->id < moved->second) return;
+    const std::string address = to_string(host.first);
+    warn(duplicate_mac_reason, address,
+         is_moved ? fmt::format("The DHCP reservation of {} may pass to {}, which has the same MAC "
+                                "address. Release one of them or change its MAC address.",
+                                address, host_in_warning(*rival))
+                  : fmt::format("The MAC address {} of {} is already used by {}.", mac_text(mac),
+                                address, host_in_warning(*rival)));
   }
 
   // A DHCP subnet is the outermost network with the tag, together with its subnets.
@@ -375,8 +385,8 @@ class WriteReview {
     others.count = leased.size() - leased.count(host.first);
     warn(pool_lease_reason, to_string(host.first),
          fmt::format("{1}, the MAC address of {0}, also has {2} in a DHCP pool, so DHCP "
-                     "synchronization can move that host to {0}. To prevent this, set "
-                     "dhcp.sync=off on the allocation.",
+                     "synchronization can move that host to {0}. To prevent this, set the "
+                     "metadata dhcp.sync=off on the allocation.",
                      to_string(host.first), mac_text(mac), others.listed()));
   }
 
@@ -419,8 +429,10 @@ class WriteReview {
           named.add(host_in_warning(state_.allocation(id).value()));
       named.count = hosts.size();
       const std::string range = range_in_warning(*state_.reservation(pool));
+      const std::string& reason = state_.reservation(pool)->reason;
       warn(pool_host_reason, range,
-           fmt::format("The DHCP pool {} covers {} without a MAC address: {}.", range,
+           fmt::format("The DHCP pool {}{} covers {} without a MAC address: {}.", range,
+                       reason.empty() ? "" : fmt::format(" ({:.60})", reason),
                        named.count == 1 ? "a host" : fmt::format("{} hosts", named.count),
                        named.listed()));
     }
@@ -436,8 +448,9 @@ class WriteReview {
     });
     if (enclosed.count == 0) return;
     warn(enclosure_reason, to_string(network.prefix),
-         fmt::format("{} has hosts and now overlaps {}.", to_string(network.prefix),
-                     enclosed.listed()));
+         fmt::format("Enlarging {}, which has hosts, to {} makes {} its {}.", to_string(earlier),
+                     to_string(network.prefix), enclosed.listed(),
+                     enclosed.count == 1 ? "subnet" : "subnets"));
   }
 
   // A bulk change does not name the VLANs that its networks have, so it always gets the warning.
@@ -456,7 +469,7 @@ class WriteReview {
   std::string vlan_in_warning(const VlanPlace& place, const std::string& name, bool is_created) {
     std::string title = to_string(place) + (place.group.empty() ? " without a group" : "");
     if (before_.is_limited) return title;
-    if (is_created) return title + ", which is new";
+    if (is_created) return "a new " + title;
     return name.empty() ? title : fmt::format("{} ({})", title, name);
   }
 
@@ -476,8 +489,8 @@ class WriteReview {
       // An implicit VLAN ends with its last network.
       if (!before_.is_bulk && !before_.is_limited && !move.earlier->is_vlan_implicit &&
           state_.catalog().vlan(move.earlier->vlan) != nullptr)
-        text += fmt::format(" To keep that VLAN, give its ID, {}, as the VLAN.",
-                            to_string(move.earlier->vlan));
+        text +=
+            fmt::format(" To keep the previous VLAN, set vlan: {}.", to_string(move.earlier->vlan));
       warn(left_vlan_reason, is_one ? subject : subject + " of " + to_string(from), text);
     }
   }

@@ -1,6 +1,6 @@
 // Forms and actions ask once about the warnings of their dry run.
 import {api, check, flow} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit} from './steps.mjs';
 
 const [vrf, cidr, mac] = ['warnings', '10.61.0.0/24', '02:00:00:00:61:01'];
 const at = (host) => ({hash: `#/vrf/${vrf}/net/${cidr}?sel=10.61.0.${host}`});
@@ -37,3 +37,29 @@ await flow('the adoption of a floating address asks first, and can be canceled',
   checkEqual(await toast(page, 'Adopted'), 'Adopted 10.61.0.20.');
   check((await holder(20)).mac === mac, 'the host was not adopted');
 }, at(20));
+
+await flow('the question about a reserved address includes the warnings', async (page) => {
+  await pane(page).locator('.page-head .first').click();
+  await enter(dialog(page), {Address: '10.61.0.120'});
+  await press(dialog(page), 'Allocate');
+  await dialog(page).getByRole('alert').getByText(/is reserved.*without a MAC address/).waitFor();
+  await submit(page, 'Allocate anyway');
+  checkEqual(await toast(page, 'Allocated'), 'Allocated 10.61.0.120.');
+}, {hash: `#/vrf/${vrf}/net/${cidr}`});
+
+await api('networks', {vrf, cidr: '10.61.1.0/24', vlan: 1961, metadata: {site: 'Selby'}});
+
+await flow('a form does not repeat its hint that the network leaves its VLAN', async (page) => {
+  await press(pane(page), 'Edit');
+  await enter(dialog(page), {Site: 'Whitby'});
+  await dialog(page).getByText(/^Leaves .*1961/).waitFor();
+  await submit(page, 'Save');
+  checkEqual(await toast(page, 'Saved'), 'Saved 10.61.1.0/24.');
+}, {hash: `#/vrf/${vrf}/net/10.61.1.0/24`});
+
+await flow('a toast does not repeat the warning of a preview', async (page) => {
+  await pick(pane(page), 'Resize');
+  await dialog(page).getByText('makes 10.61.1.0/24 its subnet').waitFor();
+  await submit(page, 'Resize');
+  checkEqual(await toast(page, 'Resized'), `Resized ${cidr} to 10.61.0.0/23.`);
+}, {hash: `#/vrf/${vrf}/net/${cidr}`});

@@ -5,7 +5,7 @@ import {requiredBuiltIns} from '../core/custom-fields.js';
 import {hostName, localTime, make, networkName} from '../core/elements.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
-const [{Objection, ask, form, reviewedWrite}, {checkGateway}] =
+const [{Objection, ask, dryRunWarnings, form, reviewedWrite}, {checkGateway}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/gateway-offer')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
@@ -55,13 +55,18 @@ export const overridesOf = (/** @type {Values} */ body, /** @type {Set<string>} 
  * @param {unknown} error
  * @param {boolean} hasAddress whether the request asked for a specific address
  * @param {string} place a prefix for the message
+ * @param {{path: string, body: object}} [request] whose warnings join the question about `force`
  * @returns {Promise<never>}
  */
-export async function explain(error, hasAddress, place = '') {
+export async function explain(error, hasAddress, place = '', request) {
   if (!(error instanceof Refusal)) throw error;
   const message = `${place}${error.message}`;
   const {can_force: canForce, holder: id} = error.problem;
-  if (canForce && hasAddress) throw new Objection('force', `${message}.`);
+  if (canForce && hasAddress) {
+    const trial =
+      request && await dryRunWarnings('POST', request.path, {...request.body, force: true});
+    throw new Objection('force', [`${message}.`, ...trial?.warnings ?? []].join(' '));
+  }
   if (error.reason === 'HOSTNAME_IN_USE') throw new Objection('hostname', `${message}.`);
   const holder = id?.startsWith('alloc-') ? await readOptional(`allocations/${id}`) : {};
   const names = [hostName(holder), holder.description, holder.owner].filter(Boolean).join(', ');
@@ -144,7 +149,7 @@ async function makeAllocation(network, {hostname, ...values}, once, recorded) {
     await checkGateway(network, body, once, recorded);
     return (await reviewedWrite('POST', 'allocations', body, once)).data;
   } catch (error) {
-    return explain(error, 'ip' in body);
+    return explain(error, 'ip' in body, '', {path: 'allocations', body});
   }
 }
 

@@ -65,7 +65,8 @@ export async function moveHosts(hosts, given) {
   const request = {op: 'allocation.move', ids: hosts.map(({id}) => id)};
 
   const refused = (/** @type {unknown} */ error, /** @type {object} */ fields) =>
-    explain(error, 'ip' in fields || 'keep_offset' in fields);
+    explain(error, 'ip' in fields || 'keep_offset' in fields, '',
+        {path: 'bulk', body: {...request, ...fields}});
 
   let shown = {values: '', ips: ''};
   const ipsOf = (/** @type {{new_ip?: string}[]} */ rows) => rows.map((one) => one.new_ip).join();

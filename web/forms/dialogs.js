@@ -325,12 +325,14 @@ export function form({button, fields, version, current, said, back, act, done, d
   const deriveValues = () => (derived = derived.then(
       async () => derive && inputs.propose(await derive(inputs.values()))));
 
+  let confirmed = ''; // The texts of the objections in `accepted`.
   /** @param {Refusal} error */
   const showError = (error) => fill(problem, inputs.describe(error),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
       error instanceof Objection && make('div', {class: 'anyway'}, error.remedy,
           plain(error.button ?? `${button} anyway`, () => {
             accepted.add(error.reason);
+            confirmed += error.message;
             element.requestSubmit();
           })));
 
@@ -340,17 +342,15 @@ export function form({button, fields, version, current, said, back, act, done, d
   };
   const cancel = () => void unlessKept(element.parentNode, () => finish(null));
 
-  /** The reasons, or else the texts, of the warnings in the last objection. @type {string[]} */
-  let asked = [];
+  /** The reasons, or else the texts, of the warnings of the last dry run. @type {string[]} */
+  let reviewed = [];
   /** @type {Once['review']} */
   const review = ({warnings, warningReasons: reasons}) => {
-    // Whoever has forced an address has already confirmed the loss of its protection.
-    const isForced = (/** @type {number} */ i) =>
-      accepted.has('force') && (reasons[i] ?? 'HOST_IN_POOL') === 'HOST_IN_POOL';
-    if (warnings.every((text, i) => isForced(i) || outlook?.element.textContent?.includes(text)))
-      return;
-    asked = warnings.map((text, i) => reasons[i] ?? text);
-    throw new Objection('warnings', warnings.join(' '));
+    reviewed = warnings.map((text, i) => reasons[i] ?? text);
+    const shown = `${confirmed} ${outlook?.element.textContent}`;
+    const news = warnings.filter((text, i) => !shown.includes(text) &&
+      !(reasons[i] && element.querySelector(`[data-warning="${reasons[i]}"]`)));
+    if (news.length > 0) throw new Objection('warnings', news.join(' '));
   };
 
   const send = async () => {
@@ -368,8 +368,8 @@ export function form({button, fields, version, current, said, back, act, done, d
       if (isPreviewBinding && !isRepeat && accepted.size === 0) await outlook?.confirm();
       const result = await act(values, {key, etag: version?.etag, message: message?.get(), again,
         accepted, isRepeat, review, applied: (given) => (answer = given)});
-      // Omit a warning that the user has already overridden as an objection.
-      const known = [...accepted, ...(accepted.has('warnings') ? asked : [])];
+      // Omit a warning that the user has already seen.
+      const known = [...accepted, ...reviewed];
       const warnings = (answer?.warnings ?? []).filter((one, index) =>
         !known.includes(answer?.warningReasons[index] ?? one));
       const text = [said?.(result), ...warnings, !element.isConnected ?
@@ -407,6 +407,7 @@ export function form({button, fields, version, current, said, back, act, done, d
   const oninput = (/** @type {Event} */ {target}) => {
     if (message?.element.contains(/** @type {Node} */ (target))) return;
     accepted.clear(); // An override applies only to the values that caused the objection.
+    confirmed = '';
     problem.querySelector('.anyway')?.remove();
     inputs.showHints();
     refresh();

@@ -100,8 +100,8 @@ async function outcomeOf(changes, choose, stored) {
   const {vlan, leaves_vlan: left} = found;
   if (vlan && staysInVlan(found, stored))
     return [make('p', {}, `Stays in ${vlanTitle(vlan.existing ?? vlan)}.`)];
-  return [left && make('p', {class: 'misfit warn'}, icon('warn'), `Leaves ${vlanTitle(left)}.`),
-    vlanResult(found), ...vlanChoices(found, choose)];
+  return [left && make('p', {class: 'misfit warn', 'data-warning': 'LEAVES_VLAN'}, icon('warn'),
+      `Leaves ${vlanTitle(left)}.`), vlanResult(found), ...vlanChoices(found, choose)];
 }
 
 /**

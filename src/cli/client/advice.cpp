@@ -27,6 +27,8 @@ constexpr std::array advice_phrases{
     Translation{"set dry_run: true", "use --dry-run"},
     Translation{"Set dry_run: true", "Use --dry-run"},
     Translation{"dry_run: true", "--dry-run"},
+    Translation{"set vlan:", "edit the network with --vlan"},
+    Translation{"set the metadata dhcp.sync=off", "use --metadata dhcp.sync=off"},
     Translation{"force requires ip", "--force requires --ip"},
     Translation{"named by ip", "named by --ip"},
     Translation{"send it as Authorization: Bearer TOKEN", "use --token or set IPAM_TOKEN"},

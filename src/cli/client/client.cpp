@@ -178,6 +178,9 @@ void Client::note_warning(const http::Response& response) {
     const std::size_t begin = std::min(header.value.find('"'), header.value.size());
     std::string text = client::string_of(client::parse_or_null(header.value.substr(begin)));
     if (text.empty()) text = header.value;  // A proxy has added this header or joined several.
+    client::Problem warning;
+    warning.detail = std::move(text);
+    text = in_cli_terms(warning, [](const std::string&) { return false; });
     // A command may send a dry run before its write.
     if (std::ranges::count(server_warnings_, text) == 0)
       server_warnings_.push_back(std::move(text));

@@ -117,15 +117,16 @@ WARNINGS = {
         reserve(**POOL, tags=['dhcp']), edit_range(1, **POOL),
         netbox('POST', 'ip-ranges', **NETBOX_POOL),
         Write(cli='reservation add 10.0.0.40-10.0.0.59 --tags dhcp')],
-    ('HOST_IN_POOL', 'pool 10.0.0.70-10.0.0.79 covers'): [edit_range(2, tags=['dhcp'])],
+    ('HOST_IN_POOL', 'pool 10.0.0.70-10.0.0.79 (Guests) covers'): [
+        edit_range(2, tags=['dhcp'], reason='Guests')],
     ('HOST_IN_POOL', 'pool 10.0.0.100-10.0.0.199 covers'): [
         allocate(ip='10.0.0.120', force=True), allocate(ip='10.0.0.98', count=4, force=True),
         move(2, '10.0.0.120', force=True), netbox('POST', 'ip-addresses', address='10.0.0.120/24'),
         Write(cli='allocate 10.0.0.120 --force')],
-    ('ENCLOSES_NETWORK', '10.0.0.0/23 has hosts and now overlaps 10.0.1.0/24.'): [
+    ('ENCLOSES_NETWORK', 'which has hosts, to 10.0.0.0/23 makes 10.0.1.0/24 its subnet.'): [
         edit_network(1, cidr='10.0.0.0/23'), netbox('PATCH', 'prefixes/1', prefix='10.0.0.0/23'),
         Write(cli='network edit net-1 --cidr 10.0.0.0/23')],
-    ('LEAVES_VLAN', '10.0.0.0/24 leaves VLAN 60 in Leeds (voice) for VLAN 60 in York'): [
+    ('LEAVES_VLAN', '10.0.0.0/24 leaves VLAN 60 in Leeds (voice) for a new VLAN 60 in York'): [
         edit_network(1, metadata={'site': 'York'}), Write(cli='network edit net-1 --site York')],
     ('LEAVES_VLAN', 'and has no VLAN afterwards'): [edit_network(1, metadata=None)],
 }
@@ -232,10 +233,29 @@ def write_warnings_are_counted_on_a_follower(env):
     follower.get('/networks')
     hosts = together(*[allocate(ip=f'10.0.2.{n}', network_id='net-3', mac=MAC)
                        for n in range(1, 201)])
+    named = ', '.join(f'10.0.2.{n}' for n in range(3, 13))
     check_equal(send(follower, *requests_of(hosts)[0]).texts,
-                [f'The MAC address {MAC} of 10.0.2.2 is already used by 10.0.2.1 (alloc-6). There '
-                 'are 198 more such warnings, for 10.0.2.3, 10.0.2.4, 10.0.2.5 and 195 more.'],
-                'the warnings')
+                [f'The MAC address {MAC} of 10.0.2.2 is already used by 10.0.2.1 (alloc-6). '
+                 f'Similar warnings apply to {named} and 188 more.'], 'the warnings')
+
+
+@test()
+def write_warnings_give_advice_that_works_in_the_cli(env):
+    _, client = start_server(env)
+    set_up(client)
+
+    def printed(command):
+        done = env.ipam(*command.split(), '--server', f'http://127.0.0.1:{client.port}')
+        return ' '.join(done.stderr.split())
+    for command, advice in (
+            ('network edit net-1 --site York', '--vlan vlan-1'),
+            (f'allocate 10.0.0.20 --mac {SEEN_MAC}', '--metadata dhcp.sync=off')):
+        check(advice in printed(f'{command} --dry-run'), f'{command} lacks {advice}')
+        check('Warning' not in printed(f'{command} {advice}'), f'{advice} did not help')
+    printed(f'allocate 10.0.0.11 --mac {MAC} --hostname twin')
+    moved = printed('move 10.0.0.10 --to 10.0.0.30')
+    check('The DHCP reservation of 10.0.0.30 may pass to 10.0.0.11 (twin), which has the same '
+          'MAC address. Release one of them or change its MAC address.' in moved, moved)
 
 
 @test()

@@ -117,14 +117,14 @@ def new_records_warn_of_a_vlan_that_is_left_or_missed(env: Environment) -> None:
         shown = env.ipam('vlan', 'show', name, '--output', 'json').stdout
         return int(json.loads(shown)['network_count'])
     check_equal(warning_of('network edit --where tag=lan --site York --dry-run'),
-                'Warning: 2 networks leave VLAN 60 in Leeds (voice) for VLAN 60 in York, which is '
-                'new.\n', 'a bulk preview')
-    check('its ID, vlan-2,' in warning_of('network edit net-2 --site York --dry-run'), 'advice')
+                'Warning: 2 networks leave VLAN 60 in Leeds (voice) for a new VLAN 60 in York.\n',
+                'a bulk preview')
+    check('--vlan vlan-2' in warning_of('network edit net-2 --site York --dry-run'), 'advice')
     check_equal(warning_of('network edit net-2 --site York --vlan vlan-2'), '', 'a kept VLAN')
     left = warning_of('network edit net-3 --site York')
-    check('10.1.2.0/24 leaves VLAN 60 in Leeds (voice) for VLAN 60 in York,' in left, left)
+    check('10.1.2.0/24 leaves VLAN 60 in Leeds (voice) for a new VLAN 60 in York.' in left, left)
     check_equal(network_count('voice'), 1, 'the networks that stayed')
-    env.ipam('network', 'edit', 'net-3', '--vlan', left.split(', ')[-2])
+    env.ipam('network', 'edit', 'net-3', '--vlan', left.split()[-1].rstrip('.'))
     check_equal(network_count('voice'), 2, 'the networks after the advice')
     missed = warning_of('network carve net-1 -p 24 --metadata vlan=50')
     check('unnamed VLAN 50 in Leeds, not in the existing VLAN 50 without a group (guest)' in missed,
