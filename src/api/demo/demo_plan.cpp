@@ -45,7 +45,7 @@ struct DemoVlan {
 constexpr std::array demo_vlans{
     DemoVlan{10, "servers", "Servers", "platform", 192, {"web", "db", "app", "cache"}, 0},
     DemoVlan{20, "office", "Office", "helpdesk", 70, {"pc", "printer", "dock", "kiosk"}, 57},
-    DemoVlan{30, "voice", "Phones", "helpdesk", 40, {"phone", "phone", "phone", "room"}, 16},
+    DemoVlan{30, "voice", "Phones", "helpdesk", 40, {"phone", "dect", "fax", "room"}, 16},
     DemoVlan{99, "management", "Management", "netops", 24, {"sw", "ap", "ups", "pdu"}, 0},
 };
 
@@ -152,6 +152,7 @@ DemoRequest site_networks(const DemoSite& site) {
     network["cidr"] = prefix + ".0/24";
     network["gateway"] = prefix + ".1";
     network["quarantine_seconds"] = 24 * 60 * 60;
+    if (vlan.leases > 0) network["tags"] = json::array(1, json::value("dhcp"));
     operations.push_back(std::move(network));
     if (vlan.leases == 0) continue;
     operations.push_back({{"op", "reservation.create"},
@@ -271,6 +272,8 @@ Body get_sample_plan(const Call&) {
     const std::size_t offset = operations.size();
     for (json::value& operation : request.body.at("operations").as_array()) {
       shift_references(operation.as_object(), offset);
+      // With the tag dhcp, a team's real DHCP server would serve the sample networks.
+      if (operation.at("op") == "network.create") operation.as_object().erase("tags");
       operations.push_back(std::move(operation));
     }
   }

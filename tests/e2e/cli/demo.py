@@ -32,6 +32,7 @@ def demo_shows_a_realistic_plan_and_leaves_nothing_behind(env):
     check(summary['conflict'] == 1 and summary['unknown'] >= 2, f'findings: {summary}')
     check_equal(client.get('/history?limit=1').json()[0]['action'], 'ip_released', 'last change')
     check_equal(client.get('/networks?cidr=192.168.0.0/24').json(), [], 'real networks')
+    check('10.30.30.' in client.get('/export?format=dnsmasq').body.decode(), 'the DHCP export')
     today = datetime.datetime.now(datetime.timezone.utc).date()
     for cidr, counts in (('10.10.10.0/24', [39, 110, 179]), ('10.20.40.0/25', [28, 28, 83]),
                          ('10.10.99.0/24', [24, 24, 24])):
