@@ -92,7 +92,8 @@ CommandSpec version_spec() {
 CommandSpec help_spec() {
   return {"help",
           "Show help for a command or a group of commands.",
-          {{"COMMAND", "command name, such as 'network add', or the topic 'filters'", true, true}},
+          {{"COMMAND", "command name, such as 'network add', or the topic 'filters' or 'options'",
+            true, true}},
           {{.name = "all", .short_name = 'a', .help = "list all commands and aliases",
             .replaces_positionals = true}},
           {"ipam help network add", "ipam help --all"}};
@@ -372,6 +373,10 @@ int show_help(const CommandTable& table, const CommandNames& names, const std::s
   }
   if (words == "filters" || words == "filter") {
     io.out << filter_help(io.width);
+    return 0;
+  }
+  if (words == "options") {
+    io.out << common_options_help(io.width);
     return 0;
   }
   const auto name = names.find(words);

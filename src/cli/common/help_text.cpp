@@ -80,14 +80,18 @@ std::string help_text(const CommandSpec& spec, std::size_t width, const Hints& h
     first = end;
   }
   const std::vector<OptionSpec> options = all_options(spec);
-  text += option_section("Options of every command",
-                         std::span(options).subspan(spec.options.size()), is_brief, width);
+  const auto common = std::span(options).subspan(spec.options.size());
+  text += option_section("Common options (see 'ipam help options')", common, true, width);
   if (is_brief)
-    text += "\nFor a description of every option, run:\n" +
+    text += "\nFor a description of the other options, run:\n" +
             help_example(hints.command(spec.words + " --help") + " | more", width);
   text += "\nExamples:\n";
   for (const std::string& example : spec.examples) text += help_example(example, width);
   return text;
+}
+
+std::string common_options_help(std::size_t width) {
+  return "Options of every command:\n" + option_help_rows(global_options(), width);
 }
 
 std::string headline(const CommandSpec& spec) {

@@ -13,6 +13,8 @@ namespace cli {
 
 // A terminal gets only the names of the options that have a group, so that the others stay in view.
 std::string help_text(const CommandSpec& spec, std::size_t width = 0, const Hints& hints = {});
+// Describes the options of every command, which help_text() only names.
+std::string common_options_help(std::size_t width);
 
 // Returns the first sentence of the summary without its period, for lists of commands.
 std::string headline(const CommandSpec& spec);

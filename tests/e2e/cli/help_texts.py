@@ -61,6 +61,14 @@ def help_of_every_command_is_complete_and_wrapped(env):
 
 
 @test()
+def common_options_are_described_only_in_their_topic(env):
+    own, topic = (' '.join(env.ipam('help', words).stdout.split()) for words in ('list', 'options'))
+    check("'ipam help options'" in own, own)
+    for option in specifications(env)['global_options']:
+        check(option['help'] in topic and option['help'] not in own, option['name'])
+
+
+@test()
 def help_of_cluster_begins_with_the_recommended_commands(env):
     text = env.ipam('cluster', '--help').stdout
     check_equal(re.findall(r'^  cluster (\S+)', text, re.M)[:2], ['create', 'invite'], 'commands')

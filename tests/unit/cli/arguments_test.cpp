@@ -123,7 +123,7 @@ TEST_CASE("help shows usage, arguments, options and an example") {
   const std::string help = cli::help_text(spec);
   for (const char* part :
        {"Allocate.", "Usage:\n  ipam allocate IP [options]", "Arguments:\n  IP", "-k, --count N",
-        "Options of every command:", "--server URL", "Examples:\n  ipam allocate 1\n"}) {
+        "'ipam help options'", "--server --ca-cert", "Examples:\n  ipam allocate 1\n"}) {
     CAPTURE(part);
     CHECK(help.find(part) != std::string::npos);
   }

@@ -58,7 +58,7 @@ TEST_CASE("each command explains itself with usage, options and an example") {
     args.push_back("--help");
     CHECK(world.run(args) == 0);
     CHECK(contains(world.out, "Usage:\n  ipam " + command));
-    CHECK(contains(world.out, "--output FORMAT"));
+    CHECK(contains(world.out, "--output"));
     CHECK(contains(world.out, "Examples:\n  ipam " + command));
     const std::string by_flag = world.out;
     args.pop_back();
