@@ -55,7 +55,14 @@ View backup_view(const std::string& file, const BackupFacts& facts) {
                                    {"audit_entries", facts.audit_entries},
                                    {"rows", facts.rows}};
   Card card({.subject = file == "-" ? "Backup" : "Backup " + file, .state = "intact"});
-  card.fact("Holds", piped::backup_contents(backup));
+  const auto counted = [](std::uint64_t count, const char* one, const char* several) {
+    return fmt::format("{} {}", count, count == 1 ? one : several);
+  };
+  card.fact("Holds",
+            fmt::format("{}, {}, {}, {}", counted(facts.vrfs, "VRF", "VRFs"),
+                        counted(facts.networks, "network", "networks"),
+                        counted(facts.allocations, "active allocation", "active allocations"),
+                        counted(facts.audit_entries, "audit entry", "audit entries")));
   card.fact("Revision", std::to_string(facts.revision));
   card.fact("Size", fmt::format("{} bytes, {} rows checked", facts.bytes, facts.rows));
   card.fact("Digest", facts.digest);
