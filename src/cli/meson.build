@@ -35,7 +35,7 @@ cli_sources = files(
   'view.cpp', 'piped/columns.cpp', 'piped/records.cpp', 'piped/cluster_status.cpp',
   'common/object_text.cpp', 'commands/host_list.cpp', 'support/confirmation.cpp',
   'support/metadata_option.cpp', 'support/subnets_option.cpp',
-  'support/placement.cpp', 'support/network_copy.cpp',
+  'support/placement.cpp', 'support/network_copy.cpp', 'support/address_argument.cpp',
   'support/imports/new_records.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, client, api, boost_json, boost_options, threads])

@@ -126,7 +126,7 @@ await flow('what is refused is said in the words of the API, and can be mended',
   await openDialog(page, 'n');
   await page.keyboard.type('10.1.0.5/24');
   await page.keyboard.press('Enter');
-  await page.getByRole('alert').getByText('did you mean 10.1.0.0/24').waitFor();
+  await page.getByRole('alert').getByText('in the network 10.1.0.0/24').waitFor();
   await page.getByLabel('CIDR').fill('10.1.0.0/24');
   await page.keyboard.press('Enter');
   await heading(page, '10.1.0.0/24');

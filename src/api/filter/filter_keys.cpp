@@ -112,6 +112,11 @@ ParsedValue as_address(const GivenValue& given) {
   if (range && given.text.find('-') != std::string::npos && !given.text.ends_with('-') &&
       range->first.family == range->last.family && range->first <= range->last)
     return FilterValue(WantedAddresses(range->first, range->last));
+  const auto host = transfer::read_interface(given.text);
+  if (host && host->has_network && host->address != host->network.base)
+    return must_be(given, fmt::format("an address such as {} (its network is within={})",
+                                      ipam::to_string(host->address),
+                                      ipam::to_string(host->network)));
   return must_be(given, "an IPv4 or IPv6 address, or a range such as 10.0.0.5-10.0.0.9");
 }
 

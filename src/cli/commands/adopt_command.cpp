@@ -9,6 +9,7 @@
 #include "cli/commands/observation_commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
@@ -28,7 +29,7 @@ using Adoptions = std::span<const boost::json::value>;
 CommandResult check_adopt(const Arguments& arguments) {
   const std::string& target = arguments.positional(0);
   const bool is_address = ipam::parse_address(target).has_value();
-  if (!arguments.has("all") && !is_address)
+  if (!arguments.has("all") && !is_address && !has_host_bits(target))
     return base::fail(usage(fmt::format("'{}' is not an IP address; to adopt every unknown host of "
                                         "a network, add --all", target)));
   if (arguments.has("all") && (is_address || target.empty()))
@@ -74,7 +75,7 @@ base::Result<boost::json::array, CommandError> complete_list(Context& context,
 
 CommandResult adopt_one(Context& context) {
   const Arguments& arguments = context.arguments;
-  const std::string& ip = arguments.positional(0);
+  TRY(const auto ip, plain_address(context, arguments.positional(0)));
   Query query = {{"limit", "1"}};
   TRY(const auto vrf, vrf_or_default(context, ip));
   if (vrf) query.emplace_back("vrf", *vrf);

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -9,6 +10,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/host_card.hpp"
@@ -24,7 +26,8 @@ namespace {
 
 // In `ipam allocate 10.0.0.5`, the argument stands for --ip.
 bool has_address_argument(const Arguments& arguments) {
-  return !arguments.positionals().empty() && ipam::parse_address(arguments.positional(0));
+  return !arguments.positionals().empty() &&
+         (ipam::parse_address(arguments.positional(0)) || has_host_bits(arguments.positional(0)));
 }
 
 CommandResult check_allocate(const Arguments& arguments) {
@@ -79,16 +82,32 @@ CommandResult put_allocation_source(Context& context, boost::json::object& body)
     if (!vrf) vrf = "default";
   }
   const bool is_address = has_address_argument(arguments);
-  const auto network = name && !is_address
-                           ? find_network_in(context, *name, vrf, "vrf")
-                           : find_network_of_address(context, name ? *name : *arguments.get("ip"));
-  if (is_address) body["ip"] = *name;
+  std::string ip;
+  if (!name || is_address) {
+    TRY(ip, plain_address(context, name ? *name : *arguments.get("ip")));
+  }
+  const auto network = name && !is_address ? find_network_in(context, *name, vrf, "vrf")
+                                           : find_network_of_address(context, ip);
+  if (is_address) body["ip"] = ip;
   if (!network) return base::fail(network.error());
   body["network_id"] = *network;
   if (!reservation) return base::Ok{};
   const auto id = find_reservation(context, *network, *reservation);
   if (!id) return base::fail(id.error());
   body["reservation_id"] = *id;
+  return base::Ok{};
+}
+
+CommandResult make_addresses_plain(Context& context, boost::json::object& body) {
+  const AddressScope scope{text_of(body, body.contains("cidr") ? "cidr" : "network_id")};
+  for (const char* field : {"ip", "range_start", "range_end"})
+    TRY_VOID(make_address_plain(context, body, field, scope));
+  if (!body.contains("exclude")) return base::Ok{};
+  for (boost::json::value& item : body["exclude"].as_array()) {
+    const std::string text(client::view_of(item));
+    TRY(const auto bounds, plain_range(context, split_range(text), scope));
+    item = fmt::format("{}", fmt::join(bounds, "-"));
+  }
   return base::Ok{};
 }
 
@@ -123,6 +142,7 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
     if (!metadata) return base::fail(metadata.error());
     body["metadata"] = *std::move(metadata);
   }
+  TRY_VOID(make_addresses_plain(context, body));
   return body;
 }
 
@@ -304,7 +324,7 @@ std::vector<Command> allocation_commands() {
               "allocated is still refused"},
              {"range-start", 0, "IP", "lowest address that may be allocated"},
              {"range-end", 0, "IP", "highest address that may be allocated"},
-             {"exclude", 0, "A,B", "skip these addresses, ranges (10.0.0.5-10.0.0.9) or CIDRs"},
+             {"exclude", 0, "A,B", "skip these addresses, ranges (10.0.0.5-9) or CIDRs"},
              {"align", 0, "N",
               "make the first allocated address a multiple of N, which must be a power of two. For "
               "example, 8 allows addresses that end in .8, .16, .24 and so on"},

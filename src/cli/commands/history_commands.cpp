@@ -10,6 +10,7 @@
 #include "cli/common/card.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/confirmation.hpp"
 #include "cli/support/lookup.hpp"
 #include "client/json.hpp"
@@ -103,7 +104,7 @@ CommandResult list_changes(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
   if (!arguments.positionals().empty()) {
-    const std::string& subject = arguments.positional(0);
+    TRY(const auto subject, plain_address(context, arguments.positional(0)));
     const bool is_cidr = subject.find('/') != std::string::npos;
     const bool is_address = subject.find_first_of(".:") != std::string::npos;
     query.emplace_back(is_cidr ? "within" : is_address ? "ip" : "resource", subject);

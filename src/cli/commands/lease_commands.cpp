@@ -8,6 +8,7 @@
 #include "cli/commands.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/confirmation.hpp"
 #include "cli/support/dry_run.hpp"
@@ -54,7 +55,7 @@ boost::json::object fence_body(const Arguments& arguments) {
 // Refuses an address in the middle of a block, because the whole block would be released.
 FoundObject find_allocation_to_release(Context& context, const std::string& name) {
   auto holder = find_allocation(context, name, /*is_release=*/true);
-  const auto address = ipam::parse_address(name);
+  const auto address = ipam::parse_address(name.substr(0, name.find('/')));
   if (!holder || !address || ipam::parse_address(text_of(*holder, "ip")) == address) return holder;
   return base::fail(failed(
       fmt::format("IP {} is inside the block {} ({}): release its first address {}, which "
@@ -202,7 +203,7 @@ CommandResult edit(Context& context) {
 }
 
 bool names_network(const std::string& word) {
-  return word.find('/') != std::string::npos || is_network_id(word);
+  return (word.find('/') != std::string::npos && !has_host_bits(word)) || is_network_id(word);
 }
 
 CommandResult check_move(const Arguments& arguments) {
@@ -212,7 +213,7 @@ CommandResult check_move(const Arguments& arguments) {
   if (hosts.size() > 1 && std::ranges::any_of(hosts, names_network))
     return base::fail(usage("give either one network or the addresses of hosts, not both"));
   const bool has_address = !names_network(*arguments.get("to"));
-  if (has_address && arguments.has("keep-offset"))
+  if (has_address && arguments.has("keep-offset") && !has_host_bits(*arguments.get("to")))
     return base::fail(usage("--keep-offset requires a network in --to, not an address"));
   if (arguments.has("force") && !has_address && !arguments.has("keep-offset"))
     return base::fail(usage("--force requires --keep-offset or an address in --to"));
@@ -272,7 +273,8 @@ base::Result<std::optional<std::string>, CommandError> destination_vrf(
 }
 
 // An address of a network in the VRF 'default' needs no --vrf here, as in earlier releases.
-FoundId find_moved_host(Context& context, const std::string& name) {
+FoundId find_moved_host(Context& context, const std::string& typed) {
+  TRY(const auto name, plain_address(context, typed));
   if (!ipam::parse_address(name) || context.arguments.has("vrf"))
     return find_allocation_id(context, name);
   TRY(const VrfMatch match, find_vrf(context, name));
@@ -318,14 +320,16 @@ CommandResult put_destination(Context& context, boost::json::object& body) {
     body["network_id"] = *id;
     return base::Ok{};
   }
-  const auto address = look_up_address(context, destination, *vrf);
+  const AddressScope scope{.vrf = vrf->value_or("default"), .vrf_option = "to-vrf"};
+  TRY(const auto ip, plain_address(context, destination, scope));
+  const auto address = look_up_address(context, ip, *vrf);
   if (!address) return base::fail(address.error());
   body["network_id"] = client::member(client::member(*address, "network"), "id");
   if (!body["network_id"].is_string())
     return base::fail(failed(fmt::format(
         "nothing was moved, because no network contains {} in the VRF {}; check it and --to-vrf",
         destination, printable(vrf->value_or("default")))));
-  body["ip"] = destination;
+  body["ip"] = ip;
   return base::Ok{};
 }
 

@@ -7,6 +7,7 @@
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/lookup.hpp"
@@ -170,6 +171,7 @@ CommandResult network_add(Context& context) {
   boost::json::object body;
   body["cidr"] = context.arguments.positional(0);
   for (auto& [name, value] : attributes_of(context.arguments, false)) body[name] = value;
+  TRY_VOID(make_address_plain(context, body, "gateway", {context.arguments.positional(0)}));
   if (const auto vrf = context.arguments.get("vrf")) body["vrf"] = *vrf;
   if (auto put = put_named_vlan(context, body); !put) return put;
   auto answer = post_networks(context, "/networks", body);
@@ -233,6 +235,8 @@ CommandResult network_edit(Context& context) {
   if (context.arguments.has("where")) return change_matching(context, "network.update", body);
   auto id = find_network(context, context.arguments.positional(0), "from-vrf");
   if (!id) return base::fail(id.error());
+  const AddressScope scope{context.arguments.get("cidr").value_or(*id)};
+  TRY_VOID(make_address_plain(context, body, "gateway", scope));
   warn_of_missing_keys(context, "/networks/" + *id);
   if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));

@@ -10,6 +10,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/observation_report.hpp"
 #include "cli/support/subnets_option.hpp"
@@ -135,7 +136,8 @@ CommandResult observation_list(Context& context) {
 }
 
 CommandResult observation_forget(Context& context) {
-  std::string within = context.arguments.positional(0);
+  TRY(const auto subject, plain_address(context, context.arguments.positional(0)));
+  std::string within = subject;
   if (const auto address = ipam::parse_address(within))
     within = ipam::to_string(ipam::Prefix{*address, ipam::bits_of(address->family)});
   if (const auto prefix = ipam::parse_prefix(within); !prefix && !is_network_id(within))
@@ -144,7 +146,7 @@ CommandResult observation_forget(Context& context) {
   TRY_VOID(add_block(context, within, query));
   // Observations outlive their network, so the VRF 'default' may have some even without one.
   if (!context.arguments.has("vrf")) {
-    TRY(const VrfMatch match, find_vrf(context, context.arguments.positional(0)));
+    TRY(const VrfMatch match, find_vrf(context, subject));
     if (match.is_elsewhere())
       context.client.warn(printable(fmt::format(
           "only the VRF default was changed, but {0} is in the VRF {1}; add --vrf {1}",

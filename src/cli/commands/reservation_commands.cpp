@@ -1,7 +1,9 @@
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/host_card.hpp"
@@ -60,17 +62,18 @@ boost::json::object texts_of(const Arguments& arguments, bool edits) {
 }
 
 bool omits_network(const Arguments& arguments) {
-  const std::string& first = arguments.positional(0);
-  return static_cast<bool>(ipam::parse_address(first.substr(0, first.find('-'))));
+  const std::string first = arguments.positional(0).substr(0, arguments.positional(0).find('-'));
+  // In `10.0.0.1/24 10.0.0.50`, the first argument may be a mistyped NETWORK instead of START.
+  const bool is_end_plain = arguments.positionals().size() > 1 &&
+                            !has_host_bits(arguments.positional(1));
+  return ipam::parse_address(first) || (has_host_bits(first) && !is_end_plain);
 }
 
 // Returns START and END, which may be written as START-END.
 std::vector<std::string> reserved_bounds(const Arguments& arguments) {
   std::vector<std::string> bounds = arguments.positionals();
   if (!omits_network(arguments)) bounds.erase(bounds.begin());
-  const std::size_t dash = bounds.size() == 1 ? bounds[0].find('-') : std::string::npos;
-  if (dash == std::string::npos || dash + 1 == bounds[0].size()) return bounds;
-  return {bounds[0].substr(0, dash), bounds[0].substr(dash + 1)};
+  return bounds.size() == 1 ? split_range(bounds[0]) : bounds;
 }
 
 CommandResult check_reservation_add(const Arguments& arguments) {
@@ -83,16 +86,19 @@ CommandResult check_reservation_add(const Arguments& arguments) {
 }
 
 CommandResult reservation_add(Context& context) {
+  std::string id;
+  if (!omits_network(context.arguments)) {
+    TRY(id, find_network(context, context.arguments.positional(0)));
+  }
+  TRY(const auto bounds, plain_range(context, reserved_bounds(context.arguments), {id}));
+  if (id.empty()) {
+    TRY(id, find_network_of_address(context, bounds[0]));
+  }
   boost::json::object body;
-  const std::vector<std::string> bounds = reserved_bounds(context.arguments);
   body["start"] = bounds[0];
   if (bounds.size() > 1) body["end"] = bounds[1];
   for (auto& [name, value] : texts_of(context.arguments, false)) body[name] = value;
-  const auto id = omits_network(context.arguments)
-                      ? find_network_of_address(context, bounds[0])
-                      : find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
-  return add_record(context, reservation_layout(), "/networks/" + *id + "/reservations", body);
+  return add_record(context, reservation_layout(), "/networks/" + id + "/reservations", body);
 }
 
 CommandResult reservation_list(Context& context) {
@@ -125,13 +131,15 @@ CommandResult reservation_edit(Context& context) {
     return change_matching(context, "reservation.update", texts_of(arguments, true));
   const auto path = path_of_reservation(context);
   if (!path) return base::fail(path.error());
+  boost::json::object body = texts_of(arguments, true);
+  for (const char* field : {"start", "end"})
+    TRY_VOID(make_address_plain(context, body, field, {arguments.positional(0)}));
   if (changes_tags(arguments)) {
     // The bulk request names no network, so this request checks it.
     if (auto found = context.client.get(*path); !found) return base::fail(found.error());
-    return change_tags(context, "reservation.update", path->substr(path->rfind('/') + 1),
-                       texts_of(arguments, true));
+    return change_tags(context, "reservation.update", path->substr(path->rfind('/') + 1), body);
   }
-  return edit_record(context, reservation_layout(), path, texts_of(arguments, true));
+  return edit_record(context, reservation_layout(), path, body);
 }
 
 CommandResult reservation_delete(Context& context) {
@@ -152,7 +160,7 @@ std::vector<Command> reservation_commands() {
          {"START", "first address to reserve, or a range written as START-END", true},
          {"END", "last address to reserve (default: reserve only START)", true}},
         with_dry_run_option(text_options()),
-        {"ipam reservation add 192.168.1.200-192.168.1.220 -r \"DHCP pool\" -t dhcp",
+        {"ipam reservation add 192.168.1.200-220 -r \"DHCP pool\" -t dhcp",
          "ipam reservation add 192.168.1.0/24 192.168.1.30 192.168.1.39 -r phones",
          "ipam reservation add net-1 192.168.1.5 -r printer"}},
        check_reservation_add,

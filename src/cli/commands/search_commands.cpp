@@ -9,6 +9,7 @@
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/records.hpp"
@@ -49,19 +50,19 @@ void warn_of_older_holders(Context& context, const boost::json::value& address) 
 }
 
 CommandResult address_show(Context& context) {
+  TRY(const auto ip, plain_address(context, context.arguments.positional(0)));
   Query query;
   std::optional<std::string> vrf = context.arguments.get("vrf");
   if (!vrf) {
-    TRY(const VrfMatch match, find_vrf(context, context.arguments.positional(0)));
+    TRY(const VrfMatch match, find_vrf(context, ip));
     if (match.is_elsewhere()) vrf = match.vrf;
     if (match.is_ambiguous())
       context.client.warn("this is the address in the VRF default, but " + match.ambiguity());
   }
   if (vrf) query.emplace_back("vrf", *vrf);
   add_at(context.arguments, query);
-  auto answer = context.client.get("/addresses/" + context.arguments.positional(0), query);
-  if (!answer)
-    return base::fail(with_search_advice(answer.error(), context.arguments.positional(0)));
+  auto answer = context.client.get("/addresses/" + ip, query);
+  if (!answer) return base::fail(with_search_advice(answer.error(), ip));
   context.hints.vrf = vrf.value_or("");
   warn_of_older_holders(context, client::parse_or_null(*answer));
   TRY(const auto address, context.client.object(*answer));

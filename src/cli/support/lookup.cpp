@@ -9,6 +9,7 @@
 #include "base/shell_quoting.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
+#include "cli/support/address_argument.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "ipam/model/address.hpp"
 
@@ -235,7 +236,11 @@ CommandResult add_block(Context& context, const std::string& name, Query& query)
 }
 
 FoundObject find_allocation(Context& context, const std::string& name, bool is_release) {
-  if (!is_allocation_id(name)) return find_holder(context, name, is_release);
+  if (!is_allocation_id(name)) {
+    const AddressScope scope{context.arguments.get("network-id").value_or("")};
+    TRY(const auto ip, plain_address(context, name, scope));
+    return find_holder(context, ip, is_release);
+  }
   auto allocation = get_object(context, "/allocations/" + name);
   if (!allocation || !narrows_allocation(context.arguments)) return allocation;
   const std::string actual = text_of(*allocation, "network_id");

@@ -244,8 +244,9 @@ base::Result<Prefix, std::string> parse_prefix(std::string_view text) {
   Prefix prefix{*address, static_cast<int>(*length)};
   if (is_valid(prefix)) return prefix;
   prefix.base.value &= prefix.mask();
-  return base::fail(fmt::format("invalid CIDR {}/{}: host bits are set; did you mean {}?",
-                                to_string(*address), *length, to_string(prefix)));
+  return base::fail(fmt::format(
+      "invalid CIDR {0}/{1}: host bits are set; this is the address {0} in the network {2}",
+      to_string(*address), *length, to_string(prefix)));
 }
 
 char* write(char* at, const Address& address) {

@@ -29,6 +29,20 @@ NETWORK_CALLS = {
     'move': ['{} --to net-3'], 'adopt': ['{} --all'], 'scan': ['{} --interface missing0']}
 ALLOCATION_CALLS = {'release': ['{}'], 'allocation show': ['{}'], 'allocation edit': ['{} -d x'],
                     'lease renew': ['{} -T 1d'], 'move': ['{} --to net-3']}
+# 10.0.1.7 is allocated, a host was seen at 10.0.1.77, and {} stands for the prefix length.
+ADDRESS_CALLS = {
+    **dict.fromkeys(('release', 'allocation show', 'address show', 'history'), ['10.0.1.7{}']),
+    'allocation edit': ['10.0.1.7{} -d x', '10.0.1.7{} -d x -n net-3'],
+    'lease renew': ['10.0.1.7{} -T 1d'], 'adopt': ['10.0.1.77{}'],
+    'move': ['10.0.1.7{} --to net-2', 'alloc-2 --to 10.0.1.9{}'],
+    'allocate': ['10.0.1.9{}', '--ip 10.0.1.9{}', 'net-3 --ip 10.0.1.9{}',
+                 '-c 10.0.1.0/24 --range-start 10.0.1.9{0} --range-end 10.0.1.20{0}',
+                 'net-3 --exclude 10.0.1.1{}'],
+    'reservation add': ['10.0.1.9{}', 'net-3 10.0.1.9{}', '10.0.1.9{0} 10.0.1.20{0}',
+                        '10.0.1.9{0}-10.0.1.20{0}'],
+    'reservation edit': ['net-2 printers --start 10.0.0.21{0} --end 10.0.0.22{0}'],
+    'network add': ['10.9.0.0/24 --gateway 10.9.0.1{}'],
+    'network edit': ['net-3 --gateway 10.0.1.1{}'], 'observation forget': ['10.0.1.78{}']}
 METADATA_CALLS = {
     'network add': '10.9.0.0/24', 'network edit': 'net-2', 'network carve': 'net-2 -p 28',
     'vlan add': '8', 'vlan edit': 'vlan-1', 'label add': 'site York',
@@ -111,6 +125,46 @@ def every_command_takes_a_network_by_cidr_or_id(env):
 @test()
 def every_command_takes_an_allocation_by_address_or_id(env):
     check_notations(env, 'ALLOCATION', ALLOCATION_CALLS, '10.0.0.1', 'alloc-2')
+
+
+@test()
+def every_command_takes_an_address_with_the_length_of_its_network(env):
+    start_with_two_vrfs(env)
+    table = command_table(env)
+    for placeholder in ('IP', 'ALLOCATION'):
+        check_covered(table, placeholder, ADDRESS_CALLS)
+    with open(env.path('arp'), 'w') as file:
+        file.write('10.0.1.77 dev eth0 lladdr 00:11:22:33:44:55 REACHABLE\n')
+    env.ipam('observation', 'import', 'arp', '--vrf', 'lab')
+    env.ipam('allocate', '10.0.1.7', '-T', '1d')
+    for words, templates in ADDRESS_CALLS.items():
+        has_dry_run = any(option['name'] == 'dry-run' for option in table[words]['options'])
+        for template in templates:
+            def run(length, code):
+                line = f'{words} {template.format(length)}' + ' --dry-run' * has_dry_run
+                done = env.ipam(*line.split(), expect=code)
+                return re.sub(r'\d{4}-\d\d-\d\dT[\d:.]+Z', 'TIME', done.stdout + done.stderr)
+            check_equal(run('/24', 0), run('', 0), f'{words} {template}')
+            error = run('/25', EXIT_FAILED)
+            check(re.search(r'address [\d.]+ in the network [\d.]+/25, but .*/24', error), error)
+
+
+@test()
+def an_address_with_a_length_is_refused_if_it_may_mean_a_network(env):
+    start_with_two_vrfs(env)
+    env.ipam('allocate', '10.0.1.7')
+    for line in ('allocate {} --count 2', 'allocate --ip {} --count 2', 'allocate -n {}',
+                 'adopt {} --all', 'move {} --to net-2 --keep-offset', 'list {}',
+                 'move net-2 --to {} --keep-offset', 'list --where ip={}', 'list --where within={}',
+                 'network list --contains {}', 'network delete {}', 'reservation add {} 10.0.1.50'):
+        done = env.ipam(*line.format('10.0.1.7/24').split(), expect=EXIT_FAILED)
+        check('10.0.1.7 ' in done.stderr and '10.0.1.0/24' in done.stderr, f'{line}: {done.stderr}')
+    check_equal(result_of(env, 'allocate 10.0.1.0/24')['ip'], '10.0.1.1', 'without host bits')
+    env.ipam('network', 'add', '10.0.1.0/25')
+    for line, error in (('address show 10.0.1.7/24', 'several VRFs'),
+                        ('allocate 10.9.0.7/24', 'no network contains the address 10.9.0.7')):
+        complains(env.ipam(*line.split(), expect=None), EXIT_FAILED, error)
+    env.ipam('release', '10.0.1.7/24', '--vrf', 'lab')
 
 
 @test()
@@ -209,6 +263,10 @@ def an_address_or_a_range_needs_no_network(env):
             row = result_of(env, f'reservation add {network} {bounds} --dry-run')
             check_equal((row['network_id'], row['start'], row['end']),
                         ('net-3', '10.0.1.7', re.split('[- ]', bounds)[-1]), f'{network} {bounds}')
+    check_equal(result_of(env, 'reservation add 10.0.1.100-200')['end'], '10.0.1.200', 'the end')
+    check_equal(result_of(env, 'allocate net-3 --exclude 10.0.1.1-9')['ip'], '10.0.1.10', 'the IP')
+    complains(env.ipam('reservation', 'add', '10.0.1.30-20', expect=None), EXIT_FAILED,
+              'not a valid address range')
     for line in ('allocate 10.0.0.8', 'reservation add 10.0.0.8-10.0.0.9'):
         complains(env.ipam(*line.split(), expect=None), EXIT_FAILED, 'several VRFs')
 

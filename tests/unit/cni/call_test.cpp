@@ -79,7 +79,7 @@ TEST_CASE("an invalid configuration has the code of the specification and names 
   for (const auto& [fields, words] :
        {std::pair{R"({"server":[]})", "ipam.server"}, {R"({"server":["ftp://a"]})", "ftp://a"},
         {R"({"networks":[]})", "ipam.networks"}, {R"({"networks":["net-1"]})", "networks[0]"},
-        {R"({"networks":[{"cidr":"10.0.0.1/8"}]})", "did you mean 10.0.0.0/8"},
+        {R"({"networks":[{"cidr":"10.0.0.1/8"}]})", "the network 10.0.0.0/8"},
         {R"({"networks":[{"network":"../tokens"}]})", "networks[0].network"},
         {R"({"routes":[{"gw":"10.0.0.1"}]})", "routes[0].dst"}, {R"({"node":"a/b"})", "ipam.node"},
         {R"({"ttl":"1h"})", "ipam.ttl"}, {R"({"del_best_effort":true})", "requires ttl"},

@@ -107,13 +107,16 @@ TEST_CASE("every address that is printed parses back to itself") {
   }
 }
 
-TEST_CASE("host bits in a CIDR are an error that names the prefix that was meant") {
+TEST_CASE("host bits in a CIDR are an error that names the address and the network") {
   CHECK(refusal("10.0.0.5/16") ==
-        "invalid CIDR 10.0.0.5/16: host bits are set; did you mean 10.0.0.0/16?");
+        "invalid CIDR 10.0.0.5/16: host bits are set; this is the address 10.0.0.5 in the "
+        "network 10.0.0.0/16");
   CHECK(refusal("2001:DB8::1/64") ==
-        "invalid CIDR 2001:db8::1/64: host bits are set; did you mean 2001:db8::/64?");
+        "invalid CIDR 2001:db8::1/64: host bits are set; this is the address 2001:db8::1 in the "
+        "network 2001:db8::/64");
   CHECK(refusal("128.0.0.0/0") ==
-        "invalid CIDR 128.0.0.0/0: host bits are set; did you mean 0.0.0.0/0?");
+        "invalid CIDR 128.0.0.0/0: host bits are set; this is the address 128.0.0.0 in the "
+        "network 0.0.0.0/0");
 }
 
 TEST_CASE("every refused CIDR says so, and echoes only short plain text") {

@@ -62,7 +62,7 @@ TEST_CASE("settings of a proxy that would let everybody sign in are refused") {
     CAPTURE(wrong);
     CHECK(has(why_not({"--proxy-groups", wrong, "--proxy-addresses", "::1"}), "--proxy-groups"));
   }
-  CHECK(has(why_not({"--proxy-addresses", "10.0.0.1/8"}), "did you mean 10.0.0.0/8"));
+  CHECK(has(why_not({"--proxy-addresses", "10.0.0.1/8"}), "the network 10.0.0.0/8"));
   CHECK(has(why_not({"--proxy-addresses", "proxy.example.com"}), "--proxy-addresses"));
   CHECK(has(why_not({"--proxy-user-header", "Remote User"}), "--proxy-user-header"));
 }

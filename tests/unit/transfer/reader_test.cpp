@@ -36,7 +36,8 @@ TEST_CASE("a list of networks: comments, empty lines, descriptions, none at the 
 
 TEST_CASE("all errors are told at once, each with its line") {
   CHECK(errors_of(Format::prefixes, "10.0.0.0/8\n10.0.0.5/16\nten\n") ==
-        "2: invalid CIDR 10.0.0.5/16: host bits are set; did you mean 10.0.0.0/16?\n"
+        "2: invalid CIDR 10.0.0.5/16: host bits are set; this is the address 10.0.0.5 in the "
+        "network 10.0.0.0/16\n"
         "3: invalid CIDR: 'ten' has no prefix length; expected an address and a length such as "
         "10.0.0.0/24\n");
   CHECK(errors_of(Format::csv, "cidr,gateway\n10.0.0.0/33,x\n10.0.0.0/8,\n10.0.0.0/8,y\n") ==

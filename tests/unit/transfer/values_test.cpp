@@ -45,8 +45,8 @@ TEST_CASE("what can be read in two ways names both") {
 }
 
 TEST_CASE("what is no network") {
-  CHECK(network_text("10.40.1.5/24").find("did you mean 10.40.1.0/24?") != std::string::npos);
-  CHECK(network_text("10.40.1.5 255.255.255.0").find("did you mean 10.40.1.0/24?") !=
+  CHECK(network_text("10.40.1.5/24").find("the network 10.40.1.0/24") != std::string::npos);
+  CHECK(network_text("10.40.1.5 255.255.255.0").find("the network 10.40.1.0/24") !=
         std::string::npos);
   CHECK(network_text("10.40.1.0/244").find("244") != std::string::npos);
   CHECK(network_text("10.40.1.0/255.0.255.0").find("neither a prefix length") != std::string::npos);

@@ -1,0 +1,98 @@
+#include "cli/support/address_argument.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/try.hpp"
+#include "cli/support/lookup.hpp"
+#include "ipam/model/address.hpp"
+#include "transfer/rows/values.hpp"
+
+namespace cli {
+namespace {
+
+// Returns the CIDR of the address's network. Without a VRF, there may be one for each VRF.
+base::Result<std::vector<std::string>, CommandError> cidrs_of_address(Context& context,
+                                                                      const std::string& ip,
+                                                                      const AddressScope& scope) {
+  std::vector<std::string> cidrs;
+  if (is_network_id(scope.network)) {
+    TRY(const auto network, get_object(context, "/networks/" + scope.network));
+    cidrs.push_back(text_of(network, "cidr"));
+  } else if (!scope.network.empty()) {
+    const auto prefix = ipam::parse_prefix(scope.network);
+    if (!prefix) return base::fail(failed(prefix.error()));
+    cidrs.push_back(ipam::to_string(*prefix));
+  } else {
+    const auto vrf = scope.vrf ? scope.vrf : context.arguments.get(scope.vrf_option);
+    TRY(const VrfMatch match, find_vrf(context, ip, vrf));
+    for (const auto& [name, network] : match.networks) cidrs.push_back(text_of(network, "cidr"));
+  }
+  return cidrs;
+}
+
+}  // namespace
+
+bool has_host_bits(std::string_view text) {
+  const std::size_t slash = text.find('/');
+  if (slash == std::string_view::npos || !ipam::parse_address(text.substr(0, slash)) ||
+      text.find_first_not_of("0123456789", slash + 1) != std::string_view::npos)
+    return false;
+  const auto interface = transfer::read_interface(text);
+  return interface && interface->has_network && interface->address != interface->network.base;
+}
+
+base::Result<std::string, CommandError> plain_address(Context& context, const std::string& text,
+                                                      const AddressScope& scope) {
+  if (!has_host_bits(text)) return text;
+  for (const char* option : {"count", "all", "keep-offset"})
+    if (context.arguments.has(option)) return base::fail(failed(ipam::parse_prefix(text).error()));
+  const transfer::Interface interface = *transfer::read_interface(text);
+  const std::string ip = ipam::to_string(interface.address);
+  const std::string cidr = ipam::to_string(interface.network);
+  TRY(const auto cidrs, cidrs_of_address(context, ip, scope));
+  if (cidrs.empty())
+    return base::fail(
+        failed(fmt::format("no network contains the address {}; {} was not found", ip, cidr)));
+  const auto other = std::ranges::find_if(cidrs, [&](const auto& one) { return one != cidr; });
+  if (other == cidrs.end()) return ip;
+  if (std::ranges::count(cidrs, cidr) > 0)
+    return base::fail(failed(
+        fmt::format("{} exists in several VRFs; choose one with --{}", ip, scope.vrf_option)));
+  return base::fail(
+      failed(fmt::format("{} is the address {} in the network {}, but the network here is {}", text,
+                         ip, cidr, *other)));
+}
+
+CommandResult make_address_plain(Context& context, boost::json::object& body, const char* field,
+                                 const AddressScope& scope) {
+  if (!has_host_bits(text_of(body, field))) return base::Ok{};
+  TRY(const auto ip, plain_address(context, text_of(body, field), scope));
+  body[field] = ip;
+  return base::Ok{};
+}
+
+std::vector<std::string> split_range(const std::string& text) {
+  const std::size_t dash = text.find('-');
+  if (dash == std::string::npos || dash + 1 == text.size()) return {text};
+  return {text.substr(0, dash), text.substr(dash + 1)};
+}
+
+base::Result<std::vector<std::string>, CommandError> plain_range(Context& context,
+                                                                 std::vector<std::string> bounds,
+                                                                 const AddressScope& scope) {
+  for (std::string& bound : bounds) {
+    TRY(bound, plain_address(context, bound, scope));
+  }
+  // read_range() would ignore a prefix length, and thereby turn a network into one address.
+  if (bounds.size() != 2 || !ipam::parse_address(bounds[0]) || ipam::parse_address(bounds[1]) ||
+      bounds[1].find('/') != std::string::npos)
+    return bounds;
+  const auto range = transfer::read_range(bounds[0], bounds[1]);
+  if (!range) return base::fail(failed(printable(range.error())));
+  bounds[1] = ipam::to_string(range->last);
+  return bounds;
+}
+
+}  // namespace cli
