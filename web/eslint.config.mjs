@@ -7,7 +7,7 @@ const names = `document window location localStorage sessionStorage fetch URL UR
   Blob File DataTransfer Event TextDecoderStream Buffer PerformanceObserver KeyboardEvent
   TextDecoder clearTimeout history HTMLButtonElement BroadcastChannel HTMLInputElement
   HTMLSelectElement HTMLTextAreaElement HTMLAnchorElement TextEncoder CustomEvent
-  requestAnimationFrame navigator Response`;
+  requestAnimationFrame navigator Response IntersectionObserver`;
 const globals = Object.fromEntries(names.split(/\s+/).map((name) => [name, 'readonly']));
 
 export default [js.configs.recommended, {languageOptions: {globals}}];

@@ -49,7 +49,7 @@ await flow('columns that are chosen in one network stay there', async (page) => 
 
 await flow('a parent network lists the addresses and findings of its subnets', async (page) => {
   await listed(page, '10.62.1.5', '10.62.1.6', '10.62.1.9', '10.62.2.5', '10.62.2.6', '10.62.2.9');
-  await page.getByText('4 allocations, 2 unallocated hosts').waitFor();
+  await page.getByText('4 allocations, 2 unknown hosts').waitFor();
   await table(page).getByRole('link', {name: phones}).first().waitFor();
   await checkAccessible(page, 'main');
   await press(page, '2 unknown');

@@ -58,7 +58,7 @@ await flow('the map, the table and the panel mark what differs from the plan', a
   for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)],
     [10, 'Seen today'], [12, 'Never seen'], [13, longAgo.slice(0, 10)], [1, 'Gateway']])
     await line(page, ip(host)).getByText(text, {exact: true}).first().waitFor();
-  await page.getByText('4 allocations, 4 unallocated hosts').waitFor();
+  await page.getByText('4 allocations, 4 unknown hosts').waitFor();
   await page.getByRole('button', {name: '3 unknown'}).waitFor();
   for (const key of ['ArrowRight', 'ArrowRight']) await page.locator('canvas').press(key);
   await page.getByText(`${ip(2)}: not allocated, unknown, printer, ${mac(2)}, last seen`)
@@ -232,9 +232,9 @@ await flow('a network with many observations is shown in pages', async (page) =>
   await table.press('End');
   await marked(page, '10.80.9.195', 'unknown');
   await table.getByText('Show next addresses').click();
-  await page.getByText('501 unallocated hosts').waitFor();
+  await page.getByText('501 unknown hosts').waitFor();
   await page.getByLabel('Filter addresses').fill('discovery=unknown');
-  await page.getByText('3,000 unallocated hosts').waitFor();
+  await page.getByText('3,000 unknown hosts').waitFor();
 }, at(large));
 
 await api('networks', {vrf, cidr: '10.90.0.0/16',

@@ -1,6 +1,6 @@
 // What the search, the address panel and the errors of forms say about a host or a DHCP pool.
 import {api, check, flow, heading} from './browser.mjs';
-import {checkEqual, dialog, discard, enter, pick, press, submit} from './steps.mjs';
+import {checkEqual, dialog, discard, enter, pane, pick, press, submit} from './steps.mjs';
 
 const vrf = 'help-desk';
 const cidr = '10.79.0.0/24';
@@ -70,3 +70,32 @@ await flow('a host that was renamed behind the dialog is not released', async (p
   await submit(page, 'Release');
   checkEqual((await api(`allocations/${camera.id}`)).status, 'released');
 }, at(`?sel=${camera.ip}`));
+
+const details = {hostname: 'db-79', owner: 'dba', tags: ['prod'], mac: '02:00:00:00:79:20'};
+const released = await api('transactions', {operations: [
+  {op: 'allocation.create', network_id: id, ip: '10.79.0.20', metadata: {rack: '7'}, ...details},
+  {op: 'allocation.create', network_id: id, ip: '10.79.0.21'}]});
+await api('bulk', {op: 'allocation.release', ids: released.map((one) => one.id)});
+await flow('one host of a bulk release is allocated again with its details', async (page) => {
+  await page.getByRole('link', {name: 'Show all changes'}).click();
+  await page.getByRole('button', {name: 'Restore 2'}).waitFor();
+  await page.goBack();
+  await press(panel(page), 'Allocate this address');
+  await press(dialog(page), 'Allocate');
+  await page.getByRole('alert').getByText(/quarantine until [\d-]+ [\d:]+/).waitFor();
+  await submit(page, 'Allocate anyway');
+  const {hostname, owner, tags, mac, metadata} =
+    (await api(`addresses/10.79.0.20?vrf=${vrf}`)).allocation;
+  checkEqual([{hostname, owner, tags, mac}, metadata.rack], [details, '7']);
+}, at('?sel=10.79.0.20'));
+
+const small = await api('networks', {vrf, cidr: '10.79.1.0/24'});
+await api('allocations', {network_id: small.id});
+await flow('a deletion asks again for a host that its dialog has not counted', async (page) => {
+  await pick(pane(page), 'Delete');
+  await dialog(page).getByText('It has 1 allocated address.').waitFor();
+  await api('allocations', {network_id: small.id});
+  await press(dialog(page), 'Delete and release its addresses');
+  await submit(page, 'Release them too and delete it');
+  checkEqual(await api(`networks?cidr=${small.cidr}`), []);
+}, {hash: `#/vrf/${vrf}/net/${small.cidr}`});

@@ -144,8 +144,7 @@ await flow('task: undo a release or deletion', async (page) => {
   await page.evaluate((hash) => (location.hash = hash), at('10.101.1.0/24').hash);
   await heading(page, '10.101.1.0/24');
   await pick(pane(page), 'Delete');
-  await press(dialog(page), 'Delete');
-  await submit(page, 'Release its addresses and delete it');
+  await submit(page, 'Delete and release its addresses');
   checkEqual(await api('networks?cidr=10.101.1.0/24'), []);
   await heading(page, 'Overview');
   await visit(page, 'Activity');

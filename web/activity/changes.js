@@ -270,8 +270,15 @@ function undoButton(item, isWhole) {
   const button = make('button', {class: 'plain revert', 'data-writes': needToUndo(item),
     onclick: () => undo(item, verb)}, icon('undo'),
   count > 1 && isWhole ? `${verb} ${numberText(count)}` : verb);
-  if (count > 1 && !isWhole)
-    void wholeOf(item).then((whole) => button.replaceWith(undoButton(whole, true)));
+  if (isWhole) return button;
+  // Each row needs a request, so only the rows that come into view send one.
+  const observer = new IntersectionObserver(async (entries) => {
+    if (!entries.some(({isIntersecting}) => isIntersecting)) return;
+    observer.disconnect();
+    const whole = await wholeOf(item);
+    if (sumOf(objectActions(whole)) > 1) button.replaceWith(undoButton(whole, true));
+  });
+  observer.observe(button);
   return button;
 }
 
@@ -328,6 +335,8 @@ function row(item, query, isBrief) {
       named !== item && fill(text, ...summary((item = named), isBrief)));
   const [button, entries] = isGroup && !isBrief ? expander(item, query) : [];
   const isUpdate = item.action.endsWith('_updated');
+  // Few writes span VRFs, so that filter is not worth a request for each single change.
+  const isWhole = !partialFilters.some((name) => query[name] && (isGroup || name !== 'vrf'));
   return make('div', {class: 'entry', role: 'row', 'data-revision': item.revision},
       cell('when quiet', isBrief ? ago(timestamp) : localTime(timestamp)),
       cell('by', make('a', {class: 'quiet', title: `Show the changes by ${user}`,
@@ -335,8 +344,7 @@ function row(item, query, isBrief) {
       cell('what', text, ...(isGroup || (isBrief && !isUpdate) ? [] : differences(item)), button,
           entries),
       cell('why', message && withLinks(message)),
-      cell('end', item.undoable && !isBrief && !isPast() &&
-        undoButton(item, !partialFilters.some((name) => query[name]))));
+      cell('end', item.undoable && !isBrief && !isPast() && undoButton(item, isWhole)));
 }
 
 /**

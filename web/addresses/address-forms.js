@@ -124,9 +124,9 @@ const furtherFields = (...own) => more([
 
 /** @param {Field[]} address @param {Field[]} own */
 const newFields = (address, ...own) => withMetadata([
-  {name: 'hostname', label: 'Hostname', hint: ({hostname}) => ('hostname' in hostOf(hostname) ?
+  textField('hostname', 'Hostname', {hint: ({hostname}) => ('hostname' in hostOf(hostname) ?
     'Example: web-01.example.com' :
-    'This is not a valid hostname. It will be saved as the display name, without a DNS record.')},
+    'This is not a valid hostname. It will be saved as the display name, without a DNS record.')}),
   ...(address.length > 0 ? halves(...address, macField) : [macField]),
   textField('description', 'Description'),
   ...furtherFields({name: 'ttl', label: 'Lease duration',
@@ -172,8 +172,9 @@ export function proposedRange(ip, count = 1) {
  * @param {Api.Network} network
  * @param {string} ip empty for the next free address
  * @param {Api.Observation | null} [seen] at `ip`, which supplies the MAC address and hostname
+ * @param {Api.Allocation} [last] the last holder of `ip`, which supplies the values of the fields
  */
-export function allocate(network, ip, seen) {
+export function allocate(network, ip, seen, last) {
   let proposed = ip ? '' : nextAddressOf(network);
   const recorded = (/** @type {Api.Network} */ changed) => {
     [network, ip, proposed] = [changed, '', nextAddressOf(changed)];
@@ -200,11 +201,13 @@ export function allocate(network, ip, seen) {
   };
   const derive = async () => ({ip: ip || proposed,
     ...(seen && {mac: (ip && seen.mac) ?? '', hostname: (ip && seen.hostname) ?? ''})});
-  return ask('Allocate an address', 'Allocate', newFields([{name: 'ip', label: 'Address',
+  const fields = newFields([{name: 'ip', label: 'Address',
     isMono: true, value: ip || proposed, hint: (values) => (proposed && values.ip === proposed ?
       'This is the next free address.' : 'Leave empty for the next free address.')}],
-  {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'}),
-  act, {said: allocated, subtitle: networkLine(network), derive,
+  {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'});
+  const filled = fields.map((one) => ({...one, value: (last && one.of?.(last)) || one.value}));
+  return ask('Allocate an address', 'Allocate', filled, act, {said: allocated, derive,
+    subtitle: networkLine(network), text: last && 'The values are those of the last holder.',
     object: (values) => (!values.count && parseAddress(values.ip) ? values.ip : '')});
 }
 

@@ -204,7 +204,7 @@ export class AddressList {
       countOthers: (hosts) => {
         // DHCP clients and other hosts in reservations need no allocation.
         const {length} = hosts.filter(({observation}) => observation?.status !== 'reserved');
-        return length > 0 ? counted(length, 'unallocated host') : '';
+        return length > 0 ? counted(length, 'unknown host') : '';
       },
       place: () => ({vrf: this.scope.vrf, cidr: this.scope.network?.cidr ?? ''}),
       adopt: async (hosts) => (await screenOf('addresses/observations')).adopt(this.scope.network,

@@ -185,7 +185,7 @@ export class Sheet extends Panel {
     const [last] = data.history;
     const entries = networkEntries(network);
     if (last)
-      entries.push(['Last holder', holderName(last)], ['Held until', day(last.released_at)]);
+      entries.push(['Last holder', holderName(last)], ['Released on', day(last.released_at)]);
     return make('section', {class: 'parts'},
         entries.some(([, value]) => value) && pairs(entries),
         why && make('p', {class: 'quiet'}, why),
@@ -197,9 +197,12 @@ export class Sheet extends Panel {
   }
 
   /** @param {Api.Network} network @param {Api.AddressInfo} data */
-  async allocate(network, {ip, observation}) {
-    // The next holder must not inherit the MAC address and hostname of a released host.
-    const made = await forms.allocate(network, ip, observation?.released_on ? null : observation);
+  async allocate(network, {ip, observation, history: [last]}) {
+    // A different device that was seen at the address takes precedence over the last holder.
+    const isOther = observation?.last_seen && !observation.released_on &&
+      !(last?.mac && last.mac === observation.mac);
+    const made = await (isOther ? forms.allocate(network, ip, observation) :
+      forms.allocate(network, ip, null, last));
     if (!made) return;
     this.element.focus();
     if (made.ip !== ip) go({sel: made.ip});

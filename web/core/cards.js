@@ -37,7 +37,8 @@ export const figures = (entries) => make('div', {class: 'card totals'}, ...entri
     ([name, value, to]) => value !== null && value !== undefined &&
       make(to ? 'a' : 'div', {href: to && linkTo({cidr: '', ...to})},
           make('b', {}, typeof value === 'number' ? numberText(value) : value), ' ',
-          make('span', {class: 'quiet small'}, name))));
+          make('span', {class: 'quiet small'},
+              String(value) === '1' ? name.replace(/(?<=ss)es$|s$/, '') : name))));
 
 /**
  * @param {string} name

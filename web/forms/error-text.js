@@ -1,5 +1,6 @@
 // Rewords the API's errors for a form, which shows neither IDs nor the names of JSON fields. The
 // result is only displayed, so an unknown wording does no harm.
+import {localTime} from '../core/elements.js';
 
 /** Phrases whose sentence names the object in another way too. @type {[RegExp, string][]} */
 const idPhrases = [
@@ -23,7 +24,7 @@ export function errorText({message, status}, controls) {
   const text = idPhrases.reduce((rest, [from, to]) => rest.replace(from, to), message).replace(
       /"[^"]*"|\([^)]*\)|(^| )((alloc|res|net)-\d+)(?=[ ,:;]|$)/g,
       (all, space, id, kind) => (!id || isTyped(id) ? all : space + nouns[kind]));
-  if (status !== 400) return text;
+  if (status !== 400) return text.replace(/\b\d{4}-\d\d-\d\dT[\d:.]+Z/g, localTime);
   // A field is the subject of "must", or has an underscore in its name.
   return text.replace(/"([\w.]+)"(?= must )|^(\w+)(?= must )|"[^"]*"|\b([a-z]+(?:_[a-z]+)+)\b/g,
       (all, quoted, bare, other) => {

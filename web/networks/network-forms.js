@@ -363,27 +363,25 @@ export function deleteNetwork(network) {
   const {id, cidr, parent_id: parent, children_count: count, gateway, stats} = network;
   const hosts = Number(stats?.allocated_ips ?? 0);
   const isEmpty = stats && hosts === 0 && Number(stats.reserved_ips) <= (gateway ? 1 : 0);
-  const fate = `It has ${hosts.toLocaleString('en')} allocated address${hosts > 1 ? 'es' : ''}. ` +
-    `${parent ? 'Unless you move them to the parent network, you' : 'You'} will be asked to ` +
-    'release them. ';
+  const fate = `It has ${hosts.toLocaleString('en')} allocated address${hosts > 1 ? 'es' : ''}. `;
+  const newHosts = () => new Objection('NETWORK_HAS_ALLOCATIONS',
+      'Nothing was deleted, because addresses were allocated in the meantime.',
+      'Release them too and delete it');
   return ask(`Delete ${cidr}`, 'Delete',
       parent && !isEmpty ? [{name: 'keep', label: 'Move its addresses to the parent network',
         type: 'checkbox'}] : [], async ({keep}, once) => {
-        try {
-          if (once.accepted.has('NETWORK_HAS_ALLOCATIONS'))
-            await write('POST', 'transactions',
-                {operations: [{op: 'network.release', id}, {op: 'network.delete', id}]}, once);
-          else
-            await write('DELETE', `networks/${id}${keep ? '?allocations=to_parent' : ''}`,
-                undefined, once);
-        } catch (error) {
-          if (!(error instanceof Refusal) || error.reason !== 'NETWORK_HAS_ALLOCATIONS' ||
-              once.accepted.size > 0)
-            throw error;
-          throw new Objection(error.reason, error.message, 'Release its addresses and delete it');
-        }
-        return true;
+        const isAccepted = once.accepted.size > 0;
+        if (keep || (hosts === 0 && !isAccepted))
+          return write('DELETE', `networks/${id}${keep ? '?allocations=to_parent' : ''}`, undefined,
+              once).catch((error) => {
+            throw error.reason === 'NETWORK_HAS_ALLOCATIONS' && !keep ? newHosts() : error;
+          });
+        const {allocated_ips: now} = await readOptional(`networks/${id}/stats`);
+        if (!isAccepted && Number(now) > hosts) throw newHosts();
+        return write('POST', 'transactions',
+            {operations: [{op: 'network.release', id}, {op: 'network.delete', id}]}, once);
       }, {said: () => `Deleted ${cidr}.`, isDanger: true,
+        object: ({keep}) => (hosts > 0 && !keep ? 'and release its addresses' : ''),
         text: `Delete ${networkName(network) || cidr}${isEmpty ? '' : ' and its reservations'}? ` +
           (hosts > 0 ? fate : '') +
           (count ? `Its ${counted(count, 'subnet')} will be kept.` : '')});
