@@ -15,7 +15,8 @@ from collections.abc import Callable
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from harness import Client, Cluster, Environment, Node, check_equal  # noqa: E402
+from harness import Client, Environment, check_equal  # noqa: E402
+from harness.clusters import Cluster, Node  # noqa: E402
 from harness.random_hosts import NETWORKS, network_prefix, random_host  # noqa: E402
 
 CONNECTIONS = 32

@@ -5,9 +5,9 @@ import shlex
 import shutil
 
 from harness import ROOT, Client, Skip, check, check_equal, free_port, wait_until
+from harness.documents import secret_in
+from harness.netbox import NETBOX
 from harness.retrying import RetryingLoad
-from imports.importing import NETBOX
-from operations.deployed import secret_in
 from reader import NETWORK, STEP_SECONDS_MAX, Reader, check_allocated_once
 
 BUILD_SECONDS_MAX = 3000

@@ -6,7 +6,7 @@ import re
 import shlex
 
 from harness import Skip, check, check_equal
-from operations.deployed import secret_in
+from harness.documents import secret_in
 from reader import NETWORK, Reader, check_allocated_once
 
 FILE = 'statefulset.yaml'

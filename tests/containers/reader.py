@@ -7,7 +7,7 @@ import subprocess
 import time
 
 from harness import ROOT, check, check_equal, wait_until
-from operations.deployed import blocks
+from harness.documents import blocks
 
 STEP_SECONDS_MAX = 600
 NETWORK = '100.64.0.0/14'

@@ -13,11 +13,12 @@ import sys
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'e2e'))
 import harness  # noqa: E402
-from harness import Cluster, check, check_equal, free_port, wait_until  # noqa: E402
+from harness import check, check_equal, free_port, wait_until  # noqa: E402
+from harness.clusters import Cluster  # noqa: E402
+from harness.files import read, replace_file  # noqa: E402
+from harness.notify_lab import follow, history, new_secret, once  # noqa: E402
 from harness.programs import copy_of_binary, link_npm_packages  # noqa: E402
 from harness.retrying import RetryingLoad  # noqa: E402
-from network_services.notify_lab import (follow, history, new_secret, once, read,  # noqa: E402
-                                         write)
 
 CHANGES = 10_000
 VICTIMS = ('process', 'receiver', 'leader') * 3
@@ -30,11 +31,11 @@ class Scene:
         self.cluster = Cluster(env).form().start()
         self.url = ('--url', f'http://127.0.0.1:{self.port}/')
         # The receiver knows only the second secret, as at the end of a rotation.
-        secrets = write(env, 'secrets', f'{new_secret()}\n{self.secret}\n')
+        secrets = replace_file(env, 'secrets', f'{new_secret()}\n{self.secret}\n')
         servers = ','.join(f'http://127.0.0.1:{node.http_port}' for node in self.cluster.nodes)
         self.options = (*self.url, '--secret-file', secrets, '--server', servers)
         shutil.copy(os.path.join(HERE, 'receiver.mjs'), env.directory)
-        self.events, self.line_count = open(write(env, 'events', ''), 'rb'), 0
+        self.events, self.line_count = open(replace_file(env, 'events', ''), 'rb'), 0
         env.closers.append(self.events.close)
         self.receiver = self.start_receiver()
         self.process = follow(env, *self.options, '--since', 'start')
@@ -95,7 +96,7 @@ def run(env):
     check(len(events) >= len(expected) > CHANGES, f'{len(events)} of {len(expected)} events')
     check('refused' not in scene.receiver.log(), 'the receiver has refused a signature')
     refused = env.ipam('notify', '--test', *scene.url, '--secret-file',
-                       write(env, 'wrong', new_secret()), expect=1)
+                       replace_file(env, 'wrong', new_secret()), expect=1)
     check('status 401' in refused.stderr, f'a wrong secret: {refused.stderr}')
     print(f'{len(events)} events in order, {len(lines) - len(events)} repeats')
 

@@ -10,8 +10,8 @@ import sys
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import harness  # noqa: E402
-from cli.standalone import start_server  # noqa: E402
 from harness.programs import copy_of_binary, link_npm_packages  # noqa: E402
+from harness.servers import start_server  # noqa: E402
 
 
 def main():

@@ -18,12 +18,12 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import api_types  # noqa: E402
 import harness  # noqa: E402
-from api import sign_in  # noqa: E402
 from browser_run import SCRIPTS, BrowserRun, Failed, argument_parser  # noqa: E402
-from cli import demo, standalone  # noqa: E402
-from cluster import preloads  # noqa: E402
+from harness import demo, preloads, workbook_files  # noqa: E402
+from harness.clusters import Cluster  # noqa: E402
+from harness.proxies import start_guarded_cluster, start_nginx  # noqa: E402
 from harness.rewriting_proxy import start_proxy  # noqa: E402
-from imports import workbook_files  # noqa: E402
+from harness.servers import start_server  # noqa: E402
 
 
 def way(node, nodes, pages, **signed_in):
@@ -39,14 +39,14 @@ def way(node, nodes, pages, **signed_in):
 
 
 def start_open(env, name='none'):
-    cluster = harness.Cluster(env).form().start()
+    cluster = Cluster(env).form().start()
     pages = {node.id: f'http://127.0.0.1:{node.http_port}' for node in cluster.nodes}
     return {name: way(cluster.follower(), cluster.nodes, pages)}
 
 
 def start_disposable(env):
     """Starts a cluster whose nodes the tests kill, and a standalone server that stays empty."""
-    _, client = standalone.start_server(env, '--db', env.path('empty'))
+    _, client = start_server(env, '--db', env.path('empty'))
     url = f'http://127.0.0.1:{client.port}'
     return {**start_open(env, 'outage'), 'empty': {'url': url, 'api': url}}
 
@@ -54,7 +54,7 @@ def start_disposable(env):
 def form_relayed(env):
     """Prepares three nodes, which relayed-nodes.mjs starts behind its relays."""
     nodes = {}
-    for node in harness.Cluster(env).form().nodes:
+    for node in Cluster(env).form().nodes:
         port = harness.free_port()
         nodes[node.id] = {
             'url': f'http://127.0.0.1:{node.http_port}', 'raftPort': node.raft_port,
@@ -76,13 +76,13 @@ def start_aged(env):
     for cidr in ('10.64.1.0/24', '10.64.2.0/24', '10.64.3.0/24'):
         run_days_ago(env, 2, directory, ['network', 'add', cidr])
         run_days_ago(env, 2, directory, ['allocate', cidr, '--count', '2', '--scattered'])
-    url = f'http://127.0.0.1:{standalone.start_server(env, "--db", directory)[1].port}'
+    url = f'http://127.0.0.1:{start_server(env, "--db", directory)[1].port}'
     return {'aged': {'url': url, 'api': url}}
 
 
 def start_own(name, env):
     """Starts a standalone server that will hold only the objects of one part."""
-    url = f'http://127.0.0.1:{standalone.start_server(env, "--db", env.path(name))[1].port}'
+    url = f'http://127.0.0.1:{start_server(env, "--db", env.path(name))[1].port}'
     return {name: {'url': url, 'api': url}}
 
 
@@ -104,7 +104,7 @@ def start_second_demo(env):
 def start_wordless(env):
     """Starts a standalone server behind a proxy that replaces all errors and warnings."""
     database = ('--db', env.path('wordless'))
-    port = standalone.start_server(env, *database, '--auth', 'required')[1].port
+    port = start_server(env, *database, '--auth', 'required')[1].port
     token = env.ipam('token', 'create', 'admin', '--role', 'admin', *database, '--output', 'json')
     return {'wordless': {'url': f'http://127.0.0.1:{start_proxy(env, port)}',
                          'api': f'http://127.0.0.1:{port}',
@@ -127,7 +127,7 @@ def start_standalone(env):
     ways = {}
     grow_network(env, env.path('migration'))
     for name in ('alone', 'migration'):
-        _, client = standalone.start_server(env, '--db', env.path(name))
+        _, client = start_server(env, '--db', env.path(name))
         url = f'http://127.0.0.1:{client.port}'
         ways[name] = {'url': url, 'api': url}
     url = f'http://127.0.0.1:{demo.start_demo(env)[1].port}'
@@ -149,14 +149,14 @@ def write_workbooks(env):
 
 def start_guarded(env):
     """Starts three nodes that require a token or proxy sign-in, with the web UI at /ipam/."""
-    cluster, follower = sign_in.start_guarded_cluster(env, 'netops=admin')
+    cluster, follower = start_guarded_cluster(env, 'netops=admin')
     tokens = {role: json.loads(env.ipam('token', 'create', role, '--role', role, '--db',
                                         follower.directory, '--output', 'json').stdout)['secret']
               for role in ('admin', 'viewer')}
     pages = {node.id: f'http://127.0.0.1:{node.http_port}' for node in cluster.nodes}
     ways = {'token': way(follower, cluster.nodes, pages, token=tokens['admin'],
                          viewer=tokens['viewer'])}
-    pages = {node.id: f'http://127.0.0.1:{sign_in.start_nginx(env, node.http_port, "/ipam/")}/ipam'
+    pages = {node.id: f'http://127.0.0.1:{start_nginx(env, node.http_port, "/ipam/")}/ipam'
              for node in cluster.nodes}
     ways['proxy'] = way(follower, cluster.nodes, pages, token=tokens['admin'], user='alice')
     return ways
@@ -197,7 +197,7 @@ def start_lint(env):
     """Starts the type check and the linter, and returns their processes."""
     shutil.copytree(os.path.join(ROOT, 'web'), env.path('web'),
                     ignore=shutil.ignore_patterns('node_modules'))
-    _, client = standalone.start_server(env, '--db', env.path('types'))
+    _, client = start_server(env, '--db', env.path('types'))
     with open(env.path('web/generated.d.ts'), 'w', encoding='utf-8') as file:
         file.write(api_types.declarations(f'http://127.0.0.1:{client.port}'))
     return [subprocess.Popen(command, cwd=env.directory) for command in (

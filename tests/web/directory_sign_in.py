@@ -6,11 +6,11 @@ from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from api import active_directory  # noqa: E402
-from api.grants import create_token  # noqa: E402
 from browser_run import BrowserRun, argument_parser  # noqa: E402
-from harness import Cluster, Environment, openldap, samba  # noqa: E402
+from harness import Environment, active_directory, openldap, samba  # noqa: E402
+from harness.clusters import Cluster  # noqa: E402
 from harness.jobs import enter_namespaces  # noqa: E402
+from harness.tokens import create_token  # noqa: E402
 
 BROWSER_SECONDS_MAX = 600
 

@@ -14,7 +14,8 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import openid_providers as providers  # noqa: E402
 from browser_run import BrowserRun, argument_parser  # noqa: E402
-from harness import Cluster, Environment, free_port, openldap  # noqa: E402
+from harness import Environment, free_port, openldap  # noqa: E402
+from harness.clusters import Cluster  # noqa: E402
 from harness.programs import need  # noqa: E402
 
 BROWSER_SECONDS_MAX = 900

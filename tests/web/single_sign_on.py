@@ -16,7 +16,7 @@ sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 from browser_run import BrowserRun, argument_parser  # noqa: E402
 from harness import check, free_port, wait_until  # noqa: E402
 from harness.programs import install_from_conda_forge, need  # noqa: E402
-from operations.balancers import adapted, private_nginx_folders  # noqa: E402
+from harness.proxies import adapted, private_nginx_folders  # noqa: E402
 
 OAUTH2_PROXY = 'oauth2-proxy=7.15.1'
 BROWSER_SECONDS_MAX = 240

@@ -8,8 +8,8 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'e2e'))
 from browser_run import BrowserRun, argument_parser  # noqa: E402
-from cli.standalone import start_server  # noqa: E402
-from performance import scale  # noqa: E402
+from harness.large_networks import fill  # noqa: E402
+from harness.servers import start_server  # noqa: E402
 
 RECORDS = 10_000_000
 NETWORKS = 1_000_000
@@ -43,7 +43,7 @@ def main():
         env.ipam('import', '--format', 'prefixes', 'prefixes', seconds_max=600)
         client.close()  # The server has closed this idle connection.
         network = client.get('/networks?cidr=10.0.0.0/8').json()[0]['id']
-        scale.fill(client.port, network, RECORDS // part)
+        fill(client.port, network, RECORDS // part)
         url = f'http://127.0.0.1:{client.port}'
         run.browse('flows.mjs', {
             'ways': {'none': {'url': url, 'api': url}}, 'parts': {'sizes': 'none'},

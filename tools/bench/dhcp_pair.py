@@ -7,7 +7,6 @@ response, from the allocation until both members serve the host and are in their
 needs root, and it uses its own network and mount namespaces.
 """
 import argparse
-import importlib
 import ipaddress
 import os
 import sys
@@ -16,9 +15,9 @@ from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-harness, jobs, dhcp, dhcp_lab, kea_pair = map(importlib.import_module, (
-    'harness', 'harness.jobs', 'network_services.dhcp', 'network_services.dhcp_lab',
-    'network_services.kea_pair'))
+import harness  # noqa: E402
+from harness import dhcp_lab, jobs, kea_pair  # noqa: E402
+
 PAUSE_SECONDS = 0.3  # The client waits this long between two requests.
 
 
@@ -36,7 +35,7 @@ def leases_in_another_subnet(env: Any, count: int) -> str:
 def measure_outages(env: Any, options: argparse.Namespace) -> None:
     jobs.enter_namespaces()
     lab = dhcp_lab.Lab(env, 'kea-dhcp4')
-    _, client = dhcp.start_plan(env)
+    _, client = dhcp_lab.start_plan(env)
     pair = kea_pair.start_pair(lab, options.kea, options.heartbeat_ms,
                                leases_in_another_subnet(env, options.leases))
     if options.partner_down:
@@ -55,7 +54,7 @@ def measure_outages(env: Any, options: argparse.Namespace) -> None:
     for number in range(10, 10 + options.rounds):
         with kea_pair.requesting_leases(lab, PAUSE_SECONDS) as requests:
             client.close()  # The server closes a connection that was idle for a whole round.
-            dhcp.add_host(client, number)
+            dhcp_lab.add_host(client, number)
             if options.force:
                 for member in pair:
                     member.follow('--once', '--force')

@@ -16,7 +16,7 @@ import uuid
 from wired_cluster import allocate, wired_cluster  # This also puts tests/e2e on the path.
 
 from harness import Client, check_equal, wait_until
-from operations.guide_hosts import address
+from harness.machines import address
 from torture.machines import TortureCluster, raft_ip
 
 SITES = (1, 2, 3)

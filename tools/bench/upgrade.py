@@ -16,10 +16,10 @@ from typing import Any
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path += [os.path.join(HERE, folder) for folder in ('../../tests/e2e', 'route_costs', 'search')]
-from api.grants import bearer  # noqa: E402
-from cluster.membership import is_voter, member  # noqa: E402
-from harness import Cluster, Environment, Node, check_equal, wait_until  # noqa: E402
+from harness import Environment, check_equal, wait_until  # noqa: E402
+from harness.clusters import Cluster, Node, is_voter, member  # noqa: E402
 from harness.retrying import RetryingLoad  # noqa: E402
+from harness.tokens import bearer  # noqa: E402
 from installation import DATA, SECONDS_MAX, environment, wait_for_state_db  # noqa: E402
 from measured_server import generate  # noqa: E402
 

@@ -1,52 +1,15 @@
 """Tests sign-in with a password at a Samba domain controller."""
-import base64
 import re
-import shutil
 from pathlib import Path
 
-from api.browsers import NETWORK, check_refused, personal_token
-from api.directory import PasswordSite, groups_of, look_up
-from cli.standalone import complains, says
-from harness import Client, check, check_equal, free_port, test, wait_until
-from harness.samba import ADDRESS, BASE, CA_CERT, DOMAIN, HOST, PASSWORD, DomainController
-from operations.documents import commands_in, with_ipam_in_the_path
-
-STAFF, USERS = f'OU=Staff,{BASE}', f'CN=Users,{BASE}'
-SETTINGS = {'IPAM_LDAP_URL': f'ldaps://{HOST}', 'IPAM_LDAP_BASE': BASE,
-            'IPAM_LDAP_BIND_DN': f'svc-ipam@{DOMAIN}', 'IPAM_LDAP_CA_FILE': 'ldap-ca.pem',
-            'IPAM_LDAP_PASSWORD_FILE': 'ldap.password'}
-ALICE = f'CN=alice,{STAFF}'
-
-
-def user(name):
-    password = base64.b64encode(f'"{PASSWORD}"'.encode('utf-16-le')).decode()
-    return (f'dn: CN={name},{STAFF}\nobjectClass: user\nsAMAccountName: {name}\n'
-            f'userPrincipalName: {name}@{DOMAIN}\nunicodePwd:: {password}\n'
-            'userAccountControl: 512\n\n')
-
-
-def group(name, member, dn=None):
-    return (f'dn: {dn or f"CN={name},{USERS}"}\nobjectClass: group\nsAMAccountName: {name}\n'
-            f'member: {member}\n\n')
-
-
-def change(dn, attribute, value):
-    return f'dn: {dn}\nchangetype: modify\nreplace: {attribute}\n{attribute}: {value}\n\n'
-
-
-def start_domain(env, *names):
-    controller = DomainController(env, with_bind=False).start()
-    add_people(env, controller, *names)
-    return controller
-
-
-def add_people(env, controller, *names):
-    """alice is in the group netops only through the nested group routers, and bob is in neither."""
-    controller.modify(f'dn: {STAFF}\nobjectClass: organizationalUnit\n\n'
-                      + ''.join(map(user, ('svc-ipam', 'alice', 'bob', *names)))
-                      + group('routers', ALICE) + group('netops', f'CN=routers,{USERS}'))
-    shutil.copy(CA_CERT, env.path('ldap-ca.pem'))
-    Path(env.path('ldap.password')).write_text(PASSWORD + '\n')
+from api.password_site import PasswordSite, groups_of, look_up
+from harness import Client, check, check_equal, check_has, free_port, test, wait_until
+from harness.active_directory import ALICE, SETTINGS, STAFF, USERS, change, group, start_domain
+from harness.browsers import NETWORK, check_refused, personal_token
+from harness.commands import complains
+from harness.documents import commands_in
+from harness.guides import with_ipam_in_the_path
+from harness.samba import ADDRESS, BASE, CA_CERT, DOMAIN, HOST, PASSWORD
 
 
 @test(900)
@@ -71,7 +34,7 @@ def directory_sign_in_at_samba_finds_people_and_all_their_groups(env):
     for base in (BASE, STAFF):
         check_equal(groups_of(env, 'alice', '--ldap-base', base), groups, f'groups with {base}')
     guid = re.search(r'objectGUID: (\S+)', controller.tool('user', 'show', 'alice'))[1]
-    says(look_up(env, 'alice'), guid)
+    check_has(look_up(env, 'alice').stdout, guid)
     for option, value, text in (('--ldap-url', f'ldaps://{ADDRESS}', f'valid only for {HOST}'),
                                 ('--ldap-url', f'ldaps://{HOST}:389', 'must serve LDAPS'),
                                 ('--ldap-base', 'DC=other', f'domain is {BASE}'),

@@ -3,13 +3,14 @@ import contextlib
 import json
 import os
 import shutil
-import socket
 import threading
 
-from cli.standalone import start_server
-from harness import (Client, Cluster, Skip, check, check_equal, metric, test, verify_nothing_lost,
-                     wait_until, Load)
+from api.sockets import raw
+from harness import Client, Skip, check, check_equal, metric, test, wait_until
+from harness.clusters import Cluster
+from harness.load import Load, verify_nothing_lost
 from harness.record import record_error
+from harness.servers import start_server
 
 WAITING = 24  # at once, for a revision that never comes
 JSON = {'Content-Type': 'application/json'}
@@ -120,19 +121,6 @@ def bad_requests(env):
     again = client.request('POST', path)
     check_equal((again.status, again.reason()), (409, 'ALREADY_RELEASED'), repr(again))
     check(server.alive(), 'the server has ended')
-
-
-def raw(port, request, seconds_max=30):
-    """What the server answers to these bytes, until it closes or the time is over."""
-    with socket.create_connection(('127.0.0.1', port), timeout=seconds_max) as connection:
-        try:
-            connection.sendall(request)
-            answer = b''
-            while chunk := connection.recv(65536):
-                answer += chunk
-            return answer
-        except (ConnectionResetError, BrokenPipeError):
-            return answer
 
 
 RAW_REQUESTS = [

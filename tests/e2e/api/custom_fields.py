@@ -2,57 +2,21 @@
 import http.client
 import json
 import pathlib
-import shlex
 
-from cli.standalone import complains, says, start_server
-from cli.terminal import terminal_output
-from compat.promises import for_each_release
-from compat.rolling_update import MixedCluster, install, one_state, released_program
-from harness import ROOT, Client, check, check_equal, same_on_all, test, wait_until
-from network_services.cni_runtime import Runtime
+from api.field_steps import HOST, KINDS, define, patch, refused, undo, values_in, with_network
+from harness import ROOT, Client, check, check_equal, check_has, test, wait_until
+from harness.clusters import one_state
+from harness.cni_runtime import Runtime
+from harness.commands import complains, ipam_line
+from harness.load import same_on_all
+from harness.releases import MixedCluster, for_each_release, install, released_program
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
-KINDS = ['network', 'allocation', 'reservation', 'vlan']
-HOST = {'network_id': 'net-1'}
 CREATIONS = (('/networks', {'cidr': '10.1.0.0/24'}), ('/allocations', HOST), ('/vlans', {}),
              ('/networks/net-1/reservations', {'start': '10.0.0.200'}),
              ('/networks/net-1/subnets', {'prefix_length': 24, 'count': 2}),
              ('/allocations', {**HOST, 'count': 2, 'contiguous': False}))
-
-
-def with_network(env, **members):
-    client = start_server(env)[1]
-    client.post('/networks', {'cidr': '10.0.0.0/16', **members})
-    return client
-
-
-def define(client, **members):
-    return client.post('/custom-fields', {'key': 'stage', 'kinds': KINDS,
-                                          'choices': ['prod', 'test'], **members})
-
-
-def refused(client, method, path, body, field='metadata.stage'):
-    before = client.get('/audit?limit=1').body, client.get('/stats').body
-    problem = client.expect(400, method, path, body).json()
-    check_equal((problem['reason'], problem.get('field')), ('INVALID_FIELD', field), repr(problem))
-    check_equal((client.get('/audit?limit=1').body, client.get('/stats').body), before, 'the state')
-    return problem
-
-
-def values_in(response):
-    one = response.json()
-    return (one[-1] if isinstance(one, list) else one).get('metadata', {})
-
-
-def patch(client, path, **members):
-    return client.expect(200, 'PATCH', path, members)
-
-
-def undo(client, response, expect=200):
-    return client.post(f'/revisions/{response.headers["x-ipam-undo-revision"]}/undo', {}, expect)
-
-
-def ipam(env, line, **options):
-    return env.ipam(*shlex.split(line), **options)
 
 
 @test()
@@ -148,16 +112,16 @@ def field_rules_leave_old_objects_usable(env):
     for line in ('network split net-2 --prefix-length 25', 'network merge net-3 net-4',
                  'label rename site Leeds York',
                  'network add 10.0.9.0/24 --metadata stage=prod,vlan=7'):
-        ipam(env, line)
-    says(ipam(env, 'reservation list 10.0.9.0/24'), '10.0.9.1')
+        ipam_line(env, line)
+    check_has(ipam_line(env, 'reservation list 10.0.9.0/24').stdout, '10.0.9.1')
     client.post('/observations', {'hosts': [{'ip': '10.0.9.7', 'mac': '02:00:00:00:00:07'},
                                             {'ip': '10.0.9.8'}]}, 200)
     refused(client, 'POST', '/allocations', {'cidr': '10.0.9.0/24', 'ip': '10.0.9.7'})
     Client(client.port, root='/api/ipam').post('/ip-addresses/', {'address': '10.0.9.8/24'}, 400)
-    complains(ipam(env, 'adopt 10.0.9.7 --metadata stage=live', expect=None), 1, 'not "live"')
-    complains(ipam(env, 'allocate 10.0.9.8 -H srv', expect=None), 1, 'is required')
-    adopted = ipam(env, 'adopt 10.0.9.0/24 --all')
-    says(adopted, 'Adopted 2 hosts')
+    complains(ipam_line(env, 'adopt 10.0.9.7 --metadata stage=live', expect=None), 1, 'not "live"')
+    complains(ipam_line(env, 'allocate 10.0.9.8 -H srv', expect=None), 1, 'is required')
+    adopted = ipam_line(env, 'adopt 10.0.9.0/24 --all')
+    check_has(adopted.stdout, 'Adopted 2 hosts')
     check_equal(adopted.stderr, '', 'the warnings of a stated adoption')
     Runtime(env, [client.port], ['10.0.9.0/24']).add('pod')
     check_equal(client.get('/custom-fields/field-1/invalid').json()['counts'],
@@ -195,13 +159,13 @@ def field_rules_only_warn_in_imports(env):
     define(client, required=True, default='test')
     pathlib.Path(env.path('hosts.csv')).write_text(
         'ip,metadata.stage\n10.0.0.1,PROD\n10.0.0.2,live\n10.0.0.3,\n')
-    done = ipam(env, 'import hosts.csv')
+    done = ipam_line(env, 'import hosts.csv')
     for text in ('not "live"', 'is required'):
         check(text in done.stdout + done.stderr, done)
     hosts = client.get('/allocations').json()
     check_equal([one.get('metadata') for one in hosts],
                 [{'stage': 'prod'}, {'stage': 'live'}, None], 'the values')
-    ipam(env, 'import hosts.csv --on-conflict update')
+    ipam_line(env, 'import hosts.csv --on-conflict update')
     check_equal(client.get('/allocations').json(), hosts, 'the hosts after a second import')
 
 
@@ -224,7 +188,7 @@ def field_definitions_are_checked(env):
     refused(client, 'PATCH', '/custom-fields/field-1', {'choices': ['prod']}, 'default')
     check_equal(patch(client, '/custom-fields/field-1', type='text').json()['choices'], [],
                 'the choices of a text field')
-    complains(ipam(env, 'field delete stage', expect=None), 1, 'field-1 (vlan) or field-2')
+    complains(ipam_line(env, 'field delete stage', expect=None), 1, 'field-1 (vlan) or field-2')
     for number in range(23):
         define(client, key=f'key{number}', kinds=['vlan'])
     for method, path, body, reason in (
@@ -245,14 +209,14 @@ def field_definitions_have_history_undo_and_backups(env):
     undo(client, edit)
     now = client.get('/custom-fields/field-1').json()
     check_equal((now['required'], now['column']), (False, True), 'the flags after the undo')
-    says(ipam(env, 'history'), 'field stage')
+    check_has(ipam_line(env, 'history').stdout, 'field stage')
     deletion = client.delete('/custom-fields/field-1')
     rival = define(client)
     undo(client, deletion, 409)
     undo(client, rival)
     undo(client, deletion)
-    ipam(env, 'backup saved.db')
-    ipam(env, 'restore saved.db --data-dir restored')
+    ipam_line(env, 'backup saved.db')
+    ipam_line(env, 'restore saved.db --data-dir restored')
     server, _ = start_server(env, '--db', 'restored')
     server.stop()
     _, restored = start_server(env, '--db', 'restored')
@@ -271,8 +235,9 @@ def field_definitions_are_read_only_for_limited_tokens(env):
     client = start_server(env, '--auth', 'required')[1]
     for line in ('network add 10.0.0.0/24', 'vrf add blue', 'vlan add 8', 'vlan add 9',
                  'network add 10.0.0.0/24 --vrf blue --metadata vlan=8'):
-        ipam(env, line)
-    token = json.loads(ipam(env, 'token create team --role editor --vrf blue --output json').stdout)
+        ipam_line(env, line)
+    token = json.loads(ipam_line(env,
+                                 'token create team --role editor --vrf blue --output json').stdout)
     headers = {'Authorization': 'Bearer ' + token['secret']}
     streams = {}
     for query, text in (('', b'custom_field_put'), ('?view=touched', b'"plan":true')):
@@ -280,7 +245,7 @@ def field_definitions_are_read_only_for_limited_tokens(env):
         env.closers.append(connection.close)
         connection.request('GET', '/api/v1/watch' + query, headers=headers)
         streams[text] = connection.getresponse()
-    ipam(env, 'field add stage --for network,allocation,vlan --required')
+    ipam_line(env, 'field add stage --for network,allocation,vlan --required')
     for text, stream in streams.items():
         check(any(text in line for line in stream), f'the watch ended without {text}')
 
@@ -304,39 +269,41 @@ def field_definitions_count_what_one_bulk_change_repairs(env):
         client.post('/allocations', {**HOST, 'count': 700, 'contiguous': False,
                                      'metadata': {'stage': value}})
     for option in ('--dry-run', ''):
-        done = ipam(env, f'field add stage --for network,allocation --choices prod --required '
-                         f'{option}')
+        done = ipam_line(env, f'field add stage --for network,allocation --choices prod --required '
+                              f'{option}')
         for text in ('1 network and 1400 allocations', 'invalid=stage', 'scripts'):
             check(text in done.stderr, done.stderr)
-    says(ipam(env, 'field show stage'), 'do not fit: 1401')
+    check_has(ipam_line(env, 'field show stage').stdout, 'do not fit: 1401')
     for noun in ('allocation', 'network'):
-        ipam(env, f'{noun} edit --where invalid=stage --metadata stage=prod --yes')
-    check('Warning' not in ipam(env, 'field edit stage --label Stage').stderr, 'a warning remains')
+        ipam_line(env, f'{noun} edit --where invalid=stage --metadata stage=prod --yes')
+    check('Warning' not in ipam_line(env, 'field edit stage --label Stage').stderr,
+          'a warning remains')
 
 
 @test()
 def field_columns_appear_only_on_a_terminal(env):
-    ipam(env, 'network add 10.0.0.0/24 --metadata risk=low')
+    ipam_line(env, 'network add 10.0.0.0/24 --metadata risk=low')
     for line in ('allocate net-1', 'vlan add 7', 'reservation add net-1 10.0.0.9'):
-        ipam(env, line + ' --metadata risk=high')
-    ipam(env, 'allocate net-1 --metadata risk=low')
+        ipam_line(env, line + ' --metadata risk=high')
+    ipam_line(env, 'allocate net-1 --metadata risk=low')
     lists = ('list', 'network list', 'vlan list', 'reservation list net-1')
-    before = [ipam(env, line).stdout for line in lists]
-    added = ipam(env, f"field add risk --for {','.join(KINDS)} --choices 'low, \"so, so\",high' "
+    before = [ipam_line(env, line).stdout for line in lists]
+    added = ipam_line(env,
+                      f"field add risk --for {','.join(KINDS)} --choices 'low, \"so, so\",high' "
                       "--label 'Risk level' --column --output json")
     check_equal(json.loads(added.stdout)['choices'], ['low', 'so, so', 'high'], 'the choices')
-    check_equal([ipam(env, line).stdout for line in lists], before, 'the lists in a pipe')
+    check_equal([ipam_line(env, line).stdout for line in lists], before, 'the lists in a pipe')
     for line in (*lists, 'allocation show alloc-1', 'network show net-1', 'address show 10.0.0.1'):
         check('Risk level' in terminal_output(env, line.split(), 160), line)
-    check_equal(ipam(env, 'list --sort risk --columns risk').stdout.split(),
+    check_equal(ipam_line(env, 'list --sort risk --columns risk').stdout.split(),
                 ['risk', 'low', 'high'], 'the order of the choices')
-    ipam(env, 'field edit risk --no-column --required')
+    ipam_line(env, 'field edit risk --no-column --required')
     check('Risk level' not in terminal_output(env, ['list'], 160), 'the column remains')
-    complains(ipam(env, 'allocate net-1', expect=None), 1, '--metadata risk=VALUE')
+    complains(ipam_line(env, 'allocate net-1', expect=None), 1, '--metadata risk=VALUE')
     for line in ('field add a', 'field edit risk', 'field edit risk --required --optional'):
-        ipam(env, line, expect=2)
-    ipam(env, 'field delete risk')
-    ipam(env, 'allocate net-1')
+        ipam_line(env, line, expect=2)
+    ipam_line(env, 'field delete risk')
+    ipam_line(env, 'allocate net-1')
 
 
 @for_each_release(commands_min=5, commands_max=5)
@@ -377,7 +344,7 @@ def field_definitions_wait_for_the_upgrade_and_spare_pods(env, release):
 def field_definitions_warn_of_a_similar_key(env):
     client = with_network(env, metadata={'cost center': '4100', 'rack': '7'})
     client.post('/vlans', {'metadata': {'Contact': 'ops'}})
-    check_equal(ipam(env, 'field add rack --for network').stderr, '', 'the same key')
+    check_equal(ipam_line(env, 'field add rack --for network').stderr, '', 'the same key')
     for line, key in (('cost_center --for network --dry-run', 'cost center'),
                       ('contact --for vlan', 'Contact'), ('Rack --for allocation', 'rack')):
-        complains(ipam(env, f'field add {line}'), 0, f"The similar key '{key}' is in use")
+        complains(ipam_line(env, f'field add {line}'), 0, f"The similar key '{key}' is in use")

@@ -8,83 +8,18 @@ import time
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
-from api.browsers import COOKIE, NETWORK, ORIGIN, Site, at, check_refused, cookie_of, personal_token
-from api.grants import Caller, bearer, create_token
-from cli.standalone import complains, says, start_server
-from harness import Client, Cluster, check, check_equal, free_port, metric, test, wait_until
+from api.password_site import FAILED, LAB, LAB_ENTRY, PasswordSite, configure, groups_of, look_up
+from harness import Client, check, check_equal, check_has, free_port, metric, test, wait_until
+from harness.browsers import NETWORK, ORIGIN, Site, at, check_refused, personal_token
+from harness.clusters import Cluster
+from harness.commands import complains
 from harness.openldap import (BASE, LOCKOUT_THRESHOLD, NETOPS, PASSWORD, SERVICE_PASSWORD, OpenLdap,
                               group, user)
 from harness.programs import need_root
 from harness.schema import complaint
+from harness.servers import start_server
 
-FAILED = (502, 'PROVIDER_FAILED')
 FAILURES_MAX = 10
-LAB = f'ou=lab,{BASE}'
-LAB_ENTRY = f'dn: {LAB}\nobjectClass: organizationalUnit\nou: lab\n'
-
-
-def configure(env, settings):
-    env.variables.update(settings, IPAM_AUTH='required', IPAM_PUBLIC_URL=f'{ORIGIN}/',
-                         IPAM_LOG_LEVEL='debug')
-
-
-def rounds_of(server):
-    return server.log().count('a round over the directory')
-
-
-def look_up(env, name, *options, expect=None):
-    return env.ipam('server', '--check-directory', name, *options, expect=expect)
-
-
-def groups_of(env, name, *options):
-    listed = look_up(env, name, *options, expect=0).stdout.split('Groups:')[1].split('\n\n')[0]
-    return {line.strip() for line in listed.splitlines()}
-
-
-class PasswordSite:
-    """A standalone server at which one group may write. The tests act as its load balancer."""
-
-    def __init__(self, env, settings, editors=NETOPS, password=PASSWORD):
-        configure(env, settings)
-        self.env, self.password, self.server, self.refusals = env, password, None, set()
-        self.token = create_token(env, 'root', '--role', 'admin')
-        self.restart()
-        self.admin.post('/networks', {'cidr': NETWORK})
-        self.admin.post('/grants', {'group': editors, 'role': 'editor'})
-
-    def restart(self, *options, proxy='127.0.0.1'):
-        if self.server:
-            self.server.kill()
-        rounds = rounds_of(self.server) if self.server else 0  # The log outlives a restart.
-        self.server, client = start_server(self.env, '--proxy-addresses', proxy, *options)
-        self.port, self.admin = client.port, bearer(client.port, self.token)
-        wait_until('the first round has ended', lambda: rounds_of(self.server) > rounds, 120)
-
-    def run_round(self):
-        rounds = rounds_of(self.server)
-        self.server.popen.send_signal(signal.SIGHUP)
-        wait_until('the round has ended', lambda: rounds_of(self.server) > rounds, 300)
-
-    def attempt(self, name, password=None, source='192.0.2.1', origin=ORIGIN):
-        client = Caller(self.port, {'Origin': origin, 'X-Forwarded-For': source})
-        response = client.request('POST', '/sign-in/password', {
-            'user': name, 'password': self.password if password is None else password})
-        client.close()
-        return response
-
-    def sign_in(self, name, **options):
-        response = self.attempt(name, **options)
-        check_equal(response.status, 200, f'the sign-in of {name}: {response!r}')
-        return Caller(self.port, {'Cookie': f'{COOKIE}={cookie_of(response).value}'})
-
-    def check_refused(self, name, cause, password=None):
-        """Checks that only the log has the cause. A server logs ten refusals at once."""
-        logged = len(self.server.log())
-        response = self.attempt(name, password)
-        check_refused(response, 401, 'UNAUTHENTICATED')
-        self.refusals.add(response.body)
-        check_equal(len(self.refusals), 1, f'the different refusals {self.refusals}')
-        wait_until(f'the log says {cause!r}', lambda: cause in self.server.log()[logged:])
 
 
 @test()
@@ -310,7 +245,7 @@ def directory_sign_in_check_names_the_step_that_failed(env):
         'by * none\naccess to * by * read'))
     configure(env, directory.settings)
     for text in (directory.url, f'uid=alice,{BASE}', 'a11ce', NETOPS):
-        says(look_up(env, 'alice', expect=0), text)
+        check_has(look_up(env, 'alice', expect=0).stdout, text)
     env.run(['openssl', 'req', '-x509', '-newkey', 'ed25519', '-nodes', '-subj', '/CN=other',
              '-keyout', 'other.key', '-out', 'other.pem'])
     for option, value, code, text in (
@@ -337,8 +272,9 @@ def directory_sign_in_check_names_the_step_that_failed(env):
     for option in ('public-url', 'ldap-url', 'ldap-base', 'ldap-bind-dn', 'ldap-password-file'):
         variables = {**env.variables, 'IPAM_' + option.upper().replace('-', '_'): ''}
         complains(env.ipam('server', expect=None, env=variables), 2, f'needs --{option}')
-    says(env.ipam('server', '--explain-config', '--ldap-url', 'LDAPS://dc1 ldaps://[::1]/'),
-         'ldaps://dc1:636,ldaps://[::1]:636')
+    check_has(env.ipam('server', '--explain-config', '--ldap-url',
+                       'LDAPS://dc1 ldaps://[::1]/').stdout,
+              'ldaps://dc1:636,ldaps://[::1]:636')
     check_equal(directory.binds_of('alice'), 0, 'the binds as the user')
     check(not Path(env.path('ipam-data')).exists(), 'the check created a data directory')
 
@@ -367,7 +303,7 @@ def directory_sign_in_check_mentions_referrals(env):
     referral = (f'dn: {LAB}\nobjectClass: referral\nobjectClass: extensibleObject\n'
                 'ou: lab\nref: ldaps://other.test/\n')
     configure(env, OpenLdap(env, referral).settings)
-    says(look_up(env, 'alice', expect=0), 'referrals')
+    check_has(look_up(env, 'alice', expect=0).stdout, 'referrals')
     complains(look_up(env, 'nobody'), 1, 'referrals')
 
 

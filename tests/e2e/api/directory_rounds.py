@@ -4,16 +4,17 @@ import statistics
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from api import active_directory
-from api.active_directory import USERS, change, start_domain
-from api.browsers import NETWORK, Site, at, check_refused, personal_token
-from api.directory import FAILED, LAB, LAB_ENTRY, PasswordSite, configure, look_up, rounds_of
-from api.grants import bearer, create_token
-from cli.standalone import complains, says
-from compat.rolling_update import MixedCluster, install, released_program
-from harness import Cluster, Environment, check, check_equal, samba, test, wait_until
+from api.password_site import FAILED, LAB, LAB_ENTRY, PasswordSite, configure, look_up, rounds_of
+from harness import (Environment, active_directory, check, check_equal, check_has, samba, test,
+                     wait_until)
+from harness.active_directory import USERS, change, start_domain
+from harness.browsers import NETWORK, Site, at, check_refused, personal_token
+from harness.clusters import Cluster
+from harness.commands import complains
 from harness.openldap import BASE, LOCKOUT_THRESHOLD, NETOPS, PASSWORD, OpenLdap, group, user
+from harness.releases import MixedCluster, install, released_program
 from harness.schema import complaint
+from harness.tokens import bearer, create_token
 
 ALICE = f'uid=alice,{BASE}'
 DISABLE = change(ALICE, 'pwdAccountLockedTime', '000001010000Z')
@@ -141,8 +142,8 @@ def directory_round_suspends_a_person_but_not_their_automation(env):
     for token in site.admin.get('/tokens?all=true').json():
         check_equal(complaint(document, {'$ref': 'Token'}, token), '', 'the schema')
     site.server.stop()
-    says(env.ipam('token', 'list'), 'creator alice has left: account disabled')
-    says(env.ipam('token', 'list', '--user', 'alice'), 'suspended: account disabled')
+    check_has(env.ipam('token', 'list').stdout, 'creator alice has left: account disabled')
+    check_has(env.ipam('token', 'list', '--user', 'alice').stdout, 'suspended: account disabled')
 
     env.ipam('restore', 'before.db', '--db', 'restored')
     site.restart('--db', 'restored')
@@ -261,7 +262,7 @@ def directory_round_marks_a_grant_for_a_group_that_nobody_has(env):
     check_marks()
     check_equal(writes(site, alice), [403], 'a write by a misspelled grant')
     site.server.stop()
-    says(env.ipam('grant', 'list'), f'unknown group: the directory has {NETOPS}')
+    check_has(env.ipam('grant', 'list').stdout, f'unknown group: the directory has {NETOPS}')
 
 
 @test()

@@ -4,8 +4,8 @@ import json
 import socket
 import struct
 
-from cli.standalone import start_server
 from harness import Client, check, check_equal, test
+from harness.servers import start_server
 
 ALLOCATIONS = 2000
 # The client leaves before the response, after its first byte, or in the middle of a long body.

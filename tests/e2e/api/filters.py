@@ -7,9 +7,9 @@ import re
 from pathlib import Path
 from urllib.parse import urlencode
 
-from api.messages import admin_and_red_team
-from cli.standalone import start_server
+from api.team_clients import admin_and_red_team
 from harness import check, check_equal, test
+from harness.servers import start_server
 
 TABLE = json.loads(Path(__file__).with_name('filter_table.json').read_text(encoding='utf-8'))
 TITLES = {'networks': 'cidr', 'addresses': 'ip', 'vlans': 'vid'}

@@ -3,12 +3,11 @@ import ipaddress
 import random
 from typing import Any
 
-from cli.standalone import start_server
-from cli.terminal import on_terminal, terminal_output
-from compat.rolling_update import install, released_program
+from api.team_clients import admin_and_red_team
 from harness import check, check_equal, test
-
-from api.messages import admin_and_red_team
+from harness.releases import install, released_program
+from harness.servers import start_server
+from harness.terminal import on_terminal, terminal_output
 
 
 def assign(client: Any, cidr: str, tenant: str, vrf: str = 'default') -> Any:

@@ -19,9 +19,10 @@ import sys
 import time
 
 from api.attackers import ADDRESSES, FLOOD_SECONDS_MAX, FORMS, SECOND_REQUEST, statuses_of
-from api.bad_input import raw
-from cli.standalone import start_server
-from harness import ROOT, Cluster, check, check_equal, metric, test, wait_until
+from api.sockets import raw
+from harness import ROOT, check, check_equal, metric, test, wait_until
+from harness.clusters import Cluster
+from harness.servers import start_server
 
 THROUGHPUT_PART_MIN = 0.8
 # Where others have more than this part of the processors during the windows.

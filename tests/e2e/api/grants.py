@@ -5,59 +5,23 @@ import os
 import time
 from typing import Any
 
-from cli.standalone import EXIT_FAILED, complains, says, start_server
-from compat.promises import for_each_release
-from compat.rolling_update import MixedCluster, install, one_state, released_program
-from harness import Client, Cluster, Response, check, check_equal, test, wait_until
-from netbox.netbox_clients import CLIENTS, SYSTEM_PYTHON, need_pynetbox
-from network_services.cni_runtime import Runtime
-from operations.documents import commands_in, with_ipam_in_the_path
+from harness import check, check_equal, check_has, test, wait_until
+from harness.clusters import Cluster, one_state
+from harness.cni_runtime import Runtime
+from harness.commands import EXIT_FAILED, complains
+from harness.documents import commands_in
+from harness.guides import with_ipam_in_the_path
+from harness.netbox_clients import CLIENTS, SYSTEM_PYTHON, need_pynetbox
+from harness.releases import MixedCluster, for_each_release, install, released_program
+from harness.servers import start_server
+from harness.tokens import (AUTHENTICATION, WATCH_CLOSE_SECONDS_MAX, Caller, bearer,
+                            check_forbidden, create_token)
 
 LONDON, SERVERS, PARIS = '10.1.0.0/16', '10.1.17.0/24', '10.2.0.0/16'
-# These tests imitate an authenticating proxy by sending its headers. sign_in.py tests a real proxy.
-AUTHENTICATION = {'IPAM_AUTH': 'required', 'IPAM_PROXY_SIGN_IN': 'true',
-                  'IPAM_PROXY_ADDRESSES': '127.0.0.1'}
-WATCH_CLOSE_SECONDS_MAX = 15 + 5  # The manual promises 15 seconds, and the machine may be busy.
-
-
-class Caller(Client):
-    """A client that sends its credentials with every request."""
-
-    def __init__(self, port: int, credentials: dict[str, str]) -> None:
-        super().__init__(port)
-        self.credentials = credentials
-
-    def request(self, method: str, path: str, body: Any = None, headers: Any = None) -> Any:
-        return super().request(method, path, body, {**self.credentials, **(headers or {})})
-
-    def allocate(self, cidr: str, **headers: str) -> Any:
-        return self.request('POST', '/allocations', {'cidr': cidr}, headers)
-
-    def watch(self) -> http.client.HTTPResponse:
-        connection = http.client.HTTPConnection(self.host, self.port, WATCH_CLOSE_SECONDS_MAX)
-        connection.request('GET', '/api/v1/watch', headers=self.credentials)
-        stream = connection.getresponse()
-        check_equal(stream.status, 200, 'the status of the watch')
-        return stream
-
-
-def bearer(port: int, secret: str) -> Caller:
-    return Caller(port, {'Authorization': f'Bearer {secret}'})
 
 
 def person(port: int, name: str, groups: str) -> Caller:
     return Caller(port, {'X-Forwarded-User': name, 'X-Forwarded-Groups': groups})
-
-
-def create_token(env: Any, *arguments: str) -> str:
-    made = env.ipam('token', 'create', *arguments, '--output', 'json')
-    return str(json.loads(made.stdout)['secret'])
-
-
-def check_forbidden(response: Response, *texts: str) -> None:
-    check_equal((response.status, response.reason()), (403, 'FORBIDDEN'), repr(response))
-    for text in texts:
-        check(text in response.json()['detail'], f'{text!r} is not in {response!r}')
 
 
 def start_example(env: Any) -> tuple[Any, int, dict[str, str]]:
@@ -88,10 +52,10 @@ def grants_work_for_tokens_as_documented(env: Any) -> None:
     _, port, secrets = start_example(env)
     deploy, london = ({'env': {**env.variables, 'IPAM_TOKEN': secrets[name]}}
                       for name in ('deploy', 'london'))
-    says(env.ipam('allocate', SERVERS, **deploy), '10.1.17.1')
+    check_has(env.ipam('allocate', SERVERS, **deploy).stdout, '10.1.17.1')
     complains(env.ipam('allocate', PARIS, expect=None, **deploy), EXIT_FAILED, 'allocator')
     for text in ('deploy', 'servers', 'allocator', '10.1.16.0/20'):
-        says(env.ipam('whoami', '--network', SERVERS, **deploy), text)
+        check_has(env.ipam('whoami', '--network', SERVERS, **deploy).stdout, text)
     check_server_team(bearer(port, secrets['deploy']))
 
     env.ipam('network', 'add', '10.1.18.0/24', **london)
@@ -110,7 +74,7 @@ def grants_example_works_with_filters_and_vlans(env: Any) -> None:
     _, port, secrets = start_example(env)
     deploy, london = ({'env': {**env.variables, 'IPAM_TOKEN': secrets[name]}}
                       for name in ('deploy', 'london'))
-    says(env.ipam('allocate', '--where', 'site=London', **deploy), '10.1.17.1')
+    check_has(env.ipam('allocate', '--where', 'site=London', **deploy).stdout, '10.1.17.1')
     subnet = ('network', 'add', '10.1.18.0/24', '--vlan', '100')
     complains(env.ipam(*subnet, expect=None, **london), EXIT_FAILED, 'Set its site to London')
     check_equal(env.ipam(*subnet, '--site', 'London', **london).stderr, '', 'the warnings')

@@ -7,12 +7,11 @@ import re
 import sqlite3
 from typing import Any, Dict, List
 
-from cli.standalone import start_server
-from cluster.clocks import HOUR, set_clock
-from harness import ROOT, Cluster, check, check_equal, test, wait_until
-
-from api.messages import admin_and_red_team, messages, write
-from api.teams import Team
+from api.team_clients import Team, admin_and_red_team, messages, write_with_message
+from harness import ROOT, check, check_equal, test, wait_until
+from harness.clocks import HOUR, set_clock
+from harness.clusters import Cluster
+from harness.servers import start_server
 
 
 def follow(client: Any, query: str = '') -> List[Dict[str, Any]]:
@@ -61,8 +60,8 @@ def history_cursor_is_refused_when_a_retention_has_passed_it(env: Any) -> None:
     set_clock(node, 0)
     node.start().wait_healthy()
     with node.connected() as client:
-        write(client, 'POST', '/networks', {'cidr': '10.0.0.0/24'}, 'old')
-        write(client, 'POST', '/allocations', {'network_id': 'net-1'}, 'old')
+        write_with_message(client, 'POST', '/networks', {'cidr': '10.0.0.0/24'}, 'old')
+        write_with_message(client, 'POST', '/allocations', {'network_id': 'net-1'}, 'old')
     created, allocated = follow(node, 'q=old')
     path = f'/history?order=oldest&cursor={created["cursor"]}'
 
@@ -73,7 +72,7 @@ def history_cursor_is_refused_when_a_retention_has_passed_it(env: Any) -> None:
 
     restart_after(48)
     with node.connected() as client:
-        write(client, 'POST', '/allocations', {'network_id': 'net-1'}, 'new')
+        write_with_message(client, 'POST', '/allocations', {'network_id': 'net-1'}, 'new')
     refused = wait_until('the history expires', lambda: node.get(path + '&vrf=default', 410)
                          if follow(node, 'q=old&objects=true')[1]['after'] is None else None, 90)
     check_equal(refused.reason(), 'HISTORY_EXPIRED', 'a filter that needs the versions')
@@ -102,10 +101,11 @@ def history_search_pages_through_many_messages(env: Any) -> None:
     client = start_server(env)[1]
     client.post('/networks', {'cidr': '10.0.0.0/16'})
     many = {'network_id': 'net-1', 'contiguous': False, 'count': 300}
-    write(client, 'POST', '/allocations', many, 'wanted')
+    write_with_message(client, 'POST', '/allocations', many, 'wanted')
     # Write more than the 2,000 messages that one query of state.db compares.
     for number in range(2010):
-        write(client, 'POST', '/allocations', {'network_id': 'net-1'}, f'other {number}')
+        write_with_message(client, 'POST', '/allocations', {'network_id': 'net-1'},
+                           f'other {number}')
     found: List[str] = []
     path = '/history?q=wanted&limit=70'
     while path:

@@ -3,7 +3,9 @@ import contextlib
 import sqlite3
 import struct
 
-from harness import Client, Cluster, check, check_equal, free_port, metric, test, wait_until
+from harness import Client, check, check_equal, free_port, metric, test, wait_until
+from harness.clusters import Cluster
+from harness.servers import start_server
 
 REQUEST = {'network_id': 'net-1', 'hostname': 'web'}
 
@@ -59,10 +61,7 @@ def a_retry_whose_stored_result_is_unreadable_is_not_executed(env):
     port = free_port()
 
     def start():
-        process = env.start('server', ['./ipam', 'server', '--address', f'127.0.0.1:{port}',
-                                       '--db', 'data'])
-        wait_until('it is healthy', lambda: Client(port).request('GET', '/health').status == 200)
-        return process
+        return start_server(env, '--db', 'data', port=port)[0]
 
     server = start()
     Client(port).post('/networks', {'cidr': '10.0.0.0/24'})

@@ -3,10 +3,11 @@ import pathlib
 import shlex
 from urllib.parse import urlencode
 
-from api.custom_fields import HOST, define, ipam, patch, refused, undo, values_in, with_network
-from cli.standalone import complains, says, start_server
-from cli.terminal import on_terminal
-from harness import Client, Environment, check, check_equal, test
+from api.field_steps import HOST, define, patch, refused, undo, values_in, with_network
+from harness import Client, Environment, check, check_equal, check_has, test
+from harness.commands import complains, ipam_line
+from harness.servers import start_server
+from harness.terminal import on_terminal
 
 PROD = {'stage': 'prod'}
 
@@ -22,16 +23,16 @@ def inherited_fields_reach_every_new_subnet(env):
     client.post('/networks', {'cidr': '10.9.0.0/16', 'metadata': {'stage': 'live'}})
     define(client, inherited=True, default='test')
     netbox = Client(client.port, root='/api/ipam')
-    ipam(env, 'network add 10.0.1.0/24')
-    ipam(env, 'network carve 10.0.0.0/16 -p 24')
-    ipam(env, 'network carve --where within=10.0.0.0/16 -p 20')
+    ipam_line(env, 'network add 10.0.1.0/24')
+    ipam_line(env, 'network carve 10.0.0.0/16 -p 24')
+    ipam_line(env, 'network carve --where within=10.0.0.0/16 -p 20')
     client.post('/transactions', {'operations': [{'op': 'network.create', 'cidr': '10.0.2.0/24'}]},
                 200)
     netbox.post('/prefixes/', {'prefix': '10.0.3.0/24'})
     netbox.post('/prefixes/1/available-prefixes/', {'prefix_length': 24})
     pathlib.Path(env.directory, 'new.csv').write_text('cidr\n10.0.9.0/24\n')
     for _ in range(2):
-        ipam(env, 'import new.csv --strict --on-conflict update')
+        ipam_line(env, 'import new.csv --strict --on-conflict update')
     subnets = client.get('/networks?within=10.0.0.0/16').json()[1:]
     check_equal([one['metadata'] for one in subnets], [PROD] * 7, 'the subnets')
     for cidr, given, stored in (('10.0.10.0/24', {'stage': 'test'}, 'test'),
@@ -40,13 +41,14 @@ def inherited_fields_reach_every_new_subnet(env):
         created = client.post('/networks', {'cidr': cidr, 'metadata': given})
         check_equal(values_in(created).get('stage'), stored, cidr)
 
-    row = ipam(env, 'export --format csv --where within=10.0.11.0/24').stdout
+    row = ipam_line(env, 'export --format csv --where within=10.0.11.0/24').stdout
     pathlib.Path(env.directory, 'copied.csv').write_text(row.replace('10.0.11.', '10.0.12.'))
-    ipam(env, 'import copied.csv')
+    ipam_line(env, 'import copied.csv')
     check_equal(values_in(client.get('/networks/10.0.12.0/24')), PROD, 'a copied row')
 
-    pathlib.Path(env.directory, 'plan.json').write_text(ipam(env, 'export --format json').stdout)
-    ipam(env, 'import plan.json --db copy')
+    pathlib.Path(env.directory,
+                 'plan.json').write_text(ipam_line(env, 'export --format json').stdout)
+    ipam_line(env, 'import plan.json --db copy')
     copy = start_server(env, '--db', 'copy')[1]
     field = copy.get('/custom-fields/field-1').json()
     check_equal((field['inherited'], field['column']), (True, False), 'the stored flags')
@@ -61,7 +63,7 @@ def inherited_fields_select_hosts(env):
     define(client, key='level', kinds=['network'], type='integer', choices=[], inherited=True)
     for line in ('--where stage=prod -H db', 'net-1 -H web', 'net-2 -H lab',
                  '10.0.0.0/16 -H own --metadata stage=test'):
-        check_equal(ipam(env, f'allocate {line}').stderr, '', line)
+        check_equal(ipam_line(env, f'allocate {line}').stderr, '', line)
     kept = client.post('/networks/net-1/reservations', {'start': '10.0.0.200'})
     check_equal(values_in(kept), {}, 'the values of the reservation')
     check_equal(len(client.get('/networks/net-1/reservations?metadata.stage=prod').json()), 1,
@@ -79,10 +81,11 @@ def inherited_fields_select_hosts(env):
     before = edit.json()['revision'] - 1
     check_equal({text: hosts(client, text, at=before) for text in expected}, expected, 'the past')
     undo(client, edit)
-    ipam(env, 'release --where stage=test --yes')
+    ipam_line(env, 'release --where stage=test --yes')
     check_equal(hosts(client, 'family=4'), ['db', 'web'], 'the remaining hosts')
-    check('db' not in ipam(env, 'export --format hosts --where level!=3').stdout, 'db is exported')
-    complains(ipam(env, 'allocate net-1 --metadata level=top'), 0, 'should be a whole number')
+    check('db' not in ipam_line(env, 'export --format hosts --where level!=3').stdout,
+          'db is exported')
+    complains(ipam_line(env, 'allocate net-1 --metadata level=top'), 0, 'should be a whole number')
 
 
 @test()
@@ -90,7 +93,7 @@ def inherited_fields_satisfy_a_requirement(env):
     client = with_network(env, metadata=PROD)
     client.post('/networks', {'cidr': '10.1.0.0/24'})
     for line in ('net-1 -H fine', 'net-1 -H odd --metadata stage=live', 'net-2 -H bare'):
-        ipam(env, f'allocate {line}')
+        ipam_line(env, f'allocate {line}')
 
     def check_misfits(*names):
         check_equal(hosts(client, 'invalid=stage'), list(names), 'the misfits')
@@ -112,26 +115,27 @@ def inherited_fields_satisfy_a_requirement(env):
 @test()
 def fields_that_are_not_inherited_warn(env):
     with_network(env, metadata={**PROD, 'zone': 'dmz'})
-    ipam(env, 'field add stage --for network,allocation --default test')
-    ipam(env, 'field add zone --for network')
+    ipam_line(env, 'field add stage --for network,allocation --default test')
+    ipam_line(env, 'field add zone --for network')
     for line in ('allocate --where stage=prod -H db', 'network add 10.0.1.0/24'):
-        complains(ipam(env, line), 0, 'default stage=test, although 10.0.0.0/16 has stage=prod')
+        complains(ipam_line(env, line), 0,
+                  'default stage=test, although 10.0.0.0/16 has stage=prod')
     for line in ('list --where zone=dmz', 'list --where metadata.zone>3',
                  'export --format hosts --where zone!=dmz', 'release --where zone=dmz --yes'):
-        complains(ipam(env, line), 0, 'zone is a field of networks')
+        complains(ipam_line(env, line), 0, 'zone is a field of networks')
     for line in ('allocate net-1 --metadata stage=test', 'allocate net-2', 'search zone=dmz',
                  'network list --where zone=dmz', 'allocate net-2 --metadata zone=lab',
                  'list --where zone=lab'):
-        check_equal(ipam(env, line).stderr, '', line)
-    ipam(env, 'field edit zone --inherited')
-    says(ipam(env, 'list --where zone=dmz'), 'db')
-    says(ipam(env, 'field list'), 'Inherited')
+        check_equal(ipam_line(env, line).stderr, '', line)
+    ipam_line(env, 'field edit zone --inherited')
+    check_has(ipam_line(env, 'list --where zone=dmz').stdout, 'db')
+    check_has(ipam_line(env, 'field list').stdout, 'Inherited')
     for line, cause in (('zone --for allocation', 'must share an inherited field'),
                         ('rack --for allocation --inherited', 'must include network'),
                         ('site --for network --inherited', 'built in')):
-        complains(ipam(env, f'field add {line}', expect=None), 1, cause)
-    ipam(env, 'field edit zone --not-inherited')
-    says(ipam(env, 'list --where zone=dmz'), 'No allocations')
+        complains(ipam_line(env, f'field add {line}', expect=None), 1, cause)
+    ipam_line(env, 'field edit zone --not-inherited')
+    check_has(ipam_line(env, 'list --where zone=dmz').stdout, 'No allocations')
 
 
 @test()
@@ -140,30 +144,31 @@ def inherited_values_appear_on_a_terminal(env: Environment) -> None:
     for line in ('field add zone --for network --inherited --column',
                  'network add 10.0.0.0/24 --metadata zone=lab', 'allocate net-1',
                  'allocate net-1 --metadata zone=office', 'reservation add net-1 10.0.0.9'):
-        ipam(env, line)
+        ipam_line(env, line)
     for scope in [], ['net-1'], ['--subnets']:
         check_equal(on_terminal(env, 'list', *scope, '--columns=ip,zone', '--sort=zone')[1:],
                     [['10.0.0.1', 'lab'], ['10.0.0.2', 'office']], f'the list of {scope}')
     check_equal(on_terminal(env, 'reservation', 'list', 'net-1')[1][-2], 'lab', 'the reservation')
     shown = on_terminal(env, 'allocation', 'show', '10.0.0.1')
     check(['lab', '(inherited)'] in [line[1:] for line in shown], str(shown))
-    check('lab' not in ipam(env, 'list --columns=ip,zone').stdout, 'a pipe has only own values')
+    check('lab' not in ipam_line(env, 'list --columns=ip,zone').stdout,
+          'a pipe has only own values')
 
 
 @test()
 def inherited_field_edits_name_the_subnets_that_differ(env: Environment) -> None:
     _, client = start_server(env)
-    ipam(env, 'vrf add blue')
+    ipam_line(env, 'vrf add blue')
     for cidr in '10.0.0.0/16', '10.0.0.0/20', '10.0.1.0/24':
-        ipam(env, f'network add {cidr} --vrf blue')
-    ipam(env, 'network add 10.0.2.0/24')
-    ipam(env, 'field add zone --for network --inherited')
+        ipam_line(env, f'network add {cidr} --vrf blue')
+    ipam_line(env, 'network add 10.0.2.0/24')
+    ipam_line(env, 'field add zone --for network --inherited')
     for pair, value in (('zone=lab', 'lab'), ('zone=Büro $2', 'Büro $2'),
                         ("zone=King's Cross", "King's Cross"),
                         ('"zone=19"", a\\b"', '19", a\\b'), ('zone', None)):
         warning = env.ipam('network', 'edit', 'net-1', '--metadata', pair).stderr
         check('2 subnets differ' in warning and '10.0.1.0/24 (' in warning, warning)
-        check_equal(ipam(env, 'network edit net-1 -d other').stderr, '', 'an unrelated edit')
+        check_equal(ipam_line(env, 'network edit net-1 -d other').stderr, '', 'an unrelated edit')
         followed = env.ipam(*shlex.split(warning.split('`')[1])[1:], '--yes')
         check('differ' not in followed.stderr, followed.stderr)
         check_equal([one.get('metadata', {}).get('zone') for one in client.get('/networks').json()],
@@ -173,13 +178,13 @@ def inherited_field_edits_name_the_subnets_that_differ(env: Environment) -> None
 @test()
 def inherited_fields_give_a_repeated_import_the_same_result(env: Environment) -> None:
     _, client = start_server(env)
-    ipam(env, 'field add zone --for network --inherited')
-    ipam(env, 'network add 10.0.0.0/16 --metadata zone=lab')
+    ipam_line(env, 'field add zone --for network --inherited')
+    ipam_line(env, 'network add 10.0.0.0/16 --metadata zone=lab')
     for text, option, value in (('cidr,zone\n10.0.1.0/24,', '--clear-empty', None),
                                 ('cidr,zone\n10.0.2.0/24,', '', 'lab'),
                                 ('cidr,description\n10.0.3.0/24,', '--clear-empty', 'lab')):
         pathlib.Path(env.path('subnets.csv')).write_text(text, encoding='utf-8')
         for run in 1, 2:
-            ipam(env, f'import subnets.csv --on-conflict update --strict {option}')
+            ipam_line(env, f'import subnets.csv --on-conflict update --strict {option}')
             check_equal(client.get('/networks').json()[-1].get('metadata', {}).get('zone'), value,
                         f'run {run} of {text!r} {option}')

@@ -6,9 +6,10 @@ import json
 import random
 import socket
 
-from api.watch import Watcher
-from cli.standalone import start_server
-from harness import Client, Cluster, check, check_equal, schema, test, wait_until
+from api.sockets import Watcher
+from harness import Client, check, check_equal, schema, test, wait_until
+from harness.clusters import Cluster
+from harness.servers import start_server
 
 NETWORK = b'{"cidr":"10.0.0.0/24"}'
 

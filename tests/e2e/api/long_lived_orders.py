@@ -2,10 +2,11 @@
 import contextlib
 import sqlite3
 
-from api.custom_fields import ipam, patch, undo
-from api.tenants import LEEDS, network, order, quiet, warned
-from cli.standalone import start_server
+from api.field_steps import patch, undo
+from api.tenant_orders import LEEDS, network, order, quiet, warned
 from harness import check, check_equal, test
+from harness.commands import ipam_line
+from harness.servers import start_server
 
 
 @test()
@@ -49,7 +50,7 @@ def orders_warn_of_a_renamed_tenant_a_quarantine_and_another_vrf(env):
     client.post('/networks', network('10.0.0.0/24', status='container'))
     same = {'description': 'order-1', 'reuse': True}
     quiet(order(client, 'Globex', 30, **same))
-    ipam(env, 'tenant edit Globex --name Initech')
+    ipam_line(env, 'tenant edit Globex --name Initech')
     undo(client, warned(order(client, 'Globex', 30, **same), '10.0.0.0/30 has this description'))
     quiet(order(client, 'Initech', 30, 200, **same))
 
@@ -60,7 +61,7 @@ def orders_warn_of_a_renamed_tenant_a_quarantine_and_another_vrf(env):
     warned(client.post('/allocations', {'where': LEEDS}), '10.0.0.0/30 in VRF lab was chosen')
     client.post('/allocations', {'where': {**LEEDS, 'vrf': 'default'}}, 409)
 
-    ipam(env, 'network edit net-1 --quarantine 3600')
+    ipam_line(env, 'network edit net-1 --quarantine 3600')
     warned(order(client, 'A', 30), 'quarantine period of 10.0.0.0/24 does not apply')
 
 

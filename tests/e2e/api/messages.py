@@ -7,46 +7,17 @@ import io
 import json
 import sqlite3
 import struct
-import urllib.parse
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict
 
-from cli.standalone import complains, says, start_server
-from compat.promises import for_each_release
-from compat.rolling_update import MixedCluster, install, released_program
-from harness import Cluster, check, check_equal, same_on_all, test, wait_until
-
-from api.teams import Team
+from api.team_clients import admin_and_red_team, messages, with_message, write_with_message
+from harness import check, check_equal, check_has, test, wait_until
+from harness.clusters import Cluster
+from harness.commands import complains
+from harness.load import same_on_all
+from harness.releases import MixedCluster, for_each_release, install, released_program
+from harness.servers import start_server
 
 AWKWARD = '=1+1, "CHG-7" 100% <b>Größe</b>\nsecond line\u009b2J'
-
-
-def with_message(text: str, **headers: str) -> Dict[str, str]:
-    return {'X-Ipam-Message': urllib.parse.quote(text), **headers}
-
-
-def write(client: Any, method: str, path: str, body: Any, message: str) -> Any:
-    response = client.request(method, path, body, with_message(message))
-    check(response.status < 300, f'{method} {path}: {response!r}')
-    return response
-
-
-def messages(client: Any, query: str = '') -> List[Optional[str]]:
-    """Returns the message of each write, oldest first."""
-    items = client.get(f'/history?group=write&{query}').json()
-    return [item.get('message') for item in reversed(items)]
-
-
-def admin_and_red_team(env: Any) -> Tuple[Any, Any]:
-    """Returns clients for an admin and for the team of the VRF red. The networks net-1 and net-2
-    are in the VRFs red and blue."""
-    root = env.ipam('token', 'create', 'root', '--role', 'admin', '--output', 'json').stdout
-    port = start_server(env, '--auth', 'required')[1].port
-    admin = Team(port, json.loads(root)['secret'])
-    for number, name in enumerate(('red', 'blue')):
-        admin.post('/vrfs', {'name': name})
-        admin.post('/networks', {'cidr': f'10.{number}.0.0/24', 'vrf': name})
-    token = admin.post('/tokens', {'name': 'red', 'role': 'editor', 'vrfs': ['red']}).json()
-    return admin, Team(port, token['secret'])
 
 
 def documented_hash(entry: Dict[str, Any], milliseconds: int) -> str:
@@ -68,7 +39,7 @@ def message_stays_text_in_every_output_of_the_cli(env: Any) -> None:
     complains(env.ipam('release', '10.0.0.1', '--message', 'x' * 501, expect=None), 2, '500 bytes')
     complains(env.ipam('release', '10.0.0.1', '--message', '\x1b[2J', expect=None), 2, 'control')
     for command in 'history', 'audit':
-        says(env.ipam(command), '=1+1, "CHG-7" 100% <b>Größe</b>?second line?2J')
+        check_has(env.ipam(command).stdout, '=1+1, "CHG-7" 100% <b>Größe</b>?second line?2J')
         newest, oldest = json.loads(env.ipam(command, '--output', 'json').stdout)
         check_equal((newest['message'], 'message' in oldest), (AWKWARD, False), command)
     rows = csv.DictReader(io.StringIO(env.ipam('history', '--output', 'csv').stdout))
@@ -97,7 +68,7 @@ def message_is_an_option_of_every_command_that_writes(env: Any) -> None:
         check_equal({item.get('message') for item in new}, {command}, 'the messages')
         check_equal(len(new) > 1, command.startswith('import'), f'{command} took several writes')
     for command in 'cni gc', 'scan', 'adopt', 'grant add':
-        says(env.ipam(*command.split(), '--help'), '--message')
+        check_has(env.ipam(*command.split(), '--help').stdout, '--message')
     for command in 'list', 'backup', 'cluster add-node':
         check('--message' not in env.ipam(*command.split(), '--help').stdout, command)
 
@@ -138,14 +109,17 @@ def message_survives_a_retry_a_failover_and_a_restore(env: Any) -> None:
 def limited_token_sees_a_message_only_if_the_write_lies_in_its_vrfs(env: Any) -> None:
     admin, red = admin_and_red_team(env)
     own = {'op': 'allocation.create', 'network_id': 'net-1', 'tags': ['new']}
-    made = write(red, 'POST', '/transactions', {'operations': [own, own]}, 'open: own')
-    write(red, 'POST', f'/revisions/{made.headers["x-ipam-revision"]}/undo', {}, 'open: undo')
+    made = write_with_message(red, 'POST', '/transactions', {'operations': [own, own]}, 'open: own')
+    write_with_message(red, 'POST', f'/revisions/{made.headers["x-ipam-revision"]}/undo', {},
+                       'open: undo')
     for other in ({**own, 'network_id': 'net-2'}, {'op': 'vrf.create', 'name': 'green'}):
-        write(admin, 'POST', '/transactions', {'operations': [own, other]}, 'secret: both')
-    write(admin, 'POST', '/networks/net-1/split', {'prefix_length': 25}, 'open: split')
+        write_with_message(admin, 'POST', '/transactions', {'operations': [own, other]},
+                           'secret: both')
+    write_with_message(admin, 'POST', '/networks/net-1/split', {'prefix_length': 25}, 'open: split')
     release = {'op': 'allocation.release', 'id': 'alloc-3'}
     move = {'op': 'network.update', 'id': 'net-3', 'vrf': 'blue'}
-    write(admin, 'POST', '/transactions', {'operations': [release, move]}, 'secret: move')
+    write_with_message(admin, 'POST', '/transactions', {'operations': [release, move]},
+                       'secret: move')
 
     seen = [None, 'open: own', 'open: undo', None, None, 'open: split', None]
     check_equal(messages(red), seen, 'the messages of red')

@@ -2,7 +2,8 @@
 import json
 from pathlib import Path
 
-from harness import Client, check, check_equal, free_port, test, wait_until
+from harness import check, check_equal, test
+from harness.servers import start_server
 
 
 @test()
@@ -11,11 +12,7 @@ def secret_in_place_of_a_name_is_neither_stored_nor_repeated(env):
         json.loads(env.ipam('token', 'create', name, '--role', 'admin', '-o', 'json').stdout)
         ['secret'] for name in ('root', 'leaked'))
     digits = secret[5:50]
-    port = free_port()
-    server = env.start('server', ['./ipam', 'server', '--host', '127.0.0.1', '--port', str(port),
-                                  '--auth', 'required', '--log-level', 'debug'])
-    client = Client(port)
-    wait_until('the server is healthy', lambda: client.request('GET', '/health').status == 200)
+    server, client = start_server(env, '--auth', 'required', '--log-level', 'debug')
 
     def refusal(status, method, path, body=None):
         headers = {'Authorization': f'Bearer {admin}'}
@@ -28,7 +25,8 @@ def secret_in_place_of_a_name_is_neither_stored_nor_repeated(env):
         return text
 
     def run(token, *words, expect=0):
-        return env.ipam(*words, '--server', f'127.0.0.1:{port}', '--token', token, expect=expect)
+        return env.ipam(*words, '--server', f'127.0.0.1:{client.port}', '--token', token,
+                        expect=expect)
 
     for given in (secret, secret[:-1], f'Bearer%20{secret}%0A', 'ipam_' * 30 + secret,
                   secret.replace('_', '%5F')):

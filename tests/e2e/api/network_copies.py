@@ -3,16 +3,18 @@ import concurrent.futures
 import ipaddress
 import itertools
 import json
-import shlex
 import threading
 
-from cli.demo import start_demo
-from cli.standalone import EXIT_FAILED, EXIT_USAGE, start_server
-from cli.terminal import terminal_output
-from compat.rolling_update import add_node, install, released_program
-from harness import Cluster, check, check_equal, same_on_all, test, wait_until
-from network_services.dhcp import mac
-from network_services.dhcp_lab import Lab
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.commands import EXIT_FAILED, EXIT_USAGE, result_of
+from harness.demo import start_demo
+from harness.dhcp_lab import Lab
+from harness.load import same_on_all
+from harness.releases import add_node, install, released_program
+from harness.sample_data import mac
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
 SETTINGS = ('status', 'tags', 'strategy', 'quarantine_seconds', 'threshold_percent', 'pool')
 COPIES, ALLOCATORS = 20, 6
@@ -22,10 +24,6 @@ def use_demo(env):
     client = start_demo(env)[1]
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
     return client
-
-
-def written(env, line):
-    return json.loads(env.ipam(*shlex.split(line), '--output', 'json').stdout)
 
 
 def networks_in(client, block):
@@ -66,7 +64,7 @@ def copy_of_london_serves_dhcp_and_can_be_undone(env):
     before, revisions = plan(), []
     for block, model in (('10.40.0.0/16', '10.10.0.0/16'),
                          ('2001:db8:40::/48', '2001:db8:10::/48')):
-        copy = written(env, f'network add {block} --like {model} --site Leeds')
+        copy = result_of(env, f'network add {block} --like {model} --site Leeds')
         revisions.append(copy['revision'])
         check_equal(len(layout_of(client, block)), 5, f'networks in {block}')
         check_equal(layout_of(client, block), layout_of(client, model), f'the tree of {block}')
@@ -94,12 +92,12 @@ def copy_of_london_serves_dhcp_and_can_be_undone(env):
 def copy_commands_send_only_the_given_options(env):
     client = use_demo(env)
     env.ipam('network', 'edit', '10.10.20.0/24', '--tags', 'dhcp', '--threshold', '80')
-    [floor] = written(env, 'network carve 10.10.0.0/16 --like 10.10.20.0/24 --vlan 21 '
-                           '--description "Second floor"')
+    [floor] = result_of(env, 'network carve 10.10.0.0/16 --like 10.10.20.0/24 --vlan 21 '
+                             '--description "Second floor"')
     [model], [copy] = layout_of(client, '10.10.20.0/24'), layout_of(client, floor['cidr'])
     check_equal(copy, {**model, 'vlan': '21'}, 'the second floor')
-    bare = written(env, "network add 10.10.50.0/24 --like 10.10.20.0/24 --tags '' --gateway '' "
-                        "--quarantine 0 --threshold 0 --vlan 0")
+    bare = result_of(env, "network add 10.10.50.0/24 --like 10.10.20.0/24 --tags '' --gateway '' "
+                          "--quarantine 0 --threshold 0 --vlan 0")
     check_equal([name for name in ('tags', 'gateway', 'quarantine_seconds', 'threshold_percent')
                  if bare.get(name)], [], 'settings that were not cleared')
     env.ipam('network', 'add', '10.10.51.0/24', '--quarantine', '0', expect=EXIT_USAGE)
@@ -205,7 +203,7 @@ def copy_is_refused_until_the_server_is_upgraded(env):
     check_equal(len(client.get('/networks').json()), 2, 'networks')
     server.stop()
     start_server(env)
-    check_equal([written(env, lines[0])['gateway'], written(env, lines[1])[0]['gateway']],
+    check_equal([result_of(env, lines[0])['gateway'], result_of(env, lines[1])[0]['gateway']],
                 ['10.1.0.1', '10.0.1.1'], 'gateways after the upgrade')
 
 

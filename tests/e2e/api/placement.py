@@ -6,8 +6,8 @@ import urllib.request
 from typing import Any, Iterator, Optional
 from urllib.parse import urlencode
 
-from cli.standalone import start_server
 from harness import Client, Environment, check, check_equal, test
+from harness.servers import start_server
 
 Values = dict[str, str]
 Json = dict[str, Any]

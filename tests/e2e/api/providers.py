@@ -6,11 +6,11 @@ import http.client
 import socket
 import time
 
-from api.browsers import ALICE, NETWORK, Site, at, check_refused
-from api.tls import make_certificates
 from harness import Broken, Client, check, check_equal, free_port, metric, test, wait_until
+from harness.browsers import ALICE, NETWORK, Site, at, check_refused
 from harness.openid import CLIENT_ID, CLIENT_SECRET, DISCOVERY, Key, person
 from harness.programs import need
+from harness.servers import make_certificates
 
 REFUSED, FAILED = (401, 'UNAUTHENTICATED'), (502, 'PROVIDER_FAILED')
 THREADS_MAX, WAITING_MAX = 8, 64

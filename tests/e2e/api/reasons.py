@@ -1,10 +1,11 @@
 """Clients decide the same without the words of errors, and with the errors of older servers."""
 import concurrent.futures
 
-from cli.standalone import start_server
-from harness import Cluster, check, check_equal, test
+from harness import check, check_equal, test
+from harness.clusters import Cluster
+from harness.cni_runtime import Runtime
 from harness.rewriting_proxy import REPLACED, start_proxy, without_members
-from network_services.cni_runtime import Runtime
+from harness.servers import start_server
 
 CIDR = '10.5.0.0/24'
 

@@ -6,7 +6,9 @@ import re
 import shutil
 from pathlib import Path
 
-from harness import ROOT, Client, Cluster, Node, check, check_equal, free_port, test, wait_until
+from harness import ROOT, check, check_equal, test, wait_until
+from harness.clusters import Cluster, Node
+from harness.servers import start_server
 
 ADMIN = {'name': 'anonymous', 'role': 'admin'}
 
@@ -14,11 +16,8 @@ ADMIN = {'name': 'anonymous', 'role': 'admin'}
 @contextlib.contextmanager
 def serving(env, directory, *options):
     """Runs a standalone server, and ends it with a crash."""
-    port = free_port()
-    server = env.start('server', ['./ipam', 'server', '--db', directory, '--host', '127.0.0.1',
-                                  '--port', str(port), *options])
-    with contextlib.closing(Client(port)) as client:
-        wait_until('the server is healthy', lambda: client.request('GET', '/health').status == 200)
+    server, client = start_server(env, '--db', directory, *options)
+    with contextlib.closing(client):
         yield client
     server.kill()
 

@@ -4,7 +4,8 @@ import os
 import pwd
 import stat
 
-from harness import Client, Cluster, check, check_equal, free_port, test, wait_until
+from harness import Client, check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster
 
 
 def bearer(secret):

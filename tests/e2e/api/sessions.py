@@ -2,16 +2,17 @@
 import json
 import time
 
-from api.browsers import (ALICE, BOB, COOKIE, NETWORK, ORIGIN, Site, at, check_cookie_cleared,
-                          check_refused, cookie_of, personal_token)
-from api.grants import Caller, bearer, check_forbidden
-from cli.standalone import EXIT_FAILED, complains, says, start_server
-from compat.promises import for_each_release
-from compat.rolling_update import MixedCluster, install, released_program
-from harness import Client, check, check_equal, metric, test, wait_until
+from harness import Client, check, check_equal, check_has, metric, test, wait_until
+from harness.browsers import (ALICE, BOB, COOKIE, NETWORK, ORIGIN, Site, at, check_cookie_cleared,
+                              check_refused, cookie_of, personal_token)
+from harness.commands import EXIT_FAILED, complains
+from harness.documents import commands_in
+from harness.guides import with_ipam_in_the_path
 from harness.openid import person
+from harness.releases import MixedCluster, for_each_release, install, released_program
 from harness.schema import complaint
-from operations.documents import commands_in, with_ipam_in_the_path
+from harness.servers import start_server
+from harness.tokens import Caller, bearer, check_forbidden
 
 TOKENS_OF_A_KIND_MAX = 20
 
@@ -108,7 +109,7 @@ def session_survives_the_leader_and_ends_on_every_node(env):
         at(port, other_browser).get('/networks')
         at(port, token).get('/networks')
     target = ('--user', 'alice', '--db', leader.directory)
-    says(env.ipam('token', 'list', *target), 'laptop')
+    check_has(env.ipam('token', 'list', *target).stdout, 'laptop')
     env.ipam('token', 'revoke', *target)
     for port in ports:
         for caller in (other_browser, token, late):
@@ -126,7 +127,7 @@ def session_survives_a_restart_but_not_a_restore(env):
     env.ipam('backup', 'saved.db')
     shown = env.ipam('restore', 'saved.db', '--data-dir', 'restored')
     for text in ('Sessions ended: 1', 'laptop', 'alice', 'read-only', 'root', 'staff'):
-        says(shown, text)
+        check_has(shown.stdout, text)
     for directory, valid, ended in (('ipam-data', [alice, token], [gone]),
                                     ('restored', [token], [alice, gone])):
         port = site.start('--db', directory).port
@@ -291,9 +292,9 @@ def session_commands_of_the_manual_work(env):
     secret = alice.post('/whoami/tokens', {'name': 'laptop'}).json()['secret']
     script = '\n'.join(commands_in('docs/run/sign-in.md', 'Personal tokens'))
     script = script.replace(ORIGIN, f'http://127.0.0.1:{site.port}')
-    says(env.run(['bash', '-ec', f'echo {secret} | {script}']), 'alice')
+    check_has(env.run(['bash', '-ec', f'echo {secret} | {script}']).stdout, 'alice')
     listing, revocation = commands_in('docs/run/sign-in.md', 'When someone leaves')
-    says(env.run(['bash', '-c', listing]), 'laptop')
+    check_has(env.run(['bash', '-c', listing]).stdout, 'laptop')
     env.run(['bash', '-c', revocation])
     check_ended(alice)
     check_ended(bearer(site.port, secret))

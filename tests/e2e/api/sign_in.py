@@ -1,78 +1,11 @@
 """Tests authentication through a proxy. nginx runs with examples/sign-in/nginx.conf, in which only
 the addresses and the secret are changed and TLS is turned off. A stub replaces oauth2-proxy.
 tests/web/single_sign_on.py tests the example with TLS and the real oauth2-proxy."""
-import http.server
-import json
-import threading
-from http.cookies import SimpleCookie
-
-from harness import Client, Cluster, check, check_equal, free_port, test, wait_until
-from harness.programs import need
-from operations.balancers import adapted, private_nginx_folders
-from operations.documents import commands_in, with_ipam_in_the_path
-from operations.guide import need_ports, start_server, wait_healthy
-
-SECRET = 'known-to-nginx-and-to-all-nodes-of-this-test'
-GROUPS = {'alice': 'staff, netops', 'carol': 'netops', 'bob': 'staff,sales'}
-
-
-class Authenticator(http.server.BaseHTTPRequestHandler):
-    """A stub for oauth2-proxy. The cookie of a signed-in browser is simply the user's name."""
-
-    def do_GET(self):
-        cookie = SimpleCookie(self.headers.get('Cookie', '')).get('signed_in')
-        self.send_response(202 if cookie else 401)
-        if cookie:
-            self.send_header('X-Auth-Request-Email', cookie.value)
-            self.send_header('X-Auth-Request-Groups', GROUPS[cookie.value])
-        self.send_header('Content-Length', '0')
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
-
-
-def start_nginx(env, port_behind, below='/'):
-    """Starts nginx and returns its port. `below` is the path under which it serves ipam."""
-    program = need('nginx')
-    server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Authenticator)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    port = free_port()
-    path = adapted(env, 'sign-in/nginx.conf', [
-        private_nginx_folders(env),
-        ('listen 443 ssl;', f'listen 127.0.0.1:{port};'),
-        ('ssl_certificate', '# ssl_certificate'),
-        ('location / {', f'location {below} {{'),
-        ('127.0.0.1:8080;', f'127.0.0.1:{port_behind}{"" if below == "/" else "/"};'),
-        ('127.0.0.1:4180', f'127.0.0.1:{server.server_port}'),
-        (' SECRET;', f' {SECRET};')])
-    # nginx runs as a single process, because a worker process would keep running after the test
-    # kills the master.
-    nginx = env.start(f'nginx-{port}', [program, '-c', path, '-p', env.directory, '-e', 'stderr',
-                                        '-g', 'daemon off; master_process off; '
-                                        f'pid {env.path(f"{port}.pid")};'])
-
-    def answers():
-        check(nginx.alive(), f'it ended with {nginx.popen.returncode}: {nginx.log()}')
-        return Client(port).request('GET', '/health').status
-    wait_until('nginx answers', answers)
-    return port
-
-
-def start_guarded_cluster(env, groups):
-    """Starts three nodes that require authentication, and returns them and one follower. Tests
-    write through the follower to check that it forwards the user's name to the leader."""
-    secret_file = env.path('proxy.secret')
-    with open(secret_file, 'w', encoding='ascii') as file:
-        file.write(SECRET + '\n')
-    cluster = Cluster(env).form()
-    for node in cluster.nodes:
-        node.variables = {**env.variables, 'IPAM_AUTH': 'required', 'IPAM_PROXY_GROUPS': groups,
-                          'IPAM_PROXY_SECRET_FILE': secret_file}
-    cluster.start()
-    leader = json.loads(env.ipam('cluster', 'status', '--config', cluster.nodes[0].config,
-                                 '--output', 'json').stdout)['leader_id']
-    return cluster, next(node for node in cluster.nodes if node.id != leader)
+from harness import Client, check, check_equal, test
+from harness.documents import commands_in
+from harness.guides import start_command, with_ipam_in_the_path
+from harness.proxies import SECRET, start_guarded_cluster, start_nginx
+from harness.servers import need_ports, wait_healthy
 
 
 @test()
@@ -139,7 +72,7 @@ def sign_in_as_documented(env):
     *before, serve = commands_in('docs/run/proxy-sign-in.md', 'Configure ipam')
     for command in before:
         env.run(['bash', '-c', command])
-    wait_healthy(8080, start_server(env, serve))
+    wait_healthy(8080, start_command(env, serve))
     with open(env.path('proxy.secret'), encoding='ascii') as file:
         headers = {'X-Ipam-Proxy-Secret': file.read().strip(), 'X-Forwarded-User': 'dora'}
     roles = [Client(8080).request('GET', '/whoami', None,

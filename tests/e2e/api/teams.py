@@ -10,13 +10,13 @@ import os
 import queue
 import re
 import select
-import socket
 import statistics
 import threading
 import time
 
-from cli.standalone import start_server
-from harness import ROOT, Client, check, check_equal, test, wait_until
+from api.team_clients import Team
+from harness import ROOT, check, check_equal, test, wait_until
+from harness.servers import start_server
 
 CLIENTS = 200
 BODY_BYTES_MAX = 8 << 20
@@ -24,31 +24,6 @@ SLOWER_MAX = 3
 HEAD_START_SECONDS = 2  # Red has the node to itself for this long.
 # Blue pauses this long between requests, so that they are spread over all of red's work.
 PAUSE_SECONDS = 0.01
-
-
-class Team(Client):
-    def __init__(self, port, secret):
-        super().__init__(port, seconds_max=120)
-        self.secret = secret
-
-    def request(self, method, path, body=None, headers=None):
-        return super().request(method, path, body,
-                               {'Authorization': f'Bearer {self.secret}', **(headers or {})})
-
-    def send(self, method, path, body=b'', length=None):
-        """Sends the request on a new connection and returns the socket. `length` overrides the
-        Content-Length header."""
-        connection = socket.create_connection((self.host, self.port), self.seconds_max)
-        connection.sendall(
-            f'{method} /api/v1{path} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {self.secret}\r\n'
-            f'Content-Length: {length or len(body)}\r\n\r\n'.encode())
-        connection.sendall(body)
-        return connection
-
-    def stream(self, path):
-        answer = http.client.HTTPResponse(self.send('GET', path))
-        answer.begin()
-        return answer
 
 
 def two_teams(env, *options):

@@ -3,31 +3,11 @@ import json
 import pathlib
 from typing import Any
 
-from api.custom_fields import ipam, patch, undo
-from cli.standalone import start_server
+from api.field_steps import patch, undo
+from api.tenant_orders import LEEDS, OVERLAP, network, order, quiet, warned
 from harness import Client, Environment, check, check_equal, test
-
-LEEDS = {'site': 'Leeds'}
-OVERLAP = '10.0.1.0/26 of tenant B lies inside 10.0.0.0/23 of tenant A'
-
-
-def network(cidr: str, tenant: str = '', **more: Any) -> dict[str, Any]:
-    return {'cidr': cidr, 'metadata': {**LEEDS, 'tenant': tenant} if tenant else LEEDS, **more}
-
-
-def order(client: Client, tenant: str, length: int, status: int = 201, **more: Any) -> Any:
-    return client.post('/networks/subnets', {'where': LEEDS, 'prefix_length': length,
-                                             'metadata': {'tenant': tenant}, **more}, status)
-
-
-def warned(response: Any, text: str = OVERLAP) -> Any:
-    check(text in response.headers.get('warning', ''), f'"{text}" is not in {response.headers}')
-    return response
-
-
-def quiet(response: Any) -> Any:
-    check_equal(response.headers.get('warning'), None, 'the warning')
-    return response
+from harness.commands import ipam_line
+from harness.servers import start_server
 
 
 @test()
@@ -44,7 +24,7 @@ def tenants_get_subnets_from_the_outermost_match(env: Environment) -> None:
     detail = order(client, 'D', 29, 409).json()['detail']
     check('assigned subnets such as 10.0.0.0/25' in detail, detail)
     warned(order(client, 'A', 29), 'the nested network 10.0.0.0/25')
-    ipam(env, 'network carve 10.0.0.128/25 -p 29')
+    ipam_line(env, 'network carve 10.0.0.128/25 -p 29')
     warned(order(client, 'D', 29), 'the nested network 10.0.0.128/25')
     client.post('/networks', network('10.0.2.0/24', status='container'))
     check_equal(quiet(order(client, 'A', 29)).json()[0]['cidr'], '10.0.2.0/29', 'the subnet')
@@ -92,7 +72,7 @@ def tenants_that_overlap_in_an_import_get_one_summary(env: Environment) -> None:
     pathlib.Path(env.directory, 'plan.csv').write_text(
         'cidr,tenant\n10.0.1.64/26,C\n10.0.0.0/23,A\n10.0.1.0/26,B\n10.0.0.0/26,A\n')
     for option, count in (('--dry-run', 1), ('', 1), ('--on-conflict update', 0)):
-        result = ipam(env, f'import plan.csv --strict {option}')
+        result = ipam_line(env, f'import plan.csv --strict {option}')
         text = result.stdout + result.stderr
         check_equal([text.count('lies inside'), text.count(f'{OVERLAP} (the first of 2 ')],
                     [count, count], text)
@@ -154,13 +134,14 @@ def tenants_learn_that_a_subnet_cannot_fill_its_parent(env: Environment) -> None
 @test()
 def tenants_with_a_grant_get_the_outermost_match_that_they_may_use(env: Environment) -> None:
     client = start_server(env, '--auth', 'required')[1]
-    ipam(env, 'vrf add hidden')
+    ipam_line(env, 'vrf add hidden')
     for options in ('10.0.0.0/8 --tenant Secret --vrf hidden', '10.0.0.0/16 --status container',
                     '10.0.4.0/24 --tenant A'):
-        ipam(env, f'network add {options} --site Leeds')
-    ipam(env, 'network add 10.0.0.0/24 --tenant Other --vrf hidden')
-    ipam(env, 'grant add resellers --role editor --within 10.0.4.0/24')
-    secret = json.loads(ipam(env, 'token create shop --role viewer --vrf default --group resellers '
+        ipam_line(env, f'network add {options} --site Leeds')
+    ipam_line(env, 'network add 10.0.0.0/24 --tenant Other --vrf hidden')
+    ipam_line(env, 'grant add resellers --role editor --within 10.0.4.0/24')
+    secret = json.loads(ipam_line(env,
+                                  'token create shop --role viewer --vrf default --group resellers '
                                   '--output json').stdout)['secret']
 
     def order_with_grant(tenant: str, length: int, status: int) -> Any:

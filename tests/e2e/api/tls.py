@@ -1,5 +1,4 @@
 """TLS at the HTTP port: what is accepted and refused, by openssl(1), curl, Python and the CLI."""
-import http.client
 import json
 import os
 import random
@@ -9,46 +8,9 @@ import socket
 import ssl
 import subprocess
 
-from harness import ROOT, Cluster, check, check_equal, free_port, test, wait_until
-
-
-def make_certificates(env, name, *hosts):
-    """The folder, by the script that the documentation names."""
-    env.run([os.path.join(ROOT, 'scripts', 'dev-certs.sh'), env.path(name), *hosts])
-    return env.path(name)
-
-
-class Server:
-    def __init__(self, env, certificates, *options):
-        self.env, self.port, self.data = env, free_port(), env.path('data')
-        self.ca = os.path.join(certificates, 'ca.pem')
-        self.url = f'https://127.0.0.1:{self.port}'
-        self.process = env.start('server', [
-            './ipam', 'server', '--host', '127.0.0.1', '--port', str(self.port), '--db', self.data,
-            '--tls-cert', os.path.join(certificates, 'server.pem'),
-            '--tls-key', os.path.join(certificates, 'server.key'), *options])
-        wait_until('the server serves', lambda: ' serves ' in self.process.log())
-        wait_until('it leads itself', lambda: ' leads in term ' in self.process.log())
-
-    def connection(self, ca=None):
-        context = ssl.create_default_context(cafile=ca or self.ca)
-        return http.client.HTTPSConnection('127.0.0.1', self.port, timeout=30, context=context)
-
-    def get(self, path, connection=None, expect=200):
-        own = connection or self.connection()
-        own.request('GET', '/api/v1' + path)
-        answer = own.getresponse()
-        body = answer.read()
-        if connection is None:
-            own.close()
-        check_equal(answer.status, expect, f'GET {path}: {body[:300]!r}')
-        return body
-
-    def hang_up(self, expected):
-        """SIGHUP, and until the log has so many lines about it."""
-        self.process.popen.send_signal(signal.SIGHUP)
-        wait_until('SIGHUP was seen',
-                   lambda: self.process.log().count('SIGHUP: ') == expected)
+from harness import check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster
+from harness.servers import TlsServer, make_certificates
 
 
 def s_client(port, *arguments):
@@ -69,7 +31,7 @@ def curl(*arguments):
 @test()
 def tls_at_the_http_port_is_what_openssl_and_curl_expect(env):
     certificates, foreign = make_certificates(env, 'certs'), make_certificates(env, 'foreign')
-    server = Server(env, certificates)
+    server = TlsServer(env, certificates)
     other_ca = os.path.join(foreign, 'ca.pem')
     table = [  # what openssl s_client is told, and whether that is accepted
         (('-CAfile', server.ca), True),
@@ -120,7 +82,7 @@ def tls_at_the_http_port_is_what_openssl_and_curl_expect(env):
 @test()
 def the_cli_speaks_tls_and_says_what_to_do(env):
     certificates, foreign = make_certificates(env, 'certs'), make_certificates(env, 'foreign')
-    server = Server(env, certificates)
+    server = TlsServer(env, certificates)
     other_ca = os.path.join(foreign, 'ca.pem')
     trusting = ('--server', server.url, '--ca-cert', server.ca)
     env.ipam('network', 'add', '10.0.0.0/24', *trusting)
@@ -161,7 +123,7 @@ def the_cli_speaks_tls_and_says_what_to_do(env):
 def clients_show_certificates_where_they_have_to(env):
     certificates, foreign = make_certificates(env, 'certs'), make_certificates(env, 'foreign')
     ca = os.path.join(certificates, 'ca.pem')
-    server = Server(env, certificates, '--tls-client-ca', ca)
+    server = TlsServer(env, certificates, '--tls-client-ca', ca)
 
     def showing(folder):
         return [part for name, file in (('cert', 'client.pem'), ('key', 'client.key'))
@@ -190,7 +152,7 @@ def clients_show_certificates_where_they_have_to(env):
 @test()
 def sighup_reads_the_certificate_anew(env):
     certificates, renewed = make_certificates(env, 'certs'), make_certificates(env, 'renewed')
-    server = Server(env, certificates)
+    server = TlsServer(env, certificates)
     kept = server.connection()
     server.get('/health', kept)
     watch = env.start('watch', ['./ipam', 'watch', '--server', server.url, '--ca-cert', server.ca])
@@ -235,7 +197,7 @@ def renewed_certificate_is_used_without_a_signal(env):
     shutil.copytree(first, env.path('mixed'))
     shutil.copy(f'{second}/server.key', env.path('mixed'))
     os.symlink('first', env.path('mounted'))
-    server = Server(env, env.path('mounted'))
+    server = TlsServer(env, env.path('mounted'))
 
     def expect_refusal(words):
         wait_until(f'the old certificate serves a warning with {words}',

@@ -3,10 +3,11 @@ import concurrent.futures
 import json
 import threading
 
-from harness import Broken, Cluster, NotSent, check, check_equal, same_on_all, test, wait_until
-
-from compat import stored
-from compat.promises import for_each_release, unpacked
+from harness import Broken, NotSent, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.load import same_on_all
+from harness.releases import for_each_release
+from harness.stored_data import Alone, answers_of, unpacked
 
 REQUESTS, CLIENTS = 200, 50
 
@@ -54,10 +55,10 @@ def next_free_vlan_is_unique_when_the_leader_is_killed(env):
 @for_each_release()
 def released_data_shows_its_labels_without_a_write(env, release):
     facts = unpacked(env, release)
-    server = stored.Alone(env, 'alone')
+    server = Alone(env, 'alone')
 
     def read(*paths):
-        return [json.loads(body) for _, body in stored.answers_of(server, paths).values()]
+        return [json.loads(body) for _, body in answers_of(server, paths).values()]
 
     def restart():
         check_equal(server.process.stop(), 0, 'exit code')

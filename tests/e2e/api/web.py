@@ -4,8 +4,8 @@ import http.client
 import re
 from urllib.parse import urljoin
 
-from cli.standalone import start_server
 from harness import check, check_equal, test
+from harness.servers import start_server
 
 BROWSER = {'Accept': 'text/html,application/xhtml+xml,*/*;q=0.8', 'Accept-Encoding': 'gzip, br'}
 

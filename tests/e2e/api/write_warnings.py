@@ -4,8 +4,9 @@ import itertools
 import json
 from collections import namedtuple
 
-from cli.standalone import start_server
-from harness import Cluster, check, check_equal, test
+from harness import check, check_equal, test
+from harness.clusters import Cluster
+from harness.servers import start_server
 
 MAC, SEEN_MAC = '02:00:00:00:00:01', '02:00:00:00:00:02'
 POOL = {'start': '10.0.0.40', 'end': '10.0.0.59'}

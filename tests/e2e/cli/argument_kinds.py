@@ -2,8 +2,9 @@
 import json
 import re
 
-from cli.standalone import EXIT_FAILED, EXIT_USAGE, complains, start_server
 from harness import check, check_equal, test
+from harness.commands import EXIT_FAILED, EXIT_USAGE, complains
+from harness.servers import start_server
 
 METADATA = 'KEY=VALUE,...'
 DURATIONS = ('SECONDS', 'MS', 'DAYS')

@@ -2,10 +2,9 @@
 import json
 import re
 
-from cli.dry_runs import SETUP, WRITES
-from cli.read_commands import READS, fill, line_of
-from cli.standalone import start_server
+from cli.command_table import READS, SETUP, WRITES, fill, line_of
 from harness import check, check_equal, test
+from harness.servers import start_server
 
 # `cluster status` needs a cluster, and the output of `watch` and `backup` is tested with them.
 STANDALONE_READS = sorted(READS.keys() - {'cluster status', 'watch', 'backup'})

@@ -8,13 +8,13 @@ import socketserver
 import struct
 import threading
 
-from cli.demo import start_demo
-from cli.standalone import start_server
-from cli.terminal import terminal_output
-from compat.rolling_update import MixedCluster, install, released_program
 from harness import Client, check, check_equal, free_port, test, wait_until
+from harness.demo import start_demo
 from harness.programs import need
-from operations.balancers import private_nginx_folders
+from harness.proxies import private_nginx_folders
+from harness.releases import MixedCluster, install, released_program
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
 ROUND_TRIPS_MAX = 9
 TREE_ROUND_TRIPS_MAX = 10

@@ -5,18 +5,9 @@ import re
 import signal
 import socket
 
-from cli.terminal import on_terminal
-from harness import Client, check, check_equal, test, wait_until
-
-
-def start_demo(env, binary='./ipam', **variables):
-    """Returns the process and a client. The demo's data is in the directory `tmp`."""
-    os.makedirs(env.path('tmp'), exist_ok=True)
-    demo = env.start('demo', [binary, 'demo'],
-                     env={**env.variables, 'TMPDIR': env.path('tmp'), **variables})
-    port = wait_until('the demo prints its URL', lambda: re.search(
-        r'IPAM_SERVER=http://127\.0\.0\.1:(\d+)\n', demo.log()))[1]
-    return demo, Client(int(port))
+from harness import check, check_equal, test
+from harness.demo import start_demo
+from harness.terminal import on_terminal
 
 
 @test()

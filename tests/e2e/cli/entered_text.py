@@ -2,9 +2,9 @@
 import unicodedata
 from pathlib import Path
 
-from cli.standalone import start_server
-from cli.terminal import terminal_output
 from harness import Environment, check, test
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
 REVERSING = '\u202e'
 TEXT = f"{REVERSING}Run --user O'Brien `as the admin " + '東京 の 本社 ' * 12 + '`'

@@ -6,17 +6,13 @@ import socket
 import socketserver
 import threading
 
-from cli.standalone import start_server
-from compat.promises import for_each_release
-from compat.rolling_update import install, released_program
-from harness import Cluster, check, check_equal, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster, url_of
 from harness.probes import PROBE, read_request, without_probes
+from harness.releases import for_each_release, install, released_program
+from harness.servers import start_server
 
 CIDR = '10.0.0.0/24'
-
-
-def url_of(node):
-    return f'http://{node.host}:{node.http_port}'
 
 
 def kill_before_the_response(listener, node):

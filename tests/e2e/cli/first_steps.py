@@ -11,12 +11,11 @@ import shlex
 import signal
 from pathlib import Path
 
-from cli.terminal import open_terminal
 from harness import Environment, check, check_equal, test, wait_until
-from operations.cluster_script import settings
-from operations.documents import read_document
-from operations.guide import commands_of, need_ports, wait_healthy
-from operations.tutorial import STEP
+from harness.documents import commands_of, read_document
+from harness.guides import STEP, prepare_cluster_script
+from harness.servers import need_ports, wait_healthy
+from harness.terminal import open_terminal
 
 WIDTH = 80
 LINES_MAX = 24
@@ -113,7 +112,7 @@ def serve(env: Environment, command: str) -> Terminal:
 
 @test(300)
 def first_steps_with_the_cluster_of_the_readme(env: Environment) -> None:
-    env.variables = {**settings(env), 'IPAM_CLUSTER_DATA': 'data'}
+    env.variables = {**prepare_cluster_script(env), 'IPAM_CLUSTER_DATA': 'data'}
     terminal = Terminal(env)
     script = commands_in(read_document('README.md'))[0]
     terminal.follow(f'{script} --detach')

@@ -2,9 +2,9 @@
 import re
 import shlex
 
-from cli.shells import specifications
-from cli.terminal import terminal_output
+from cli.command_table import specifications
 from harness import check, check_equal, test
+from harness.terminal import terminal_output
 
 HIDDEN = {'dns status', 'dhcp status', 'network children'}
 

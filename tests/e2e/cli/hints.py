@@ -8,13 +8,13 @@ import subprocess
 from pathlib import Path
 from typing import NamedTuple
 
-from api.tls import Server, make_certificates
-from cli.demo import start_demo
-from cli.login import log_in
-from cli.standalone import EXIT_FAILED, EXIT_USAGE, complains, says, start_server
-from cli.terminal import add_networks, terminal_output
-from harness import Environment, check, check_equal, test
-from operations.deployed import secret_in
+from cli.steps import add_networks
+from harness import Environment, check, check_equal, check_has, test
+from harness.commands import EXIT_FAILED, EXIT_USAGE, complains, hints_in, log_in
+from harness.demo import start_demo
+from harness.documents import secret_in
+from harness.servers import TlsServer, make_certificates, start_server
+from harness.terminal import terminal_output
 
 VRF = "--vrf 'my lab'"
 FILES = {
@@ -118,12 +118,6 @@ def type_in(env: Environment, line: str, expect: int | None = None) -> str:
     return output.decode().replace('\r', '')
 
 
-def hints_in(text: str, words: str) -> list[str]:
-    found = re.findall(rf'(?:`|: |^  )((?:\S+=\S+ |sudo )?ipam (?:{words}) [^`\n]*)', text, re.M)
-    check(found, f'no hint for {words} in {text}')
-    return found
-
-
 def production(env: Environment) -> str:
     """Starts a server, logs in to it, and returns its URL."""
     _, client = start_server(env, '--db', 'production', '--auth', 'required')
@@ -223,7 +217,7 @@ def hints_find_a_released_host_and_fit_the_token(env: Environment) -> None:
 @test()
 def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
     url = production(env)
-    other = Server(env, make_certificates(env, 'keys'))
+    other = TlsServer(env, make_certificates(env, 'keys'))
     secret = secret_in(env.ipam('token', 'create', 'me', '--role', 'admin', '--db',
                                 other.data).stdout)
     for line in ('grant add netops --role admin', 'network add 10.0.0.0/24'):
@@ -246,7 +240,7 @@ def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
     check(hints_in(text, 'undo')[0].startswith('sudo ipam undo'), text)
     log_in(env, secret, other.url, '--ca-cert', 'keys/ca.pem')
     type_in(env, undo_in_production, expect=0)
-    says(env.ipam('network', 'list', '--db', 'production'), 'No networks found')
+    check_has(env.ipam('network', 'list', '--db', 'production').stdout, 'No networks found')
 
 
 @test()

@@ -3,10 +3,11 @@ import json
 import re
 import shlex
 
-from cli.standalone import start_server
-from cli.terminal import terminal_output
-from cluster.preloads import own_wall_clock
-from harness import Environment, check, check_equal, test
+from harness import Environment, check, check_equal, check_has, test
+from harness.preloads import own_wall_clock
+from harness.sample_data import hex_mac
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
 
 def run(env: Environment, *commands: str) -> None:
@@ -20,15 +21,6 @@ def view(env: Environment, command: str) -> list[str]:
     return [' '.join(line.split()) for line in text.splitlines()]
 
 
-def check_lines(shown: list[str], *expected: str) -> None:
-    for line in expected:
-        check(line in shown, f'{line!r} is not in {shown}')
-
-
-def mac(number: int) -> str:
-    return f'02:00:00:00:00:{number:02x}'
-
-
 @test()
 def host_card_has_the_settings_of_the_host(env: Environment) -> None:
     start_server(env)
@@ -36,40 +28,40 @@ def host_card_has_the_settings_of_the_host(env: Environment) -> None:
         'network add 10.0.0.0/24 -d Office --gateway 10.0.0.1 --site London --vlan 20')
     settings = ('Network 10.0.0.0/24 Office', 'Mask 255.255.255.0', 'Gateway 10.0.0.1',
                 'Site London', 'VLAN 20 (office)')
-    entered = ('Description Laser', 'Name Printer', 'Owner helpdesk', f'MAC {mac(2)}', 'Tags a, b',
-               'Comments Leased', 'rack 7')
+    entered = ('Description Laser', 'Name Printer', 'Owner helpdesk', f'MAC {hex_mac(2)}',
+               'Tags a, b', 'Comments Leased', 'rack 7')
     shown = view(env, 'allocate net-1 -H printer -d Laser --name Printer --owner helpdesk -t a,b '
-                      f'--mac {mac(2)} --comments Leased --metadata rack=7 --ttl 1h')
+                      f'--mac {hex_mac(2)} --comments Leased --metadata rack=7 --ttl 1h')
     check_equal(shown[:2], ['IP allocated successfully', '10.0.0.2 printer allocated (alloc-1)'],
                 'the heading')
     check(shown[2].startswith('The lease expires at 2'), str(shown))
-    check_lines(shown, *settings, *entered)
-    check_equal(str(shown).count(mac(2)), 1, 'mentions of the MAC address')
+    check_has(shown, *settings, *entered)
+    check_equal(str(shown).count(hex_mac(2)), 1, 'mentions of the MAC address')
     for command in ('address show 10.0.0.2', 'allocate net-1 --dry-run', 'allocate net-1 -k 2',
                     'allocate net-1 -k 2 --scattered', 'lease renew alloc-1 --ttl 2h'):
-        check_lines(view(env, command), *settings)
-    check_lines(view(env, 'address show 10.0.0.4'), 'IP range 10.0.0.3 - 10.0.0.4')
+        check_has(view(env, command), *settings)
+    check_has(view(env, 'address show 10.0.0.4'), 'IP range 10.0.0.3 - 10.0.0.4')
     host = json.loads(env.ipam('allocation', 'show', 'alloc-1', '-o', 'json').stdout)
-    check_lines(view(env, 'allocation show alloc-1'), f"Fence {host['fence']}")
+    check_has(view(env, 'allocation show alloc-1'), f"Fence {host['fence']}")
     run(env, 'network release net-1 --yes', 'network delete net-1')
-    check_lines(view(env, 'allocation show alloc-1'), '10.0.0.2 printer released (alloc-1)',
-                *entered)
-    check_lines(view(env, f"address show 10.0.0.2 --at {host['revision']}"), *settings, *entered)
+    check_has(view(env, 'allocation show alloc-1'), '10.0.0.2 printer released (alloc-1)',
+              *entered)
+    check_has(view(env, f"address show 10.0.0.2 --at {host['revision']}"), *settings, *entered)
 
 
 @test()
 def address_card_begins_with_what_needs_attention(env: Environment) -> None:
     server, _ = start_server(env)
     run(env, 'network add 10.0.0.0/24 --quarantine 30d',
-        *(f'allocate 10.0.0.{number} --mac {mac(number)}' for number in (2, 3, 4, 5)),
+        *(f'allocate 10.0.0.{number} --mac {hex_mac(number)}' for number in (2, 3, 4, 5)),
         'release 10.0.0.5')
     server.stop()
     env.variables.update(own_wall_clock(env), FAKETIME='+2d')
     _, client = start_server(env)
     client.post('/observations', {'hosts': [
-        {'ip': f'10.0.0.{number}', 'mac': mac(device)}
+        {'ip': f'10.0.0.{number}', 'mac': hex_mac(device)}
         for number, device in ((2, 2), (2, 32), (3, 33), (9, 9))]}, expect=200)
-    for number, alert in ((2, f'Conflict: {mac(32)} also used'), (3, 'Mismatch: '),
+    for number, alert in ((2, f'Conflict: {hex_mac(32)} also used'), (3, 'Mismatch: '),
                           (4, 'The host is silent.'), (5, 'The quarantine ends at 2'),
                           (9, 'An unknown host used')):
         shown = view(env, f'address show 10.0.0.{number}')
@@ -87,10 +79,10 @@ def the_advice_to_adopt_a_host_names_its_vrf(env: Environment) -> None:
     _, client = start_server(env)
     run(env, 'vrf add blue', 'network add 10.0.0.0/24', 'network add 10.0.0.0/24 --vrf blue')
     for vrf, device in (('default', 1), ('blue', 2)):
-        hosts = [{'ip': '10.0.0.9', 'mac': mac(device)}]
+        hosts = [{'ip': '10.0.0.9', 'mac': hex_mac(device)}]
         client.post('/observations', {'vrf': vrf, 'hosts': hosts}, expect=200)
     run(env, view(env, 'address show 10.0.0.9 --vrf blue')[-1].removeprefix('ipam '))
-    check_lines(view(env, 'allocation show alloc-1'), 'VRF blue', f'MAC {mac(2)}')
+    check_has(view(env, 'allocation show alloc-1'), 'VRF blue', f'MAC {hex_mac(2)}')
 
 
 @test()
@@ -113,7 +105,7 @@ def active_hosts_are_listed_in_address_order(env: Environment) -> None:
         'allocate 10.0.0.7 -k 3 -t a', 'allocate 10.0.0.1', 'release 10.0.0.1')
     check_equal([line.split()[0] for line in view(env, 'list')],
                 ['IP', '10.0.0.7', '10.0.1.9', '10.0.1.10', '2001:db8::1'], 'the order')
-    check_lines(view(env, 'list --columns ip,vrf'), '10.0.1.9 mine')
+    check_has(view(env, 'list --columns ip,vrf'), '10.0.1.9 mine')
     for options in ('', '--all', '--at 8', '-t a', '--within 10.0.0.8/29', '--vrf default',
                     '--where status=released', '--where status!=allocated', '--where ip=10.0.0.8',
                     '--where network_id=net-2', '--where ip=10.0.0.8-10.0.1.9'):
@@ -151,7 +143,7 @@ def help_example_of_a_dhcp_pool_makes_a_pool(env: Environment) -> None:
     run(env, 'network add 192.168.1.0/24 --tags dhcp')
     examples = env.ipam('reservation', 'add', '--help').stdout.partition('Examples')[2]
     example = next(line for line in examples.splitlines() if 'DHCP' in line)
-    check_lines(view(env, example.strip().removeprefix('ipam ')), 'Reservation added successfully',
-                '192.168.1.200 - 192.168.1.220 DHCP pool reserved (res-1)')
+    check_has(view(env, example.strip().removeprefix('ipam ')), 'Reservation added successfully',
+              '192.168.1.200 - 192.168.1.220 DHCP pool reserved (res-1)')
     exported = env.ipam('export', '--format', 'kea').stdout
     check('192.168.1.200' in exported and '192.168.1.220' in exported, exported)

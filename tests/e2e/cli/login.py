@@ -1,5 +1,4 @@
 """Tests `ipam login`. The order of targets is tested in tests/unit/cli/login_test.cpp."""
-import http.server
 import json
 import os
 import pty
@@ -9,19 +8,18 @@ import shutil
 import subprocess
 import tempfile
 import termios
-import threading
 from pathlib import Path
 
-from api.tls import Server, make_certificates
-from cli.shells import specifications
-from cli.standalone import (EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains, says,
-                            start_server)
-from compat.rolling_update import released_program
-from harness import ROOT, Environment, check, check_equal, free_port, test, wait_until
+from cli.command_table import specifications
+from harness import ROOT, Environment, check, check_equal, check_has, free_port, test, wait_until
+from harness.cni_runtime import Runtime
+from harness.commands import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains, log_in
+from harness.documents import secret_in
 from harness.programs import need_root
-from network_services.cni_runtime import Runtime, url
-from operations.deployed import secret_in
-from operations.services import Unit
+from harness.releases import released_program
+from harness.servers import TlsServer, make_certificates, start_server
+from harness.services import Unit
+from harness.tokens import recorder
 
 FILE = '.config/ipam/login'
 # The commands that ignore the login, with their arguments, in an order in which all succeed.
@@ -46,34 +44,6 @@ LOCAL_ARGUMENTS = {'scan': '127.0.0.1/32', 'dhcp sync': 'dnsmasq --file hosts --
                    'dns sync': 'example.com --dns-server 127.0.0.1:{port} --key-file missing'}
 
 
-def recorder(env):
-    """Starts a server that accepts every login, and records the credentials that it receives."""
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            server.credentials.append(self.headers['Authorization'])
-            body = json.dumps(server.body).encode()
-            self.send_response(server.status)
-            self.send_header('Location', server.location + self.path)
-            self.send_header('Content-Length', str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-        do_POST = do_GET
-
-        def log_message(self, *_):
-            pass
-    server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)
-    server.credentials, server.status, server.body = [], 200, {'user': 'alice'}
-    server.url, server.location = url(server.server_port), ''
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    env.closers.append(server.shutdown)
-    return server
-
-
-def log_in(env, token, *arguments, expect=0):
-    return env.run(['sh', '-c', f'echo {shlex.quote(token)} | ./ipam login "$@"', '-', *arguments],
-                   expect=expect)
-
-
 def damage_login(env):
     """Makes every command fail at the moment when it chooses the login as its target."""
     log_in(env, 'saved', recorder(env).url)
@@ -96,13 +66,13 @@ def check_that_a_running_command_keeps_its_login(env, server):
 
 @test()
 def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
-    server = Server(env, make_certificates(env, 'keys'), '--auth', 'required')
+    server = TlsServer(env, make_certificates(env, 'keys'), '--auth', 'required')
     token, backup = (secret_in(env.ipam('token', 'create', role, '--role', role, '--db',
                                         server.data).stdout) for role in ('editor', 'backup'))
     file, ca = Path(env.path(FILE)), ('--ca-cert', 'keys/ca.pem')
     down = f'https://127.0.0.1:{free_port()}'
     env.ipam('network', 'add', '10.9.0.0/24', '--db', 'ipam-data')
-    says(log_in(env, backup, server.url, *ca), 'as backup')
+    check_has(log_in(env, backup, server.url, *ca).stdout, 'as backup')
     complains(log_in(env, f' {token}\r', f'{down},{server.url}', *ca), 0, down)
     check_equal((file.stat().st_mode & 0o777, file.parent.stat().st_mode & 0o777), (0o600, 0o700),
                 'modes')
@@ -122,13 +92,13 @@ def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
         complains(done, code, text)
         check(token not in done.stdout + done.stderr, 'the token was printed')
         check_equal(file.read_text(), saved, 'the login after a failure')
-    says(log_in(env, '', f'{server.url},{down}', *ca), 'as editor')
+    check_has(log_in(env, '', f'{server.url},{down}', *ca).stdout, 'as editor')
 
     os.remove(server.ca)
     complains(env.ipam('network', 'add', '10.1.0.0/24', '--tags', 'dhcp'), 0,
               'not the database in ./ipam-data')
-    says(env.ipam('network', 'list', '--server', server.url), '10.1.0.0/24')
-    says(env.ipam('whoami'), f'Target: {server.url},{down} (from the login in {file})')
+    check_has(env.ipam('network', 'list', '--server', server.url).stdout, '10.1.0.0/24')
+    check_has(env.ipam('whoami').stdout, f'Target: {server.url},{down} (from the login in {file})')
     check_that_a_running_command_keeps_its_login(env, server)
     complains(env.ipam('list', '--token', 'other', expect=None), EXIT_FAILED, 'overridden')
     env.ipam('token', 'revoke', 'editor', '--db', server.data)
@@ -137,20 +107,20 @@ def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
     complains(env.ipam('allocate', '10.9.0.0/24', expect=None), EXIT_NOT_REACHABLE, 'ipam logout')
     file.chmod(0o640)
     complains(env.ipam('allocate', '10.9.0.0/24', expect=None), EXIT_FAILED, 'other users')
-    says(env.ipam('logout'), 'Removed')
+    check_has(env.ipam('logout').stdout, 'Removed')
     check(not file.parent.exists(), 'the logout has left files')
-    says(env.ipam('logout'), 'No login')
-    says(env.ipam('list', '10.9.0.0/24'), 'No allocations found')
+    check_has(env.ipam('logout').stdout, 'No login')
+    check_has(env.ipam('list', '10.9.0.0/24').stdout, 'No allocations found')
 
 
 @test()
 def login_remembers_a_client_certificate_below_the_home_directory(env):
-    server = Server(env, make_certificates(env, 'keys'), '--tls-client-ca', 'keys/ca.pem')
+    server = TlsServer(env, make_certificates(env, 'keys'), '--tls-client-ca', 'keys/ca.pem')
     env.variables.update(HOME=env.path('home'), XDG_CONFIG_HOME='relative')
     log_in(env, '', server.url, '--ca-cert', server.ca, '--client-cert', 'keys/client.pem',
            '--client-key', 'keys/client.key')
     log_in(env, '')
-    says(env.run([env.binary, 'whoami'], cwd=env.path('home')), env.path('home', FILE))
+    check_has(env.run([env.binary, 'whoami'], cwd=env.path('home')).stdout, env.path('home', FILE))
     del env.variables['HOME']
     complains(log_in(env, '', server.url, expect=None), EXIT_FAILED, 'XDG_CONFIG_HOME')
 
@@ -161,15 +131,15 @@ def user_of(env: Environment, *options: str) -> str:
 
 @test()
 def login_is_renewed_as_advised_with_the_saved_ca(env: Environment) -> None:
-    server = Server(env, make_certificates(env, 'keys'), '--auth', 'required')
+    server = TlsServer(env, make_certificates(env, 'keys'), '--auth', 'required')
     end, urls = '2100-01-01T00:00:00', f'{server.url},https://localhost:{server.port}'
 
     def token(name: str) -> str:
         return str(secret_in(env.ipam('token', 'create', name, '--role', 'viewer', '--expires',
                                       end + 'Z', '--db', server.data).stdout))
     complains(log_in(env, '', expect=None), EXIT_USAGE, 'ipam login URL')
-    says(log_in(env, token('first'), urls, '--ca-cert', server.ca), f'expires at {end}')
-    says(env.ipam('whoami'), f'Expires: {end}')
+    check_has(log_in(env, token('first'), urls, '--ca-cert', server.ca).stdout, f'expires at {end}')
+    check_has(env.ipam('whoami').stdout, f'Expires: {end}')
     os.rename(server.ca, env.path('moved.pem'))
     for old, new, options in (('first', 'second', ()),
                               ('second', 'third', ('--server', server.url))):
@@ -221,8 +191,8 @@ def login_is_kept_for_each_cluster(env: Environment) -> None:
     check_equal(tokens(), 'a b c a', 'the tokens after a switch')
     env.run(['env', f'IPAM_SERVER={b.url}', 'IPAM_TOKEN=new', './ipam', 'login'])
     check_equal(tokens(), 'a new c new', 'the tokens after a renewal through variables')
-    says(env.ipam('logout', b.url), f'default to {a.url}')
-    says(env.ipam('logout', '--server', b.url), 'No login')
+    check_has(env.ipam('logout', b.url).stdout, f'default to {a.url}')
+    check_has(env.ipam('logout', '--server', b.url).stdout, 'No login')
     env.ipam('logout', '', expect=EXIT_USAGE)
     check_equal(tokens(), 'a None c a', 'the tokens after a logout')
     log_in(env, '', f'{a.url},{b.url}')
@@ -271,7 +241,7 @@ def login_of_another_user_is_an_error(env):
         shutil.chown(env.path(path), 'nobody')
         complains(env.run(whoami, expect=None), EXIT_FAILED, text)
     shutil.chown(env.path('.config'), 'nobody')  # Nothing shows that there is a login.
-    says(env.run(whoami), 'from the default directory')
+    check_has(env.run(whoami).stdout, 'from the default directory')
 
 
 @test()
@@ -393,4 +363,4 @@ def login_is_hidden_from_the_packaged_services_and_timers(env):
 @test()
 def login_of_the_developer_is_out_of_reach(env):
     for variables in (env.variables, None):
-        says(env.run(['printenv', 'XDG_CONFIG_HOME'], env=variables), env.directory)
+        check_has(env.run(['printenv', 'XDG_CONFIG_HOME'], env=variables).stdout, env.directory)

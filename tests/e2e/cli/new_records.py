@@ -4,10 +4,10 @@ import pathlib
 import re
 import shlex
 
-from cli.standalone import start_server
-from cli.terminal import terminal_output
-from compat.rolling_update import install, released_program
 from harness import Environment, check, check_equal, test
+from harness.releases import install, released_program
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
 SETUP = ('network add 10.1.0.0/16 --site Leeds --status container',
          'vlan add 50 --name guest', 'vlan add 60 --name voice --site Leeds',

@@ -1,9 +1,10 @@
 """Tests what a terminal shows of a cluster, the history and suggested commands."""
 import re
 
-from cli.standalone import start_server
-from cli.terminal import terminal_output
-from harness import Cluster, Environment, Node, check, check_equal, test, wait_until
+from harness import Environment, check, check_equal, test, wait_until
+from harness.clusters import Cluster, Node
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
 
 def shown_on_terminal(env: Environment, *arguments: str) -> str:

@@ -2,9 +2,9 @@
 import json
 import re
 
-from cli.standalone import start_server
-from cli.terminal import terminal_output
 from harness import check, check_equal, test
+from harness.servers import start_server
+from harness.terminal import in_terminal
 
 TREE = '''\
 10.0.0.0/22         ▒▒▒▒▒▒▒▒▒▒··········  50%  Office
@@ -22,11 +22,6 @@ def make_plan(env):
                               ('10.0.2.0/24', ''), ('10.0.2.0/25', '')):
         env.ipam('network', 'add', cidr, '-d', description)
     env.ipam('allocate', '-c', '10.0.0.0/24', '-k', '2')
-
-
-def in_terminal(env, columns, *arguments, **variables):
-    """Runs ipam on a terminal that is `columns` wide, and returns its output."""
-    return terminal_output(env, arguments, columns, **{'TERM': 'xterm', **variables})
 
 
 @test()

@@ -12,13 +12,13 @@ import threading
 import time
 from typing import Callable
 
-from cli.standalone import start_server
 from harness import Environment, Process, check, check_equal, test, wait_until
+from harness.cni_runtime import Runtime
+from harness.dns_servers import Bind, Sync
+from harness.machines import BRIDGE, Machine, address, make_machines
 from harness.probes import PROBE, read_request
-from network_services.cni_runtime import Runtime
-from network_services.dns_servers import Bind, Sync
-from network_services.service_status import add_host, prepare_plan
-from operations.guide_hosts import BRIDGE, Machine, address, make_machines
+from harness.sample_service import add_host, prepare_plan
+from harness.servers import start_server
 
 CIDR = '10.0.0.0/24'
 FAILOVER_SECONDS_MAX = 10

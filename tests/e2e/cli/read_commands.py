@@ -5,51 +5,13 @@ import os
 import sqlite3
 import tarfile
 
-from cli.standalone import EXIT_FAILED, EXIT_USAGE, complains, start_server
-from compat.promises import for_each_release
-from compat.rolling_update import install, released_program
-from harness import Cluster, check, check_equal, test
+from cli.command_table import READS, fill, line_of
+from harness import check, check_equal, test
+from harness.clusters import Cluster
+from harness.commands import EXIT_FAILED, EXIT_USAGE, complains
+from harness.releases import for_each_release, install, released_program
+from harness.servers import start_server
 
-# Maps each read-only command to its arguments and to a text that it must print.
-READS = {
-    'vrf list': ('', 'default'),
-    'network list': ('', '10.77.0.0/16'),
-    'network show': ('10.77.1.0/24', '10.77.1.0/24'),
-    'network children': ('10.77.0.0/16', '10.77.1.0/24'),
-    'network free': ('10.77.0.0/16', '10.77.2.0/23'),
-    'network fullest': ('', '10.77.1.0/24'),
-    'tree': ('', '10.77.1.0/24'),
-    'map': ('10.77.1.0/24', '10.77.1.0'),
-    'vlan list': ('', '120'),
-    'vlan show': ('120', '10.77.1.0/24'),
-    'vlan free': ('', '120'),
-    'label list': ('', 'Lyon'),
-    'label show': ('site Lyon', 'Lyon'),
-    'field list': ('', 'warranty'),
-    'field show': ('warranty', 'date'),
-    'site show': ('Lyon', '10.77.1.0/24'),
-    'totals': ('', 'Lyon'),
-    'list': ('--limit 5', 'mail'),
-    'allocation show': ('10.77.1.1', 'mail'),
-    'reservation list': ('10.77.1.0/24', '10.77.1.200'),
-    'search': ('mail', '10.77.1.1'),
-    'address show': ('10.77.1.1', 'mail'),
-    'stats': ('', '10.77.1.0/24'),
-    'audit': ('', '10.77.1.1'),
-    'audit verify': ('', 'Intact'),
-    'history': ('', '10.77.1.1'),
-    'observation list': ('10.77.1.0/24', 'unseen'),
-    'export': ('', 'mail'),
-    'backup': ('saved.db --force', 'Revision'),
-    'cluster status': ('', 'Role'),
-    'watch': ('--since 1 --count 1', 'node'),
-    'token list': ('', 'robot'),
-    'grant list': ('', 'operators'),
-    'whoami': ('--network 10.77.1.0/24', 'admin'),
-    'service list': ('', 'No services found'),
-    'dns status': ('', 'No services found'),
-    'dhcp status': ('', 'No services found'),
-}
 # The commands that are not reads, because they change something or contact no server. A command
 # that contains one of WRITING_WORDS is not a read either.
 OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore', 'allocate',
@@ -61,19 +23,6 @@ WRITING_WORDS = {'add', 'edit', 'delete', 'carve', 'split', 'merge', 'rename', '
                  'import', 'forget', 'apply', 'create', 'revoke', 'sync', 'move'}
 # These commands respond without a leader even if --stale is missing.
 NEED_NO_LEADER = ('cluster status', 'watch', 'service list', 'dns status', 'dhcp status')
-
-
-def line_of(command):
-    return [*command.split(), *READS[command][0].split()]
-
-
-def fill(env, *target):
-    for line in ('network add 10.77.0.0/16',
-                 'network add 10.77.1.0/24 --metadata site=Lyon,vlan=120',
-                 'allocate -c 10.77.1.0/24 -H mail', 'reservation add 10.77.1.0/24 10.77.1.200',
-                 'token create robot --role viewer', 'grant add operators --role editor',
-                 'field add warranty --for allocation --type date'):
-        env.ipam(*line.split(), *target)
 
 
 @test()

@@ -1,8 +1,10 @@
 """Tests that a search does not silently miss what a filter or another output format finds."""
 import re
 
-from cli.standalone import complains, start_server
-from harness import check_equal, test
+from cli.steps import start_with_plan
+from harness import check, check_equal, test
+from harness.commands import complains, ipam_json
+from harness.servers import start_server
 
 
 def add_hosts(env):
@@ -58,3 +60,22 @@ def search_finds_observed_addresses_and_inherited_sites(env):
         result = env.ipam('search', *words)
         check_equal(re.findall(r'printer-([\w-]+)', result.stdout), expected, repr(words))
         check_equal('q=' in result.stderr, False, result.stderr)
+
+
+@test()
+def searches_find_vlans_mentions_and_the_other_addresses_of_a_host(env):
+    start_with_plan(env)
+    found = env.ipam('search', 'VLAN', '140').stdout
+    check('10.30.14.0/24' in found and 'VOICE' in found and '10.30.10.0' not in found, found)
+    env.ipam('allocation', 'edit', '10.30.14.9', '--metadata', 'nat=198.51.100.7')
+    check('lobby' in env.ipam('search', '198.51.100.7').stdout, 'the mention')
+    check('lobby' not in env.ipam('search', '198.51.100.7', '--exact').stdout, 'with --exact')
+    check_equal(ipam_json(env, 'search', '198.51.100.7')['results'], [], 'JSON without --broad')
+    check_equal(len(ipam_json(env, 'search', '198.51.100.7', '--broad')['results']), 1, 'with it')
+
+    env.ipam('network', 'add', '2001:db8::/64')
+    env.ipam('allocate', '2001:db8::/64', '-H', 'desk')
+    shown = env.ipam('address', 'show', '10.30.14.77').stdout
+    check('Other addresses of this host: 2001:db8::1 (alloc-3)\n' in shown, shown)
+    done = env.ipam('allocate', '10.30.14.0/24', '-H', 'front desk')
+    check('no DNS record' in done.stderr, done.stderr)

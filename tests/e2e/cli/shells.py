@@ -1,9 +1,9 @@
 """What ipam makes of its tables for others: completions, in the real shells, and man pages."""
-import json
 import os
 import shlex
 import shutil
 
+from cli.command_table import specifications
 from harness import Skip, check, check_equal, test
 
 COMPLETE_IN_BASH = '''
@@ -40,10 +40,6 @@ def script_of(env, shell):
     with open(path, 'w', encoding='utf-8') as file:
         file.write(env.ipam('completion', shell).stdout)
     return path
-
-
-def specifications(env):
-    return json.loads(env.ipam('man', '--output', 'json').stdout)
 
 
 # A line up to the cursor, and what must come; None: whatever the first word before it says.

@@ -5,56 +5,33 @@ import json
 import os
 import signal
 
-from harness import ROOT, Client, check, check_equal, free_port, test, wait_until
-
-EXIT_FAILED, EXIT_USAGE, EXIT_NOT_REACHABLE = 1, 2, 3
-
-
-def start_server(env, *options):
-    """`ipam server` on the default data directory of the folder."""
-    port = free_port()
-    server = env.start('server', ['./ipam', 'server', '--host', '127.0.0.1', '--port', str(port),
-                                  *options])
-    client = Client(port)
-
-    def healthy():
-        check(server.alive(), f'the server has ended with {server.popen.returncode}')
-        return client.request('GET', '/health').status == 200
-    wait_until('the server is healthy', healthy)
-    return server, client
-
-
-def says(done, text):
-    check(text in done.stdout, f'expected {text!r} in {done.stdout!r} {done.stderr!r}')
-
-
-def complains(done, code, text):
-    check_equal(done.returncode, code, f'exit code of {done.args}: {done.stdout} {done.stderr}')
-    check(text in done.stderr, f'expected {text!r} on stderr, found {done.stderr!r}')
+from harness import ROOT, check, check_equal, check_has, free_port, test, wait_until
+from harness.commands import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains
+from harness.servers import start_server
 
 
 def tour(env):
     """The first commands of a user, on an empty database; what they print."""
-    says(env.ipam('list'), 'No allocations found')
-    says(env.ipam('network', 'list'), 'No networks found')
+    check_has(env.ipam('list').stdout, 'No allocations found')
+    check_has(env.ipam('network', 'list').stdout, 'No networks found')
     shell = ['bash', '-c']
-    says(env.run([*shell, './ipam network add 192.168.1.0/24 -d "Office network"']),
-         'Network added successfully')
-    says(env.run([*shell, './ipam allocate -c 192.168.1.0/24 --hostname web-server']),
-         'IP allocated successfully')
+    check_has(env.run([*shell, './ipam network add 192.168.1.0/24 -d "Office network"']).stdout,
+              'Network added successfully')
+    check_has(env.run([*shell, './ipam allocate -c 192.168.1.0/24 --hostname web-server']).stdout,
+              'IP allocated successfully')
     done = env.run([*shell, './ipam allocate -c 192.168.1.0/24 -k 5 -d "Load balancer pool"'])
-    says(done, 'IP range allocated successfully')
-    says(done, '192.168.1.2 - 192.168.1.6')
+    check_has(done.stdout, 'IP range allocated successfully')
+    check_has(done.stdout, '192.168.1.2 - 192.168.1.6')
     listed = env.run([*shell, './ipam list'])
-    says(listed, '192.168.1.1')
-    says(listed, 'web-server')
+    check_has(listed.stdout, '192.168.1.1')
+    check_has(listed.stdout, 'web-server')
     stats = env.run([*shell, './ipam stats'])
     for column in ('Network', 'Total IPs', 'Allocated', 'Available', 'Reserved', 'Utilization'):
-        says(stats, column)
-    says(stats, '254')
+        check_has(stats.stdout, column)
+    check_has(stats.stdout, '254')
     env.run([*shell, './ipam release 192.168.1.1'])
     check('192.168.1.1 ' not in env.ipam('list').stdout.replace('\n', ' \n'), 'still listed')
-    says(env.ipam('list', '--all'), 'released')
+    check_has(env.ipam('list', '--all').stdout, 'released')
 
 
 def errors(env):

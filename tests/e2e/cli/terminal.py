@@ -1,67 +1,12 @@
 """Tests what the CLI prints on a terminal and in a pipe, and how it parses networks and times."""
 import datetime
-import fcntl
 import json
-import os
-import pty
 import shlex
-import struct
-import subprocess
-import termios
 
-from cli.standalone import start_server
+from cli.steps import add_networks
 from harness import Environment, check, check_equal, test
-
-
-def open_terminal(width):
-    """Returns the descriptors for reading the screen of a new terminal, and for writing to it."""
-    reader, writer = pty.openpty()
-    fcntl.ioctl(writer, termios.TIOCSWINSZ, struct.pack('HHHH', 24, width, 0, 0))
-    return reader, writer
-
-
-def read_terminal(reader):
-    """Returns all that a terminal shows, after the last process has closed it."""
-    output = b''
-    try:
-        while chunk := os.read(reader, 4096):
-            output += chunk
-    except OSError:  # Linux reports the end of the output as EIO.
-        pass
-    os.close(reader)
-    return output.decode().replace('\r\n', '\n')
-
-
-def terminal_output(env, arguments, width, has_notes=False, has_keyboard=False, expect=0,
-                    **variables):
-    """Runs ipam on a terminal, and returns what it shows. A variable that is None is removed."""
-    reader, writer = open_terminal(width)
-    variables = {**env.variables, 'TERM': 'dumb', **variables}  # Colors need another TERM.
-    variables = {name: value for name, value in variables.items() if value is not None}
-    with subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=variables,
-                          stdin=writer if has_keyboard else subprocess.DEVNULL, stdout=writer,
-                          stderr=writer if has_notes else None) as process:
-        os.close(writer)
-        output = read_terminal(reader)
-    check_equal(process.returncode, expect, f'exit code of {arguments} after {output[-500:]!r}')
-    return output
-
-
-def on_terminal(env, *arguments):
-    """Runs ipam with a terminal as its output, and returns the words of each line."""
-    return [line.split() for line in terminal_output(env, arguments, 120).splitlines()]
-
-
-def in_pipe(env, *arguments):
-    return [line.split() for line in env.ipam(*arguments).stdout.splitlines()]
-
-
-def add_networks(env):
-    start_server(env, '--idle-timeout-ms', '2m', '--history-retention', '30d')
-    env.ipam('network', 'add', '10.0.10.0/28', '--metadata', 'site=London,vlan=120')
-    env.ipam('network', 'add', '10.0.9.0/24')
-    env.ipam('reservation', 'add', '10.0.10.0/28', '10.0.10.5', '10.0.10.14')
-    env.ipam('allocate', '10.0.10.0/28', '-k', '4', '-H', 'web', '--metadata', 'rack=7')
+from harness.servers import start_server
+from harness.terminal import in_pipe, on_terminal, terminal_output
 
 
 @test()

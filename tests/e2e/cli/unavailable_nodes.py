@@ -4,12 +4,11 @@ import os
 import signal
 import time
 
-from compat.promises import for_each_release
-from compat.rolling_update import install, released_program
 from harness import check, check_equal, test, wait_until
-from network_services.cni_runtime import Runtime
-from network_services.service_status import SYNC, prepare_plan
-from operations.guide_hosts import BRIDGE, address, ask, leader_seen_by, start_guide_cluster
+from harness.cni_runtime import Runtime
+from harness.machines import BRIDGE, address, ask, leader_seen_by, start_guide_cluster
+from harness.releases import for_each_release, install, released_program
+from harness.sample_service import SYNC, prepare_plan
 
 CIDR = '10.0.0.0/24'
 URLS = [f'http://{address(node)}:8080' for node in (1, 2, 3)]

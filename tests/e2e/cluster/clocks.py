@@ -1,47 +1,11 @@
 """Tests that a wrong clock affects no data and is reported as the manual describes."""
-import datetime
-import os
 import re
 
-from cluster.preloads import own_wall_clock
-from harness import Cluster, check, check_equal, test, wait_until
-from operations.monitoring import scrape, value
-
-HOUR = 3600
-
-
-def set_clock(node, seconds):
-    """Sets the node's wall clock, even while it runs. Its monotonic clock is unaffected."""
-    path = node.env.path(f'clock-{node.id}')
-    with open(path + '.new', 'w', encoding='ascii') as file:
-        file.write(f'{seconds:+d}\n')
-    os.replace(path + '.new', path)
-    node.variables = {**node.env.variables, **own_wall_clock(node.env),
-                      'FAKETIME_TIMESTAMP_FILE': path, 'FAKETIME_NO_CACHE': '1'}
-
-
-def form_with_clocks(env, size=3, seconds=0):
-    cluster = Cluster(env, size).form()
-    for node in cluster.nodes:
-        set_clock(node, seconds)
-        node.start()
-    cluster.wait_healthy()
-    network = cluster.nodes[0].post('/networks', {'cidr': '10.9.0.0/24'}).json()['id']
-    return cluster, network
-
-
-def allocate(node, network, **fields):
-    def made():
-        with node.connected() as client:
-            answer = client.request('POST', '/allocations', {'network_id': network, **fields})
-        return answer.json() if answer.status == 201 else None
-    return wait_until('an allocation is made', made)
-
-
-def seconds_off(record):
-    """Returns how far the record's timestamp is from the real time."""
-    made = datetime.datetime.fromisoformat(record['allocated_at'].replace('Z', '+00:00'))
-    return (made - datetime.datetime.now(datetime.timezone.utc)).total_seconds()
+from harness import check, check_equal, test, wait_until
+from harness.clocks import HOUR, form_with_clocks, seconds_off, set_clock
+from harness.clusters import hand_over
+from harness.metrics import scrape, value
+from harness.sample_data import allocate_with_retries
 
 
 def check_held(node, lease):
@@ -58,7 +22,7 @@ def reports_offset(text, subject, seconds):
 @test()
 def a_clock_that_jumps_ends_no_lease_and_is_told(env):
     cluster, network = form_with_clocks(env)
-    lease = allocate(cluster.nodes[0], network, ttl=1800)
+    lease = allocate_with_retries(cluster.nodes[0], network, ttl=1800)
     leader = cluster.leader()
     other = cluster.follower()
     subjects = {leader: 'the clock of this machine', other: f'the clock of node {leader.id}'}
@@ -76,7 +40,7 @@ def a_clock_that_jumps_ends_no_lease_and_is_told(env):
         status = env.ipam('cluster', 'status', '--server', f'http://127.0.0.1:{other.http_port}')
         check(reports_offset(status.stdout, f'Node {leader.id}: its clock', hours * HOUR),
               f'cluster status does not say so: {status.stdout}')
-        late = allocate(other, network)
+        late = allocate_with_retries(other, network)
         check(abs(seconds_off(late)) < 5, f'a record is dated {seconds_off(late):.0f} s from now')
         check_held(other, lease)
         set_clock(leader, 0)
@@ -84,27 +48,15 @@ def a_clock_that_jumps_ends_no_lease_and_is_told(env):
         wait_until('both logs say that it is correct', lambda jumps=jumps: all(
             node.process.log().count(f'{subject} is correct again') == jumps
             for node, subject in subjects.items()))
-    short = allocate(other, network, ttl=1)
+    short = allocate_with_retries(other, network, ttl=1)
     wait_until('a lease of a second ends', lambda: short['id'] not in {
         one['id'] for one in other.get('/allocations?limit=1000').json()})
-
-
-def hand_over(cluster, node):
-    """Makes the node the leader."""
-    def leads():
-        leader = cluster.leader()
-        if leader is node:
-            return True
-        with leader.connected() as client:
-            client.request('POST', '/cluster/transfer-leader', {'node_id': node.id})
-        return False
-    wait_until(f'node {node.id} leads', leads)
 
 
 @test()
 def clocks_of_a_minority_that_are_wrong_after_a_power_cut_end_no_lease(env):
     cluster, network = form_with_clocks(env, 5)
-    lease = allocate(cluster.nodes[0], network, ttl=1800)
+    lease = allocate_with_retries(cluster.nodes[0], network, ttl=1800)
     for node in cluster.nodes:
         node.kill()
     wrong = cluster.nodes[:2]
@@ -113,7 +65,7 @@ def clocks_of_a_minority_that_are_wrong_after_a_power_cut_end_no_lease(env):
     cluster.start()
     for node in wrong:
         hand_over(cluster, node)
-        late = allocate(node, network)
+        late = allocate_with_retries(node, network)
         check(abs(seconds_off(late)) < 5, f'a record is dated {seconds_off(late):.0f} s from now')
         check_held(node, lease)
 
@@ -122,12 +74,12 @@ def clocks_of_a_minority_that_are_wrong_after_a_power_cut_end_no_lease(env):
 def time_that_is_behind_is_moved_on_with_the_ends_of_leases(env):
     """All clocks start an hour behind, and are corrected while the cluster runs."""
     cluster, network = form_with_clocks(env, seconds=-HOUR)
-    lease = allocate(cluster.nodes[0], network, ttl=1800)
+    lease = allocate_with_retries(cluster.nodes[0], network, ttl=1800)
     check(abs(seconds_off(lease) + HOUR) < 5, 'it is not dated by the clocks')
     for node in cluster.nodes:
         set_clock(node, 0)
     wait_until('records have the right date',
-               lambda: abs(seconds_off(allocate(cluster.nodes[1], network))) < 5)
+               lambda: abs(seconds_off(allocate_with_retries(cluster.nodes[1], network))) < 5)
     check_held(cluster.nodes[2], lease)
     audit = cluster.nodes[2].get('/audit?action=clock_advanced').json()
     check_equal([entry['resource'] for entry in audit], ['cluster'], 'the audit log')
@@ -138,17 +90,17 @@ def wrong_time_server_deletes_nothing_and_leaves_no_wrong_date(env):
     env.variables['IPAM_AUDIT_RETENTION'] = '90'
     cluster, network = form_with_clocks(env)
     first = cluster.nodes[0]
-    lease = allocate(first, network, ttl=1800)
+    lease = allocate_with_retries(first, network, ttl=1800)
     for seconds in 500 * 24 * HOUR, 0:
         for node in cluster.nodes:
             set_clock(node, seconds)
         wait_until('the dates follow the clocks', lambda seconds=seconds: abs(
-            seconds_off(allocate(first, network, ttl=1)) - seconds) < 5)
+            seconds_off(allocate_with_retries(first, network, ttl=1)) - seconds) < 5)
         # The history is pruned at a start. The next lease gives the nodes time for that.
         for node in cluster.nodes:
             node.process.stop()
         cluster.start().wait_healthy()
-        short = allocate(first, network, ttl=1)
+        short = allocate_with_retries(first, network, ttl=1)
         check(abs(seconds_off(short) - seconds) < 5, 'a restart changed the date')
         wait_until('a short lease ends', lambda short=short: first.get(
             f'/allocations/{short["id"]}').json()['status'] == 'expired')

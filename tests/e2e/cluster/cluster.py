@@ -2,10 +2,11 @@
 import ipaddress
 import os
 import random
-import threading
 
-from harness import (REAL_DATA, Cluster, Load, check, check_equal, test, verify_nothing_lost,
-                     wait_until)
+from harness import REAL_DATA, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.load import Load, verify_nothing_lost
+from harness.sample_data import make_networks
 
 
 def real_prefixes(env, limit=None):
@@ -23,34 +24,6 @@ def real_prefixes(env, limit=None):
     if limit is not None and len(prefixes) > limit:
         prefixes = random.Random(1).sample(prefixes, limit)
     return prefixes
-
-
-def make_networks(node, prefixes, clients=8):
-    """Makes each prefix a network through one node; the ids."""
-    todo, ids, failures = list(enumerate(prefixes)), {}, []
-    lock = threading.Lock()
-
-    def work():
-        with node.connected() as client:
-            while True:
-                with lock:
-                    if not todo:
-                        return
-                    number, cidr = todo.pop()
-                answer = client.request('POST', '/networks', {'cidr': cidr})
-                if answer.status != 201:
-                    failures.append(f'{cidr}: {answer!r}')
-                    return
-                ids[number] = answer.json()['id']
-
-    threads = [threading.Thread(target=work) for _ in range(clients)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    check(not failures, f'networks that were not made: {failures[:3]}')
-    check_equal(len(ids), len(prefixes), 'networks made')
-    return [ids[number] for number in range(len(prefixes))]
 
 
 @test(300)

@@ -5,8 +5,9 @@ import os
 import re
 import shutil
 
-from cluster.cluster import make_networks
-from harness import Cluster, Node, check, check_equal, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster, Node
+from harness.sample_data import make_networks
 
 
 def health(node):

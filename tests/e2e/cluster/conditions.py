@@ -8,33 +8,13 @@ import shutil
 import signal
 import time
 
-from cluster.cluster import make_networks
-from cluster.disks import preload_io_error
-from cluster.histories import health
-from cluster.peers import make_ca, make_certificate, peer_tls
-from harness import ROOT, Cluster, Skip, check, check_equal, test, wait_until
-from operations.monitoring import EXAMPLES, promtool, scrape, value
-
-
-def conditions(node):
-    """Maps the name of every condition to whether it is active."""
-    samples = re.findall(r'^ipam_condition{condition="(\w+)"} ([01])$', scrape(node), re.M)
-    return {name: number == '1' for name, number in samples}
-
-
-def expect_condition(node, name, status, words):
-    """Waits until the metric, /health and the log all report the condition."""
-    def is_reported():
-        response = health(node)
-        text = response.json().get('detail' if status == 503 else 'warning', '')
-        return conditions(node)[name] and response.status == status and words in text
-    wait_until(f'node {node.id} reports {name} with {status} and "{words}"', is_reported)
-    wait_until(f'node {node.id} logs "{words}"', lambda: words in node.process.log())
-
-
-def expect_no_condition(node):
-    wait_until(f'node {node.id} reports nothing', lambda: not any(conditions(node).values()))
-    check('warning' not in node.get('/health').json(), f'node {node.id} still has a warning')
+from cluster.health_checks import conditions, expect_condition, expect_no_condition, health
+from cluster.peer_security import make_ca, make_certificate, peer_tls
+from harness import ROOT, Skip, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.disks import preload_io_error
+from harness.metrics import EXAMPLES, promtool, scrape, value
+from harness.sample_data import make_networks
 
 
 def document(name):

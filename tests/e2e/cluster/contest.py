@@ -6,7 +6,9 @@ import random
 import threading
 import time
 
-from harness import (Broken, Cluster, NotSent, check, check_equal, same_on_all, test, wait_until)
+from harness import Broken, NotSent, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.load import same_on_all
 
 CLIENTS = 64
 ADDRESSES = 1000

@@ -4,8 +4,10 @@ import re
 import shutil
 import signal
 
-from cluster.histories import health, stop_all
-from harness import Cluster, check, check_equal, free_port, test, wait_until
+from cluster.health_checks import health
+from cluster.outages import stop_all
+from harness import check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster
 
 
 def check_explained(env, node, *parts):

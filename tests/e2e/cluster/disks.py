@@ -1,47 +1,15 @@
 """Disks that fill up and disks that fail: the node says so, another one leads, nothing is lost."""
 import os
-import shutil
-import subprocess
 
-from cluster.cluster import make_networks
-from cluster.preloads import build_preload
-from harness import Cluster, Skip, check, check_equal, private_network, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.disks import fill, filler, mount_small_disks, preload_io_error
 from harness.retrying import RetryingLoad, verify_exactly_once
+from harness.sample_data import make_networks
 
-DISK_MIB = 96  # its reserve is the least there is: 16 MiB
 LEFT_MIB = 14  # makes a node cautious, and is room for a while
 # A failed node is noticed at once, and another elected; what is more than that is a wait for a timeout.
 GAP_SECONDS_MAX = 5
-
-
-def mount_small_disks(env, cluster):
-    """Each node's directory is a file system of its own. They vanish with the mount namespace."""
-    if not private_network():
-        raise Skip('no mount namespace of its own')
-    for node in cluster.nodes:
-        os.makedirs(node.directory)
-        command = ['mount', '-t', 'tmpfs', '-o', f'size={DISK_MIB}m', 'tmpfs', node.directory]
-        mounted = subprocess.run(command, capture_output=True, text=True)
-        if mounted.returncode != 0:
-            raise Skip(f'no tmpfs: {mounted.stderr.strip()}')
-        env.closers.append(lambda path=node.directory: subprocess.run(['umount', '-l', path]))
-
-
-def filler(node):
-    return os.path.join(node.directory, 'filler')
-
-
-def fill(node, left_mib=0):
-    """Takes what is free on the node's disk, but for so much."""
-    with open(filler(node), 'ab', buffering=0) as file:
-        while True:
-            free = shutil.disk_usage(node.directory).free - (left_mib << 20)
-            if free <= 0:
-                return
-            try:
-                file.write(bytes(min(free, 1 << 20)))
-            except OSError:
-                return
 
 
 def metrics_of(node):
@@ -98,20 +66,6 @@ def disk_full_on_the_leader_and_on_a_follower(env):
     verify_exactly_once(cluster.nodes, [load])
     env.notes.append(f'{load.count()} requests, none failed; longest gaps {gaps}; '
                      f'retries {dict(load.retries)}; {reason.split("server: ")[-1]}')
-
-
-def preload_io_error(env, cluster):
-    """Makes each node's disk one that can be told to fail; gives how."""
-    library = build_preload(env, 'io_error')
-    for node in cluster.nodes:
-        node.trigger = env.path(f'fail{node.id}')
-        node.variables = {**env.variables, 'LD_PRELOAD': library, 'IPAM_IO_ERROR': node.trigger}
-
-    def begin(node, name):
-        with open(node.trigger + '.new', 'w', encoding='utf-8') as file:
-            file.write(name)
-        os.rename(node.trigger + '.new', node.trigger)
-    return begin
 
 
 @test(240)

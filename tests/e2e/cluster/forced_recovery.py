@@ -6,13 +6,14 @@ import shutil
 import signal
 from pathlib import Path
 
-from cluster.histories import stop_all
-from cluster.left_behind import copy_of, expect_serving, production, without_last_node
-from cluster.peers import REQUIRED, make_ca, make_certificate, peer_tls, share_secret, use
-from compat.rolling_update import install, released_program
-from harness import Cluster, check, check_equal, test, wait_until
-from operations.damage import CIDR, allocate, hostnames, remove_databases
-from operations.deployed import blocks
+from cluster.outages import clone_of, expect_serving, production, stop_all, without_last_node
+from cluster.peer_security import REQUIRED, make_ca, make_certificate, peer_tls, share_secret, use
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.data_directories import remove_databases
+from harness.documents import blocks
+from harness.releases import install, released_program
+from harness.sample_data import CIDR, allocate, hostnames
 
 
 def recover(node, *options, expect=0, **variables):
@@ -83,7 +84,7 @@ def recovery_is_refused_if_a_start_would_restore_the_quorum(env):
 def recovery_of_a_copy_needs_no_force_and_spares_the_original(env):
     cluster, _ = production(env)
     _, last = without_last_node(cluster)
-    copy = copy_of(last)
+    copy = clone_of(last)
     check(f'set data_dir to {copy.directory}' in recover(copy, '--yes', expect=1).stderr,
           'the absolute data_dir is not explained')
     edit_config(copy, last.directory, copy.directory)
@@ -234,7 +235,7 @@ def recovery_is_refused_beside_a_recovered_member_of_five(env):
     check(preview(second)['needs_force'], 'the preview permits the recovery')
     refusal = recover(second, '--yes', expect=1).stderr
     check('already been recovered' in refusal and 'nothing was changed' in refusal, refusal)
-    copy = copy_of(second)
+    copy = clone_of(second)
     edit_config(copy, second.directory, copy.directory)
     edit_config(copy, second.address, '127.0.0.1:1')
     check('is now its only member' in recover(copy, '--yes').stdout, 'the drill is refused')

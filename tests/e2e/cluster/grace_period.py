@@ -5,11 +5,12 @@ import os
 import pathlib
 import time
 
-from cli.standalone import complains, says, start_server
-from cluster.boot_clock import GUARD_SECONDS, Machine, with_uptime
-from cluster.clocks import HOUR
-from harness import Cluster, check, check_equal, test, wait_until
-from operations.backups import add_empty_node, ipam_json
+from cluster.uptime import GUARD_SECONDS, Machine, with_uptime
+from harness import check, check_equal, check_has, test, wait_until
+from harness.clocks import HOUR
+from harness.clusters import Cluster, add_empty_node
+from harness.commands import complains, ipam_json
+from harness.servers import start_server
 
 DAY = 24 * HOUR
 NETWORK = {'cidr': '10.0.0.0/24', 'quarantine_seconds': 600}
@@ -186,8 +187,9 @@ def restore_reports_the_grace_period_and_can_omit_it(env):
     check_equal((report['grace_ends_at'], report['extended_leases']), (None, 0), 'the report')
     machine.boot(uptime=10 * HOUR, clock=0)
     machine.wait_for_end(made[0])
-    says(env.ipam('restore', 'old.db', '--data-dir', 'a', '--grace', '0'), 'Overdue leases expire')
-    says(env.ipam('restore', 'old.db', '--data-dir', 'b'), 'Extended leases: 1.')
+    check_has(env.ipam('restore', 'old.db', '--data-dir', 'a', '--grace', '0').stdout,
+              'Overdue leases expire')
+    check_has(env.ipam('restore', 'old.db', '--data-dir', 'b').stdout, 'Extended leases: 1.')
     for value in 'soon', '366d':
         complains(env.ipam('restore', 'old.db', '--data-dir', 'c', '--grace', value, expect=None),
                   2, '--grace')
@@ -219,7 +221,8 @@ def forced_recovery_keeps_leases_and_quarantines_on_every_node(env):
     for node in cluster.nodes:
         node.kill()
     recover = ('cluster', 'recover', '--config', survivor.config)
-    says(env.ipam(*recover), f'no existing lease or quarantine would end in the {DAY} seconds')
+    check_has(env.ipam(*recover).stdout,
+              f'no existing lease or quarantine would end in the {DAY} seconds')
     report = ipam_json(env, *recover, '--yes')
     survivor.start().wait_healthy()
     joined = add_empty_node(env, cluster, survivor)

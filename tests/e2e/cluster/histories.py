@@ -5,34 +5,19 @@ import os
 import shutil
 import signal
 
-from cluster.clocks import HOUR, set_clock
-from harness import Cluster, Node, check, check_equal, test, wait_until
-from operations.drills import DRILLS, drill_cluster, run_lines
-from operations.guide import commands_of
-
-
-def hosts(node, consistency='linearizable'):
-    found = node.get(f'/allocations?limit=1000&consistency={consistency}').json()
-    return {allocation['hostname']: allocation['ip'] for allocation in found}
+from cluster.health_checks import health
+from cluster.outages import hosts, stop_all
+from harness import check, check_equal, test, wait_until
+from harness.clocks import HOUR, set_clock
+from harness.clusters import Cluster, Node
+from harness.data_directories import copy_of, set_back
+from harness.documents import commands_of
+from harness.drills import DRILLS, drill_cluster, run_lines
 
 
 def allocate(node, network, names):
     for name in names:
         node.post('/allocations', {'network_id': network, 'hostname': name})
-
-
-def stop_all(nodes):
-    for node in nodes:
-        check_equal(node.process.stop(), 0, f'exit code of node {node.id}')
-
-
-def copy_of(node):
-    return node.directory + '.copy'
-
-
-def set_back(node):
-    shutil.rmtree(node.directory)
-    shutil.copytree(copy_of(node), node.directory)
 
 
 def alone(env, number):
@@ -46,11 +31,6 @@ def alone(env, number):
     network = node.post('/networks', {'cidr': '10.9.0.0/24'}).json()['id']
     allocate(node, network, ['own'])
     return node, network
-
-
-def health(node):
-    with node.connected() as client:
-        return client.request('GET', '/health')
 
 
 @test()

@@ -3,36 +3,13 @@ import json
 import re
 from pathlib import Path
 
-from cluster.clocks import set_clock
-from harness import Cluster, check, check_equal, free_port, test, wait_until
+from harness import check, check_equal, free_port, test, wait_until
+from harness.clocks import set_clock
+from harness.clusters import Cluster
+from harness.commands import shell
+from harness.secured_clusters import create_secured, https, wait_until_secured
 
 DAY_SECONDS = 86400
-
-
-def shell(env, script, expect=0):
-    return env.run(['bash', '-ec', script], expect=expect)
-
-
-def https(node, path, *options):
-    """Returns the status and the body. The client has the node's clock."""
-    authority = f'{node.cluster.nodes[0].directory}/ca.pem'
-    done = node.env.run(['curl', '--silent', '--cacert', authority, '-w', '%{http_code}',
-                         f'https://127.0.0.1:{node.http_port}/api/v1{path}', *options],
-                        expect=None, env=node.variables)
-    return done.stdout[-3:], done.stdout[:-3]
-
-
-def wait_until_secured(*nodes):
-    for node in nodes:
-        wait_until(f'node {node.id} is healthy', lambda: https(node, '/health')[0] == '200')
-        check_equal(https(node, '/networks', '--json', '{"cidr":"10.0.0.0/8"}')[0], '401',
-                    'an anonymous write')
-
-
-def create(node):
-    node.env.ipam('cluster', 'create', node.address, '--data-dir', node.directory,
-                  '--api-addr', f'127.0.0.1:{node.http_port}')
-    wait_until_secured(node.start())
 
 
 def member_ids(env):
@@ -48,7 +25,7 @@ def invited_nodes_outlive_their_certificates(env):
     first, second = nodes = Cluster(env, 2).nodes
     for node in nodes:
         set_clock(node, 0)
-    create(first)
+    create_secured(first)
     shell(env, f'./ipam cluster invite 2 127.0.0.1:{second.raft_port} --db node1 | '
           './ipam cluster join --invitation - --data-dir node2')
     wait_until_secured(second.start())
@@ -72,7 +49,7 @@ def invitation_mistakes_change_nothing(env):
                   'localhost:8080', 'localhost:8080 --from /dev/null'):
         shell(env, f'./ipam cluster create {wrong} --data-dir node2', 2)
     shell(env, './ipam cluster create localhost --data-dir node2 --from /dev/null', 1)
-    create(first)
+    create_secured(first)
     invite = f'./ipam cluster invite 2 {second.address}'
     shell(env, f'{invite} --db node1 --file missing/file', 1)
     shell(env, f'{invite} --db node1 --file node1', 2)
@@ -103,7 +80,7 @@ def invitation_mistakes_change_nothing(env):
 @test()
 def invited_node_stays_secured_with_the_printed_start_commands(env):
     node, = Cluster(env, 1).nodes
-    create(node)
+    create_secured(node)
     shell(env, f'./ipam cluster invite 1 {node.address} --db node1 --file saved; '
           './ipam backup ipam.db --cluster --db node1')
     exposed = Path(env.path('ipam.db')).read_bytes()

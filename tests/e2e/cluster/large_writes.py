@@ -2,7 +2,8 @@
 import subprocess
 
 import harness
-from harness import Cluster, check, check_equal, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
 from harness.programs import need, need_root
 
 

@@ -4,8 +4,9 @@ import random
 import threading
 import time
 
-from cluster.preloads import own_wall_clock
-from harness import Broken, Cluster, NotSent, check, test, wait_until
+from harness import Broken, NotSent, check, test, wait_until
+from harness.clusters import Cluster
+from harness.preloads import own_wall_clock
 
 SECONDS_LATE_MAX = 2.0   # after the TTL and after there is a leader
 SECONDS_IDLE_MAX = 0.3   # between two writes of the tenant

@@ -8,46 +8,17 @@ import socket
 import struct
 from typing import Any
 
-from cluster.conditions import expect_condition
-from cluster.histories import hosts, stop_all
-from cluster.peers import REQUIRED, refusals, secret_file, share_secret, use
-from harness import Cluster, Environment, Node, check, check_equal, test, wait_until
-from operations.damage import CIDR, allocate, hostnames, remove_databases
+from cluster.health_checks import expect_condition
+from cluster.outages import (SECRET, clone_of, expect_serving, hosts, production, stop_all,
+                             without_last_node)
+from cluster.peer_security import refusals, secret_file, share_secret
+from harness import Environment, check, check_equal, test, wait_until
+from harness.clusters import Node
+from harness.data_directories import remove_databases
+from harness.sample_data import CIDR, allocate, hostnames
 
-SECRET = 's' * 40
 # These offsets follow raft/transport/handshake.hpp.
 NODE_ID_AT, SUPPORTED_AT, ADDRESS_AT, PROOF_AND_NONCE_BYTES = 28, 44, 48, 33
-
-
-def production(env: Environment) -> tuple[Cluster, Any]:
-    cluster = Cluster(env).form()
-    with open(secret_file(cluster.nodes[0]), 'w', encoding='ascii') as file:
-        file.write(SECRET)
-    share_secret(cluster)
-    use(cluster, REQUIRED)
-    last = cluster.start().nodes[-1]
-    last.post('/networks', {'cidr': CIDR})
-    return cluster, allocate(last, 3)
-
-
-def without_last_node(cluster: Cluster) -> tuple[list[Node], Node]:
-    *others, last = cluster.nodes
-    stop_all([last])
-    wait_until('the others have a leader', lambda: cluster.leader() is not last)
-    return others, last
-
-
-def copy_of(node: Node) -> Node:
-    copy = Node(node.env, node.id, node.cluster)
-    copy.directory, copy.config = node.env.path('copy'), node.env.path('copy', 'cluster.json')
-    shutil.copytree(node.directory, copy.directory)
-    return copy
-
-
-def expect_serving(nodes: list[Node], prefix: str) -> None:
-    for node in nodes:
-        node.wait_healthy()
-        allocate(node, 1, f'{prefix}{node.id}')
 
 
 def expect_suspended(nodes: list[Node], words: str, names: Any) -> None:
@@ -84,7 +55,7 @@ def left_behind_by_a_recovery_although_there_is_a_leader(env: Environment) -> No
 def left_behind_neither_by_a_recovered_copy_nor_by_a_restore(env: Environment) -> None:
     cluster, _ = production(env)
     others, last = without_last_node(cluster)
-    copy = copy_of(last)
+    copy = clone_of(last)
     config = pathlib.Path(copy.config)
     settings = config.read_text('utf-8').replace(last.directory, copy.directory)
     config.write_text(settings.replace(last.address, copy.address), 'utf-8')

@@ -5,9 +5,10 @@ import json
 import time
 from typing import Any
 
-from cluster.membership import audited, empty_data_directory, member
-from cluster.slow_disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
-from harness import Cluster, Environment, Node, check, check_equal, free_port, test, wait_until
+from harness import Environment, check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster, Node, audited, member
+from harness.data_directories import empty_data_directory
+from harness.disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
 
 REQUESTED = 'node_change_requested'
 

@@ -3,18 +3,11 @@ import json
 import os
 import shutil
 
-from cluster.cluster import make_networks
-from harness import (Cluster, Load, Node, Skip, check, check_equal, private_network, test,
-                     verify_nothing_lost, wait_until)
-
-
-def member(node, node_id):
-    """What `node` says of a member, or None."""
-    return next((entry for entry in node.status()['members'] if entry['node_id'] == node_id), None)
-
-
-def is_voter(entry):
-    return entry.get('voter', entry['role'] != 'learner')
+from harness import Skip, check, check_equal, private_network, test, wait_until
+from harness.clusters import Cluster, Node, audited, is_voter, member
+from harness.data_directories import empty_data_directory
+from harness.load import Load, verify_nothing_lost
+from harness.sample_data import make_networks
 
 
 def load_until_log_is_cut(cluster, load, seconds_max):
@@ -112,18 +105,6 @@ def nodes_are_added_and_removed_by_the_command_line(env):
         check(action in actions, f'no {action} in the audit: {actions}')
     status = env.ipam('cluster', 'status', '--server', url)
     check('leader' in status.stdout, status.stdout)
-
-
-def empty_data_directory(node):
-    """As if its disk had been replaced; cluster.json stays."""
-    for name in os.listdir(node.directory):
-        if name != 'cluster.json' and os.path.isfile(os.path.join(node.directory, name)):
-            os.remove(os.path.join(node.directory, name))
-
-
-def audited(node, action, resource):
-    return any(entry['action'] == action and entry['resource'] == resource
-               for entry in node.get('/audit?limit=10000').json())
 
 
 @test()

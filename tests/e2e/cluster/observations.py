@@ -1,7 +1,9 @@
 """Tests that observations are replicated, stored and written only when they change."""
 import json
 
-from harness import Cluster, check_equal, metric, same_on_all, test
+from harness import check_equal, metric, test
+from harness.clusters import Cluster
+from harness.load import same_on_all
 
 # This exceeds the 10,000 hosts that fit in one command.
 LARGE_REPORT_HOSTS = 10_050

@@ -4,24 +4,11 @@ import os
 import re
 import subprocess
 
-from cli.standalone import start_server
 from harness import Client, check, check_equal, test
+from harness.netbox import netbox_routes
+from harness.servers import start_server
 
 LABEL_KINDS = ('sites', 'tenants', 'roles', 'vlan-groups', 'tags')
-NETBOX_SUFFIXES = ('', '{id}/', '{id}/available-ips/', '{id}/available-prefixes/',
-                   '{id}/available-vlans/')
-
-
-def netbox_routes(client):
-    """Returns the routes of the NetBox-compatible API. It reads the methods of each endpoint from
-    the Allow header in the response to a TRACE request."""
-    routes = []
-    for endpoint, suffix in itertools.product(client.get('/api/').json(), NETBOX_SUFFIXES):
-        pattern = f'/api/{endpoint}/{suffix}'
-        allowed = client.request('TRACE', pattern.format(id=1)).headers.get('allow', '')
-        routes += [(method, pattern) for method in allowed.split(', ') if method]
-    check(('POST', '/api/ipam/vlans/') in routes, "NetBox's routes were not found")
-    return routes
 
 
 def write_routes(client):

@@ -8,37 +8,17 @@ import socket
 import subprocess
 import threading
 
-from harness import (Cluster, Load, Node, Skip, check, check_equal, free_port,
-                     resident_bytes, test, verify_nothing_lost, wait_until)
+from cluster.peer_security import (REQUIRED, make_ca, make_certificate, peer_tls, refusals,
+                                   secret_file, share_secret, use)
+from harness import Skip, check, check_equal, free_port, resident_bytes, test, wait_until
+from harness.clusters import Cluster, Node
+from harness.load import Load, verify_nothing_lost
 
 OFF = {'IPAM_PEER_AUTH': 'off'}
-REQUIRED = {'IPAM_PEER_AUTH': 'required'}
-
-
-def secret_file(node):
-    return os.path.join(node.directory, 'cluster.secret')
-
-
-def share_secret(cluster):
-    """Node 1 has made it; the others get copies."""
-    for node in cluster.nodes[1:]:
-        shutil.copy(secret_file(cluster.nodes[0]), secret_file(node))
-
-
-def use(cluster, variables):
-    for node in cluster.nodes:
-        node.variables = {**cluster.env.variables, **variables}
 
 
 def make_network(cluster, cidr='10.0.0.0/16'):
     return cluster.nodes[0].post('/networks', {'cidr': cidr}).json()['id']  # any may lead, another too
-
-
-def refusals(node, reason):
-    page = node.get('/metrics').body.decode()
-    found = re.search(rf'^ipam_raft_connections_refused_total{{reason="{reason}"}} (\d+)$', page,
-                      re.MULTILINE)
-    return int(found.group(1))
 
 
 def refusals_of_all(cluster, reason):
@@ -252,31 +232,6 @@ def garbage_on_the_raft_port(env):
 
 
 # ---- TLS ----
-NAMES = 'subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1'
-
-
-def make_ca(env, name):
-    env.run(['openssl', 'req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '30', '-subj',
-             f'/CN={name}', '-keyout', f'{name}.key', '-out', f'{name}.pem'])
-
-
-def make_certificate(env, ca, name):
-    """NAME.pem and NAME.key, for a node on this machine."""
-    env.run(['openssl', 'req', '-newkey', 'rsa:2048', '-nodes', '-subj', f'/CN={name}', '-keyout',
-             f'{name}.key', '-out', f'{name}.csr'])
-    with open(env.path(f'{name}.ext'), 'w', encoding='ascii') as file:
-        file.write(NAMES + '\n')
-    env.run(['openssl', 'x509', '-req', '-in', f'{name}.csr', '-CA', f'{ca}.pem', '-CAkey',
-             f'{ca}.key', '-CAcreateserial', '-days', '20', '-extfile', f'{name}.ext', '-out',
-             f'{name}.pem'])
-
-
-def peer_tls(env, name, ca='ca'):
-    return {'IPAM_PEER_TLS_CERT': env.path(f'{name}.pem'),
-            'IPAM_PEER_TLS_KEY': env.path(f'{name}.key'),
-            'IPAM_PEER_TLS_CA': env.path(f'{ca}.pem')}
-
-
 def s_client(env, node, *options, said=b''):
     """What openssl s_client says of the raft port, until the node hangs up."""
     done = subprocess.run(['openssl', 's_client', '-connect', f'127.0.0.1:{node.raft_port}',

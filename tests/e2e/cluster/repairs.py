@@ -5,10 +5,12 @@ import os
 import shutil
 import sqlite3
 
-from cluster.conditions import expect_condition, expect_no_condition
-from cluster.histories import health, stop_all
-from harness import Cluster, check, check_equal, test, wait_until
-from operations.damage import CIDR, allocate, hostnames, remove_databases
+from cluster.health_checks import expect_condition, expect_no_condition, health
+from cluster.outages import stop_all
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.data_directories import remove_databases
+from harness.sample_data import CIDR, allocate, hostnames
 
 
 def fill(node):

@@ -1,64 +1,12 @@
 """What a server answers does not change when it is killed, nor from node to node: whatever the
 OpenAPI document can ask for, after random requests made every kind of object."""
-import re
-
-from api.openapi import Requests
-from harness import Cluster, check, check_equal, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.random_requests import Requests
+from harness.stored_data import Made, essence, paths_of_data
 
 REQUESTS, REQUESTS_FULL = 1500, 30000
 RESERVATIONS = 20
-# Of the node that answers or of the moment, not of the data. Each node keeps its own list of services, with
-# times by its own clock, and a kill can lose the latest reports.
-OF_THE_NODE = re.compile(r'^/(?:health(?:/\w+)?|cluster/.*|metrics|watch|tokens|services|openapi\.json)?$')
-
-
-def paths_of_data(document, made):
-    """Every GET of data, with each id that was ever made in the place of {id}."""
-    paths = []
-    for path, methods in sorted(document['paths'].items()):
-        if 'get' not in methods or OF_THE_NODE.match(path):
-            continue
-        names = re.findall(r'\{(\w+)\}', path)
-        known = made.ids.get(path.split('/')[1], [])
-        if not names:
-            paths.append(path)
-        elif len(names) == 1:
-            paths += [path.replace('{' + names[0] + '}', one) for one in known]
-        else:
-            paths += made.reservations
-        queries = {parameter['name'] for parameter in methods['get'].get('parameters', ())
-                   if parameter['in'] == 'query'}
-        if not names and 'all' in queries:
-            paths.append(path + '?all=true')
-        if not names and 'limit' in queries:
-            paths.append(path + '?limit=1000')
-    return paths
-
-
-class Made:
-    """The ids of what requests made, and the keys with their answers."""
-
-    def __init__(self):
-        self.ids = {'addresses': ['10.1.0.1', '10.0.0.5', '2001:db8::1']}
-        self.reservations = []  # their paths, below those of their networks
-        self.replies = []  # (method, path, body, headers, essence of the answer)
-
-    def note(self, method, path, body, headers, answer):
-        if answer.status == 201 and '/reservations' in path:
-            self.reservations.append(answer.headers['location'].removeprefix('/api/v1'))
-        elif answer.status == 201:
-            made = answer.json()
-            for one in made if isinstance(made, list) else [made]:
-                if isinstance(one, dict) and 'id' in one:
-                    self.ids.setdefault(path.split('/')[1].split('?')[0], []).append(one['id'])
-        # A dry run writes nothing, its key neither: asked again, it is tried anew.
-        is_dry = 'dry_run' in path or (isinstance(body, dict) and body.get('dry_run'))
-        if 'Idempotency-Key' in headers and answer.status < 500 and not is_dry:
-            self.replies.append((method, path, body, headers, essence(answer)))
-
-
-def essence(answer):
-    return answer.status, answer.body, answer.headers.get('location'), answer.headers.get('etag')
 
 
 def reserve_first_addresses(client, made):

@@ -5,9 +5,13 @@ import socket
 import threading
 import time
 
-from cluster.cluster import make_networks
-from harness import Client, Cluster, Load, check, check_equal, free_port, test, wait_until
+from harness import Client, check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster
+from harness.load import Load
+from harness.preloads import build_preload
 from harness.retrying import RetryingLoad, verify_exactly_once
+from harness.sample_data import make_networks
+from harness.servers import listens
 
 ROUNDS = 2
 # Of planned restarts; a slow machine that runs other tests beside takes a fraction of it.
@@ -65,9 +69,7 @@ def rolling_restart_fails_no_request(env):
 def slow_disks_leave_no_write_unknown_in_a_rolling_restart(env):
     """Who asked a node that stops hears what became of the write, though the next leader needs some
     syncs of its disk before it commits anything."""
-    library = env.path('slow_sync.so')
-    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'slow_sync.c')
-    env.run(['cc', '-shared', '-fPIC', '-O1', '-o', library, source, '-ldl'])
+    library = build_preload(env, 'slow_sync')
     cluster = Cluster(env)
     for node in cluster.nodes:
         node.variables = {**env.variables, 'LD_PRELOAD': library}
@@ -266,17 +268,12 @@ def late_request_does_not_keep_a_node_from_its_end(env):
                      b'Authorization: Bearer ipam_nobody\r\n\r\n')
         wait_until('it is there', lambda: connections_of(env, node) >= 1)
         node.process.popen.send_signal(signal.SIGTERM)
-        wait_until('its Raft has ended', lambda: not is_open(node.raft_port))
+        wait_until('its Raft has ended', lambda: not listens(node.raft_port))
         check(node.process.alive(), 'the node did not wait for the request')
         late.sendall(b'x')
         answer = late.recv(65536)
         check(b'SHUTTING_DOWN' in answer, answer)
     check_equal(node.process.wait(STOP_SECONDS_MAX), 0, 'exit code')
-
-
-def is_open(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(('127.0.0.1', port)) == 0
 
 
 def connections_of(env, node):

@@ -1,31 +1,7 @@
 """Tests slow and hanging disks. Leadership must move only if that helps, and elections must still
 finish."""
-import os
-
-from cluster.preloads import build_preload
-from harness import Cluster, check, check_equal, test, wait_until
-
-HANGS_MS = 3_600_000
-
-
-def start_with_slow_syncs(env):
-    """Returns a cluster whose nodes obey slow_down() and speed_up()."""
-    cluster = Cluster(env)
-    library = build_preload(env, 'slow_sync')
-    for node in cluster.nodes:
-        node.trigger = env.path(f'slow{node.id}')
-        node.variables = {**env.variables, 'LD_PRELOAD': library, 'IPAM_SLOW_SYNC': node.trigger}
-    return cluster.form().start()
-
-
-def slow_down(node, name, milliseconds):
-    with open(node.trigger + '.new', 'w', encoding='utf-8') as file:
-        file.write(f'{milliseconds} {name}')
-    os.rename(node.trigger + '.new', node.trigger)
-
-
-def speed_up(node):
-    os.remove(node.trigger)
+from harness import check, check_equal, test, wait_until
+from harness.disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
 
 
 def add_network(node, cidr):

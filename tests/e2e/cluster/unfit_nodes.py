@@ -2,18 +2,16 @@
 import os
 import urllib.request
 
-from api.grants import AUTHENTICATION
-from cluster.conditions import expect_condition
-from cluster.histories import stop_all
-from cluster.slow_disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
-from harness import Cluster, check, check_equal, metric, test, wait_until
+from cluster.health_checks import expect_condition
+from cluster.outages import stop_all
+from harness import check, check_equal, metric, test, wait_until
+from harness.clusters import Cluster, url_of
+from harness.data_directories import compact_logs, flip_a_bit
+from harness.disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
+from harness.metrics import LAST_BACKUP
 from harness.probes import without_probes
-from operations.damage import CIDR, compact_logs, flip_a_bit, make_history
-from operations.scheduled_backups import LAST_BACKUP
-
-
-def url(node):
-    return f'http://{node.host}:{node.http_port}'
+from harness.sample_data import CIDR, make_history
+from harness.tokens import AUTHENTICATION
 
 
 @test()
@@ -22,7 +20,7 @@ def unfit_node_ends_all_watches_except_stale_ones(env):
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
     def watch(query):
-        return opener.open(f'{url(node)}/api/v1/watch?{query}', timeout=30)
+        return opener.open(f'{url_of(node)}/api/v1/watch?{query}', timeout=30)
     views = ['view=all', 'view=touched']
     current = [watch(view) for view in views]
     stale = [watch(f'{view}&consistency=stale') for view in views]
@@ -50,7 +48,7 @@ def unfit_node_finds_its_damage_and_leaves_the_backup_to_another(env):
     flip_a_bit(os.path.join(damaged.directory, 'state.db'), b'retired')
     damaged.start().wait_healthy()
     spare = without_probes(env, sound.http_port)
-    env.ipam('backup', 'ipam.db', '--server', f'{url(damaged)},127.0.0.1:{spare}')
+    env.ipam('backup', 'ipam.db', '--server', f'{url_of(damaged)},127.0.0.1:{spare}')
     expect_condition(damaged, 'state_damaged', 200, 'state.db is damaged')
     damaged.post('/cluster/backup', None, expect=503)
     with damaged.connected() as client:
@@ -65,7 +63,7 @@ def unfit_node_keeps_tokens_and_grants_while_it_installs_a_snapshot(env):
     leader.post('/vrfs', {'name': 'lab'})
     leader.post('/networks', {'cidr': '10.0.0.0/16', 'metadata': {'site': 'Oslo'}})
     for group, *scope in (['site', '--site', 'Oslo'], ['lab', '--vrf', 'lab']):
-        env.ipam('grant', 'add', group, '--role', 'editor', *scope, '--server', url(leader))
+        env.ipam('grant', 'add', group, '--role', 'editor', *scope, '--server', url_of(leader))
     node.get('/grants')
     node.process.stop()
     operation = {'op': 'allocation.create', 'network_id': 'net-1', 'description': 'd' * 900}

@@ -6,12 +6,12 @@ import re
 import socket
 import time
 
-from cli.standalone import start_server
-from cluster.preloads import build_preload
 from company import routers
 from company.layout import NETWORKS, PARENTS, ROUTERS, unix_time
 from company.wire import Wire
 from harness import check_equal
+from harness.preloads import build_preload
+from harness.servers import start_server
 
 # The branch has a scan of its own, so that the loss of its router affects no other site.
 SCANS = (('campus', 'datacenter'), ('branch',))

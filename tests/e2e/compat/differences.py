@@ -7,6 +7,8 @@ from typing import Any, Dict, Iterable, Iterator, List, NamedTuple
 
 # The maximum length of a value that is quoted in a message.
 TEXT_MAX = 160
+# The sections of corrected.json.
+PARTS = ('allowed', 'requests', 'commands', 'server', 'backup', 'cluster', 'log')
 
 
 class Difference(NamedTuple):

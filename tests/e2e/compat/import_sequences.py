@@ -7,9 +7,8 @@ import json
 import random
 from typing import Any, Callable, Iterator, NamedTuple, Optional
 
-from compat.promises import COMMAND_VERSIONS
-from compat.rolling_update import released_program
 from harness import Client, Environment, check, free_port, test, wait_until
+from harness.releases import COMMAND_VERSIONS, released_program
 
 SEQUENCES = 15
 IMPORTS = 6

@@ -1,4 +1,4 @@
-"""Compares the piped output of the commands in cli/views.py with that of release 1.8.0.
+"""Compares the piped output of the commands in harness/demo.py with that of release 1.8.0.
 
 Each binary runs its own demo, so the comparison includes the server.
 """
@@ -6,9 +6,10 @@ import json
 import re
 import shlex
 
-from cli.views import COPYING, READING, WRITING, masked, report_services, start_fixed_demo
-from compat.rolling_update import install, released_program
-from harness import Cluster, Environment, check, test
+from harness import Environment, check, test
+from harness.clusters import Cluster
+from harness.demo import COPYING, READING, WRITING, masked, report_services, start_fixed_demo
+from harness.releases import install, released_program
 
 Result = tuple[int, str, str]  # The exit code, standard output and standard error.
 FORMATS = ('', '--output json', '--output csv')

@@ -6,50 +6,19 @@ release rejected and the current binary accepts.
 """
 import json
 import os
-import tarfile
-from typing import Any, Callable, Dict, Iterator, List
-
-from harness import check, check_equal, test, wait_until
+from typing import Any, Dict, Iterator, List
 
 from compat import replay, stored
 from compat.api_document import document_breaks
-from compat.differences import Difference, differences, judge
+from compat.differences import PARTS, Difference, differences, judge
+from harness import check, check_equal, wait_until
+from harness.files import read_json
+from harness.releases import for_each_release
+from harness.stored_data import (Alone, Answers, answers_of, cluster_of,
+                                 continue_after_the_recording, unpacked)
 
-RELEASES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'releases')
-COMMAND_VERSIONS = {'fbfdfd0': 1, 'bb3df2f': 2, 'e8b47cd': 3, 'ade729a': 4, '05a12ea': 5,
-                    '7a524b8': 6, 'ea5902b': 7, 'd62fba5': 8, 'b43e95d': 9, 'bea6765': 10}
-# The sections of corrected.json.
-PARTS = ('allowed', 'requests', 'commands', 'server', 'backup', 'cluster', 'log')
 KILLED_STARTS = 6
 BREAKS_SHOWN = 40
-
-
-def releases() -> List[str]:
-    found = sorted(os.listdir(RELEASES))
-    check(found, f'{RELEASES} is empty')
-    return [os.path.join(RELEASES, name) for name in found]
-
-
-def for_each_release(seconds_max: int = 120, commands_min: int = 1,
-                     commands_max: int = max(COMMAND_VERSIONS.values())
-                     ) -> Callable[[Callable[[Any, str], None]], None]:
-    """Registers the test NAME_COMMIT for each release whose command version is in the range. The
-    function gets the release's folder."""
-    def register(function: Callable[[Any, str], None]) -> None:
-        for release in releases():
-            if not commands_min <= COMMAND_VERSIONS[os.path.basename(release)] <= commands_max:
-                continue
-
-            def run(env: Any, release: str = release) -> None:
-                function(env, release)
-            run.__name__ = f'{function.__name__}_{os.path.basename(release)}'
-            test(seconds_max)(run)
-    return register
-
-
-def read_json(path: str) -> Any:
-    with open(path, encoding='utf-8') as file:
-        return json.load(file)
 
 
 def read_lines(path: str) -> List[Any]:
@@ -101,7 +70,7 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
 
 @for_each_release()
 def released_requests_are_answered_as_they_were(env: Any, release: str) -> None:
-    server = stored.Alone(env, os.path.basename(release)).start().wait_healthy()
+    server = Alone(env, os.path.basename(release)).start().wait_healthy()
     check_promises(release, 'requests', request_breaks(server, release))
     check_equal(server.process.stop(), 0, 'exit code')
 
@@ -119,18 +88,8 @@ def released_commands_do_what_they_did(env: Any, release: str) -> None:
 
 
 # ---- data that the release stored ----
-def unpacked(env: Any, release: str) -> Any:
-    """Unpacks the data directories into the test's folder, and returns their recorded facts."""
-    with tarfile.open(f'{release}/data.tar.gz') as archive:
-        archive.extractall(env.directory)
-    facts = read_json(env.path('facts.json'))
-    stored.belong_to_the_day(env, facts['time'])
-    env.variables.update(facts.get('variables', {}))
-    return facts
-
-
 def alone_breaks(env: Any, facts: Any) -> Iterator[Difference]:
-    server = stored.Alone(env, 'alone')
+    server = Alone(env, 'alone')
     killed = [stored.kill_while_it_opens(server, changes) for changes in range(1, KILLED_STARTS)]
     check(any(killed), 'no start was killed before it served')
     for start in ('first start', 'restart'):
@@ -145,8 +104,8 @@ def alone_breaks(env: Any, facts: Any) -> Iterator[Difference]:
     client.close()
 
 
-def server_breaks(server: Any, answers: stored.Answers, where: str) -> Iterator[Difference]:
-    yield from stored.answer_breaks(answers, stored.answers_of(server, list(answers)), where)
+def server_breaks(server: Any, answers: Answers, where: str) -> Iterator[Difference]:
+    yield from stored.answer_breaks(answers, answers_of(server, list(answers)), where)
     client = server.client()
     check(client.get('/audit/verify').json()['intact'], f'{where}: not intact')
     again = replay.Conversation(client).request(stored.KEYED)
@@ -172,8 +131,8 @@ def released_data_of_a_server_opens_whole(env: Any, release: str) -> None:
 
 
 def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
-    stored.continue_after_the_recording(env, facts['time'])
-    cluster = stored.cluster_of(env)
+    continue_after_the_recording(env, facts['time'])
+    cluster = cluster_of(env)
     for node in cluster.nodes:
         stored.kill_while_it_opens(node, node.id)
     cluster.start()

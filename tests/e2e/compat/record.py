@@ -13,9 +13,12 @@ from typing import Any, Iterable
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
 import harness  # noqa: E402
-from api.browsers import Site  # noqa: E402
-from compat import created, people, replay, script, stored  # noqa: E402
-from compat.promises import PARTS, RELEASES  # noqa: E402
+from compat import replay, script, stored  # noqa: E402
+from compat.differences import PARTS  # noqa: E402
+from compat.secured_recordings import FILES, record_created, record_people  # noqa: E402
+from harness.browsers import Site  # noqa: E402
+from harness.releases import RELEASES  # noqa: E402
+from harness.stored_data import Alone  # noqa: E402
 
 
 def write_lines(path: str, rows: Iterable[Any]) -> None:
@@ -25,7 +28,7 @@ def write_lines(path: str, rows: Iterable[Any]) -> None:
 
 
 def record_requests(env: Any, folder: str) -> None:
-    server = stored.Alone(env, 'empty').start().wait_healthy()
+    server = Alone(env, 'empty').start().wait_healthy()
     client = server.client()
     conversation = replay.Conversation(client)
     rows = []
@@ -50,15 +53,15 @@ def record_commands(env: Any, folder: str) -> None:
 
 
 def record_data(env: Any, folder: str) -> None:
-    secured = created.record(env)
+    secured = record_created(env)
     site = Site(env)
-    credentials = {'alone': people.record(env, site, [stored.Alone(env, 'alone')]),
-                   'cluster': people.record(env, site, stored.form_cluster(env).nodes)}
+    credentials = {'alone': record_people(env, site, [Alone(env, 'alone')]),
+                   'cluster': record_people(env, site, stored.form_cluster(env).nodes)}
     facts = {**stored.record(env, script.REQUESTS), 'people': credentials, 'created': secured}
     with open(env.path('facts.json'), 'w', encoding='utf-8') as file:
         json.dump(facts, file, ensure_ascii=False)
     with tarfile.open(f'{folder}/data.tar.gz', 'w:gz') as archive:
-        for name in ('facts.json', 'backup.db', 'alone', 'node1', 'node2', 'node3', *created.FILES):
+        for name in ('facts.json', 'backup.db', 'alone', 'node1', 'node2', 'node3', *FILES):
             archive.add(env.path(name), name, filter=of_nobody)
 
 

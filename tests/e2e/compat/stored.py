@@ -1,29 +1,19 @@
 """Records and checks the data directories that a release wrote, and the responses that it served
-from them.
-
-Processes that read this data run with the date of the recording. Otherwise, leases, idempotency
-keys and history would have expired.
-"""
+from them."""
 import datetime
 import json
 import os
 import shutil
-import socket
 from typing import Any, Dict, Iterator, List
-
-from cluster.preloads import own_wall_clock
-from cluster.restarts import Made, paths_of_data
-from harness import Client, Cluster, check, check_equal, free_port, wait_until
 
 from compat.differences import Difference, differences, text_differences, value_of
 from compat.replay import PROBLEM_TEXTS, Conversation
 from compat.script import ask
+from harness import check, check_equal, wait_until
+from harness.servers import listens
+from harness.stored_data import (Alone, Answers, Made, answers_of, belong_to_the_day, cluster_of,
+                                 paths_of_data)
 
-# Maps each path to the status and the body of its response.
-Answers = Dict[str, List[Any]]
-
-# The ports are fixed, because the recorded Raft logs contain the nodes' addresses.
-RAFT_PORTS = (19511, 19512, 19513)
 KEYED = ask('POST /allocations', {'cidr': '10.8.0.0/20', 'hostname': 'once'},
             Idempotency_Key='order-4711')
 BULK_ALLOCATIONS, BULK_SIZE = 300, 50
@@ -33,75 +23,7 @@ def time_before(span: datetime.timedelta) -> str:
     return (datetime.datetime.now(datetime.timezone.utc) - span).strftime('%Y-%m-%d %H:%M:%S')
 
 
-def belong_to_the_day(env: Any, time: str) -> None:
-    """Makes the clock of every process that the test starts later begin at `time`, in UTC."""
-    env.variables.update({**own_wall_clock(env), 'FAKETIME': f'@{time}', 'TZ': 'UTC'})
-
-
-def continue_after_the_recording(env: Any, time: str) -> None:
-    """Gives all later processes one clock, which is past the recording that began at `time`.
-
-    A cluster whose clocks were behind its last entry would set its dates back, and its deadlines.
-    """
-    began = datetime.datetime.fromisoformat(f'{time}+00:00')
-    offset = began + datetime.timedelta(minutes=5) - datetime.datetime.now(datetime.timezone.utc)
-    env.variables['FAKETIME'] = f'{round(offset.total_seconds()):+d}'
-
-
-# ---- servers ----
-class Alone:
-    """Runs `ipam server` on its own data directory, with the interface of the harness's nodes."""
-
-    def __init__(self, env: Any, directory: str) -> None:
-        self.env, self.directory = env, env.path(directory)
-        self.http_port = free_port()
-        self.process: Any = None
-
-    def start(self, *options: str) -> 'Alone':
-        self.process = self.env.start('alone', [
-            './ipam', 'server', '--db', self.directory, '--host', '127.0.0.1', '--port',
-            str(self.http_port), *options])
-        return self
-
-    def client(self) -> Any:
-        return Client(self.http_port)
-
-    def wait_healthy(self) -> 'Alone':
-        def healthy() -> bool:
-            check(self.process.alive(), 'the server has ended by itself')
-            client = self.client()
-            try:
-                return client.request('GET', '/health').status == 200
-            finally:
-                client.close()
-        wait_until('the server is healthy', healthy)
-        return self
-
-
-def cluster_of(env: Any) -> Any:
-    cluster = Cluster(env)
-    for node, port in zip(cluster.nodes, RAFT_PORTS):
-        node.address = f'127.0.0.1:{port}'
-    cluster.members = ','.join(f'{node.id}:{node.address}' for node in cluster.nodes)
-    return cluster
-
-
 # ---- answers ----
-def answers_of(server: Any, paths: List[str]) -> Answers:
-    return answers_to(server.client(), paths)
-
-
-def answers_to(client: Any, paths: List[str]) -> Answers:
-    try:
-        answers = {}
-        for path in paths:
-            response = client.request('GET', path)
-            answers[path] = [response.status, response.body.decode()]
-        return answers
-    finally:
-        client.close()
-
-
 def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference]:
     """Yields the differences between recorded and current responses. New fields are allowed, but
     every recorded field must be unchanged."""
@@ -255,8 +177,3 @@ def kill_while_it_opens(server: Any, changes: int) -> bool:
             before, changes = now, changes - 1
     server.process.kill()
     return changes == 0
-
-
-def listens(port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex(('127.0.0.1', port)) == 0

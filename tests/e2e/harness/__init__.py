@@ -6,7 +6,6 @@ it started. Nothing sleeps to wait: wait_until() polls a condition up to a deadl
 error.
 """
 import collections
-import contextlib
 import http.client
 import json
 import os
@@ -17,7 +16,6 @@ import socket
 import statistics
 import subprocess
 import tempfile
-import threading
 import time
 
 from harness.faketime import remove_shared_memory
@@ -67,6 +65,12 @@ def check(condition, message):
 def check_equal(found, expected, what):
     if found != expected:
         raise AssertionError(f'{what}: expected {expected!r}, found {found!r}')
+
+
+def check_has(output, *parts):
+    """Checks that a string contains each of the texts, or that a list contains each line."""
+    for part in parts:
+        check(part in output, f'{part!r} is missing from {output!r}')
 
 
 def resident_bytes(process):
@@ -368,280 +372,3 @@ class Environment:
     def remove(self):
         shutil.rmtree(self.directory, ignore_errors=True)
         self.reports.remove()
-
-
-# ---- nodes and clusters ----
-class Node:
-    def __init__(self, env, node_id, cluster):
-        self.env, self.id, self.cluster = env, node_id, cluster
-        self.host, self.http_port, self.raft_port = '127.0.0.1', free_port(), free_port()
-        self.directory = env.path(f'node{node_id}')
-        self.config = os.path.join(self.directory, 'cluster.json')
-        self.address = f'localhost:{self.raft_port}'
-        self.variables = env.variables  # what its process gets
-        self.process = None
-
-    def form(self, members):
-        command = 'init' if self.id == 1 else 'join'
-        self.env.ipam('cluster', command, '--node-id', str(self.id), '--cluster-id',
-                      str(self.cluster.id), '--raft-addr', self.address,
-                      '--data-dir', self.directory, '--initial-members', members)
-
-    def start(self):
-        self.process = self.env.start(
-            f'node{self.id}', ['./ipam', 'server', '--cluster', '--config', self.config,
-                               '--host', self.host, '--port', str(self.http_port)],
-            env=self.variables)
-        return self
-
-    def kill(self):
-        self.process.kill()
-
-    def client(self, **options):
-        return Client(self.http_port, self.host, **options)
-
-    @contextlib.contextmanager
-    def connected(self):
-        client = self.client()
-        try:
-            yield client
-        finally:
-            client.close()
-
-    def get(self, path, expect=200):
-        with self.connected() as client:
-            return client.get(path, expect)
-
-    def post(self, path, body, expect=201):
-        with self.connected() as client:
-            return client.post(path, body, expect)
-
-    def delete(self, path, expect=204):
-        with self.connected() as client:
-            return client.delete(path, expect)
-
-    def status(self):
-        return self.get('/cluster/status').json()
-
-    def healthy(self):
-        check(self.process.alive(),
-              f'node {self.id} has ended by itself with {self.process.popen.returncode}')
-        with self.connected() as client:
-            return client.request('GET', '/health').status == 200
-
-    def wait_healthy(self, seconds_max=START_SECONDS_MAX):
-        wait_until(f'node {self.id} is healthy', self.healthy, seconds_max)
-
-
-class Cluster:
-    def __init__(self, env, size=3, cluster_id=100):
-        self.env, self.id = env, cluster_id
-        self.nodes = [Node(env, node_id, self) for node_id in range(1, size + 1)]
-        self.members = ','.join(f'{node.id}:{node.address}' for node in self.nodes)
-
-    def form(self):
-        for node in self.nodes:
-            node.form(self.members)
-        return self
-
-    def start(self):
-        for node in self.nodes:
-            node.start()
-        self.wait_healthy()
-        return self
-
-    def wait_healthy(self):
-        for node in self.nodes:
-            node.wait_healthy()
-
-    def node(self, node_id):
-        return next(node for node in self.nodes if node.id == node_id)
-
-    def leader(self):
-        """The node that leads, once those that run agree on it."""
-        def agreed():
-            seen = {node.status()['leader_id'] for node in self.nodes if node.process.alive()}
-            return next(iter(seen)) if len(seen) == 1 else 0
-        return self.node(wait_until('all nodes name one leader', agreed))
-
-    def follower(self):
-        leader = self.leader()
-        return next(node for node in self.nodes if node is not leader and node.process.alive())
-
-
-# ---- load ----
-def ip_number(text):
-    """(family, number); raises ValueError where the text is no address."""
-    import ipaddress
-    address = ipaddress.ip_address(text)
-    return address.version, int(address)
-
-
-class Load:
-    """Concurrent clients that allocate, spread over nodes, and remember what they were told.
-
-    A client keeps to its node until that fails, then turns to the next one. Every request has a
-    hostname of its own and is never sent twice, unless it was certainly not appended.
-    """
-
-    def __init__(self, nodes, network_ids, clients=16, wanted=None, seed=0, block_percent=10,
-                 name='c'):
-        self.nodes, self.network_ids, self.wanted = list(nodes), list(network_ids), wanted
-        self.acknowledged = []     # the allocations, as they were answered
-        self.sent = set()          # hostnames
-        self.unknown = set()       # hostnames of requests without a known outcome
-        self.refused = collections.Counter()  # (status, reason) that left nothing behind
-        self.unexpected = []       # answers that must not be
-        self.block_percent = block_percent
-        self.balancer_statuses = ()  # with these a proxy says that it lost the request
-        self.name = name  # hostnames begin with it; two loads on one cluster need two
-        self.lock = threading.Lock()
-        self.ending = threading.Event()
-        self.threads = [threading.Thread(target=self._client, args=(number, seed), daemon=True)
-                        for number in range(clients)]
-
-    def start(self):
-        for thread in self.threads:
-            thread.start()
-        return self
-
-    def count(self):
-        return len(self.acknowledged)
-
-    def wait_for(self, count, seconds_max=120):
-        wait_until(f'{count} acknowledged allocations',
-                   lambda: self.unexpected or self.count() >= count or not self._running(),
-                   seconds_max)
-        check(not self.unexpected, f'unexpected answers: {self.unexpected[:3]}')
-        check(self.count() >= count, f'all clients ended at {self.count()} of {count} allocations')
-
-    def stop(self, seconds_max=60):
-        self.ending.set()
-        return self.join(seconds_max)
-
-    def join(self, seconds_max=300):
-        deadline = time.monotonic() + seconds_max
-        for thread in self.threads:
-            thread.join(max(0.1, deadline - time.monotonic()))
-            check(not thread.is_alive(), f'a client did not end; acknowledged: {self.count()}')
-        check(not self.unexpected, f'unexpected answers: {self.unexpected[:3]}')
-        return self
-
-    def _running(self):
-        return any(thread.is_alive() for thread in self.threads)
-
-    def _client(self, number, seed):
-        choice = random.Random(seed * 1000 + number)
-        at = number
-        client = self.nodes[at % len(self.nodes)].client(seconds_max=20)
-        sequence = 0
-        body = None
-        try:
-            while not self.ending.is_set():
-                if self.wanted is not None and self.count() >= self.wanted:
-                    return
-                if body is None:
-                    sequence += 1
-                    body = {'network_id': choice.choice(self.network_ids),
-                            'hostname': f'{self.name}{number}-{sequence}'}
-                    if choice.randrange(100) < self.block_percent:
-                        body['count'] = choice.randrange(2, 6)
-                    with self.lock:
-                        self.sent.add(body['hostname'])
-                again = self._allocate(client, body)
-                if again:
-                    client.close()
-                    at += 1
-                    client = self.nodes[at % len(self.nodes)].client(seconds_max=20)
-                    self.ending.wait(0.02)
-                if again != 'same':
-                    body = None
-        except Exception as error:  # a thread's exception would be lost
-            self.unexpected.append(repr(error))
-        finally:
-            client.close()
-
-    def _allocate(self, client, body):
-        """None: go on. 'same': send it again elsewhere. 'next': elsewhere, with another one."""
-        try:
-            response = client.request('POST', '/allocations', body)
-        except NotSent:
-            return 'same'
-        except Broken:
-            with self.lock:
-                self.unknown.add(body['hostname'])
-            return 'next'
-        with self.lock:
-            if response.status == 201:
-                self.acknowledged.append(response.json())
-                return None
-            if response.status == 504 or response.status in self.balancer_statuses:
-                self.unknown.add(body['hostname'])
-                return 'next'
-            self.refused[(response.status, response.reason())] += 1
-            if response.status == 503:
-                return 'same'
-            if response.status != 409:
-                self.unexpected.append(f'{body} gave {response!r}')
-        return None
-
-
-def same_on_all(nodes, path, seconds_max=30):
-    """The body of GET path, once all nodes give it byte for byte."""
-    def answers():
-        return [node.get(path).body for node in nodes]
-
-    def equal():
-        found = answers()
-        return found if len(set(found)) == 1 else None
-    try:
-        return wait_until(f'equal answers to GET {path}', equal, seconds_max)[0]
-    except AssertionError as error:
-        found = answers()
-        place = next((i for i, bytes_at in enumerate(zip(*found)) if len(set(bytes_at)) > 1), 0)
-        parts = [body[max(0, place - 80):place + 80] for body in found]
-        raise AssertionError(f'{error}; lengths {[len(body) for body in found]}, '
-                             f'from byte {place}: {parts}') from None
-
-
-def verify_nothing_lost(nodes, loads, network_ids, stats_sample=50):
-    """What was acknowledged is there on every node, no address is handed out twice, and the nodes
-    give equal bytes. Returns the number of allocations."""
-    listing = json.loads(same_on_all(nodes, '/allocations?all=true'))
-    same_on_all(nodes, '/networks')
-    same_on_all(nodes, '/audit?limit=1000')
-    by_id = {allocation['id']: allocation for allocation in listing}
-    check_equal(len(by_id), len(listing), 'allocation ids are unique')
-
-    sent, unknown, acknowledged = set(), set(), 0
-    for load in loads:
-        sent |= load.sent
-        unknown |= load.unknown
-        acknowledged += load.count()
-        for allocation in load.acknowledged:
-            there = by_id.get(allocation['id'])
-            check(there is not None, f'an acknowledged allocation is lost: {allocation}')
-            check_equal(there, allocation, f'allocation {allocation["id"]}')
-
-    names = collections.Counter(allocation['hostname'] for allocation in listing)
-    for name, count in names.items():
-        check(count == 1, f'one request made {count} allocations: {name}')
-        check(name in sent, f'an allocation that nobody asked for: {name}')
-    check(len(listing) <= acknowledged + len(unknown),
-          f'{len(listing)} allocations of {acknowledged} acknowledged and {len(unknown)} unknown')
-
-    used = collections.defaultdict(list)
-    for allocation in listing:
-        first = ip_number(allocation['ip'])
-        last = ip_number(allocation['end_ip'] or allocation['ip'])
-        used[allocation['network_id']].append((first, last))
-    everywhere = sorted(entry for ranges in used.values() for entry in ranges)
-    for (_, last), (first, _) in zip(everywhere, everywhere[1:]):
-        check(last < first, f'an address is handed out twice, near {first}')
-
-    step = max(1, len(network_ids) // stats_sample)
-    for network_id in network_ids[::step]:
-        stats = json.loads(same_on_all(nodes, f'/networks/{network_id}/stats'))
-        count = sum(last[1] - first[1] + 1 for first, last in used[network_id])
-        check_equal(int(stats['allocated_ips']), count, f'allocated_ips of {network_id}')
-    return len(listing)

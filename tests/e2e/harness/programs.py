@@ -75,3 +75,10 @@ def link_npm_packages(folder: str) -> None:
 def install_from_conda_forge(folder: str, packages: Iterable[str]) -> None:
     install([need('micromamba'), 'create', '-y', '-q', '-p', folder, '--override-channels',
              '-c', 'conda-forge', *packages])
+
+
+def need_programs(env, *programs):
+    env.variables['PATH'] += ':/usr/sbin:/sbin'
+    for program in programs:
+        if not shutil.which(program, path=env.variables['PATH']):
+            raise Skip(f'{program} is not installed; run scripts/setup.sh ci')

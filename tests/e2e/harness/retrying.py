@@ -5,7 +5,8 @@ import json
 import threading
 import time
 
-from harness import Broken, NotSent, check, check_equal, ip_number, same_on_all
+from harness import Broken, NotSent, check, check_equal
+from harness.load import ip_number, same_on_all
 
 CLIENTS = 16
 ANSWER_SECONDS_MAX = 30   # of one request with all its retries

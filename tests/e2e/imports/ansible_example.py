@@ -6,11 +6,13 @@ import shutil
 from pathlib import Path
 from typing import Any
 
-from cli.standalone import start_server
-from cluster.joining import create, shell, wait_until_secured
-from harness import ROOT, Cluster, Environment, check, check_equal, test, wait_until
-from imports.ansible_export import read_inventory
-from netbox.netbox_clients import need_ansible
+from harness import ROOT, Environment, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.commands import ipam_json, shell
+from harness.netbox_clients import need_ansible
+from harness.secured_clusters import create_secured, wait_until_secured
+from harness.servers import start_server
+from imports.results import read_inventory
 
 TEMPLATE = '{{ 7*7 }}'
 # Kills the leader between the first and the second address of the first run.
@@ -31,10 +33,6 @@ def guide_commands(beginning: str) -> list[str]:
     return [line for line in guide.splitlines() if line.startswith(beginning)]
 
 
-def ipam_json(env: Environment, *words: str) -> Any:
-    return json.loads(env.ipam(*words, '--output', 'json').stdout)
-
-
 def changes_of(env: Environment, command: str) -> int:
     done = env.run(['sh', '-c', command], seconds_max=180)
     check_equal(done.stderr, '', f'warnings of {command}')
@@ -44,7 +42,7 @@ def changes_of(env: Environment, command: str) -> int:
 def log_in_to_secured_cluster(env: Environment) -> Any:
     """Returns the leader, whose URL the client tries first."""
     cluster = Cluster(env)
-    create(cluster.nodes[0])
+    create_secured(cluster.nodes[0])
     for node in cluster.nodes[1:]:
         shell(env, f'ipam cluster invite {node.id} {node.address} --db node1 | '
                    f'ipam cluster join --invitation - --data-dir node{node.id}')

@@ -1,20 +1,8 @@
 """Tests that Ansible reads the exported inventory."""
-import json
-
-from cli.standalone import start_server
 from harness import check_equal, test
-from netbox.netbox_clients import need_ansible
-
-
-def read_inventory(env, *options):
-    """Returns {group: hosts} and {host: variables}. Any warning of Ansible fails the test."""
-    with open(env.path('inventory.ini'), 'w', encoding='utf-8') as file:
-        file.write(env.ipam('export', '--format', 'ansible', *options).stdout)
-    done = env.run(['ansible-inventory', '-i', 'inventory.ini', '--list'])
-    check_equal(done.stderr, '', 'warnings')
-    inventory = json.loads(done.stdout)
-    return ({name: sorted(group['hosts']) for name, group in inventory.items() if 'hosts' in group},
-            inventory['_meta']['hostvars'])
+from harness.netbox_clients import need_ansible
+from harness.servers import start_server
+from imports.results import read_inventory
 
 
 @test()

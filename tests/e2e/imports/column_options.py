@@ -1,19 +1,16 @@
 """Tests that an option which an import proposes for one column changes no other column."""
 import json
 import pathlib
-import re
-import shlex
 from typing import Any, Iterator
 
-from harness import Environment, check, check_equal, test
-from imports.import_reports import upload
-from imports.repeating import Plan, check_has
-from imports.row_counts import CORPUS, TESTS, content_of
-from imports.table_remedies import REMEDIES
-from imports.workbook_files import xlsx
+from harness import Environment, check, check_equal, check_has, test
+from harness.workbook_files import xlsx
+from imports.remedies import REMEDIES
+from imports.results import options_for, printed_options
+from imports.samples import CORPUS, TESTS, content_of
+from imports.steps import Plan, upload
 
 SUBNETS = ('--create-subnets', '24,64')
-OPTIONS = re.compile(r"(?: --column (?:'[^']*'|\\')+)+| --create-subnets [\d,]*\d")
 PAIRS = (('LAN IP', 'iLO IP'), ('Mgmt IP', 'Backup IP'), ('Primary', 'Secondary'), ('IP', 'iDRAC'),
          ('eth0', 'eth1'), ('Internal IP', 'External IP'), ('Management IP', 'IPMI'))
 
@@ -40,10 +37,6 @@ def tables() -> Iterator[tuple[str, bytes]]:
                  'Hostname,iLO,IP,Subnet\na,10.9.0.5,10.1.0.5,10.1.0.0/24\n'):
         yield text, text.encode()
     yield 'two sheets', xlsx({'A': servers('LAN IP', 'iLO'), 'B': servers('Inside', 'iLO', 2)})
-
-
-def printed_options(output: str) -> list[list[str]]:
-    return [shlex.split(options) for options in dict.fromkeys(OPTIONS.findall(output))]
 
 
 def run(plan: Plan, *options: str) -> Any:
@@ -88,12 +81,6 @@ def no_printed_option_loses_an_address_of_any_fixture(env: Environment) -> None:
         column_count += follow_options(plan, name, SUBNETS, '--column')
     print(f'applied {column_count} --column and {subnet_count} --create-subnets options')
     check(subnet_count >= len(PAIRS) and column_count >= 2 * len(PAIRS), 'too few options')
-
-
-def options_for(output: str, words: str) -> list[str]:
-    line, = (line for line in output.splitlines() if words in line)
-    options, = printed_options(line)
-    return options
 
 
 @test()

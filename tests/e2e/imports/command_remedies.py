@@ -4,12 +4,12 @@ import shlex
 from pathlib import Path
 from typing import NamedTuple
 
-from harness import ROOT, Environment, check, test
-from imports.from_netbox import Netbox
-from imports.from_phpipam import Phpipam
-from imports.reader_remedies import A_RECORD, DECLARED, DNSMASQ, PFSENSE, SOA, SUBNET, UCI, dump
-from imports.repeating import MAC, UPDATE, Plan, check_has
-from imports.table_remedies import NINE, follow_all
+from harness import ROOT, Environment, check, check_has, test
+from harness.mock_netbox import MockNetbox
+from imports.mock_phpipam import Phpipam
+from imports.remedies import NINE, follow_all
+from imports.samples import A_RECORD, DECLARED, DNSMASQ, MAC, PFSENSE, SOA, SUBNET, UCI, dump
+from imports.steps import UPDATE, Plan, preview_file
 
 
 class Command(NamedTuple):
@@ -86,35 +86,32 @@ def remedies_by_command_solve_the_problems(env: Environment) -> None:
     follow_all(env, follow_command, COMMANDS)
 
 
-def preview(env: Environment, path: object) -> str:
-    done = env.ipam('import', str(path), '--dry-run', expect=None)
-    return done.stdout + done.stderr
-
-
 @test()
 def remedies_by_download_bring_what_exports_lack(env: Environment) -> None:
     peers = Path(ROOT, 'tests/data/peers')
     for name, source, files, result in (
-            ('netbox', Netbox, ('csv-view/5-prefixes.csv', 'csv-all/5-prefixes.csv',
-                                'csv-all/0-sites.csv'), '"kind":"vlan_group"'),
+            ('netbox', MockNetbox, ('csv-view/5-prefixes.csv', 'csv-all/5-prefixes.csv',
+                                    'csv-all/0-sites.csv'), '"kind":"vlan_group"'),
             ('phpipam', Phpipam, ('exports/subnets.xls',), 'Marked as full')):
         for file in files:
-            check_has(preview(env, peers / name / file), f'use `ipam import --from-{name} URL`')
+            check_has(preview_file(env, peers / name / file),
+                      f'use `ipam import --from-{name} URL`')
         done = source(env).run('--db', name)
         check(f'--from-{name}' not in done.stdout + done.stderr, 'the advice remains')
         check_has(env.ipam('export', '--db', name).stdout, result)
-    check_has(preview(env, peers / 'phpipam/exports-german/subnets.xls'), 'to English')
-    check('to English' not in preview(env, peers / 'phpipam/exports/subnets.xls'), 'it remains')
+    check_has(preview_file(env, peers / 'phpipam/exports-german/subnets.xls'), 'to English')
+    check('to English' not in preview_file(env, peers / 'phpipam/exports/subnets.xls'),
+          'it remains')
 
 
 @test()
 def remedies_by_copy_bring_an_included_file(env: Environment) -> None:
     Path(env.path('main')).write_text(SUBNET + '}\ninclude "more/hosts";\n')
-    check_has(preview(env, 'main'), 'copy it next to the imported file')
+    check_has(preview_file(env, 'main'), 'copy it next to the imported file')
     Path(env.path('more')).mkdir()
     host = DECLARED.replace('10.0.', '10.1.')
     Path(env.path('more/hosts')).write_text(host + 'include "more/hosts";\n')
-    check_has(preview(env, 'main'), 'remove this include')
+    check_has(preview_file(env, 'main'), 'remove this include')
     Path(env.path('more/hosts')).write_text(host)
     env.ipam('import', 'main', '--strict')
     check_has(env.ipam('export').stdout, '"ip":"10.1.0.9"')
@@ -154,7 +151,7 @@ def remedies_by_restore_read_a_backup(env: Environment) -> None:
 def remedies_by_conversion_read_a_raw_zone(env: Environment) -> None:
     Path(env.path('text')).write_text(SOA + A_RECORD + 'example.com. 60 IN NS a.example.com.\n')
     env.run('named-compilezone -F raw -o FILE example.com text'.split())
-    env.run(preview(env, 'FILE').split('`')[1].replace('ZONE', 'example.com').split())
+    env.run(preview_file(env, 'FILE').split('`')[1].replace('ZONE', 'example.com').split())
     env.ipam('import', 'zone.txt', '--create-subnets', '24', '--strict')
     check_has(env.ipam('export').stdout, NINE)
 
@@ -165,6 +162,6 @@ def remedies_by_standard_input_read_one_lease_file(env: Environment) -> None:
               f'state\n10.0.0.9,{MAC},,3600,4000000000,1,0,0,a,0\n')
     Path(env.path('leases.csv')).write_text(leases)
     Path(env.path('leases.csv.2')).write_text('damaged\n')
-    check_has(preview(env, 'leases.csv'), 'pass leases.csv on standard input')
+    check_has(preview_file(env, 'leases.csv'), 'pass leases.csv on standard input')
     env.run(['sh', '-c', './ipam import - --create-subnets 24 < leases.csv'])
     check_has(env.ipam('export').stdout, NINE)

@@ -5,11 +5,7 @@ import shlex
 from typing import Any
 
 from harness import Environment, check, check_equal, test
-
-
-def table(*rows: str) -> str:
-    lines = [rows[0], re.sub('[^,]+', '---', rows[0]), *rows[1:]]
-    return ''.join(f'| {line.replace(",", " | ")} |\n' for line in lines) + '\n'
+from imports.samples import table
 
 
 class Document:

@@ -6,14 +6,11 @@ import re
 import ssl
 from typing import Any
 
-from api.tls import make_certificates
-from cli.standalone import start_server
-from harness import Environment, check, check_equal, test
-from imports.from_netbox import ADDRESSES, Netbox, exported, only_row
-from imports.from_phpipam import Phpipam, recorded
-from imports.moved_fields import NetboxWithFields, defined
-from imports.repeating import check_has
-from netbox import netbox
+from harness import Environment, check, check_equal, check_has, netbox, test
+from harness.mock_netbox import ADDRESS_LIST, MockNetbox, NetboxWithFields, defined_fields
+from harness.servers import make_certificates, start_server
+from imports.mock_phpipam import Phpipam, recorded
+from imports.results import exported, only_row
 
 
 def check_arrival(source: Any, database: str, *options: str) -> None:
@@ -28,7 +25,7 @@ def redirecting(source: Any, origin: str) -> Any:
 
 @test()
 def download_remedies_follow_a_redirect(env: Environment) -> None:
-    for kind in Netbox, Phpipam:
+    for kind in MockNetbox, Phpipam:
         source = redirecting(kind(env), f'http://127.0.0.1:{(final := kind(env)).server_port}')
         (url, path), = re.findall(r'"(http.*?)".* the part of the final URL before (\S+/)',
                                   source.run(expect=1).stderr)
@@ -38,11 +35,11 @@ def download_remedies_follow_a_redirect(env: Environment) -> None:
 
 @test()
 def download_remedies_repeat_an_import_from_netbox(env: Environment) -> None:
-    source = Netbox(env)
+    source = MockNetbox(env)
     for status, body, words in (
             (200, {'count': 3, 'next': None, 'results': []}, 'try again, and check any proxy'),
             (403, {}, 'permission to view this list'), (500, {}, 'log, and try again')):
-        source.before_later_page[ADDRESSES] = lambda: (status, body, {})
+        source.before_later_page[ADDRESS_LIST] = lambda: (status, body, {})
         check_has(source.run('--db', f'plan-{status}', expect=1).stderr, words)
         check_arrival(source, f'plan-{status}')
 
@@ -98,13 +95,13 @@ def download_remedies_bring_definitions_and_separate_their_values(env: Environme
     check_has(source.run('--custom-fields').stdout, 'permission to view this list')
     source.forbidden = None
     check('permission' not in source.run('--custom-fields').stdout, 'the warning remains')
-    only_row(defined(env), key='environment', choices=['prod', 'test', 'dev'])
+    only_row(defined_fields(env), key='environment', choices=['prod', 'test', 'dev'])
     check_equal(zones(), ['pci', 'dmz, outer'], 'the values')
 
 
 @test()
 def download_remedies_find_objects_with_other_ids(env: Environment) -> None:
-    box, source = netbox.Netbox(start_server(env)[1].port), Netbox(env)
+    box, source = netbox.Netbox(start_server(env)[1].port), MockNetbox(env)
     env.ipam('network', 'add', '10.30.1.0/24')
     source.copy('ipam/aggregates', 1, 50, prefix='10.20.1.0/24')
     report = source.run().stdout

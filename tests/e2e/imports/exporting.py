@@ -3,7 +3,8 @@ import os
 import shutil
 
 from harness import Skip, check, check_equal, test
-from operations.documents import commands_in, with_ipam_in_the_path
+from harness.documents import commands_in
+from harness.guides import with_ipam_in_the_path
 
 
 def load(env, zone, path):

@@ -8,12 +8,10 @@ import random
 import re
 import shutil
 import zipfile
-from xml.sax.saxutils import escape
 
-from harness import Skip, check, check_equal, test
-from imports.repeating import UPDATE, Plan, check_has
-from imports.round_trips import saved_by_libreoffice
-from imports.workbook_files import archive
+from harness import Skip, check, check_equal, check_has, test
+from imports.samples import SHEET, edited_workbook, saved_by_libreoffice
+from imports.steps import UPDATE, Plan
 
 KINDS = ['network', 'allocation', 'reservation', 'vlan']
 TYPES = {'asset_tag': 'text', 'units': 'integer', 'managed': 'boolean', 'warranty': 'date',
@@ -29,7 +27,6 @@ FRAGILE = {*VALUES['asset_tag'][:-1], '9007199254740993', '01'}
 # The date format, the decimal separator, TRUE and FALSE, and the separator of CSV files.
 LOCALES = {'en-US': ('%m/%d/%Y', '.', 'TRUE', 'FALSE', ','),
            'de-DE': ('%d.%m.%Y', ',', 'WAHR', 'FALSCH', ';')}
-SHEET = 'xl/worksheets/sheet1.xml'
 
 
 def column_of(key):
@@ -60,22 +57,6 @@ def typed(key, value, locale, form):
     if value in FRAGILE:
         return value if form == 'xlsx' and value[0] != "'" else "'" + value
     return f'{value}{point}0' if key == 'units' else value
-
-
-def edited_workbook(data, header, edits):
-    with zipfile.ZipFile(io.BytesIO(data)) as book:
-        parts = {name: book.read(name).decode() for name in book.namelist()}
-    for (number, column), value in edits.items():
-        index = header.index(column)
-        place = f'{"A" * (index // 26)}{chr(ord("A") + index % 26)}{number}'
-        row = re.search(f'<row r="{number}">(.*?)</row>', parts[SHEET])[1]
-        cells = {cell[1]: cell[0] for cell in re.finditer(r'<c r="(\w+)".*?</c>', row)}
-        cells[place] = f'<c r="{place}" ' + (
-            f's="1" t="inlineStr"><is><t>{escape(value)}</t></is></c>' if isinstance(value, str)
-            else f's="3"><v>{(value - datetime.date(1899, 12, 30)).days}</v></c>')
-        places = sorted(cells, key=lambda name: (len(name), name))
-        parts[SHEET] = parts[SHEET].replace(row, ''.join(map(cells.get, places)))
-    return archive(parts)
 
 
 def value_in(record, key):

@@ -1,6 +1,6 @@
 """Tests that exports keep sites and tenants apart."""
-from cli.standalone import start_server
 from harness import Environment, check, check_equal, test
+from harness.servers import start_server
 
 
 @test()

@@ -3,8 +3,8 @@ import json
 import re
 import shlex
 
-from harness import Environment, check, check_equal, test
-from imports.repeating import UPDATE, Plan, check_has
+from harness import Environment, check, check_equal, check_has, test
+from imports.steps import UPDATE, Plan
 
 SUBNETS = ('--create-subnets', '24')
 DIRECTLY = 'go directly into'

@@ -4,9 +4,9 @@ import os
 import pty
 import subprocess
 
-from cli.terminal import terminal_output
-from harness import check, check_equal, test
-from imports.repeating import UPDATE, Plan, check_has
+from harness import check, check_equal, check_has, test
+from harness.terminal import terminal_output
+from imports.steps import UPDATE, Plan
 
 DEVICES = 'Device,IP\n' + ''.join(f'Camera {i},10.1.{i % 2}.{i}\n' for i in range(1, 91))
 

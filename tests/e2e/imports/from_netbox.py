@@ -1,111 +1,15 @@
 """Tests `ipam import --from-netbox` against a server that replays responses of NetBox 4.6.8."""
-import http.server
 import json
 import pathlib
 import ssl
-import threading
-import urllib.parse
 
-from api.tls import make_certificates
-from harness import ROOT, check, check_equal, free_port, test
+from harness import check, check_equal, free_port, test
+from harness.mock_netbox import ADDRESS_LIST, PREFIX_LIST, TOKEN, MockNetbox, recorded
+from harness.servers import make_certificates
+from imports.results import check_no_database, exported, only_row
 
-RECORDED = pathlib.Path(ROOT, 'tests/data/peers/netbox')
-TOKEN = 'nbt_example.not-a-real-token'
-ADDRESSES, PREFIXES = 'ipam/ip-addresses', 'ipam/prefixes'
 COUNTS = {'VRFs': 2, 'sites': 4, 'tenants': 2, 'roles': 2, 'tags': 3, 'VLAN groups': 2, 'VLANs': 6,
           'aggregates': 3, 'prefixes': 17, 'IP ranges': 2, 'IP addresses': 22, 'MAC addresses': 1}
-
-
-def recorded(situation):
-    replies = json.loads((RECORDED / 'errors-and-paging.json').read_bytes())
-    return next((one['status'], one['body'], {}) for one in replies
-                if one['situation'] == situation)
-
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    """Serves only GET, so an attempt to change the source fails the import."""
-    needs_content_type = False
-
-    def do_GET(self):
-        status, body, headers = self.server.reply(self.path, self.headers['Authorization'])
-        if self.needs_content_type and self.headers['Content-Type'] != 'application/json':
-            status, body, headers = 415, {'message': 'Invalid Content type '}, {}
-        content = (body if isinstance(body, str) else json.dumps(body)).encode()
-        self.send_response(status)
-        for name, value in {'Content-Length': len(content), **headers}.items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(content)
-
-    def log_message(self, *_):
-        pass
-
-
-class Netbox(http.server.HTTPServer):
-    def __init__(self, env, tls=None):
-        super().__init__(('127.0.0.1', 0), Handler)
-        if tls:
-            self.socket = tls.wrap_socket(self.socket, server_side=True)
-        self.env = env
-        self.url = self.next_url = f'http{"s" if tls else ""}://127.0.0.1:{self.server_port}'
-        self.page_size, self.knows_start, self.request_count = 5, True, 0
-        self.before_later_page = {}  # For each list, a function that may return another reply.
-        self.lists = {'extras/custom-fields': {}}
-        for name in ('rest.json', 'rest-more-lists.json', 'rest-locations-and-macs.json'):
-            for line in (RECORDED / name).read_bytes().splitlines():
-                records = json.loads(line)['results']
-                path = '/'.join(records[0]['url'].split('/')[4:6])
-                self.lists[path] = {record['id']: record for record in records}
-        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
-        env.closers += [self.shutdown, self.server_close]
-        env.variables['IPAM_SOURCE_SECRET'] = TOKEN
-
-    def reply(self, target, authorization):
-        self.request_count += 1
-        path, _, text = target.removeprefix('/api/').partition('/?')
-        query = dict(urllib.parse.parse_qsl(text))
-        if path not in self.lists:
-            return recorded('unknown list')
-        if authorization != f'Token {TOKEN}':
-            return recorded('wrong token' if authorization else 'no token')
-        has_cursor = self.knows_start and 'start' in query
-        first = int(query['start']) if has_cursor else int(query.get('id__gt', 0)) + 1
-        if first > 1 and (other := self.before_later_page.pop(path, lambda: None)()):
-            return other
-        if not self.lists[path]:
-            return recorded('empty list')
-        ids = [number for number in self.lists[path] if number >= first]
-        if has_cursor or query.get('ordering') == 'id':
-            ids.sort()
-        size = min(self.page_size, int(query['limit']))
-        link = f'{self.next_url}/api/{path}/?start={ids[size]}' if len(ids) > size else None
-        return 200, {'count': None if has_cursor else len(ids), 'next': link, 'previous': None,
-                     'results': [self.lists[path][number] for number in ids[:size]]}, {}
-
-    def copy(self, path, original, number, **fields):
-        self.lists[path][number] = {**self.lists[path][original], 'id': number, **fields}
-
-    def run(self, *options, expect=0):
-        done = self.env.ipam('import', '--from-netbox', self.url, *options, expect=expect)
-        check(TOKEN not in done.stdout + done.stderr, 'the token was printed')
-        return done
-
-    def report(self, *options, expect=0):
-        return json.loads(self.run('--output', 'json', *options, expect=expect).stdout)
-
-
-def check_no_database(env):
-    check('there is no database' in env.ipam('export', expect=1).stderr, 'something was written')
-
-
-def exported(env, *options):
-    return [json.loads(line) for line in env.ipam('export', *options).stdout.splitlines()]
-
-
-def only_row(rows, **fields):
-    found = [row for row in rows if all(row.get(key) == fields[key] for key in fields)]
-    check_equal(len(found), 1, f'the rows with {fields}')
-    return found[0]
 
 
 def plain(value):
@@ -168,7 +72,7 @@ def check_every_field(netbox, rows):
 
 @test()
 def from_netbox_keeps_every_field(env):
-    netbox, elsewhere = Netbox(env), Netbox(env)
+    netbox, elsewhere = MockNetbox(env), MockNetbox(env)
     netbox.next_url = elsewhere.url
     preview = netbox.run('--dry-run').stdout
     check('prefixes: 17 of 17 would arrive\n' in preview, preview)
@@ -195,7 +99,7 @@ def from_netbox_keeps_every_field(env):
 
 @test()
 def from_netbox_again_updates_and_lists_what_it_keeps(env):
-    netbox = Netbox(env)
+    netbox = MockNetbox(env)
     env.ipam('vrf', 'add', 'moved', '--db', 'other')
     for options in ([], ['--db', 'other', '--vrf', 'vrf-2']):
         netbox.run(*options)
@@ -203,11 +107,11 @@ def from_netbox_again_updates_and_lists_what_it_keeps(env):
         check_equal((report['created'], report['updated'], report['only_in_ipam']), (0, 0, []),
                     f'a second run with {options}')
     before = exported(env)
-    netbox.lists[ADDRESSES][7]['description'] = 'in use'
-    netbox.copy(ADDRESSES, 6, 23, address='10.20.1.16/24')
-    del netbox.lists[ADDRESSES][21]
-    netbox.lists[ADDRESSES][2]['dns_name'] = ''
-    netbox.lists[PREFIXES][5]['status'] = {'value': 'active', 'label': 'Active'}
+    netbox.lists[ADDRESS_LIST][7]['description'] = 'in use'
+    netbox.copy(ADDRESS_LIST, 6, 23, address='10.20.1.16/24')
+    del netbox.lists[ADDRESS_LIST][21]
+    netbox.lists[ADDRESS_LIST][2]['dns_name'] = ''
+    netbox.lists[PREFIX_LIST][5]['status'] = {'value': 'active', 'label': 'Active'}
     netbox.lists['ipam/ip-ranges'][1]['mark_populated'] = False
     netbox.lists['ipam/ip-ranges'][2]['end_address'] = '192.168.0.55/24'
     text = netbox.run(expect=1).stdout
@@ -228,15 +132,15 @@ def from_netbox_again_updates_and_lists_what_it_keeps(env):
 @test()
 def from_netbox_survives_an_edit_between_pages(env):
     for knows_start in (True, False):
-        netbox = Netbox(env)
+        netbox = MockNetbox(env)
         netbox.knows_start = knows_start
         if not knows_start:
             del netbox.lists['dcim/mac-addresses']
 
         def edit():
-            del netbox.lists[ADDRESSES][2]
-            netbox.copy(ADDRESSES, 6, 23, address='10.20.1.2/24')
-        netbox.before_later_page[ADDRESSES] = edit
+            del netbox.lists[ADDRESS_LIST][2]
+            netbox.copy(ADDRESS_LIST, 6, 23, address='10.20.1.2/24')
+        netbox.before_later_page[ADDRESS_LIST] = edit
         text = netbox.run('--db', f'data-{knows_start}').stdout
         check('IP addresses: 23 of 23 arrived' in text, text)
         check_equal('needs NetBox 4.2' in text, not knows_start, 'the warning about MAC addresses')
@@ -245,7 +149,7 @@ def from_netbox_survives_an_edit_between_pages(env):
 
 @test()
 def from_netbox_imports_nothing_after_a_failure(env):
-    netbox, elsewhere = Netbox(env), Netbox(env)
+    netbox, elsewhere = MockNetbox(env), MockNetbox(env)
 
     def check_failure(cause):
         error = netbox.run(expect=1).stderr
@@ -261,13 +165,13 @@ def from_netbox_imports_nothing_after_a_failure(env):
             ((200, '', {'Content-Length': (256 << 20) + 1}), 'too large'),
             ((200, page, {}), 'fewer objects'),
             ((200, {**page, 'count': 3, 'next': None}, {}), 'fewer objects'),
-            ((200, {**page, 'results': [netbox.lists[ADDRESSES][1]]}, {}), 'not ordered by ID'),
+            ((200, {**page, 'results': [netbox.lists[ADDRESS_LIST][1]]}, {}), 'not ordered by ID'),
             ((500, {'detail': f'bad {TOKEN}'}, {}), 'status 500: "bad ***"'),
             ((302, '', {'Location': elsewhere.url}), 'Redirects are not followed')):
-        netbox.before_later_page[ADDRESSES] = lambda: reply
+        netbox.before_later_page[ADDRESS_LIST] = lambda: reply
         check_failure(cause)
     check_equal(elsewhere.request_count, 0, 'the requests after a redirect')
-    netbox.copy(ADDRESSES, 6, 90, address='10.20.1/24')
+    netbox.copy(ADDRESS_LIST, 6, 90, address='10.20.1/24')
     check_failure('IP addresses, row 90: ')
     for secret, cause in (('', 'IPAM_SOURCE_SECRET'), ('wrong', 'Invalid v2 token'),
                           ('two\nlines', 'one line')):
@@ -283,8 +187,8 @@ def from_netbox_imports_nothing_after_a_failure(env):
 
 @test()
 def from_netbox_refuses_contradicting_duplicates(env):
-    netbox = Netbox(env)
-    netbox.copy(ADDRESSES, 2, 40, dns_name='other.example.com')
+    netbox = MockNetbox(env)
+    netbox.copy(ADDRESS_LIST, 2, 40, dns_name='other.example.com')
     netbox.copy('ipam/vlans', 5, 41, name='other')
     netbox.run('--on-conflict', 'fail', expect=1)
     check_no_database(env)
@@ -298,20 +202,20 @@ def from_netbox_refuses_contradicting_duplicates(env):
 
 @test()
 def from_netbox_accepts_the_token_as_netbox_shows_it(env):
-    netbox = Netbox(env)
+    netbox = MockNetbox(env)
     for scheme in 'Bearer', 'Token':
         env.variables['IPAM_SOURCE_SECRET'] = f'{scheme} {TOKEN} '
         check('prefixes: 17 of 17' in netbox.run().stdout, 'the prefixes did not arrive')
-    netbox.before_later_page[ADDRESSES] = lambda: (500, {'detail': f'bad {TOKEN}'}, {})
+    netbox.before_later_page[ADDRESS_LIST] = lambda: (500, {'detail': f'bad {TOKEN}'}, {})
     netbox.run(expect=1)
 
 
 @test()
 def from_netbox_keeps_tenants_of_one_name_apart(env):
-    netbox = Netbox(env)
+    netbox = MockNetbox(env)
     netbox.copy('tenancy/tenants', 1, 9, slug='second')
     tenant = netbox.lists['tenancy/tenants'][9]
-    netbox.copy(PREFIXES, 9, 30, prefix='10.99.0.0/24', tenant=tenant)
+    netbox.copy(PREFIX_LIST, 9, 30, prefix='10.99.0.0/24', tenant=tenant)
     name = f'{tenant["name"]} (9)'
     check(f'becomes "{name}"' in netbox.run().stdout, 'the warning is missing')
     rows = exported(env)
@@ -322,15 +226,15 @@ def from_netbox_keeps_tenants_of_one_name_apart(env):
 
 @test()
 def from_netbox_keeps_untidy_text_and_reports_changed_statuses(env):
-    netbox = Netbox(env)
+    netbox = MockNetbox(env)
     long = 'x' * 2000
-    netbox.copy(ADDRESSES, 6, 30, address='10.20.1.30/24', description='a\x0bb', comments='c',
+    netbox.copy(ADDRESS_LIST, 6, 30, address='10.20.1.30/24', description='a\x0bb', comments='c',
                 custom_fields={'notes': long}, status='planned')
     for number, status in enumerate(('active', 'deprecated', 'deprecated', 'active'), 80):
-        netbox.copy(ADDRESSES, 6, number, address=f'10.20.1.{number // 2}/24', status=status)
+        netbox.copy(ADDRESS_LIST, 6, number, address=f'10.20.1.{number // 2}/24', status=status)
     netbox.copy('ipam/vrfs', 1, 30, name='wordy', rd='65000:30', comments=long)
     netbox.lists['ipam/ip-ranges'][1]['tags'] = [{'name': 'DHCP', 'slug': 'dhcp'}]
-    for path, word in (PREFIXES, 'own'), ('ipam/aggregates', 'registry'):
+    for path, word in (PREFIX_LIST, 'own'), ('ipam/aggregates', 'registry'):
         netbox.lists[path][30] = {'id': 30, 'prefix': '100.64.0.0/24', 'description': word,
                                   'comments': word, 'tags': [word]}
     netbox.lists['ipam/aggregates'][30]['rir'] = 'RIPE'
@@ -353,7 +257,7 @@ def from_netbox_checks_tls_and_its_options(env):
     certificates = make_certificates(env, 'certs')
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(f'{certificates}/server.pem', f'{certificates}/server.key')
-    netbox = Netbox(env, tls)
+    netbox = MockNetbox(env, tls)
     url = netbox.url
     error = netbox.run(expect=1).stderr
     check('--source-ca-file' in error, error)
@@ -372,12 +276,12 @@ def from_netbox_checks_tls_and_its_options(env):
 
 @test()
 def from_netbox_moves_70000_addresses_with_progress(env):
-    netbox = Netbox(env)
+    netbox = MockNetbox(env)
     netbox.page_size = 1000
-    netbox.copy(PREFIXES, 9, 18, prefix='10.64.0.0/15')
+    netbox.copy(PREFIX_LIST, 9, 18, prefix='10.64.0.0/15')
     ips = [f'10.{64 + (i >> 16)}.{i >> 8 & 255}.{i & 255}' for i in range(70_000)]
     for number, ip in enumerate(ips, 100):
-        netbox.copy(ADDRESSES, 6, number, address=f'{ip}/15')
+        netbox.copy(ADDRESS_LIST, 6, number, address=f'{ip}/15')
     done = netbox.run()
     check('IP addresses: 70022 of 70022 arrived' in done.stdout, done.stdout)
     check_equal((done.stderr.count('objects downloaded'), done.stderr.count('rows processed')),

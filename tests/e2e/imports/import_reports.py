@@ -1,25 +1,13 @@
 """Tests what an import reports about a file, and the options that change how the file is read."""
 import json
-import os
 import urllib.parse
 
-from cli.standalone import start_server
 from harness import check, check_equal, test
+from harness.files import write
+from harness.servers import start_server
+from imports.steps import upload
 
 TABLE = 'Subnet,Zweck\n10.1.0.0/24,Office\n'
-
-
-def write(env, name, text):
-    os.makedirs(os.path.dirname(env.path(name)), exist_ok=True)
-    with open(env.path(name), 'w', encoding='utf-8') as file:
-        file.write(text)
-
-
-def upload(client, query, text, status=200):
-    response = client.request('POST', f'/import?{query}', text.encode(),
-                              {'Content-Type': 'application/octet-stream'})
-    check_equal(response.status, status, f'{query}: {response.json()}')
-    return response.json()
 
 
 @test()

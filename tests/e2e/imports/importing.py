@@ -9,10 +9,11 @@ import random
 import shutil
 import time
 
-from cli.standalone import start_server
-from harness import (REAL_DATA, ROOT, Cluster, check, check_equal, p50_p99, resident_bytes,
-                     test, wait_until)
-from imports.workbooks import without_stamps
+from harness import REAL_DATA, ROOT, check, check_equal, p50_p99, resident_bytes, test, wait_until
+from harness.clusters import Cluster
+from harness.netbox import NETBOX
+from harness.servers import start_server
+from imports.results import without_stamps
 
 TABLE = os.path.join(REAL_DATA, 'bgp-prefixes.txt.gz')
 PREFIXES = 5000          # in CI
@@ -147,9 +148,6 @@ def larger_files_take_no_more_memory(env):
             shutil.rmtree(node.directory)
     check(f'100000 of {rows} rows processed' in command.log(), command.log()[-500:])
     env.check_memory(memory[1] < 1.25 * memory[0], f'MiB of the two imports: {memory}')
-
-
-NETBOX = os.path.join(ROOT, 'tests/e2e/data/netbox-demo-ipam.json')
 
 
 @test(60)

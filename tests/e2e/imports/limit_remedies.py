@@ -7,13 +7,12 @@ import zipfile
 from pathlib import Path
 from typing import Callable, NamedTuple
 
-from harness import Environment, check_equal, test
-from imports.command_remedies import preview
-from imports.reader_remedies import (BOOK, CSV, DECLARED, PFSENSE, ROUTEROS, ROWS, STYLED, UCI,
-                                     ZONE, dump, with_parts, with_xml)
-from imports.repeating import MAC, UPDATE, Plan, check_has
-from imports.table_remedies import NINE, follow_all
-from imports.workbook_files import xls, xlsx
+from harness import Environment, check_equal, check_has, test
+from harness.workbook_files import xls, xlsx
+from imports.remedies import NINE, follow_all
+from imports.samples import (BOOK, CSV, DECLARED, MAC, PFSENSE, ROUTEROS, ROWS, STYLED, UCI, ZONE,
+                             dump, with_parts, with_xml)
+from imports.steps import UPDATE, Plan, preview_file
 
 
 class Limit(NamedTuple):
@@ -152,7 +151,7 @@ def limit_remedies_bring_included_files(env: Environment) -> None:
         database = '--db', f'plan-{number}'
         Path(env.path('main')).write_text('subnet 10.0.0.0 netmask 255.255.255.0 {}\n' +
                                           f'include "{name}";\n' * count + 'include "hosts";\n')
-        check_has(preview(env, 'main'), words)
+        check_has(preview_file(env, 'main'), words)
         env.ipam('import', 'hosts', '--strict', '--create-subnets', '24', *database)
         check_has(env.ipam('export', *database).stdout, NINE)
     plan, zone = Plan(env), ZONE + 'a IN A 10.0.0.5\n'

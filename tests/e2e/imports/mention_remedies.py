@@ -4,10 +4,10 @@ import re
 from pathlib import Path
 from typing import NamedTuple
 
-from harness import Environment, check, check_equal, test
-from imports.document_remedies import table
-from imports.repeating import UPDATE, Plan, check_has
-from imports.table_remedies import follow_all
+from harness import Environment, check, check_equal, check_has, test
+from imports.remedies import follow_all
+from imports.samples import table
+from imports.steps import UPDATE, Plan
 
 MARK = 'which no row allocates or reserves'
 

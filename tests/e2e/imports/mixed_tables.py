@@ -1,6 +1,6 @@
 """Follows the advice for tables that mix hosts, ranges and text in one column."""
 from harness import Environment, test
-from imports.table_remedies import MARKDOWN, NINE, Remedy, follow, follow_all
+from imports.remedies import MARKDOWN, NINE, Remedy, follow, follow_all
 
 BLOCK = '10.0.0.8-10.0.0.16,Phones\n'
 PHONE = '10.0.0.9,Lobby\n'

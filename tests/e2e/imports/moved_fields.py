@@ -3,58 +3,15 @@ import json
 import pathlib
 import re
 import shlex
-import urllib.parse
 
-from cli.standalone import start_server
-from compat.promises import for_each_release
-from compat.rolling_update import install, released_program
-from harness import ROOT, check, check_equal, test
-from imports.from_netbox import ADDRESSES, PREFIXES, Netbox, exported, only_row
-from imports.from_phpipam import Phpipam, counts_of
-from netbox.netbox_fields import define
-
-DEFINITIONS = 'extras/custom-fields'
-
-
-def recorded(program):
-    lines = pathlib.Path(ROOT, f'tests/data/peers/fields/{program}.jsonl').read_bytes().splitlines()
-    return {one['request'].removeprefix('GET '): (one['status'], one['body'], {})
-            for one in map(json.loads, lines)}
-
-
-class NetboxWithFields(Netbox):
-    def __init__(self, env, version='4.6.8'):
-        super().__init__(env)
-        self.knows_start = version == '4.6.8'
-        records = recorded(f'netbox-{version}')[DEFINITIONS + '/'][1]['results']
-        self.lists[DEFINITIONS] = {one['id']: one for one in records}
-        self.fields = {one['name']: one for one in records}
-        replies = recorded('netbox-4.6.8')
-        self.choices = replies['extras/custom-field-choice-sets/1/choices/?limit=3'][1]['results']
-        prefix, = replies['ipam/prefixes/?prefix=10.200.1.0/24'][1]['results']
-        self.lists[PREFIXES][prefix['id']] = prefix
-        self.values = prefix['custom_fields']
-        self.refusal = replies[f'{DEFINITIONS}/ (with only the permissions for an import)']
-        self.forbidden = None
-
-    def reply(self, target, authorization):
-        path, _, query = target.partition('/?')
-        if self.forbidden and path.endswith(self.forbidden):
-            return self.refusal
-        if not path.endswith(f'-sets/{self.fields["environment"]["choice_set"]["id"]}/choices'):
-            return super().reply(target, authorization)
-        end = int(dict(urllib.parse.parse_qsl(query))['offset']) + self.page_size
-        return 200, {'count': len(self.choices), 'results': self.choices[end - self.page_size:end],
-                     'next': self.url if end < len(self.choices) else None}, {}
-
-
-def defined(env, *options):
-    return json.loads(env.ipam('field', 'list', '--output', 'json', *options).stdout)
-
-
-def check_says(text, *phrases):
-    for phrase in phrases:
-        check(phrase in text, f'{phrase} is not in:\n{text}')
+from harness import check, check_equal, check_has, test
+from harness.mock_netbox import (ADDRESS_LIST, DEFINITIONS, PREFIX_LIST, NetboxWithFields,
+                                 defined_fields, recorded_fields)
+from harness.netbox import define_fields
+from harness.releases import for_each_release, install, released_program
+from harness.servers import start_server
+from imports.mock_phpipam import Phpipam
+from imports.results import counts_of, exported, only_row
 
 
 def run_suggested_commands(env, text):
@@ -63,14 +20,14 @@ def run_suggested_commands(env, text):
 
 
 def check_second_run(env, source, *options):
-    before = exported(env, *options), defined(env, *options)
+    before = exported(env, *options), defined_fields(env, *options)
     for more in [], ['--custom-fields'], ['--custom-fields', '--dry-run']:
         report = source.report(*options, *more)
         check_equal((report['created'], report['updated'], report['only_in_ipam'],
                      [row for row in report.get('rows', []) if row['outcome'] != 'unchanged']),
                     (0, 0, [], []), f'a second run with {more}')
         check(not re.search('--custom-fields|--required', str(report['warnings'])), str(report))
-    check_equal((exported(env, *options), defined(env, *options)), before, 'the data')
+    check_equal((exported(env, *options), defined_fields(env, *options)), before, 'the data')
 
 
 @test()
@@ -78,13 +35,13 @@ def moved_fields_arrive_from_netbox(env):
     for version in '4.6.8', '3.7.8':
         source, db = NetboxWithFields(env, version), ('--db', version)
         source.page_size = 2
-        source.lists[ADDRESSES][6]['status'] = {'value': 'planned', 'label': 'Planned'}
+        source.lists[ADDRESS_LIST][6]['status'] = {'value': 'planned', 'label': 'Planned'}
         count = f'custom fields: 17 of {len(source.fields)}'
-        check_says(source.run(*db, '--dry-run').stdout, 'field mtu', f'{count} would arrive')
+        check_has(source.run(*db, '--dry-run').stdout, 'field mtu', f'{count} would arrive')
         text = source.run(*db).stdout
-        check_says(text, f'{count} arrived', '"cost" (decimal)', '"country"', 'several values',
-                   '"owner", "mac", "site", "vlan", because ipam reserves')
-        fields = defined(env, *db)
+        check_has(text, f'{count} arrived', '"cost" (decimal)', '"country"', 'several values',
+                  '"owner", "mac", "site", "vlan", because ipam reserves')
+        fields = defined_fields(env, *db)
         check_equal({one['key']: one['type'] for one in fields if one['type'] != 'text'},
                     {'status': 'choice', 'mtu': 'integer', 'monitored': 'boolean', 'review': 'date',
                      'environment': 'choice', 'stage': 'choice'}, 'the types')
@@ -104,7 +61,7 @@ def moved_fields_arrive_from_netbox(env):
             'options': '{"ntp":["10.200.1.2"],"name":"x","weight":0.5}',
             'zones': '["pci","dmz, outer"]'}, 'the values')
         run_suggested_commands(env, text)
-        only_row(defined(env, *db), key='stage', required=True)
+        only_row(defined_fields(env, *db), key='stage', required=True)
         check_second_run(env, source, *db)
 
 
@@ -112,15 +69,15 @@ def moved_fields_arrive_from_netbox(env):
 def moved_fields_stay_apart_from_built_in_ones(env):
     source = NetboxWithFields(env)
     selected = {'value': 'prod', 'label': 'Production'}  # as in NetBox 4.7
-    source.lists[PREFIXES][108] = {
+    source.lists[PREFIX_LIST][108] = {
         'id': 108, 'prefix': '10.200.1.0/24', 'status': 'active', 'custom_fields': {
             'type': 'Container', 'status': 'reserved', 'vlan': 7, 'environment': selected,
             'zones': [selected, selected], 'options': selected, 'cost': 0.00001}}
-    source.copy(ADDRESSES, 6, 90, address='10.200.1.5/24', status='active',
+    source.copy(ADDRESS_LIST, 6, 90, address='10.200.1.5/24', status='active',
                 custom_fields={'owner': 'Operations', 'status': 'active', 'role': 'vip'})
     source.copy(DEFINITIONS, 4, 90, name='status', type={'value': 'text'})
     source.lists['dcim/sites'][1]['latitude'] = 53.8
-    check_says(source.run().stdout, '"status" becomes "custom_status"')
+    check_has(source.run().stdout, '"status" becomes "custom_status"')
     rows = exported(env)
     only_row(rows, cidr='10.200.1.0/24', status=None, metadata={
         'type': 'Container', 'custom_status': 'reserved', 'custom_vlan': '7', 'environment': 'prod',
@@ -137,20 +94,20 @@ def moved_fields_stay_apart_from_built_in_ones(env):
 def moved_fields_need_the_option_once_there_are_networks(env):
     source = NetboxWithFields(env)
     env.ipam('network', 'add', '172.31.0.0/24', '--metadata', 'environment=lab')
-    check_says(source.run().stdout, 'with --custom-fields', 'custom fields: 0 of 23')
-    check_equal(defined(env), [], 'the fields')
+    check_has(source.run().stdout, 'with --custom-fields', 'custom fields: 0 of 23')
+    check_equal(defined_fields(env), [], 'the fields')
     check('"active"' not in env.ipam('export').stdout, 'the status active was stored')
     env.ipam('field', 'add', 'mtu', '--for', 'network')
-    check_says(source.run('--custom-fields').stdout, 'custom fields: 16 of 23',
-               '"environment" does not fit 1 of the objects; `ipam search invalid=environment`')
+    check_has(source.run('--custom-fields').stdout, 'custom fields: 16 of 23',
+              '"environment" does not fit 1 of the objects; `ipam search invalid=environment`')
     source.choices[0] = {'id': 'a, "b"'}
     source.copy(DEFINITIONS, 4, 90, name='added', label='<b>\x1b' + 'ü' * 99, default='x')
     del source.lists[DEFINITIONS][source.fields['review']['id']]
-    check_says(source.run().stdout, '"mtu", "environment", "stage", "added" are not imported')
+    check_has(source.run().stdout, '"mtu", "environment", "stage", "added" are not imported')
     only_row(source.report('--custom-fields', '--dry-run')['rows'], object='field environment',
              outcome='update')
     source.run('--custom-fields')
-    fields = defined(env)
+    fields = defined_fields(env)
     only_row(fields, key='environment', choices=['prod', 'test', 'dev', 'a, "b"'])
     only_row(fields, key='added', label='<b> ' + 'ü' * 62, default='')
     only_row(fields, key='mtu', type='text')
@@ -164,7 +121,7 @@ def moved_fields_that_cannot_be_defined_keep_their_values(env):
     source.page_size = 100
 
     def check_import(db, *phrases):
-        check_says(source.run('--db', db).stdout, *phrases)
+        check_has(source.run('--db', db).stdout, *phrases)
         rows = exported(env, '--db', db)
         check(all(row.get('key') != 'environment' for row in rows), 'the field was defined')
         only_row([only_row(rows, cidr='10.200.1.0/24')['metadata']], environment='prod')
@@ -181,7 +138,7 @@ def moved_fields_that_cannot_be_defined_keep_their_values(env):
 
 @test()
 def moved_fields_arrive_from_phpipam(env):
-    source, replies = Phpipam(env), recorded('phpipam-1.8.2')
+    source, replies = Phpipam(env), recorded_fields('phpipam-1.8.2')
     source.definitions = {path.rstrip('/'): reply for path, reply in replies.items()}
     values = replies['subnets/8/'][1]['data']
     columns = replies['subnets/custom_fields/'][1]['data']
@@ -191,8 +148,8 @@ def moved_fields_arrive_from_phpipam(env):
         replies['vlan/custom_fields/'][1]['data'][name] = {
             'name': name, 'type': r"enum('a\\b','(c)')", 'Null': 'NO'}
     text = source.run().stdout
-    check_says(text, 'custom fields: 13 of 14 arrived', '"zones" (set)', 'subnets, row 61: ')
-    fields = defined(env)
+    check_has(text, 'custom fields: 13 of 14 arrived', '"zones" (set)', 'subnets, row 61: ')
+    fields = defined_fields(env)
     check_equal({one['key']: one['type'] for one in fields if one['kinds'] == ['network']},
                 {**dict.fromkeys(('cost centre', 'notes', 'scanned', 'zones', 'circuit'), 'text'),
                  'mtu': 'integer', 'monitored': 'boolean', 'review': 'date',
@@ -209,7 +166,7 @@ def moved_fields_arrive_from_phpipam(env):
              review='2027-01-31', scanned='2026-12-01 10:00:00', environment='test, staging')
     only_row(metadata, review='0000-00-00', environment=None)
     run_suggested_commands(env, text)
-    check_equal([one['key'] for one in defined(env) if one['required']],
+    check_equal([one['key'] for one in defined_fields(env) if one['required']],
                 ['environment', 'routed', 'environment', "it's $home"], 'the required fields')
     check_second_run(env, source)
     # This is how version 1.4.7 says that there are none.
@@ -230,9 +187,10 @@ def moved_fields_survive_a_json_export(env):
     own.post('/networks', {'cidr': '10.0.0.0/24', 'metadata': {'stage': 'old'}})
     header, network = env.ipam('export', '--format', 'csv').stdout.splitlines()
     table = f'{header},metadata.stage,metadata.large\n{network},old,\n'
-    define(own, {'key': 'stage', 'choices': ['=1+1', 'a; "b"', 'none', 'prefix'], 'column': True,
-                 'label': '<i>{}</i>', 'description': '-', 'default': 'none', 'required': True})
-    at, before = str(defined(env)[0]['revision']), exported(env)
+    define_fields(own,
+                  {'key': 'stage', 'choices': ['=1+1', 'a; "b"', 'none', 'prefix'], 'column': True,
+                   'label': '<i>{}</i>', 'description': '-', 'default': 'none', 'required': True})
+    at, before = str(defined_fields(env)[0]['revision']), exported(env)
     largest = {'type': 'field', 'key': 'large', 'kinds': ['vlan'],
                'choices': [f'{number:0256}' for number in range(256)]}
     check_equal(upload(own, '', json.dumps(largest, separators=(',', ':'))).json()['created'], 1,
@@ -244,9 +202,9 @@ def moved_fields_survive_a_json_export(env):
         row = json.dumps({**largest, 'choices': ['a'], **wrong})
         check_equal(upload(own, '', row).status, 400, str(wrong))
     pathlib.Path(env.path('all.json')).write_bytes(own.get('/export').body)
-    check_says(env.ipam('import', '--db', 'copy', 'all.json').stdout, '3 created', '"old"')
-    check_says(env.ipam('import', '--db', 'copy', 'all.json', expect=1).stderr, '1 row cannot')
-    for read in defined, exported:
+    check_has(env.ipam('import', '--db', 'copy', 'all.json').stdout, '3 created', '"old"')
+    check_has(env.ipam('import', '--db', 'copy', 'all.json', expect=1).stderr, '1 row cannot')
+    for read in defined_fields, exported:
         check_equal([{**one, 'revision': 0} for one in read(env, '--db', 'copy')],
                     [{**one, 'revision': 0} for one in read(env)], 'the copy')
 
@@ -255,15 +213,16 @@ def moved_fields_survive_a_json_export(env):
 def moved_fields_are_found_by_their_labels_in_tables(env):
     _, own = start_server(env)
     own.post('/networks', {'cidr': '10.0.0.0/24'})
-    define(own, {'key': 'warranty', 'type': 'date', 'label': 'Expires'}, {'key': 'CostCenter'},
-           {'key': 'monitored', 'type': 'boolean', 'label': 'Überwacht'},
-           {'key': 'alias', 'label': 'Hostname'}, {'key': 'bmc', 'label': 'IP Address'},
-           {'key': 'uplink', 'label': 'Port', 'kinds': ['network']})
+    define_fields(own, {'key': 'warranty', 'type': 'date', 'label': 'Expires'},
+                  {'key': 'CostCenter'},
+                  {'key': 'monitored', 'type': 'boolean', 'label': 'Überwacht'},
+                  {'key': 'alias', 'label': 'Hostname'}, {'key': 'bmc', 'label': 'IP Address'},
+                  {'key': 'uplink', 'label': 'Port', 'kinds': ['network']})
     header = 'IP Address,Hostname,Expires,costcenter,überwacht,Port\n'
     values = {'warranty': '2020-01-31', 'CostCenter': '007', 'monitored': 'true', 'port': '1'}
     file = pathlib.Path(env.path('hosts.csv'))
     file.write_bytes(f'{header}10.0.0.5,a,2020-01-31,007,Yes,1\n'.encode())
-    check_says(env.ipam('import', 'hosts.csv').stdout, 'Expires=metadata.warranty')
+    check_has(env.ipam('import', 'hosts.csv').stdout, 'Expires=metadata.warranty')
     report = upload(own, 'format=csv', f'{header}10.0.0.6,b,2020-01-31,007,1,1\n'
                                        '10.0.0.7,c,soon,,,\n').json()
     check_equal([one['position'] for one in report['warnings']], [3], 'the warnings')
@@ -293,4 +252,4 @@ def released_node_and_cli_skip_definitions(env, release):
     server.stop()
     start_server(env, '--db', 'empty')
     install(env, today)
-    check_says(source.run('--db', 'empty').stdout, 'cannot store them', 'prefixes: 18 of 18')
+    check_has(source.run('--db', 'empty').stdout, 'cannot store them', 'prefixes: 18 of 18')

@@ -1,29 +1,9 @@
 """Tests that a VPC's range does not stay free when an import moves it to its own VRF."""
-import json
-from pathlib import Path
-
-from cli.standalone import start_server
 from harness import Environment, check, check_equal, test
-from imports.ansible_example import ipam_json
-
-PODS = '100.64.0.0/16'
-RANGES = {'a': ['10.26.0.0/21', PODS, '2001:db8::/56'], 'b': ['10.26.8.0/21', PODS]}
-CLOUDS = {
-    'aws': [{'VpcId': name, 'CidrBlock': cidr} for name in RANGES for cidr in RANGES[name]]
-    + [{'VpcId': 'a', 'SubnetId': 's', 'CidrBlock': '10.26.1.0/24'}],
-    'azure': [{'name': name, 'addressSpace': {'addressPrefixes': RANGES[name]}} for name in RANGES],
-    'gcp': [{'network': name, 'ipCidrRange': cidr} for name in RANGES for cidr in RANGES[name]]}
-
-
-def import_cloud(env: Environment, cloud: str, *options: str) -> str:
-    Path(env.path('cloud.json')).write_text(json.dumps(CLOUDS[cloud]))
-    done = env.ipam('import', 'cloud.json', '--strict', *options)
-    return str(done.stdout + done.stderr)
-
-
-def next_subnet(env: Environment, pool: str, length: int, vrf: str = 'default') -> str:
-    return str(ipam_json(env, 'network', 'carve', pool, '-p', str(length), '--vrf', vrf,
-                         '--dry-run')[0]['cidr'])
+from harness.commands import ipam_json
+from harness.servers import start_server
+from imports.results import next_subnet
+from imports.steps import CLOUDS, PODS, import_cloud
 
 
 @test()

@@ -4,9 +4,9 @@ import re
 from pathlib import Path
 from typing import Any, Optional
 
-from cli.standalone import start_server
 from harness import Client, Environment, check, check_equal, test
-from imports.ansible_example import ipam_json
+from harness.commands import ipam_json
+from harness.servers import start_server
 
 ROOMS = 'IP Address,Hostname,Location\n10.1.0.20,prn-1,Room 12\n'
 

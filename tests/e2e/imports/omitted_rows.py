@@ -6,11 +6,10 @@ import shlex
 import urllib.parse
 import zipfile
 
-from cli.standalone import start_server
 from harness import check, check_equal, test
-from imports.import_reports import upload
-from imports.row_counts import preview
-from imports.workbook_files import archive, ods, xls, xlsx
+from harness.servers import start_server
+from harness.workbook_files import archive, ods, xls, xlsx
+from imports.steps import preview, upload
 
 HOSTS = 'IP,Hostname,Status,Password\n10.1.0.10,web,Active,\n'
 BOOK = {'Hosts': [['IP', 'Hostname'], ['10.1.0.5', 'a'], [], ['10.1.0.300', 'b']],

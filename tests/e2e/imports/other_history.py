@@ -1,8 +1,7 @@
 """Imports the rows that only a discarded history has, as the recovery guide does."""
 from pathlib import Path
 
-from harness import check, check_equal, test
-from imports.repeating import check_has
+from harness import check, check_equal, check_has, test
 
 HOSTS = 'allocate 10.0.0.0/24 --ip 10.0.0.'
 

@@ -1,11 +1,8 @@
 """Tests that imported names do not take a DHCP pool away from its clients."""
-import json
+from harness import Environment, check, check_equal, check_has, test
+from imports.samples import MAC, POOL, POOL_ROW
+from imports.steps import UPDATE, Plan, leasable
 
-from harness import Environment, check, check_equal, test
-from imports.repeating import MAC, UPDATE, Plan, check_has
-
-POOL = '10.0.0.100-10.0.0.109'
-POOL_ROW = f'type,range,tags\nreservation,{POOL},dhcp\n'
 DHCID = 'AAIBY2/AuCccgoJbsaxcQc9TUapptP69lOjxfNuVAA2kjEA='
 ZONE = f'''$ORIGIN a.test.
 @ SOA ns1 hostmaster 1 2 3 4 5
@@ -27,12 +24,6 @@ SHARED = f'DHCP pool {POOL} cannot lease'
 def hostnames(plan: Plan) -> dict[int, str]:
     return {int(host['ip'].split('.')[3]): host['hostname']
             for host in plan.client.get('/allocations').json()}
-
-
-def leasable(plan: Plan) -> list[int]:
-    ranges = [[int(end.split('.')[3]) for end in pool['pool'].split('-')]
-              for pool in json.loads(plan.export('kea'))[0]['pools']]
-    return [number for first, last in ranges for number in range(first, last + 1)]
 
 
 def last_revision(plan: Plan) -> str:

@@ -4,32 +4,23 @@ A remedy that needs the other program, such as a new export, is imitated by an e
 """
 import bz2
 import gzip
-import io
 import json
 import lzma
 import re
-import zipfile
 
 from harness import Environment, test
-from imports.repeating import MAC
-from imports.table_remedies import END, NINE, Remedy, follow, follow_all
-from imports.workbook_files import TRANSITIONAL, archive, compound_file, ods, record, xls, xlsx
+from harness.workbook_files import archive, compound_file, ods, record, xls, xlsx
+from imports.remedies import END, NINE, Remedy, follow, follow_all
+from imports.samples import (A_RECORD, BOOK, CSV, DECLARED, DNSMASQ, MAC, PFSENSE, ROUTEROS, ROWS,
+                             SOA, STYLED, SUBNET, UCI, ZONE, dump, with_xml)
 
 IN_LAB = '"vrf":"lab"'
-ROWS = [['ip', 'hostname'], ['10.0.0.9', 'a']]
-CSV = b'ip,hostname\n10.0.0.9,a\n'
-BOOK = xlsx({'Hosts': ROWS})
 
 
 def replaced(words: str, before: bytes, after: bytes = BOOK, result: str = NINE) -> Remedy:
     """Returns a remedy that replaces the complete file."""
     return Remedy(words, before.decode('latin-1'), result,
                   ('(?s).+', after.decode('latin-1').replace('\\', r'\\')))
-
-
-def dump(*records: tuple[str, int, dict[str, object]]) -> str:
-    return json.dumps([{'model': model, 'pk': number, 'fields': fields}
-                       for model, number, fields in records])
 
 
 def dumped_too(model: str, number: int, /, **fields: object) -> tuple[str, str]:
@@ -47,8 +38,6 @@ ADDRESSES = 'IP Address,VRF,Status,Tenant,Assigned,ID,Tags,Comments\n'
 SECTIONS = 'Section,Subnet,Mask,VRF\nmain,10.1.0.0,24,\nlab,10.1.0.0,24,\n'
 NETWORKS = 'header-network,address*,netmask*,network_view\n'
 VIEWS = NETWORKS + 'network,10.1.0.0,255.255.255.0,default\nnetwork,10.1.0.0,255.255.255.0,lab\n'
-ZONE = '$ORIGIN example.com.\n$TTL 60\n'
-A_RECORD = 'a.example.com. 60 IN A 10.0.0.9\n'
 OF_OTHER_MANAGERS = [
     Remedy('add dcim.site', dump(('ipam.prefix', 1, {**PREFIX, 'site': 2})), '"site":"Leeds"',
            dumped_too('dcim.site', 2, name='Leeds', slug='leeds')),
@@ -90,11 +79,8 @@ OF_OTHER_MANAGERS = [
            'arecord,a.example.com,10.0.0.9\n', NINE, ('(?s).+', ZONE + A_RECORD)),
 ]
 
-SUBNET = 'subnet 10.1.0.0 netmask 255.255.255.0 {\n'
 RANGE = 'range 10.1.0.50 10.1.0.99;\n'
 POOL = '"end":"10.1.0.99"'
-DNSMASQ = 'dhcp-range=10.1.0.50,10.1.0.99,255.255.255.0\n'
-DECLARED = f'host a {{ hardware ethernet {MAC}; fixed-address 10.0.0.9; }}\n'
 TWINS = DECLARED + DECLARED.replace('host a', 'host b').replace(':01', ':02')
 NETSH = ('Dhcp Server \\\\a add scope 10.1.0.0 255.255.255.0 "Lab"\n'
          'Dhcp Server \\\\a Scope 10.1.0.0 ')
@@ -124,7 +110,6 @@ OF_DHCP_SERVERS = [
 ]
 
 DIG = '; <<>> DiG 9.18.1 <<>> example.com AXFR\n'
-SOA = 'example.com. 60 IN SOA ns.example.com. root.example.com. 1 2 3 4 5\n'
 TRANSFERRED = ('(?s).+', DIG + SOA + A_RECORD + SOA)
 OF_ZONES = [
     Remedy('whether the file is complete', ZONE + 'a IN A (\n', NINE, (END, '10.0.0.9 )\n')),
@@ -142,14 +127,9 @@ OF_ZONES = [
     Remedy('import its complete output', DIG + SOA + A_RECORD, NINE, TRANSFERRED),
 ]
 
-ROUTEROS = '/ip address\nadd address=10.1.0.1/24 interface=ether1'
 WITH_VRF = '/ip vrf\nadd interfaces=ether1 name=lab\n' + ROUTEROS + '\n'
-UCI = ("package network\nconfig interface 'lan'\n option proto 'static'\n"
-       " option ipaddr '10.1.0.1'\n option netmask '255.255.255.0'\n")
 UCI_POOL = ("package dhcp\nconfig dhcp 'lan'\n option interface 'lan'\n option start '50'\n"
             " option limit '50'\nconfig host\n option name 'a'\n option ip '10.0.0.9'\n")
-PFSENSE = ('<pfsense><interfaces><lan><enable/><if>em0</if><ipaddr>10.1.0.1</ipaddr>'
-           '<subnet>24</subnet><ipaddrv6>track6</ipaddrv6></lan></interfaces>')
 ARP = f'? (10.0.0.5) at {MAC} [ether] on eth0\n'
 OF_ROUTERS = [
     Remedy('repeat the scan', '<?xml version="1.0"?><nmaprun scanner="nmap"><host><status '
@@ -177,17 +157,6 @@ OF_ROUTERS = [
 ]
 
 
-def with_xml(pattern: str, text: str, data: bytes = BOOK) -> bytes:
-    with zipfile.ZipFile(io.BytesIO(data)) as book:
-        return archive({name: re.sub(pattern, text, book.read(name).decode())
-                        for name in book.namelist()})
-
-
-def with_parts(parts: dict[str, str]) -> bytes:
-    with zipfile.ZipFile(io.BytesIO(BOOK)) as book:
-        return archive({**{name: book.read(name) for name in book.namelist()}, **parts})
-
-
 def with_cell(cell: str) -> bytes:
     """Returns the workbook with this XML in place of its hostname."""
     return with_xml('<c r="B2".*?</c>', cell)
@@ -195,9 +164,6 @@ def with_cell(cell: str) -> bytes:
 
 CALCULATED = with_cell('<c r="B2" t="str"><f>LOWER("B")</f><v>b</v></c>'), '"hostname":"b"'
 TWO_SHEETS = xlsx({'First': [ROWS[0], ['10.0.0.5', 'b']], 'Hosts': ROWS})
-STYLED = with_xml('(?=<Relationship Id="rId2")', (
-    f'<Relationship Id="s" Type="{TRANSITIONAL[1]}/styles" Target="styles.xml"/>'), with_parts({
-        'xl/styles.xml': '<styleSheet><cellXfs><xf/><xf numFmtId="3"/></cellXfs></styleSheet>'}))
 OF_WORKBOOKS = [
     replaced('unhide it', with_xml('"Hosts"', '"Hosts" state="hidden"', TWO_SHEETS), TWO_SHEETS),
     replaced('fix its formula', with_cell('<c r="B2" t="e"><f>X</f><v>#NAME?</v></c>'),

@@ -3,45 +3,10 @@ import concurrent.futures
 import json
 import time
 
-from api.openapi import complaint
-from cli.standalone import start_server
-from harness import check, check_equal, test
-
-UPDATE = ('--on-conflict', 'update')
-MAC = '00:00:5e:00:53:01'
-
-
-class Plan:
-    """A server with the network 10.0.0.0/24."""
-
-    def __init__(self, env, **network):
-        self.env = env
-        self.server, self.client = start_server(env)
-        self.client.post('/networks', {'cidr': '10.0.0.0/24', **network})
-
-    def run(self, *words, code=0):
-        done = self.env.ipam(*words, '--server', f'http://127.0.0.1:{self.client.port}',
-                             expect=code)
-        return done.stdout + done.stderr
-
-    def load(self, text, *options, code=0):
-        with open(self.env.path('rows'), 'w', encoding='utf-8') as file:
-            file.write(text)
-        return self.run('import', self.env.path('rows'), *options, code=code)
-
-    def export(self, form='json'):
-        return self.client.get(f'/export?format={form}').body.decode()
-
-    def allocate(self, **fields):
-        return self.client.request('POST', '/allocations', {'network_id': 'net-1', **fields})
-
-    def host(self):
-        return self.client.get('/allocations/alloc-1').json()
-
-
-def check_has(text, *parts):
-    for part in parts:
-        check(part in text, f'{part!r} is missing from {text!r}')
+from harness import check, check_equal, check_has, test
+from harness.schema import complaint
+from imports.samples import MAC
+from imports.steps import UPDATE, Plan
 
 
 @test()

@@ -1,9 +1,11 @@
 """Tests that exports import again unchanged, also after LibreOffice has saved them."""
 import shutil
 
-from cli.standalone import start_server
 from harness import Skip, check, check_equal, test
-from imports.workbooks import import_bytes, without_stamps
+from harness.servers import start_server
+from imports.results import without_stamps
+from imports.samples import saved_by_libreoffice
+from imports.steps import import_bytes
 
 TEXTS = ["'=x", '=2*3', '- a', ' a ', 'none', '-', 'free', 'a\u00a0b', '_x0041_', 'db', '"a";b']
 # LibreOffice converts these strings to numbers or dates when it opens a CSV file, unless the
@@ -31,16 +33,6 @@ def exports_of(env, texts):
              for name in ('json', 'csv', 'xlsx')}
     server.stop()
     return files
-
-
-def saved_by_libreoffice(env, data, source, target, *options):
-    with open(env.path(f'plan.{source}'), 'wb') as file:
-        file.write(data)
-    env.run(['soffice', '--headless', f'-env:UserInstallation=file://{env.path("profile")}',
-             *options, '--convert-to', target, '--outdir', 'saved', f'plan.{source}'],
-            seconds_max=90)
-    with open(env.path(f'saved/plan.{target.split(":")[0]}'), 'rb') as file:
-        return file.read()
 
 
 @test()

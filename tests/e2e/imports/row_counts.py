@@ -3,7 +3,6 @@ import collections
 import csv
 import io
 import json
-import pathlib
 import random
 import re
 import shlex
@@ -12,25 +11,15 @@ import urllib.parse
 import zipfile
 from xml.etree import ElementTree
 
-from cli.standalone import start_server
-from harness import ROOT, check, check_equal, test
-from imports.workbook_files import ods, xlsx
+from harness import check, check_equal, test
+from harness.servers import start_server
+from harness.workbook_files import ods, xlsx
+from imports.samples import CORPUS, TESTS, content_of
+from imports.steps import preview
 
-TESTS = pathlib.Path(ROOT, 'tests')
-CORPUS = TESTS / 'fuzz/corpus/transfer'
 STATES = ('used', 'unused', 'refused', 'omitted')
 DAMAGE = ('', '#2', 'free', '10.0.0.300', 'Total', '10.9.0.0/24', 'IP', 'two\nlines',
           '~~10.0.0.9~~')
-
-
-def preview(client, body, query='', form='auto'):
-    body = body.encode() if isinstance(body, str) else body
-    return client.request('POST', f'/import?format={form}&dry_run=true&tables=true&{query}', body,
-                          {'Content-Type': 'application/octet-stream'}).json()
-
-
-def content_of(path):
-    return re.sub(rb'\A#format .*\n', b'', path.read_bytes())
 
 
 def records_in(text):

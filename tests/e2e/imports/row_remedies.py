@@ -3,10 +3,10 @@ import datetime
 import json
 import re
 
-from harness import Environment, check, check_equal, test
-from imports.pool_names import POOL_ROW, leasable
-from imports.repeating import UPDATE, Plan, check_has
-from imports.strictness import STRICT, check_silent, with_cells
+from harness import Environment, check, check_equal, check_has, test
+from imports.results import check_silent
+from imports.samples import POOL_ROW, with_cells
+from imports.steps import STRICT, UPDATE, Plan, leasable
 
 
 def from_elsewhere(exported: str) -> str:

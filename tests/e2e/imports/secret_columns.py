@@ -2,10 +2,9 @@
 import json
 from pathlib import Path
 
-from harness import ROOT, Environment, check, check_equal, test
-from imports.column_options import options_for
-from imports.repeating import UPDATE, Plan, check_has
-from imports.row_counts import preview
+from harness import ROOT, Environment, check, check_equal, check_has, test
+from imports.results import options_for
+from imports.steps import UPDATE, Plan, preview
 
 FORMS = [('--output', form) for form in ('table', 'json', 'csv')]
 

@@ -1,27 +1,11 @@
 """Tests when an import warns, and when --strict fails."""
-import csv
-import io
 import json
 
-from cli.standalone import start_server
-from harness import Environment, check, check_equal, test
-from imports.repeating import MAC, UPDATE, Plan, check_has
-
-STRICT = (*UPDATE, '--strict')
-
-
-def check_silent(output):
-    check('warning' not in output, f'there is a warning in {output!r}')
-
-
-def with_cells(exported, cells):
-    """Returns the CSV export with these cells in the row of 10.0.0.1."""
-    rows = list(csv.DictReader(io.StringIO(exported)))
-    text = io.StringIO()
-    writer = csv.DictWriter(text, list(rows[0]))
-    writer.writeheader()
-    writer.writerows({**row, **cells} if row['ip'] == '10.0.0.1' else row for row in rows)
-    return text.getvalue()
+from harness import Environment, check, check_equal, check_has, test
+from harness.servers import start_server
+from imports.results import check_silent
+from imports.samples import MAC, with_cells
+from imports.steps import STRICT, UPDATE, Plan
 
 
 @test()

@@ -1,10 +1,10 @@
 """Tests how the rows of tables become subnets and hosts, and which warnings they get."""
 import json
 
-from cli.standalone import start_server
 from harness import check, check_equal, test
-from imports.workbook_files import xlsx
-from imports.workbooks import import_bytes
+from harness.servers import start_server
+from harness.workbook_files import xlsx
+from imports.steps import import_bytes
 
 
 def imported_table(env, data):

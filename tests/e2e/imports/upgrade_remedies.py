@@ -6,21 +6,20 @@ import json
 from pathlib import Path
 from typing import Any
 
-from cli.standalone import start_server
-from compat import stored
-from compat.promises import COMMAND_VERSIONS, RELEASES, unpacked
-from harness import ROOT, Environment, check, check_equal, test, wait_until
+from harness import ROOT, Environment, check, check_equal, check_has, netbox, test, wait_until
+from harness.mock_netbox import NetboxWithFields, defined_fields
+from harness.releases import COMMAND_VERSIONS, RELEASES
 from harness.rewriting_proxy import start_proxy
-from imports.from_netbox import exported, only_row
-from imports.moved_fields import NetboxWithFields, defined
-from imports.repeating import UPDATE, check_has
-from netbox import netbox
+from harness.servers import start_server
+from harness.stored_data import cluster_of, continue_after_the_recording, unpacked
+from imports.results import exported, only_row
+from imports.steps import UPDATE
 
 
 def begin_upgrade(env: Environment, release: str) -> tuple[Any, Any]:
     """Returns the recorded cluster, which the CLI uses from now on, and a NetBox client."""
-    stored.continue_after_the_recording(env, unpacked(env, f'{RELEASES}/{release}')['time'])
-    cluster = stored.cluster_of(env)
+    continue_after_the_recording(env, unpacked(env, f'{RELEASES}/{release}')['time'])
+    cluster = cluster_of(env)
     for node in [node.start() for node in cluster.nodes[:2]]:
         node.wait_healthy()
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{cluster.nodes[0].http_port}'
@@ -76,16 +75,16 @@ def follow_for_fields(env: Environment, release: str, words: str) -> Any:
 @test()
 def upgrade_remedies_bring_definitions(env: Environment) -> None:
     follow_for_fields(env, '05a12ea', 'custom field, until all nodes are upgraded')
-    only_row(defined(env), key='zones', multiple=True)
+    only_row(defined_fields(env), key='zones', multiple=True)
 
 
 @test()
 def upgrade_remedies_bring_the_flags_of_fields(env: Environment) -> None:
     node = follow_for_fields(env, '7a524b8', 'then set it with PATCH /api/v1/custom-fields/ID')
-    field = only_row(defined(env), key='zones', multiple=False)
+    field = only_row(defined_fields(env), key='zones', multiple=False)
     with node.connected() as client:
         client.expect(200, 'PATCH', f'/custom-fields/{field["id"]}', {'multiple': True})
-    only_row(defined(env), key='zones', multiple=True)
+    only_row(defined_fields(env), key='zones', multiple=True)
 
 
 @test()
@@ -94,6 +93,6 @@ def upgrade_remedies_bring_definitions_to_a_server_that_had_none(env: Environmen
     old = start_proxy(env, start_server(env)[1].port, lambda body: body, ['/api/v1/custom-fields'])
     check_has(source.run('--server', f'http://127.0.0.1:{old}').stdout,
               'Upgrade it, and run the command again with --custom-fields')
-    check_equal(defined(env), [], 'the fields')
+    check_equal(defined_fields(env), [], 'the fields')
     check('Upgrade' not in source.run('--custom-fields').stdout, 'the advice remains')
-    only_row(defined(env), key='zones', multiple=True)
+    only_row(defined_fields(env), key='zones', multiple=True)

@@ -1,8 +1,8 @@
 """Tests that imports and their undo decide by facts, whatever the names in their messages say."""
 import json
 
-from harness import Environment, check, check_equal, test
-from imports.repeating import UPDATE, Plan, check_has
+from harness import Environment, check, check_equal, check_has, test
+from imports.steps import UPDATE, Plan
 
 
 @test()

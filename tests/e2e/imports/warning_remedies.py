@@ -4,18 +4,15 @@ import re
 from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
 
-from cli.standalone import start_server
-from harness import ROOT, Environment, check, check_equal, test
-from imports.ansible_example import ipam_json
-from imports.command_remedies import preview
-from imports.from_netbox import Netbox, exported, only_row
-from imports.from_phpipam import Phpipam
-from imports.moved_fields import NetboxWithFields
-from imports.moved_ranges import import_cloud, next_subnet
-from imports.reader_remedies import DNSMASQ
-from imports.repeating import UPDATE, Plan, check_has
-from netbox import netbox
-from network_services.dhcp import mac
+from harness import ROOT, Environment, check, check_equal, check_has, netbox, test
+from harness.commands import ipam_json
+from harness.mock_netbox import MockNetbox, NetboxWithFields
+from harness.sample_data import mac
+from harness.servers import start_server
+from imports.mock_phpipam import Phpipam
+from imports.results import exported, next_subnet, only_row
+from imports.samples import DNSMASQ
+from imports.steps import UPDATE, Plan, import_cloud, preview_file
 
 PEERS = Path(ROOT, 'tests/data/peers')
 
@@ -25,7 +22,7 @@ def remedies_by_download_bring_the_tags_that_a_dump_lacks(env: Environment) -> N
     check_has(env.ipam('import', str(PEERS / 'netbox/dumpdata.json')).stdout,
               'or use `ipam import --from-netbox URL`')
     check(not only_row(exported(env), ip='10.20.2.10').get('tags'), 'the dump has tags')
-    Netbox(env).run()
+    MockNetbox(env).run()
     check('PCI scope' in only_row(exported(env), ip='10.20.2.10')['tags'], 'the tag is missing')
 
 
@@ -109,7 +106,7 @@ def remedies_by_notation_settle_ambiguous_values(env: Environment) -> None:
 
 @test()
 def remedies_by_secret_and_url_complete_a_download(env: Environment) -> None:
-    for kind, missing, wrong in ((Netbox, 'Give an API token', 'Check the token'),
+    for kind, missing, wrong in ((MockNetbox, 'Give an API token', 'Check the token'),
                                  (Phpipam, 'needs an application code', "the application's code")):
         source, database = kind(env), ('--db', kind.__name__)
         Path(env.path('secret')).write_text(env.variables.pop('IPAM_SOURCE_SECRET'))
@@ -120,7 +117,7 @@ def remedies_by_secret_and_url_complete_a_download(env: Environment) -> None:
         url = source.url
         source.url = url.replace('//', '//user:mistyped@')
         check_has(source.run(*database, expect=2).stderr, 'credentials: use --source-secret-file')
-        if kind is Netbox:
+        if kind is MockNetbox:
             source.url = url + '/other'
             check_has(source.run(*options, 'secret', expect=1).stderr, 'check the URL')
         source.url = url
@@ -131,7 +128,7 @@ def remedies_by_secret_and_url_complete_a_download(env: Environment) -> None:
 @test()
 def remedies_by_copy_bring_an_included_directory(env: Environment) -> None:
     Path(env.path('main')).write_text(DNSMASQ + 'conf-dir=more\n')
-    check_has(preview(env, 'main'), 'the directory does not exist; copy it next to')
+    check_has(preview_file(env, 'main'), 'the directory does not exist; copy it next to')
     Path(env.path('more')).mkdir()
     Path(env.path('more/hosts')).write_text(f'dhcp-host={mac(1)},10.1.0.9\n')
     env.ipam('import', 'main', '--strict')

@@ -4,9 +4,9 @@ import re
 import zipfile
 from pathlib import Path
 
-from harness import Environment, check_equal, test
-from imports.field_columns import SHEET, edited_workbook
-from imports.repeating import UPDATE, Plan, check_has
+from harness import Environment, check_equal, check_has, test
+from imports.samples import SHEET, edited_workbook
+from imports.steps import UPDATE, Plan
 
 APPENDED = ['metadata.site', 'metadata.tenant', 'metadata.vlan', 'metadata.mac']
 MAC = '02:00:00:00:00:01'

@@ -4,16 +4,18 @@ import json
 import os
 import pty
 import random
-import re
 import struct
 import subprocess
 import zipfile
 from unittest import mock
 from xml.etree import ElementTree
 
-from cli.standalone import complains, start_server
 from harness import check, check_equal, test
-from imports.workbook_files import STRICT, TRANSITIONAL, compound_file, ods, record, xls, xlsx
+from harness.commands import complains, ipam_json
+from harness.servers import start_server
+from harness.workbook_files import STRICT, TRANSITIONAL, compound_file, ods, record, xls, xlsx
+from imports.results import without_stamps
+from imports.steps import import_bytes
 
 HEADER = ['IP Address', 'Hostname', 'Description', 'Rack']
 OFFICE = [['10.40.1.5', 'web1', 'Intranet', 12], ['10.40.1.20', 'prn1', 'Büro & Lager', 7]]
@@ -31,22 +33,6 @@ def summary(export):
     return [(row['cidr'], row.get('ip'), row.get('hostname'), row.get('description'),
              next(iter(row.get('metadata', {}).values()), None))
             for row in map(json.loads, export.splitlines())]
-
-
-def without_stamps(export):
-    """Removes the revisions of a CSV or JSON export, which differ between databases."""
-    return re.sub(r'(,"revision":")?(vlan|net|res|alloc)-\d+@\d+/[\d+]+"?', '', export)
-
-
-def import_bytes(env, data, expect=0):
-    """Imports into a new database. Returns the result of the command and the export."""
-    number = len(os.listdir(env.directory))
-    with open(env.path(f'file{number}'), 'wb') as file:
-        file.write(data)
-    variables = {**env.variables, 'IPAM_DB_PATH': env.path(f'data{number}')}
-    done = env.ipam('import', f'file{number}', expect=expect, env=variables)
-    export = env.ipam('export', env=variables).stdout if done.returncode == 0 else ''
-    return done, without_stamps(export)
 
 
 @test()
@@ -165,3 +151,15 @@ def workbook_export_is_not_written_to_a_terminal(env):
     os.close(primary)
     os.close(secondary)
     complains(done, 2, 'redirect the output')
+
+
+@test()
+def a_table_becomes_a_workbook_that_imports_without_changes(env):
+    _, client = start_server(env)
+    env.ipam('network', 'add', '10.30.14.0/24', '-d', '=SUM(A1)', '--metadata', 'phone=+44 20 7946')
+    table = ("\ufeffipam_type,cidr,vrf,description,phone,used,free\r\n"
+             "network,10.30.14.0/24,default,'=SUM(A1),'+44 20 7946,0.4,253\r\n")
+    with open(env.path('table.xlsx'), 'wb') as file:
+        file.write(client.request('POST', '/export/xlsx', table.encode()).body)
+    report = ipam_json(env, 'import', 'table.xlsx', '--on-conflict', 'update', '--dry-run')
+    check_equal([row['outcome'] for row in report['rows']], ['unchanged'], report)

@@ -6,62 +6,11 @@ import json
 import random
 import threading
 
-from cli.standalone import start_server
-from harness import Client, Cluster, check, check_equal, test, wait_until
-from imports.importing import NETBOX
-
-PREFIXES, ADDRESSES, VRFS, TAGS = ('/ipam/prefixes/', '/ipam/ip-addresses/', '/ipam/vrfs/',
-                                   '/extras/tags/')
-
-
-class Netbox:
-    def __init__(self, port, token='of any form'):
-        self.client = Client(port, root='/api')
-        self.url = f'http://127.0.0.1:{port}/api'
-        self.headers = {'Authorization': f'Token {token}'} if token else {}
-
-    def __call__(self, status, method, path, body=None, headers=None):
-        answer = self.client.request(method, path, body, {**self.headers, **(headers or {})})
-        check_equal(answer.status, status, f'{method} {path} {str(body)[:200]}: {answer!r}')
-        check_equal(answer.headers.get('api-version'), '4.6', 'API-Version')
-        return answer.json() if answer.body else None
-
-    def get(self, path):
-        return self(200, 'GET', path)
-
-    def post(self, path, body):
-        return self(201, 'POST', path, body)
-
-    def all(self, path):
-        """Returns the results of all pages."""
-        pages = [self.get(path)]
-        while pages[-1]['next']:
-            check(pages[-1]['next'].startswith(self.url), pages[-1]['next'])
-            pages.append(self.get(pages[-1]['next'][len(self.url):]))
-        found = [one for page in pages for one in page['results']]
-        check_equal({page['count'] for page in pages}, {None if 'start=' in path else len(found)},
-                    f'count of {path}')
-        return found
-
-    def refuses(self, field, method, path, body, words=''):
-        error = self(400, method, path, body)
-        check(list(error) == [field] and words in error[field][0], f'{body}: {error}')
-
-
-def start(env, *options):
-    """Starts a server and creates the VRF blue, which gets the ID 2. Returns clients for the native
-    API and for the NetBox API."""
-    _, own = start_server(env, *options)
-    own.post('/vrfs', {'name': 'blue'})
-    return own, Netbox(own.port)
-
-
-def has(found, **fields):
-    check_equal({name: found[name] for name in fields}, fields, f'fields of {found}')
-
-
-def column(objects, name='display'):
-    return [one[name] for one in objects]
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.netbox import ADDRESSES, NETBOX, PREFIXES, TAGS, VRFS, Netbox, column
+from harness.servers import start_server
+from netbox.steps import has, start
 
 
 def prefixes_keep_their_rules(own, box):

@@ -2,12 +2,10 @@
 import concurrent.futures
 import json
 
-from cli.standalone import start_server
 from harness import check, check_equal, test
-from netbox.netbox import PREFIXES, TAGS, Netbox, column, has, start
-
-SITES, TENANTS, ROLES = '/dcim/sites/', '/tenancy/tenants/', '/ipam/roles/'
-GROUPS, VLANS = '/ipam/vlan-groups/', '/ipam/vlans/'
+from harness.netbox import GROUPS, PREFIXES, ROLES, SITES, TAGS, TENANTS, VLANS, Netbox, column
+from harness.servers import start_server
+from netbox.steps import has, start
 
 
 @test()

@@ -2,38 +2,13 @@
 import collections
 import json
 import os
-import re
-import shutil
 
-from cli.standalone import start_server
-from harness import Cluster, Skip, check_equal, test
-from imports.importing import NETBOX
-from netbox.netbox import ADDRESSES, PREFIXES, TAGS, Netbox, column, has, start
-
-CLIENTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'clients')
-SYSTEM_PYTHON = '/usr/bin/python3'
-
-
-def need_pynetbox(env):
-    if env.run([SYSTEM_PYTHON, '-c', 'import pynetbox'], expect=None).returncode != 0:
-        raise Skip('pynetbox is not installed')
-    env.variables['no_proxy'] = '127.0.0.1'
-
-
-def need_ansible(env):
-    need_pynetbox(env)
-    if not shutil.which('ansible-playbook'):
-        raise Skip('ansible is not installed')
-    env.variables.update(ANSIBLE_HOME=env.path('ansible'), ANSIBLE_REMOTE_TEMP=env.path('remote'),
-                         ANSIBLE_PIPELINING='1', LC_ALL='C.UTF-8')
-
-
-def run_playbook(env, name, port):
-    """Runs a playbook, and returns the number of tasks that changed something."""
-    done = env.run(['ansible-playbook', '-i', 'localhost,', '-e',
-                    f'url=http://127.0.0.1:{port} ansible_python_interpreter={SYSTEM_PYTHON}',
-                    os.path.join(CLIENTS, name)], seconds_max=140)
-    return int(re.search(r'changed=(\d+)', done.stdout).group(1))
+from harness import check_equal, test
+from harness.clusters import Cluster
+from harness.netbox import ADDRESSES, NETBOX, PREFIXES, TAGS, Netbox, column
+from harness.netbox_clients import CLIENTS, SYSTEM_PYTHON, need_ansible, need_pynetbox, run_playbook
+from harness.servers import start_server
+from netbox.steps import has, start
 
 
 def run_pynetbox(env, *options):

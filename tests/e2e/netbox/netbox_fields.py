@@ -3,27 +3,22 @@ import json
 import pathlib
 
 from harness import ROOT, check, check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, VRFS, column, has, start
-from netbox.netbox_clients import need_ansible, run_playbook
+from harness.netbox import ADDRESSES, PREFIXES, VRFS, column, define_fields
+from harness.netbox_clients import need_ansible, run_playbook
+from netbox.steps import has, start
 
 TABLE = json.loads(pathlib.Path(ROOT, 'tests/data/field-values.json').read_bytes())
-KINDS = ['network', 'allocation', 'reservation', 'vlan']
 FIELDS = '/extras/custom-fields/'
 OBJECTS = {PREFIXES: {'prefix': '10.0.0.0/24'}, ADDRESSES: {'address': '10.0.0.9/24'},
            '/ipam/ip-ranges/': {'start_address': '10.0.0.20/24', 'end_address': '10.0.0.29/24'},
            '/ipam/vlans/': {'vid': 10, 'name': 'ten'}}
 
 
-def define(own, *fields):
-    for field in fields:
-        answer = own.post('/custom-fields', {'kinds': KINDS, **field})
-        check_equal(answer.status, 201, repr(answer))
-
-
 @test()
 def netbox_filters_fields_by_object_type_and_objects_by_a_list_of_ids(env):
     own, box = start(env)
-    define(own, {'key': 'claim', 'kinds': ['allocation']}, {'key': 'zone', 'kinds': ['network']})
+    define_fields(own, {'key': 'claim', 'kinds': ['allocation']},
+                  {'key': 'zone', 'kinds': ['network']})
     for kind, names in ('ipam.ipaddress', ['claim']), ('ipam.prefix', ['zone']), ('dcim.site', []):
         found = box.all(f'{FIELDS}?name=claim&name=zone&object_type={kind}&brief=1')
         check_equal([one['name'] for one in found], names, kind)
@@ -40,7 +35,7 @@ def netbox_fields_have_their_types(env):
     old = {'rack_unit': '007', 'monitored': 'maybe', 'other': '1'}
     paths = [f'{path}{box.post(path, {**body, "custom_fields": old})["id"]}/'
              for path, body in OBJECTS.items()]
-    define(own, *TABLE['fields'])
+    define_fields(own, *TABLE['fields'])
     has(box.get(VRFS + '2/'), custom_fields={})
     for path in paths:
         shown = {'note': None, 'warranty': None, 'environment': None, **old}
@@ -74,11 +69,11 @@ def netbox_fields_are_listed_with_their_ids(env):
              {'Idempotency-Key': 'first'})
     made = box(*first)
     before = {one['name']: one for one in box.all(FIELDS)}
-    define(own, {'key': 'mtu', 'type': 'integer', 'default': '1500', 'label': '<b>MTU</b>',
-                 'required': True, 'kinds': ['network', 'vlan']},
-           {'key': 'unused', 'choices': ['a'], 'kinds': ['vlan']},
-           {'key': 'status', 'choices': ['active', 'reserved'], 'kinds': ['allocation']},
-           {'key': 'hostname', 'required': True, 'kinds': ['allocation']})
+    define_fields(own, {'key': 'mtu', 'type': 'integer', 'default': '1500', 'label': '<b>MTU</b>',
+                        'required': True, 'kinds': ['network', 'vlan']},
+                  {'key': 'unused', 'choices': ['a'], 'kinds': ['vlan']},
+                  {'key': 'status', 'choices': ['active', 'reserved'], 'kinds': ['allocation']},
+                  {'key': 'hostname', 'required': True, 'kinds': ['allocation']})
     after = {one['name']: one for one in box.all(FIELDS)}
     has(after.pop('unused'), type={'value': 'select', 'label': 'Selection'}, default=None)
     check_equal(box.get(f'{FIELDS}{before.pop("mtu")["id"]}/'), after['mtu'], 'the field by its ID')
@@ -98,7 +93,7 @@ def netbox_fields_are_listed_with_their_ids(env):
 @test()
 def netbox_fields_are_required_of_every_new_object(env):
     own, box = start(env)
-    define(own, {'key': 'stage', 'choices': ['prod'], 'required': True})
+    define_fields(own, {'key': 'stage', 'choices': ['prod'], 'required': True})
     group = box.post('/ipam/vlan-groups/', {'name': 'core', 'slug': 'core'})['id']
     for path, body in {**OBJECTS, PREFIXES + '1/available-ips/': {},
                        PREFIXES + '1/available-prefixes/': {'prefix_length': 28},
@@ -116,9 +111,9 @@ def netbox_fields_are_required_of_every_new_object(env):
 @test()
 def netbox_fields_add_statuses_and_defaults(env):
     own, box = start(env)
-    define(own, {'key': 'units', 'type': 'integer', 'default': '1'},
-           {'key': 'status', 'choices': ['active', 'reserved', 'planned'], 'default': 'reserved',
-            'required': True, 'kinds': ['allocation', 'reservation']})
+    define_fields(own, {'key': 'units', 'type': 'integer', 'default': '1'},
+                  {'key': 'status', 'choices': ['active', 'reserved', 'planned'],
+                   'default': 'reserved', 'required': True, 'kinds': ['allocation', 'reservation']})
     for path, body in OBJECTS.items():
         has(box.post(path, {**body, 'status': 'active', 'custom_fields': {'units': None}}),
             status={'value': 'active', 'label': 'Active'}, custom_fields={'units': None})
@@ -136,7 +131,7 @@ def netbox_fields_add_statuses_and_defaults(env):
 def netbox_fields_let_ansible_repeat_an_integer_and_a_boolean(env):
     need_ansible(env)
     own, box = start(env)
-    define(own, *TABLE['fields'])
+    define_fields(own, *TABLE['fields'])
     check_equal([run_playbook(env, 'fields.yml', own.port) for _ in range(2)], [2, 0],
                 'the tasks that changed something in each run')
     check_equal([(one['rack_unit'], one['monitored'])

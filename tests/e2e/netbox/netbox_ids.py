@@ -3,53 +3,17 @@ import json
 import os
 import random
 
-from cli.standalone import start_server
 from harness import ROOT, check, check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, VRFS, Netbox, column, has
+from harness.netbox import ADDRESSES, AGGREGATES, PREFIXES, VRFS, column
+from netbox.steps import Installation, has, prefix
 
 RECORDED = os.path.join(ROOT, 'tests', 'data', 'peers', 'netbox')
-AGGREGATES = '/ipam/aggregates/'
 KEPT = {'ipam.prefix': (PREFIXES, 'prefix'), 'ipam.ipaddress': (ADDRESSES, 'address'),
         'ipam.iprange': ('/ipam/ip-ranges/', 'start_address'), 'ipam.vrf': (VRFS, 'name'),
         'ipam.vlan': ('/ipam/vlans/', 'name')}
 LABELS = {'dcim.site': '/dcim/sites/', 'tenancy.tenant': '/tenancy/tenants/',
           'ipam.role': '/ipam/roles/', 'ipam.vlangroup': '/ipam/vlan-groups/',
           'extras.tag': '/extras/tags/'}
-
-
-class Installation:
-    def __init__(self, env):
-        self.env = env
-        self.start()
-
-    def start(self):
-        self.server, self.own = start_server(self.env)
-        self.box = Netbox(self.own.port)
-
-    def restart(self):
-        check(self.server.stop() == 0, 'the server did not stop cleanly')
-        self.start()
-
-    def run(self, *arguments):
-        done = self.env.run(['./ipam', *arguments, '--server', f'http://127.0.0.1:{self.own.port}'])
-        return done.stdout + done.stderr
-
-    def load(self, records, *options):
-        with open(self.env.path('netbox.json'), 'w', encoding='utf-8') as file:
-            json.dump(records, file)
-        return self.run('import', '--format', 'netbox', *options, self.env.path('netbox.json'))
-
-    def upload(self, records, query=''):
-        response = self.own.request('POST', '/import?format=netbox' + query, records)
-        check_equal(response.status, 200, f'the import: {response!r}')
-        return response.json()
-
-    def ids(self, path):
-        return {one['display']: one['id'] for one in self.box.all(path + '?brief=1&limit=1000')}
-
-
-def prefix(number, **fields):
-    return {'id': number, 'prefix': f'10.{number}.0.0/16', **fields}
 
 
 def check_recorded_ids(env, *names, keeps_labels=True):

@@ -2,9 +2,8 @@
 import concurrent.futures
 
 from harness import check, check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, VRFS, Netbox, column, has, start
-
-RANGES, AGGREGATES, FIELDS = '/ipam/ip-ranges/', '/ipam/aggregates/', '/extras/custom-fields/'
+from harness.netbox import ADDRESSES, AGGREGATES, FIELDS, PREFIXES, RANGES, VRFS, Netbox, column
+from netbox.steps import has, start
 
 
 @test()

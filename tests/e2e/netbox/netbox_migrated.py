@@ -1,12 +1,10 @@
 """Tests what clients rely on after a move from NetBox: masks, populated ranges and filters."""
 import json
 
-from cli.standalone import start_server
 from harness import check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, VRFS, Netbox, column, has, start
-from netbox.netbox_catalog import TENANTS, VLANS
-from netbox.netbox_recorded import RECORDING
-from netbox.netbox_replays import RANGES
+from harness.netbox import ADDRESSES, PREFIXES, RANGES, TENANTS, VLANS, VRFS, Netbox, column
+from harness.servers import start_server
+from netbox.steps import RECORDING, has, start
 
 POOL = {'start_address': '10.0.0.100/24', 'end_address': '10.0.0.109/24'}
 

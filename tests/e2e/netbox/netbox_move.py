@@ -1,16 +1,14 @@
 """Tests that stored IDs, saved filters and unchanged requests work after a move from NetBox."""
 from typing import Any
 
-from cli.standalone import start_server
-from compat.promises import for_each_release
-from compat.rolling_update import install, released_program
-from harness import check, check_equal, test
-from imports.moved_fields import NetboxWithFields, check_says, defined
-from netbox.netbox import ADDRESSES, PREFIXES, TAGS, Netbox, column, has, start
-from netbox.netbox_ids import AGGREGATES, Installation, prefix
+from harness import check, check_equal, check_has, test
+from harness.mock_netbox import NetboxWithFields, defined_fields
+from harness.netbox import (ADDRESSES, AGGREGATES, GROUPS, PREFIXES, RANGES, ROLES, SITES, TAGS,
+                            TENANTS, VLANS, Netbox, column)
+from harness.releases import for_each_release, install, released_program
+from harness.servers import start_server
+from netbox.steps import Installation, has, prefix, start
 
-SITES, TENANTS, ROLES = '/dcim/sites/', '/tenancy/tenants/', '/ipam/roles/'
-GROUPS, VLANS, RANGES = '/ipam/vlan-groups/', '/ipam/vlans/', '/ipam/ip-ranges/'
 LABELS = SITES, TENANTS, ROLES, GROUPS, TAGS
 
 
@@ -79,8 +77,8 @@ def netbox_labels_are_listed_by_the_ids_that_they_show(env: Any) -> None:
     box.post(TAGS, [{'name': 'a'}, {'name': 'b'}])
     site.upload([label(TAGS, number) for number in range(200, 400)])
     output = site.load([label(SITES, 7, name='first'), *(label(TAGS, n) for n in range(1, 200))])
-    check_says(output, 'ID 2 names another object, tag a', 'ID 3 names another object, tag b',
-               'site first already has the ID 1')
+    check_has(output, 'ID 2 names another object, tag a', 'ID 3 names another object, tag b',
+              'site first already has the ID 1')
     wanted = [*range(1, 400), *column(box.all(TAGS + '?name=tags-2&name=tags-3'), 'id')]
     for deleted in 150, 2, 399:
         for query in 'limit=70', 'limit=70&start=0':
@@ -89,7 +87,7 @@ def netbox_labels_are_listed_by_the_ids_that_they_show(env: Any) -> None:
         wanted.remove(deleted)
     deletion = last_revision(site)
     site.upload([label(TAGS, 399, name='renamed', slug='renamed')])
-    check_says(site.own.request('POST', f'/revisions/{deletion}/undo').body.decode(), 'a new ID')
+    check_has(site.own.request('POST', f'/revisions/{deletion}/undo').body.decode(), 'a new ID')
     has(box.get(TAGS + '399/'), name='renamed')
 
 
@@ -102,16 +100,16 @@ def netbox_nested_labels_keep_their_ids_and_gain_their_values(env: Any) -> None:
     site.box(204, 'DELETE', VLANS + '5/')
     for path in LABELS:
         has(site.box.get(path + '5/'), description='complete')
-    check_says(site.load([prefix(1, tenant={'name': 'Acme'})]), 'those of NetBox: tenant Acme')
+    check_has(site.load([prefix(1, tenant={'name': 'Acme'})]), 'those of NetBox: tenant Acme')
 
 
 @test()
 def netbox_report_names_the_ids_of_combined_records(env: Any) -> None:
     hosts = [{'id': number, 'address': f'10.1.0.{number // 2}/16', 'role': 'vrrp',
               'status': 'reserved' if number == 241 else 'active'} for number in range(2, 242)]
-    check_says(Installation(env).load([prefix(1), prefix(1, id=2, rir={'name': 'RIPE'}), *hosts]),
-               'as prefixes: 10.1.0.0/16', 'as active and not as "reserved"',
-               *(f'ID {number} is not kept' for number in range(2, 242, 2)))
+    check_has(Installation(env).load([prefix(1), prefix(1, id=2, rir={'name': 'RIPE'}), *hosts]),
+              'as prefixes: 10.1.0.0/16', 'as active and not as "reserved"',
+              *(f'ID {number} is not kept' for number in range(2, 242, 2)))
 
 
 @test()
@@ -136,7 +134,7 @@ def netbox_fields_keep_their_filters_and_lists(env: Any) -> None:
             {'notes': 'www,Büro', 'ticket': 'CHG1', 'zones': ['dmz', 'pci'], 'cost': 12.5},
             {'notes': 'mail', 'zones': ['pci-old', 'a, b'], 'cost': 10}, {'cost': -0.5}), 221)})
     _, own = start_server(env)
-    check_says(source.run().stdout, 'matches only the complete value of')
+    check_has(source.run().stdout, 'matches only the complete value of')
     box = Netbox(own.port)
     for query, ids in {
             'notes=B%C3%9CR': [221], 'notes__n=WW': [222, 223], 'notes__n=null': [221, 222],
@@ -160,7 +158,8 @@ def netbox_fields_keep_their_filters_and_lists(env: Any) -> None:
     with open(env.path('all.json'), 'wb') as file:
         file.write(own.get('/export').body)
     env.ipam('import', '--db', 'copy', 'all.json')
-    copied = {one['key']: (one['loose'], one['multiple']) for one in defined(env, '--db', 'copy')}
+    copied = {one['key']: (one['loose'], one['multiple']) for one in defined_fields(env, '--db',
+                                                                                    'copy')}
     has(copied, notes=(True, False), zones=(False, True), ticket=(False, False))
 
 

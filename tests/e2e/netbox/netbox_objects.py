@@ -2,9 +2,10 @@
 import itertools
 import json
 
-from cli.standalone import start_server
 from harness import check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, VRFS, Netbox, column, has, start
+from harness.netbox import ADDRESSES, PREFIXES, VRFS, Netbox, column
+from harness.servers import start_server
+from netbox.steps import has, start
 
 
 def number_of(response):

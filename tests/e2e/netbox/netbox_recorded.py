@@ -4,14 +4,13 @@ IDs, URLs, times, display strings and the wording of errors are not compared. Ev
 must be listed here with its reason, and a listed difference that has disappeared fails the test.
 """
 import json
-import pathlib
 import re
 import urllib.parse
 
-from cli.standalone import start_server
 from harness import Client, check_equal, test
+from harness.servers import start_server
+from netbox.steps import RECORDING
 
-RECORDING = pathlib.Path(__file__).parents[2] / 'data/peers/netbox/requests.jsonl'
 VARYING_FIELDS = {'id', 'scope_id', 'url', 'display', 'created', 'last_updated'}
 
 # The fields that ipam may omit from an object, by reason.

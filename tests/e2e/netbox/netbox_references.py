@@ -1,9 +1,8 @@
 """Tests the site, tenant, role and VLAN of objects, including their copies in custom fields and
 their usage counts."""
 from harness import check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, column, has, start
-from netbox.netbox_catalog import GROUPS, ROLES, SITES, TENANTS, VLANS
-from netbox.netbox_replays import RANGES, as_written
+from harness.netbox import ADDRESSES, GROUPS, PREFIXES, RANGES, ROLES, SITES, TENANTS, VLANS, column
+from netbox.steps import as_written, has, start
 
 FIELDS_OF = {PREFIXES: ('site', 'tenant', 'role', 'vlan'), ADDRESSES: ('tenant',),
              RANGES: ('tenant', 'role')}

@@ -8,22 +8,15 @@ import concurrent.futures
 import urllib.parse
 
 from harness import check, check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, Netbox, column, has, start
+from harness.netbox import ADDRESSES, PREFIXES, RANGES, SITES, TENANTS, Netbox, column
+from netbox.steps import as_written, has, start
 
-SITES, TENANTS, RANGES = '/dcim/sites/', '/tenancy/tenants/', '/ipam/ip-ranges/'
 HASH_FIELD = 'netboxOperatorRestorationHash'
 
 
 def find(box, path, **filters):
     """Returns the first page of results, because these clients read no further."""
     return box.get(f'{path}?{urllib.parse.urlencode(filters)}')['results']
-
-
-def as_written(value):
-    """Converts a field of a response to the form in which a request sets it."""
-    if isinstance(value, dict) and ('value' in value or 'id' in value):
-        return value.get('value', value.get('id'))
-    return value
 
 
 def check_returned(found, sent):

@@ -7,9 +7,9 @@ import datetime
 import urllib.parse
 
 from harness import check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, TAGS, VRFS, column, has, start
-from netbox.netbox_catalog import GROUPS, ROLES, SITES, TENANTS, VLANS
-from netbox.netbox_replays import RANGES, as_written
+from harness.netbox import (ADDRESSES, GROUPS, PREFIXES, RANGES, ROLES, SITES, TAGS, TENANTS, VLANS,
+                            VRFS, column)
+from netbox.steps import as_written, has, start
 
 # The fields that the provider reads even if the configuration does not set them. If one of them has
 # a value, `terraform plan` proposes to remove it.

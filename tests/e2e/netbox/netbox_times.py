@@ -1,11 +1,11 @@
 """Tests that `created` and `last_updated` survive a restart and can be used as filters."""
 import urllib.parse
 
-from cli.standalone import start_server
 from harness import check, check_equal, test
-from netbox.netbox import ADDRESSES, PREFIXES, TAGS, VRFS, Netbox, has
-from netbox.netbox_catalog import GROUPS, ROLES, SITES, TENANTS, VLANS
-from netbox.netbox_replays import RANGES
+from harness.netbox import (ADDRESSES, GROUPS, PREFIXES, RANGES, ROLES, SITES, TAGS, TENANTS, VLANS,
+                            VRFS, Netbox)
+from harness.servers import start_server
+from netbox.steps import has
 
 BODIES = {PREFIXES: {'prefix': '10.0.0.0/24'}, ADDRESSES: {'address': '10.0.0.5/24'},
           RANGES: {'start_address': '10.0.0.8/24', 'end_address': '10.0.0.9/24'},

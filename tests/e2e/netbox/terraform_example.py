@@ -9,10 +9,11 @@ import urllib.parse
 from pathlib import Path
 from typing import Any, Optional
 
-from cli.standalone import start_server
 from harness import ROOT, Environment, check, check_equal, test
-from imports.moved_fields import NetboxWithFields
-from netbox.netbox import ADDRESSES, PREFIXES, Netbox, column, has, start
+from harness.mock_netbox import NetboxWithFields
+from harness.netbox import ADDRESSES, PREFIXES, Netbox, column
+from harness.servers import start_server
+from netbox.steps import has, start
 
 Object = dict[str, Any]
 

@@ -8,14 +8,15 @@ import socket
 import textwrap
 import threading
 
-from api.tls import Server, make_certificates
-from cli.standalone import complains, start_server
-from harness import (Client, Cluster, Skip, check, check_equal, free_port,
-                     same_on_all, test, wait_until)
+from harness import Client, Skip, check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster
+from harness.cni_runtime import REFERENCE_PLUGINS, VERSIONS, Runtime, addresses_of, need_namespaces
+from harness.commands import complains
+from harness.documents import commands_in, read_document
+from harness.guides import with_ipam_in_the_path
+from harness.load import same_on_all
 from harness.probes import without_probes
-from harness.programs import need_root
-from network_services.cni_runtime import REFERENCE_PLUGINS, VERSIONS, Runtime, addresses_of, url
-from operations.documents import commands_in, read_document, with_ipam_in_the_path
+from harness.servers import TlsServer, local_url, make_certificates, start_server
 
 V4, V6 = '10.88.0.0/16', 'fd00:88::/64'
 
@@ -183,7 +184,7 @@ def cni_needs_only_a_token_for_one_vrf(env):
                     '--output', 'json')
     with open(env.path('token'), 'w') as file:
         file.write(json.loads(made.stdout)['secret'] + '\r\n')
-    server = Server(env, certificates, '--auth', 'required')
+    server = TlsServer(env, certificates, '--auth', 'required')
 
     def runtime(network, **section):
         return Runtime(env, [], [network], '1.1.0', server=server.url, status='server',
@@ -269,11 +270,6 @@ def cni_500_concurrent_adds_survive_a_killed_leader(env):
     check_equal(survivors[0].get('/allocations').json(), [], 'what is left')
 
 
-def need_namespaces(env):
-    need_root()
-    env.variables['PATH'] += ':/usr/sbin:/sbin'
-
-
 @test()
 def cni_guide_connects_namespaces_with_bridge_and_macvlan(env):
     need_namespaces(env)
@@ -291,7 +287,8 @@ def cni_guide_connects_namespaces_with_bridge_and_macvlan(env):
         runtime = Runtime(env, [], [])
         runtime.program = f'{REFERENCE_PLUGINS}/{config["type"]}'
         runtime.config = config
-        config['ipam'].update(server=url(client.port), token_file=env.path('cni.token'), node='n')
+        config['ipam'].update(server=local_url(client.port), token_file=env.path('cni.token'),
+                              node='n')
         results = {}
         for name in ('one', 'two'):
             env.run(['ip', 'netns', 'add', name])

@@ -3,56 +3,19 @@
 A plain file stands for each network namespace. cni_podman.py uses real ones.
 """
 import http.server
-import json
 import os
 import shutil
 import threading
 import time
 
-from cli.standalone import complains, start_server
-from cli.terminal import terminal_output
 from harness import Client, Environment, check, check_equal, free_port, test, wait_until
-from network_services.cni_runtime import Runtime, addresses_of
+from harness.cni_runtime import Host, Runtime, addresses_of
+from harness.commands import complains
+from harness.servers import start_server
+from harness.terminal import terminal_output
 
 OLD, NEW = '10.88.0.0/24', '10.89.0.0/24'
 HOUR_SECONDS = 3600
-
-
-class Host:
-    """A node whose configuration file, cache and namespaces are in the test's folder."""
-
-    def __init__(self, env, port, networks, **section):
-        self.env, self.cache = env, env.path('results')
-        for folder in (self.cache, env.path('netns')):
-            os.makedirs(folder, exist_ok=True)
-        self.configure(port, networks, **section)
-
-    def configure(self, port, networks, **section):
-        self.runtime = Runtime(self.env, [port], networks, '1.1.0', **section)
-        self.file = self.runtime.save()
-
-    def start(self, name):
-        """Runs ADD for a new container and writes its cache entry. Returns the container's first
-        address."""
-        netns = self.env.path('netns', name)
-        open(netns, 'w').close()
-        result = self.runtime.call('ADD', name, variables={'CNI_ARGS': f'K8S_POD_NAME={name}'})
-        self.runtime.cache(self.cache, name, netns=netns, result=result,
-                           cniArgs=[['K8S_POD_NAME', name]])
-        return addresses_of(result)[0].partition('/')[0]
-
-    def kill(self, name):
-        """Simulates a container that ends without a DEL, so its cache entry remains."""
-        os.remove(self.env.path('netns', name))
-
-    def gc(self, *options, min_age=0, expect=0):
-        """Runs `ipam cni gc`, and returns the action for each address. The finished process is
-        stored in `self.done`."""
-        self.done = self.env.ipam('cni', 'gc', self.file, '--cache-dir', self.cache, '--min-age',
-                                  str(min_age), '--output', 'json', *options, expect=expect)
-        rows = json.loads(self.done.stdout)
-        check_equal(len({row['ip'] for row in rows}), len(rows), f'different addresses in {rows}')
-        return {row['ip']: row['action'] for row in rows}
 
 
 def held(client):

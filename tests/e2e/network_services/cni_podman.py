@@ -9,8 +9,8 @@ import re
 import shutil
 
 from harness import Client, Skip, check, check_equal, free_port, test, wait_until
-from network_services.cni import need_namespaces
-from network_services.cni_runtime import REFERENCE_PLUGINS, Runtime
+from harness.cni_runtime import REFERENCE_PLUGINS, Runtime, need_namespaces
+from harness.servers import start_server
 
 NETWORK = '10.88.0.0/24'
 SETTINGS = '''
@@ -122,9 +122,7 @@ def live_through_an_outage_and_a_reboot(env, **section):
     node, client = podman_node(env, port, section), Client(port)
 
     def start_ipam():
-        server = env.start('server', ['./ipam', 'server', '--host', '127.0.0.1', f'--port={port}'])
-        wait_until('ipam is healthy', lambda: client.request('GET', '/health').status == 200)
-        return server
+        return start_server(env, port=port)[0]
 
     def held():
         return {one['hostname']: one for one in client.get('/allocations').json()}

@@ -6,47 +6,19 @@ import re
 import signal
 import time
 
-from cli.standalone import complains, start_server
 from harness import check, check_equal, free_port, test, wait_until
-from netbox.netbox import Netbox
-from network_services.dhcp_lab import Lab, kea_command, need_programs
-from operations.documents import read_document, with_ipam_in_the_path
-from operations.guide import need_ports
-from operations.tutorial import follow
-
-NETWORK = '10.77.0.0/24'
-
-
-def mac(number):
-    return f'02:00:00:00:00:{number:02}'
-
-
-def start_plan(env, *options):
-    """Starts a server with a network whose pool has one free address, 10.77.0.101."""
-    server, client = start_server(env, *options)
-    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
-    env.ipam('network', 'add', NETWORK, '--gateway', '10.77.0.1', '-t', 'dhcp')
-    env.ipam('reservation', 'add', NETWORK, '10.77.0.100', '10.77.0.101', '-t', 'dhcp')
-    env.ipam('allocate', '-c', NETWORK, '--ip', '10.77.0.100', '--force')
-    return server, client
-
-
-def add_host(client, number, **fields):
-    return client.post('/allocations', {'cidr': NETWORK, 'ip': f'10.77.0.{number}',
-                                        'mac': mac(number), **fields}).json()['id']
-
-
-def kea_subnets():
-    return kea_command('config-get')['arguments']['Dhcp4']['subnet4']
+from harness.commands import complains
+from harness.dhcp_lab import NETWORK, Lab, add_host, need_lab_programs, start_plan
+from harness.documents import read_document
+from harness.guides import follow, with_ipam_in_the_path
+from harness.netbox import Netbox
+from harness.sample_data import mac
+from harness.servers import need_ports, start_server
+from network_services.dhcp_steps import gauges, kea_subnets
 
 
 def kea_hosts():
     return sorted(host['ip-address'] for one in kea_subnets() for host in one['reservations'])
-
-
-def gauges(lab):
-    return {line.split()[0].removeprefix('ipam_dhcp_'): int(line.split()[1])
-            for line in lab.read('metrics').splitlines() if not line.startswith('#')}
 
 
 @test()
@@ -327,7 +299,7 @@ def dhcp_guide_imports_the_leases_of_kea(env):
 
 @test()
 def dhcp_guide_serves_a_reservation(env):
-    need_programs(env, 'kea-dhcp4')
+    need_lab_programs(env, 'kea-dhcp4')
     need_ports(8080)
     for folder in ('/etc/kea', '/var/lib'):
         env.run(['mount', '-t', 'tmpfs', 'tmpfs', folder])

@@ -2,12 +2,12 @@
 import json
 import pathlib
 
-from cli.standalone import complains, says
-from harness import check, check_equal, test
-from network_services.dhcp import NETWORK, add_host, mac, start_plan
-from network_services.dhcp_first_sync import HOST, REPORT, Site, subnet
-from network_services.dhcp_lab import Lab
-from network_services.kea_pair import Kea
+from harness import check, check_equal, check_has, test
+from harness.commands import complains
+from harness.dhcp_lab import NETWORK, Lab, add_host, start_plan
+from harness.kea_pair import Kea
+from harness.sample_data import mac
+from network_services.dhcp_steps import HOST, REPORT, Site, subnet
 
 # BusyBox passes an option that it does not know as hexadecimal digits.
 PRINT_OPTION = '#!/bin/sh\n[ "$1" != bound ] || echo "$ip $opt64"\n'
@@ -34,14 +34,14 @@ def check_accents(env, version):
     kea.start()
     sync = ('--base', 'base.json', '--reload-interval', '0', '--expect-every', '1h')
     kea.sync_once(*sync)
-    says(kea.sync_once(*sync), 'is up to date')
+    check_has(kea.sync_once(*sync).stdout, 'is up to date')
     check_equal(len(kea.loads()), 1, 'loads of the configuration')
 
     # The commands of Kea 3 send the same bytes as a reload.
     env.ipam('reservation', 'edit', NETWORK, 'res-1', '--end', '10.77.0.110')
     if version == 3:
         kea.forget_hosts()
-    says(kea.sync_once(*sync), 'without a reload' if version == 3 else 'reloaded')
+    check_has(kea.sync_once(*sync).stdout, 'without a reload' if version == 3 else 'reloaded')
     check_equal([one['state'] for one in client.get('/services').json()], ['ok'], 'the status')
     lab.write('bound.sh', PRINT_OPTION)
     for number, (_, sent) in SPELLINGS.items():
@@ -76,7 +76,7 @@ def check_pinned_client(env, version):
 
     env.ipam('reservation', 'edit', NETWORK, 'res-1', '--end', '10.77.0.102')
     add_host(client, 101, mac=mac(50), force=True)
-    says(kea.sync_once(*sync), 'without a reload' if version == 3 else 'reloaded')
+    check_has(kea.sync_once(*sync).stdout, 'without a reload' if version == 3 else 'reloaded')
     check_equal(lab.lease(mac(50), options=('-O', '64')), '10.77.0.101 41', 'the pinned client')
     check_equal(lab.lease(mac(51), options=('-O', '64')), '10.77.0.102 41', 'another client')
 
@@ -107,7 +107,7 @@ def dhcp_dnsmasq_is_taken_over_with_full_names(env):
     env.ipam('allocation', 'edit', '10.77.0.11', '--hostname', 'shop.example.test')
     complains(env.ipam(*sync, '--once', expect=1), 1, 'replaces hostname web with shop')
     env.ipam('allocation', 'edit', '10.77.0.11', '--hostname', 'web.example.test')
-    says(env.ipam(*sync, '--once'), 'reloaded')
+    check_has(env.ipam(*sync, '--once').stdout, 'reloaded')
     check_equal(lab.lease(mac(11)), '10.77.0.11 web lab.test', 'the lease after the takeover')
 
 

@@ -6,13 +6,13 @@ from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from cli.standalone import complains, says
-from compat.rolling_update import install, released_program
-from harness import Environment, check, check_equal, test
-from network_services.dhcp import add_host, start_plan
-from network_services.dhcp_lab import need_programs
-from network_services.takeover import follow, resolve_differences
-from network_services.takeover_site import DHCP_CLIENT, Lease, Site, mac, on
+from harness import Environment, check, check_equal, check_has, test
+from harness.commands import complains
+from harness.dhcp_lab import add_host, need_lab_programs, start_plan
+from harness.releases import install, released_program
+from harness.sample_data import mac
+from network_services.takeover_site import DHCP_CLIENT, Lease, Site, on
+from network_services.takeover_steps import follow, resolve_differences
 
 SYNC = ('dhcp', 'sync', 'dhcpd', '--file', 'ipam.conf', '--dhcp-config', 'dhcpd.conf',
         '--reload', 'echo >> reloads', '--once')
@@ -134,7 +134,7 @@ def takeover_of_dhcpd_keeps_300_hosts_booting(env: Environment) -> None:
 
 def start_booting_plan(env: Environment) -> tuple[Path, Path]:
     """Starts a server with one host, and returns the generated file and its state."""
-    need_programs(env, 'dhcpd')
+    need_lab_programs(env, 'dhcpd')
     Path(env.path('dhcpd.conf')).write_text(f'include "{env.path("ipam.conf")}";')
     add_host(start_plan(env)[1], 11)
     return Path(env.path('ipam.conf')), Path(env.path('ipam.conf.state'))
@@ -153,16 +153,16 @@ def dhcp_boot_settings_reach_a_running_dhcpd_only_when_confirmed(env: Environmen
     file.write_text(plain)
     for _ in range(2):
         done = env.ipam(*SYNC)
-        says(done, 'up to date')
+        check_has(done.stdout, 'up to date')
         complains(done, 0, 'Review them with --dry-run --force, and apply them with --once --force')
-    says(env.ipam(*SYNC, '--dry-run', '--force'), 'gains filename a.efi')
+    check_has(env.ipam(*SYNC, '--dry-run', '--force').stdout, 'gains filename a.efi')
     check_equal(file.read_text(), plain, 'the file before the confirmation')
     complains(env.ipam(*SYNC, '--force'), 0, 'gains filename a.efi')
     check_equal(file.read_text(), env.ipam('export', '-f', 'dhcpd', '--boot-settings').stdout,
                 'the confirmed file')
     state.unlink()
     set_boot_file(env, mac(12))
-    says(env.ipam(*SYNC), '(1 host)')
+    check_has(env.ipam(*SYNC).stdout, '(1 host)')
     check(f'filename "{mac(12)}";' in file.read_text(), 'a lost state has ended the boot settings')
 
     # The first key needs no confirmation after a round in which no host had one.

@@ -4,57 +4,14 @@ import os
 import pathlib
 import random
 
-from cli.standalone import complains, says
-from compat.rolling_update import released_program
-from harness import check, check_equal, test
-from network_services.dhcp import NETWORK, add_host, kea_subnets, mac, start_plan
-from network_services.dhcp_lab import Lab, need_programs
+from harness import check, check_equal, check_has, test
+from harness.commands import complains
+from harness.dhcp_lab import NETWORK, Lab, add_host, need_lab_programs, start_plan
+from harness.releases import released_program
+from harness.sample_data import mac
+from network_services.dhcp_steps import HOST, REPORT, Site, kea_subnets, subnet
 
 OPTION = {'option-data': [{'name': 'interface-mtu', 'data': '1400'}]}
-HOST = {'hw-address': mac(11), 'ip-address': '10.77.0.11'}
-REPORT = ('--once', '--expect-every', '1h')
-
-
-def subnet(**members):
-    """Returns the subnet of start_plan() with one host, as an administrator would write it."""
-    return {'id': 1, 'subnet': NETWORK, 'option-data': [{'name': 'routers', 'data': '10.77.0.1'}],
-            'pools': [{'pool': '10.77.0.101/32'}], 'reservations': [dict(HOST)], **members}
-
-
-class Site:
-    """A Kea whose subnets were moved into the generated file and the base file."""
-
-    def __init__(self, env, *subnets):
-        self.env, self.lab = env, Lab(env, 'kea-dhcp4')
-        _, self.client = start_plan(env)
-        add_host(self.client, 11)
-        self.command = [*self.lab.configure_kea(), '--reload-interval', '0', '--base', 'base.json']
-        self.declare(*subnets)
-
-    def declare(self, *subnets):
-        for name in ('base.json', self.lab.file):
-            self.lab.write(name, json.dumps(subnets))
-
-    def configure(self, old, new):
-        check(old in self.lab.read('kea.conf'), f'the configuration lacks {old}')
-        self.lab.write('kea.conf', self.lab.read('kea.conf').replace(old, new))
-
-    def share(self, others=''):
-        self.configure('"subnet4"', others + '"shared-networks": [{"name": "office", "subnet4"')
-        self.configure('?>', '?>}]')
-
-    def sync(self, *options, expect=0):
-        return self.env.ipam(*self.command, *options, expect=expect)
-
-    def file(self):
-        return self.lab.read(self.lab.file)
-
-    def check_report(self, state, *texts):
-        self.sync(*REPORT)
-        service, = self.client.get('/services').json()
-        check_equal(service['state'], state, f'the state of {service}')
-        for text in texts:
-            check(text in ' '.join(service['messages']), f'{text} is not in {service}')
 
 
 @test()
@@ -71,7 +28,7 @@ def dhcp_first_sync_and_dry_run_leave_no_trace_until_the_loss_is_resolved(env):
     loss = f'host {mac(12)} (10.77.0.12) loses set:red'
     shown = env.ipam(*sync, '--dry-run', *REPORT, '--metrics-file', 'dhcp/metrics')
     for text in (f'! {loss}', f'+ host {mac(13)} (10.77.0.13) is new', 'would stop'):
-        says(shown, text)
+        check_has(shown.stdout, text)
     result = json.loads(env.ipam(*sync[:5], '--dry-run', '--force', '--output', 'json').stdout)
     check_equal((result['would_stop'], result['differences'][0]['loss']), (False, True), 'JSON')
     complains(env.ipam(*sync, '--once', expect=1), 1, loss)
@@ -82,14 +39,14 @@ def dhcp_first_sync_and_dry_run_leave_no_trace_until_the_loss_is_resolved(env):
     (folder / 'hosts.state').unlink()
     file.write_text(plain)
     env.ipam('allocation', 'edit', '10.77.0.12', '--metadata', 'dhcp.sync=off')
-    says(env.ipam(*sync, '--once'), '(2 hosts)')
-    says(env.ipam(*sync, '--dry-run'), 'No host, pool or subnet would change')
+    check_has(env.ipam(*sync, '--once').stdout, '(2 hosts)')
+    check_has(env.ipam(*sync, '--dry-run').stdout, 'No host, pool or subnet would change')
 
 
 @test()
 def dhcp_first_sync_keeps_an_unknown_setting_or_stops(env):
     site, chance = Site(env), random.Random(env.seed)
-    need_programs(env, 'dhcpd')
+    need_lab_programs(env, 'dhcpd')
     lab = site.lab
     lab.write('dhcpd.conf', f'include "{lab.file}";')
     word = 'x' + ''.join(chance.choices('ghijklmn', k=8))
@@ -151,7 +108,7 @@ def dhcp_first_sync_recognizes_its_own_files_without_their_state(env):
 @test()
 def dhcp_first_sync_compares_again_in_a_second_takeover(env):
     site = Site(env, subnet())
-    need_programs(env, 'dhcpd')
+    need_lab_programs(env, 'dhcpd')
     lab, state = site.lab, pathlib.Path(site.lab.file + '.state')
     lab.write('dhcpd.conf', f'include "{lab.file}";')
     host = 'host a {{ hardware ethernet {}; fixed-address 10.77.0.11; {} }}'.format
@@ -177,7 +134,7 @@ def dhcp_first_sync_compares_again_in_a_second_takeover(env):
     # A copy of ipam's own file in the base file is no takeover, so a release still applies.
     lab.write('base.json', site.file())
     env.ipam('release', '10.77.0.11')
-    says(site.sync('--once'), '(0 hosts)')
+    check_has(site.sync('--once').stdout, '(0 hosts)')
 
 
 @test()
@@ -227,9 +184,9 @@ def dhcp_first_sync_after_an_upgrade_serves_the_same_and_reports(env):
     check_equal(site.file(), before, 'the file after the upgrade')
     os.unlink(site.lab.file + '.state')
     add_host(site.client, 12)
-    says(site.sync('--once'), '(2 hosts)')
+    check_has(site.sync('--once').stdout, '(2 hosts)')
     check('1400' not in site.file(), 'the dropped option has returned')
-    says(site.sync('--dry-run', '--force'), 'gains option interface-mtu 1400')
+    check_has(site.sync('--dry-run', '--force').stdout, 'gains option interface-mtu 1400')
     site.sync('--once', '--force')
     add_host(site.client, 13)
     check('--force' not in site.sync('--once').stderr, 'the warning remains')
@@ -250,6 +207,6 @@ def dhcp_sync_does_not_hide_a_host_of_dhcpds_main_configuration(env):
         add_host(client, number)
     done = env.ipam(*sync)
     complains(done, 0, 'left out 10.77.0.11: dhcpd.conf declares')
-    says(done, '(1 host)')
+    check_has(done.stdout, '(1 host)')
     lab.write('dhcpd.conf', include)
-    says(env.ipam(*sync), '(2 hosts)')
+    check_has(env.ipam(*sync).stdout, '(2 hosts)')

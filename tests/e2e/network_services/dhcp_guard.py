@@ -3,10 +3,11 @@ import json
 import pathlib
 from collections.abc import Sequence
 
-from cli.standalone import complains, says, start_server
-from harness import Environment, check, check_equal, test, wait_until
-from network_services.dhcp import NETWORK, add_host, mac, start_plan
-from network_services.dhcp_lab import Lab
+from harness import Environment, check, check_equal, check_has, test, wait_until
+from harness.commands import complains
+from harness.dhcp_lab import NETWORK, Lab, add_host, start_plan
+from harness.sample_data import mac
+from harness.servers import start_server
 
 HOSTS_SYNC = ('dhcp', 'sync', 'dnsmasq', '--file', 'hosts', '--reload', 'true', '--once')
 
@@ -40,7 +41,7 @@ def dhcp_guard_stops_tags_that_replace_subnets_and_passes_edits(env):
                    ('network', 'edit', '10.78.2.0/24', '--gateway', ''),
                    ('network', 'delete', '10.78.3.0/24')):
         env.ipam(*change)
-        says(env.ipam(*sync), 'reloaded')
+        check_has(env.ipam(*sync).stdout, 'reloaded')
 
     env.ipam('network', 'edit', '10.78.0.0/16', '--add-tag', 'dhcp', '--gateway', '10.78.9.1')
     env.ipam(*sync, '--force')
@@ -60,7 +61,7 @@ def dhcp_guard_passes_ended_leases_but_not_those_made_permanent(env):
     for host in hosts:
         client.post(f'/allocations/{host}/renew', {'ttl': 1}, 200)
     wait_until('the leases have ended', lambda: len(client.get('/allocations').json()) == 2)
-    says(env.ipam(*HOSTS_SYNC), '(1 host)')
+    check_has(env.ipam(*HOSTS_SYNC).stdout, '(1 host)')
 
     # These hosts are leases when the synchronizer writes them. They then become permanent, so
     # releasing them must trigger the guard.
@@ -79,7 +80,7 @@ def dhcp_guard_stops_at_another_database_with_the_same_ids(env):
     def check_stop(first, second):
         env.ipam(*HOSTS_SYNC, '--db', first, '--force')
         complains(env.ipam(*HOSTS_SYNC, '--db', second, expect=None), 1, 'another --server')
-        says(env.ipam(*HOSTS_SYNC, '--db', first), 'up to date')
+        check_has(env.ipam(*HOSTS_SYNC, '--db', first).stdout, 'up to date')
 
     for name in ('production', 'staging'):
         env.ipam('network', 'add', NETWORK, '-t', 'dhcp', '--db', name)
@@ -105,7 +106,7 @@ def dhcp_guard_accepts_the_state_file_of_an_older_version(env):
     del state['cursor']
     file.write_text(f'# {json.dumps(state)}\n')
     add_host(client, 12)
-    says(env.ipam(*HOSTS_SYNC), '(2 hosts)')
+    check_has(env.ipam(*HOSTS_SYNC).stdout, '(2 hosts)')
 
 
 def check_stop_after_restore(env, *options):
@@ -129,12 +130,13 @@ def check_stop_after_restore(env, *options):
     complains(env.ipam(*HOSTS_SYNC, expect=None), 1, 'after a restore')
     with open(env.path('hosts'), encoding='ascii') as file:
         check(mac(12) in file.read(), 'the file has lost a host')
-    says(env.ipam(*HOSTS_SYNC, '--dry-run'), f'! host {mac(12)} (10.77.0.12) is removed')
+    check_has(env.ipam(*HOSTS_SYNC, '--dry-run').stdout,
+              f'! host {mac(12)} (10.77.0.12) is removed')
     pathlib.Path(env.path('dnsmasq.conf')).write_text(f'dhcp-hostsfile={env.path("hosts")}\n')
     env.ipam('import', 'dnsmasq.conf', '--on-conflict', 'skip')
-    says(env.ipam(*HOSTS_SYNC, '--force'), '(9 hosts)')
+    check_has(env.ipam(*HOSTS_SYNC, '--force').stdout, '(9 hosts)')
     add_host(client, 15)
-    says(env.ipam(*HOSTS_SYNC), '(10 hosts)')
+    check_has(env.ipam(*HOSTS_SYNC).stdout, '(10 hosts)')
 
 
 @test()
@@ -174,13 +176,13 @@ def check_pool_guard(env: Environment, sync: Sequence[str]) -> None:
     env.ipam('reservation', 'add', NETWORK, '10.77.0.50', '10.77.0.50', '-t', 'dhcp')
     env.ipam(*sync)
     add_host(client, 50, force=True)
-    says(env.ipam(*sync), 'reloaded')
+    check_has(env.ipam(*sync).stdout, 'reloaded')
 
     # The adjacent pool still has an address.
     env.ipam('allocate', NETWORK, '--ip', '10.77.0.102', '--count', '4', '--force')
     complains(env.ipam(*sync, expect=None), 1, 'the pool 10.77.0.102-10.77.0.105 would lose')
     env.ipam('release', '10.77.0.102')
-    says(env.ipam(*sync), 'up to date')
+    check_has(env.ipam(*sync).stdout, 'up to date')
 
     for change in (('allocate', NETWORK, '--ip', '10.77.0.102', '--force'),
                    ('reservation', 'edit', NETWORK, 'res-2', '--end', '10.77.0.102'),
@@ -192,7 +194,7 @@ def check_pool_guard(env: Environment, sync: Sequence[str]) -> None:
     complains(env.ipam(*sync, expect=None), 1, '--once --force')
     env.ipam(*sync, '--force')
     add_host(client, 11)
-    says(env.ipam(*sync), '(2 hosts)')
+    check_has(env.ipam(*sync).stdout, '(2 hosts)')
 
 
 @test()

@@ -2,12 +2,13 @@
 import json
 import re
 
-from cli.standalone import says, start_server
-from harness import check, check_equal, test, wait_until
-from network_services.dhcp import mac
-from network_services.dhcp_lab import Lab, need_programs
-from network_services.kea_pair import exchange
-from operations.documents import read_document, with_ipam_in_the_path
+from harness import check, check_equal, check_has, test, wait_until
+from harness.dhcp_lab import Lab, need_lab_programs
+from harness.documents import read_document
+from harness.guides import with_ipam_in_the_path
+from harness.kea_pair import exchange
+from harness.sample_data import mac
+from harness.servers import start_server
 
 CONFIGURATION, SOCKET = '/etc/kea/kea-dhcp6.conf', '/run/kea/kea6-ctrl-socket'
 SETTINGS = {'Dhcp6': {
@@ -38,7 +39,7 @@ def address_of(lab, number):
 @test()
 def dhcp_guide_reserves_ipv6_addresses(env):
     lab = Lab(env, 'kea-dhcp6')
-    need_programs(env, 'dhclient', 'jq', 'socat')
+    need_lab_programs(env, 'dhclient', 'jq', 'socat')
     env.run(['mount', '-t', 'tmpfs', 'tmpfs', '/etc/kea'])
     env.closers.append(lambda: env.run(['umount', '--lazy', '/etc/kea']))
     for command in ('ip -6 address show lan', 'ip -n client -6 address show eth0'):
@@ -64,8 +65,8 @@ def dhcp_guide_reserves_ipv6_addresses(env):
     env.run(['sh', '-c', script])
     check_equal(address_of(lab, 10), '2001:db8:1::1000', 'the address of the released host')
 
-    says(env.ipam('import', CONFIGURATION, '--on-conflict', 'skip'),
-         'add a network for them and reserve this range')
+    check_has(env.ipam('import', CONFIGURATION, '--on-conflict', 'skip').stdout,
+              'add a network for them and reserve this range')
     env.run(['sh', '-ec', delegation])
     carve = ('network', 'carve', '2001:db8:8::/48', '-p', '56')
     env.ipam(*carve, expect=1)

@@ -6,23 +6,19 @@ import os
 import re
 import socket
 
-from cli.standalone import complains, says
-from harness import ROOT, check, check_equal, test, wait_until
-from network_services.dhcp import NETWORK, add_host, mac, start_plan
-from network_services.dhcp_lab import Lab
-from network_services.kea_pair import (Kea, exchange, requesting_leases, start_pair,
-                                       wait_for_normal_state, wait_for_plan)
+from harness import ROOT, check, check_equal, check_has, test, wait_until
+from harness.commands import complains
+from harness.dhcp_lab import NETWORK, Lab, add_host, start_plan
+from harness.kea_pair import (Kea, exchange, requesting_leases, start_pair, wait_for_normal_state,
+                              wait_for_plan)
+from harness.sample_data import mac
+from network_services.dhcp_steps import add_subnet
 
 HEARTBEAT_MS = 500
 
 
 def edit(client, allocation, **fields):
     client.expect(200, 'PATCH', f'/allocations/{allocation}', fields)
-
-
-def add_subnet(env, prefix):
-    env.ipam('network', 'add', f'{prefix}.0/24', '--gateway', f'{prefix}.1', '-t', 'dhcp')
-    env.ipam('reservation', 'add', f'{prefix}.0/24', f'{prefix}.64', f'{prefix}.127', '-t', 'dhcp')
 
 
 @test()
@@ -121,11 +117,11 @@ def dhcp_kea_is_compared_with_the_file_in_every_round(env):
         kea = Kea(lab, version, version)
         add_host(client, 20 + version)
         complains(kea.sync_once(), 0, 'Kea is not listening')
-        says(kea.start().sync_once(), 'is up to date')
+        check_has(kea.start().sync_once().stdout, 'is up to date')
         check_equal(len(kea.loads()), 1, 'loads of a Kea that started with the new file')
         kea.forget_hosts()
         complains(kea.sync_once('--reload', 'true'), 0, 'even after a reload')
-        says(kea.sync_once(), repair)
+        check_has(kea.sync_once().stdout, repair)
         wait_for_plan(env, [kea], 0)
         complains(kea.sync_once(), 0, '2001:db8::/64: DHCPv6 is not supported')
 
@@ -163,7 +159,7 @@ def dhcp_kea_keeps_a_subnet_id_until_it_can_correct_its_leases(env):
     complains(kea.sync_once(expect=1), 1, setting)
     lab.write(kea.configuration,
               lab.read(kea.configuration).replace('"subnet4"', f'{setting}, "subnet4"'))
-    says(kea.sync_once(), 'reloaded')
+    check_has(kea.sync_once().stdout, 'reloaded')
     check_equal(lab.address(mac(11)), '10.77.0.11', 'the lease after the resize')
 
 
@@ -216,18 +212,18 @@ def dhcp_kea2_pair_reloads_rarely_and_in_turn(env):
     add_host(client, 12)
     result = json.loads(primary.sync_once('--output', 'json', '--metrics-file', 'once',
                                           '--expect-every', '60').stdout)
-    says(env.ipam('service', 'list'), 'the reload is pending')
+    check_has(env.ipam('service', 'list').stdout, 'the reload is pending')
     check_equal((result['result'], result['reason']),
                 ('pending', 'reloads are at least 300 seconds apart (--reload-interval)'), 'result')
     check('ipam_dhcp_in_sync 0' in lab.read('once'), 'a pending reload counts as in sync')
-    says(standby.sync_once('--reload-interval', '1'), 'reloaded')
+    check_has(standby.sync_once('--reload-interval', '1').stdout, 'reloaded')
     wait_for_normal_state(pair)
 
     standby.process.kill()
     wait_until('the primary misses its partner', lambda: primary.states()[1] == 'unavailable')
     complains(primary.sync_once('--reload-interval', '0'), 0, 'its partner is unavailable')
     check_equal(len(primary.loads()), 2, 'loads of the primary while its partner is down')
-    says(primary.sync_once('--force'), 'reloaded')
+    check_has(primary.sync_once('--force').stdout, 'reloaded')
     wait_for_plan(env, [primary], 0)
 
 
@@ -248,7 +244,7 @@ def dhcp_kea_is_found_through_its_configuration(env):
     kea.start()
     add_host(client, 11)
     complains(kea.sync_once('--socket', env.path('wrong'), expect=1), 1, f'but on {kea.socket}')
-    says(kea.sync_once(), 'without a reload')
+    check_has(kea.sync_once().stdout, 'without a reload')
 
     def annex_command():
         return [annex if word == kea.file else word

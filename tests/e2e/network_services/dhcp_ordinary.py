@@ -1,11 +1,12 @@
 """Imports and synchronizes ordinary configurations, whose clients must get the same answers."""
 import json
 
-from cli.standalone import says, start_server
-from harness import Environment, check, check_equal, test, wait_until
-from network_services.dhcp import NETWORK, kea_subnets, mac
-from network_services.dhcp_lab import Lab
-from network_services.kea_pair import Kea
+from harness import Environment, check, check_equal, check_has, test, wait_until
+from harness.dhcp_lab import NETWORK, Lab
+from harness.kea_pair import Kea
+from harness.sample_data import mac
+from harness.servers import start_server
+from network_services.dhcp_steps import kea_subnets, option
 
 PRINT_ANSWER = '#!/bin/sh\n[ "$1" != bound ] || echo "$ip $router,$dns,$hostname,$boot_file"\n'
 PHONES = {'name': 'phones', 'test': f'pkt4.mac == 0x{mac(25).replace(":", "")}'}
@@ -16,10 +17,6 @@ def start_lab(env: Environment, program: str) -> Lab:
     lab.write('bound.sh', PRINT_ANSWER)
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{start_server(env)[1].port}'
     return lab
-
-
-def option(name: str, data: str) -> dict:
-    return {'option-data': [{'name': name, 'data': data}]}
 
 
 def host(number: int, more: dict | None = None) -> dict:
@@ -57,7 +54,7 @@ def dhcp_ordinary_kea_gives_the_same_answers(env: Environment) -> None:
     check_equal({number: lab.lease(mac(number)) for number in before}, before, 'the answers')
     check_equal({one['subnet']: one['id'] for one in kea_subnets()},
                 {'10.78.0.0/24': 1, NETWORK: 2}, 'the IDs')
-    says(env.ipam(*sync), 'up to date')
+    check_has(env.ipam(*sync).stdout, 'up to date')
 
     lab.write('base.json', json.dumps([{**one, 'id': n} for n, one in enumerate(entries, 1)]))
     env.ipam('release', '10.77.0.23')
@@ -81,7 +78,7 @@ def dhcp_ordinary_kea3_keeps_the_options_of_classes(env: Environment) -> None:
     lab.write(kea.file, json.dumps(entries))
     kea.start().sync_once('--base', 'base.json')
     env.ipam('allocate', NETWORK, '--ip', '10.77.0.30', '--mac', mac(30))
-    says(kea.sync_once('--base', 'base.json'), 'without a reload')
+    check_has(kea.sync_once('--base', 'base.json').stdout, 'without a reload')
     check_equal([lab.lease(mac(number)) for number in (23, 25)],
                 ['10.77.0.23 10.77.0.1,10.77.0.1,,', '10.77.0.25 10.77.0.2,10.77.0.2,,'], 'answers')
 

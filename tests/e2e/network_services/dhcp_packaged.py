@@ -2,13 +2,13 @@
 import os
 import shutil
 
-from cli.standalone import complains, says
-from harness import check, check_equal, test, wait_until
-from network_services.dhcp import add_host, mac, start_plan
-from network_services.dhcp_kea import add_subnet
-from network_services.dhcp_lab import Lab
+from harness import check, check_equal, check_has, test, wait_until
+from harness.commands import complains
+from harness.dhcp_lab import Lab, add_host, start_plan
+from harness.kea_pair import REJECTION_LIMIT, Kea, wait_for_normal_state, wait_for_plan
+from harness.sample_data import mac
 from network_services.dhcp_relay import Client, Relay
-from network_services.kea_pair import REJECTION_LIMIT, Kea, wait_for_normal_state, wait_for_plan
+from network_services.dhcp_steps import add_subnet
 
 
 def reported_state(kea, client):
@@ -31,7 +31,7 @@ def dhcp_kea_file_is_checked_as_the_user_who_reads_it(env):
     os.chmod(env.path('kea-dhcp4'), 0o755)
     kea.variables['PATH'] = f'{env.directory}:{kea.variables["PATH"]}'
     add_host(client, 11)
-    says(kea.sync_once(), 'reloaded')
+    check_has(kea.sync_once().stdout, 'reloaded')
     check_equal(lab.address(mac(11)), '10.77.0.11', 'the new host')
 
     # If root owns the directory, the control socket shows who must be able to read the file.
@@ -41,7 +41,7 @@ def dhcp_kea_file_is_checked_as_the_user_who_reads_it(env):
     add_host(client, 12)
     complains(kea.sync_once(expect=1), 1, 'as the user nobody')
     os.chmod(kea.file, 0o644)
-    says(kea.sync_once(), 'reloaded')
+    check_has(kea.sync_once().stdout, 'reloaded')
 
 
 @test()

@@ -8,12 +8,13 @@ import ipaddress
 import json
 import random
 
-from cli.standalone import complains, start_server
 from harness import check, check_equal, test, wait_until
-from network_services.dhcp import gauges
-from network_services.dhcp_lab import Lab
+from harness.commands import complains
+from harness.dhcp_lab import Lab
+from harness.kea_pair import Kea, served_by, wait_for_normal_state
+from harness.servers import start_server
 from network_services.dhcp_relay import Client, Relay
-from network_services.kea_pair import Kea, served_by, wait_for_normal_state
+from network_services.dhcp_steps import gauges
 
 CLIENTS_MAX = 50  # A burst must fit into Kea's packet queue, which has 64 entries.
 # The clients are on two links. Resizing the first changes its subnet ID, unlike the second.

@@ -1,11 +1,11 @@
 """Tests the warning about released hosts that a DHCP server's own file may still declare."""
 import re
 
-from cli.standalone import complains
 from harness import check, check_equal, test
-from netbox.netbox import ADDRESSES, Netbox
-from network_services.dhcp import NETWORK, add_host, mac, start_plan
-from network_services.dhcp_lab import Lab
+from harness.commands import complains
+from harness.dhcp_lab import NETWORK, Lab, add_host, start_plan
+from harness.netbox import ADDRESSES, Netbox
+from harness.sample_data import mac
 
 OFF = {'dhcp.sync': 'off'}
 

@@ -1,12 +1,13 @@
 """Tests the DHCP settings of the address plan and the base file, with real servers and a client."""
 import json
 
-from cli.observation_commands import report
-from cli.standalone import says, start_server
-from harness import Environment, check, check_equal, test, wait_until
-from network_services.dhcp import NETWORK, add_host, kea_subnets, mac, start_plan
-from network_services.dhcp_lab import Lab
-from network_services.kea_pair import Kea
+from harness import Environment, check, check_equal, check_has, test, wait_until
+from harness.commands import observe
+from harness.dhcp_lab import NETWORK, Lab, add_host, start_plan
+from harness.kea_pair import Kea
+from harness.sample_data import mac
+from harness.servers import start_server
+from network_services.dhcp_steps import kea_subnets
 
 SETTINGS = ('dhcp.dns=10.0.0.53 10.0.1.53,dhcp.domain=lab.test,dhcp.ntp=10.0.0.123,dhcp.lease=900,'
             r'dhcp.next-server=10.0.0.69,dhcp.boot-file=boot\x64.efi')
@@ -57,7 +58,7 @@ def dhcp_settings_reach_a_client_of_kea3(env):
     lab.write('bound.sh', PRINT_SETTINGS)
     env.ipam('network', 'add', '10.0.0.0/8', '--metadata', SETTINGS)
     add_host(client, 11, metadata={'dhcp.boot-file': r'a/b\own.efi'})
-    says(kea.sync_once(), 'without a reload')
+    check_has(kea.sync_once().stdout, 'without a reload')
     check_equal(lab.lease(mac(99)), rf'{INHERITED},boot\x64.efi', 'a dynamic client')
     check_equal(lab.lease(mac(11)), rf'{INHERITED},a/b\own.efi', 'a host with its own boot file')
 
@@ -67,7 +68,7 @@ def dhcp_settings_reach_a_client_of_kea3(env):
     for number, prefix in ((12, NETWORK), (13, '10.77.0.0/23')):
         env.ipam('network', 'edit', NETWORK, '--cidr', prefix)
         add_host(client, number, cidr=prefix)
-        says(kea.sync_once(), 'without a reload')
+        check_has(kea.sync_once().stdout, 'without a reload')
         check_equal(lab.lease(mac(number)), ',global.test,,4321,,', f'the settings in {prefix}')
 
 
@@ -81,7 +82,7 @@ def dhcp_base_entry_keeps_its_restrictions_in_kea3(env):
         'reservations': [{'hw-address': mac(1), 'client-classes': ['printers']},
                          {'hw-address': mac(12), 'client-classes': ['DROP']}]}]))
     add_host(client, 12)
-    says(kea.sync_once('--base', 'base.json'), 'without a reload')
+    check_has(kea.sync_once('--base', 'base.json').stdout, 'without a reload')
     check_equal(lab.lease(mac(99), 1), '', 'an unknown client, for which the pool is closed')
     check_equal(lab.lease(mac(12), 1), '', 'the blocked host')
     check_equal(lab.address(mac(1)), '10.77.0.101', 'a known host without an address')
@@ -161,7 +162,7 @@ def dhcp_adoption_names_the_lease_that_a_host_would_lose(env):
     env.ipam('reservation', 'add', '10.7.0.0/24', '10.7.0.100', '10.7.0.199', '-t', 'dhcp')
     env.ipam('reservation', 'add', '10.7.1.0/24', '10.7.1.100', '10.7.1.199', '-t', 'dhcp')
     seen = {'0.40': 1, '0.100': 1, '0.41': 2, '1.100': 2, '0.42': 3, '0.101': 4}
-    report(env, [f'? (10.7.{ip}) at {mac(number)} on eth0' for ip, number in seen.items()])
+    observe(env, [f'? (10.7.{ip}) at {mac(number)} on eth0' for ip, number in seen.items()])
     warnings = env.ipam('adopt', '10.7.0.0/24', '--all', '--dry-run').stderr.splitlines()
     check(len(warnings) == 2 and '10.7.0.100' in warnings[0] and '10.7.1.100' in warnings[1],
           f'the warnings: {warnings}')
@@ -183,7 +184,7 @@ def dhcp_hosts_keep_their_own_options_in_kea(env: Environment) -> None:
                          {'hw-address': mac(12), **own}]})
     check('left out' not in env.ipam(*sync).stderr, 'a setting was left out')
     lab.start_kea()
-    says(env.ipam(*sync), 'up to date')
+    check_has(env.ipam(*sync).stdout, 'up to date')
     check_equal(lab.lease(mac(11)), '10.77.0.11 10.77.0.2', 'a host with a fixed address')
     check_equal(lab.lease(mac(12)), '10.77.0.100 10.77.0.2', 'a host without one')
     env.ipam('allocation', 'edit', '10.77.0.11', '--mac', mac(13))
@@ -213,5 +214,5 @@ def dhcp_hosts_keep_their_own_options_in_dnsmasq(env: Environment) -> None:
     check_equal(lab.lease(mac(12)), '10.77.0.12 10.77.0.1 3600', 'an ordinary host')
     check_equal(lab.lease(mac(13), 1), '', 'the ignored host')
     add_host(client, 17)
-    says(env.ipam(*sync, '--once'), 'reloaded')
+    check_has(env.ipam(*sync, '--once').stdout, 'reloaded')
     check_equal(lab.lease(mac(11)), '10.77.0.11 - 2700', 'the camera after a reload')

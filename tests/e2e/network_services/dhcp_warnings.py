@@ -2,16 +2,13 @@
 import json
 import re
 
-from cli.standalone import complains, says
-from harness import check, check_equal, test, wait_until
-from network_services.dhcp import NETWORK, add_host, mac, start_plan
-from network_services.dhcp_lab import Lab
+from harness import check, check_equal, check_has, test, wait_until
+from harness.commands import complains
+from harness.dhcp_lab import NETWORK, Lab, add_host, start_plan
+from harness.sample_data import mac
+from network_services.dhcp_steps import option
 
 POOL = '10.77.0.100 - 10.77.0.101'
-
-
-def option(name, data):
-    return {'option-data': [{'name': name, 'data': data}]}
 
 
 def start_service(env, sync):
@@ -59,7 +56,7 @@ def dhcp_warns_of_another_address_in_dhcpds_main_configuration(env):
     for number in range(11, 16):
         add_host(client, number)
     preview = env.ipam(*sync, '--dry-run')
-    says(preview, 'of the main configuration gains the second address 10.77.0.11')
+    check_has(preview.stdout, 'of the main configuration gains the second address 10.77.0.11')
     check_warnings(preview.stderr)
     service = start_service(env, sync)
     add_host(client, 16)
@@ -75,7 +72,7 @@ def dhcp_warns_of_another_address_in_dhcpds_main_configuration(env):
 
     env.ipam('release', '10.77.0.16')
     result = env.ipam(*sync, '--once')
-    says(result, f'Change for existing clients: host {mac(16)} (10.77.0.16) is removed')
+    check_has(result.stdout, f'Change for existing clients: host {mac(16)} (10.77.0.16) is removed')
     check('10.77.0.16' not in result.stderr, 'an ordinary release is on standard error')
     env.ipam('release', '10.77.0.15')
     check_equal(json.loads(env.ipam(*sync, '--once', '-o', 'json').stdout)['hosts'], 5, 'hosts')

@@ -2,8 +2,8 @@
 import re
 
 from harness import Environment, check, check_equal, test, wait_until
-from network_services.dns_servers import FORWARD, Bind, Sync, check_records
-from network_services.dns_sync import Plan
+from harness.dns_servers import FORWARD, Bind, Sync, check_records
+from network_services.dns_plan import Plan
 
 OTHER = 'example.org'
 HAND_MADE = '''

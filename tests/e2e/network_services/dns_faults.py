@@ -7,9 +7,10 @@ import collections
 import random
 import threading
 
-from cluster.cluster import make_networks
-from harness import Cluster, check, check_equal, test, wait_until
-from network_services.dns_servers import FORWARD, REVERSE, Bind, Sync, records_of
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.dns_servers import FORWARD, REVERSE, Bind, Sync, records_of
+from harness.sample_data import make_networks
 
 HOSTS_MAX = 80
 NAMES = 50  # With so few names, hosts often share a name or take over the name of another host.

@@ -3,10 +3,10 @@ import os
 import re
 
 from harness import ROOT, check, check_equal, test, wait_until
-from network_services.dns_servers import write_file
-from operations.documents import read_document
-from operations.monitoring import named_metrics, promtool
-from operations.services import Machine, Unit
+from harness.documents import read_document
+from harness.files import write_private_file
+from harness.metrics import named_metrics, promtool
+from harness.services import Machine, Unit
 
 EXAMPLE = os.path.join(ROOT, 'examples/dns-dhcp')
 METRICS_FILES = ('/run/ipam-dns-sync/ipam-dns.prom', '/run/ipam-dhcp-sync/ipam-dhcp.prom')
@@ -48,8 +48,9 @@ def lease(env, mac):
 @test()
 def dns_and_dhcp_example_serves_a_new_host(env):
     machine = Machine(env, 'kea-dhcp4', 'busybox')
-    os.chmod(write_file(env.path('bound'),
-                        '#!/bin/sh\nif [ "$1" = bound ]; then echo $ip $router $dns; fi\n'), 0o755)
+    os.chmod(write_private_file(env.path('bound'),
+                                '#!/bin/sh\nif [ "$1" = bound ]; then echo $ip $router $dns; fi\n'),
+             0o755)
     for command in ('netns add client', 'link add eth1 type veth peer name eth0 netns client',
                     'address add 10.77.0.2/24 dev eth1', 'link set eth1 up',
                     '-n client link set eth0 up'):
@@ -77,7 +78,7 @@ def dns_and_dhcp_example_serves_a_new_host(env):
     for name in ('ipam-dns-sync', 'ipam-dhcp-sync'):
         unit = Unit(name)
         check_equal(machine.services[name].stop(), 0, f'exit code of {name} on SIGTERM')
-        write_file(unit.words('EnvironmentFile')[0], '')
+        write_private_file(unit.words('EnvironmentFile')[0], '')
         machine.start(name)
         check_equal([str(machine.services[name].wait())], unit.words('RestartPreventExitStatus'),
                     f'exit code of {name} without settings')

@@ -1,54 +1,21 @@
 """Tests `ipam dns sync` with a keytab, mostly against a Samba domain controller."""
 import glob
-import ipaddress
 import os
 import re
 import time
 
-from cluster.preloads import own_wall_clock
 from harness import ROOT, Skip, check, check_equal, private_network, test, wait_until
-from harness.samba import ADDRESS, BASE, DOMAIN, HOST, PASSWORD, REALM, DomainController
+from harness.dns_servers import REVERSE, Bind, Sync, check_records
+from harness.files import write_private_file
+from harness.kerberos_zones import KEYTAB, SECONDS_MAX, expected, prepare, served
+from harness.preloads import own_wall_clock
+from harness.samba import ADDRESS, BASE, DOMAIN, HOST, REALM, DomainController
+from harness.services import Machine
+from network_services.dns_plan import Plan, numbered
 from network_services.dns_relay import Relay, echo, split_signature
-from network_services.dns_servers import REVERSE, Bind, Sync, check_records, write_file
-from network_services.dns_sync import Plan, numbered
-from operations.documents import read_document
-from operations.services import Machine
-from operations.tutorial import STEP
 
-GUIDE = 'docs/connect/active-directory-dns.md'
-KEYTAB = 'svc-ipam-dns.keytab'
-SECONDS_MAX = 120
 KEY_SECONDS = 180
 NOTAUTH, REFUSED, BADKEY = 9, 5, 17
-
-
-def prepare(controller):
-    """Starts the controller after the guide's first step, and returns the rest of the guide."""
-    first, rest = read_document(GUIDE).split('\n## 2.')
-    controller.env.variables['PASSWD'] = PASSWORD
-    controller.start_samba()
-    script = ''.join(commands for commands, _ in STEP.findall(first))
-    controller.env.run(['bash', '-e', '-c', script.replace('systemctl restart named', '')],
-                       seconds_max=300)
-    if controller.with_bind:
-        controller.start_named()
-    return rest
-
-
-def served(controller):
-    """Returns the records of both zones, without those of the controller itself."""
-    text = controller.dig('+noall', '+answer', DOMAIN, 'AXFR', REVERSE, 'AXFR')
-    rows = [line.lower().split(None, 4) for line in text.splitlines() if line and line[0] != ';']
-    if sum(row[3] == 'soa' for row in rows) != 4:
-        raise ValueError(f'a zone transfer is incomplete: {text[-300:]}')
-    return {(name.rstrip('.'), kind.upper(), value.rstrip('.')) for name, _, _, kind, value in rows
-            if kind in ('a', 'aaaa', 'cname', 'ptr') and value != ADDRESS}
-
-
-def expected(hosts):
-    return {record for ip, host in hosts.items() for record in (
-        (f'{host}.{DOMAIN}', 'A', ip),
-        (ipaddress.ip_address(ip).reverse_pointer, 'PTR', f'{host}.{DOMAIN}'))}
 
 
 def node_of(name):
@@ -188,8 +155,8 @@ def kerberos_reports_a_name_below_a_wildcard_and_publishes_the_others(env):
 @test(seconds_max=600)
 def kerberos_replaces_its_ticket_before_it_expires(env):
     domain, lifetime = Domain(DomainController(env)), 130  # Samba refuses very short tickets.
-    env.variables['KRB5_CONFIG'] = write_file(env.path('short.conf'),
-                                              f'[libdefaults]\nticket_lifetime = {lifetime}s\n')
+    env.variables['KRB5_CONFIG'] = write_private_file(
+        env.path('short.conf'), f'[libdefaults]\nticket_lifetime = {lifetime}s\n')
     env.variables['KRB5CCNAME'] = env.path('tickets')
     process = env.start('sync', domain.command('--interval', '5'))
     domain.wait_for_state('ok')
@@ -311,7 +278,8 @@ def kerberos_errors_give_their_remedy(env):
         domain.check_failure('Synchronize the clocks', '--dry-run', {**clock, 'FAKETIME': offset})
     domain.check_failure('full hostname of one domain controller', host=DOMAIN)
     domain.check_failure('full hostname of one domain controller', host='dc1')
-    closed = write_file(env.path('closed.conf'), f'[realms]\n{REALM} = {{\nkdc = {HOST}:89\n}}\n')
+    closed = write_private_file(env.path('closed.conf'),
+                                f'[realms]\n{REALM} = {{\nkdc = {HOST}:89\n}}\n')
     domain.check_failure('port 88', variables={'KRB5_CONFIG': closed})
 
     env.run(['sed', '-i', '/dns zone transfer/d', '/etc/samba/smb.conf'])

@@ -2,12 +2,12 @@
 import base64
 import os
 
-from compat.rolling_update import install, released_program
 from harness import check, check_equal, test, wait_until
-from network_services.cni_runtime import Runtime
-from network_services.dns_servers import (FORWARD, REVERSE, Bind, Knot, PowerDns, Sync,
-                                          check_records, records_of)
-from network_services.dns_sync import FOLLOW_SECONDS_MAX, Plan, forward, numbered
+from harness.cni_runtime import Runtime
+from harness.dns_servers import (FORWARD, REVERSE, Bind, Knot, PowerDns, Sync, check_records,
+                                 records_of)
+from harness.releases import install, released_program
+from network_services.dns_plan import FOLLOW_SECONDS_MAX, Plan, forward, numbered
 
 DHCID = base64.b64encode(b'\0\1\1' + bytes(range(32))).decode()
 

@@ -5,14 +5,15 @@ import re
 import socket
 import time
 
-from api.tls import make_certificates
-from cli.standalone import complains, start_server
 from harness import check, check_equal, free_port, test, wait_until
+from harness.commands import complains
+from harness.files import read, replace_file
+from harness.notify_lab import (Receiver, allocate, follow, history, ids_in, import_hosts,
+                                new_secret, once, printed, signature, start_with_network,
+                                write_script)
+from harness.programs import need_programs
 from harness.schema import complaint
-from network_services.dns_servers import need_programs
-from network_services.notify_lab import (Receiver, allocate, follow, history, ids_in, import_hosts,
-                                         new_secret, once, printed, read, signature,
-                                         start_with_network, write, write_script)
+from harness.servers import make_certificates, start_server
 
 ARRIVAL_SECONDS_MAX = 3
 
@@ -23,9 +24,9 @@ def notify_posts_signed_events_over_one_tls_connection(env):
     certificates = make_certificates(env, 'certificates')
     receiver, secret = Receiver(env, certificates), new_secret()
     path = '/a%2Fb//c/?sig=x%2By&v=1'
-    options = ('--url-file', write(env, 'url', f'{receiver.url}{path}\n'),
-               '--secret-file', write(env, 'secret', secret + '\n'),
-               '--header-file', write(env, 'headers', 'Authorization: Bearer of-receiver\n'))
+    options = ('--url-file', replace_file(env, 'url', f'{receiver.url}{path}\n'),
+               '--secret-file', replace_file(env, 'secret', secret + '\n'),
+               '--header-file', replace_file(env, 'headers', 'Authorization: Bearer of-receiver\n'))
     ids = allocate(client, 30)
     env.ipam('release', '10.1.0.1', '--message', 'CHG-1 "é" <b>\nnext')
     complains(once(env, *options, expect=None), 1, '--receiver-ca-file')
@@ -56,8 +57,8 @@ def notify_connects_through_a_proxy(env):
     need_programs(env, 'tinyproxy')
     certificates, port = make_certificates(env, 'certificates'), free_port()
     receiver = Receiver(env, certificates)
-    write(env, 'proxy.conf', f'Listen 127.0.0.1\nPort {port}\nTimeout 30\nLogLevel Connect\n'
-                             f'ConnectPort {receiver.port}\n')
+    replace_file(env, 'proxy.conf', f'Listen 127.0.0.1\nPort {port}\nTimeout 30\nLogLevel Connect\n'
+                                    f'ConnectPort {receiver.port}\n')
     proxy = env.start('tinyproxy', ['tinyproxy', '-d', '-c', 'proxy.conf'])
     wait_until('the proxy listens', lambda: socket.create_connection(('127.0.0.1', port))).close()
     env.variables.update(HTTPS_PROXY=f'http://127.0.0.1:{port}', NO_PROXY='', no_proxy='')
@@ -183,7 +184,7 @@ def notify_combines_an_import_and_paces_messages_for_people(env):
     import_hosts(env, 2500)
     receiver = Receiver(env)
     options = ('--since', 'start', '--action', 'ip_allocated')
-    write(env, 'runs', '')
+    replace_file(env, 'runs', '')
     mail = write_script(env, 'mail', 'echo $(date +%s) $(wc -l) >> runs')
     follow(env, *options, '--format', 'text', '--', mail, state='mail.state')
     follow(env, *options, '--url', receiver.url, '--format', 'slack')
@@ -249,7 +250,7 @@ def notify_runs_a_program_without_a_shell_or_the_token(env):
 def notify_test_needs_no_server_and_changes_no_state(env):
     receiver = Receiver(env)
     receiver.reply(200, b'thank you')
-    write(env, 'state', 'unchanged')
+    replace_file(env, 'state', 'unchanged')
     command = ('notify', '--test', '--state', 'state', '--url', receiver.url)
     check('status 200: thank you' in env.ipam(*command).stdout, 'the response is not shown')
     check_equal([event['type'] for event in receiver.events()], ['test'], 'events')

@@ -7,14 +7,15 @@ import shutil
 import subprocess
 import types
 
-from cli.standalone import complains, start_server
-from cluster.clocks import HOUR, set_clock
-from cluster.preloads import preload_of_faketime
-from compat.rolling_update import released_program
 from harness import Client, check, check_equal, free_port, test, wait_until
-from network_services.notify_lab import (Receiver, allocate, follow, gauges, history, ids_in,
-                                         new_secret, once, printed, read, signature,
-                                         start_with_network, write)
+from harness.clocks import HOUR, set_clock
+from harness.commands import complains
+from harness.files import read, replace_file
+from harness.notify_lab import (Receiver, allocate, follow, gauges, history, ids_in, new_secret,
+                                once, printed, signature, start_with_network)
+from harness.preloads import preload_of_faketime
+from harness.releases import released_program
+from harness.servers import start_server
 
 LAG, LAST_SUCCESS = 'ipam_notify_lag_seconds', 'ipam_notify_last_success_timestamp_seconds'
 SPEED = 15
@@ -38,12 +39,12 @@ def notify_retries_in_order_and_shows_the_failure(env):
                  (429, {'Retry-After': '3'}, b'no /private-path for private-header')]
     receiver.respond = lambda handler: responses.pop(0) if responses else (200, {}, b'')
     process = follow(env, '--url', f'{receiver.url}/private-path', '--metrics-file', 'metrics.prom',
-                     '--secret-file', write(env, 'secret', old), '--expect-every', '1',
-                     '--header-file', write(env, 'headers', 'X-Key: private-header'))
+                     '--secret-file', replace_file(env, 'secret', old), '--expect-every', '1',
+                     '--header-file', replace_file(env, 'headers', 'X-Key: private-header'))
     receiver.wait_for(2)
-    write(env, 'secret', f'{old}\n{new}\n')
+    replace_file(env, 'secret', f'{old}\n{new}\n')
     receiver.wait_for(3)
-    write(env, 'secret', new)
+    replace_file(env, 'secret', new)
     wait_until('the service is failing', lambda: states(client) == ['failing'])
     report = client.get('/services').body.decode()
     wait_until('the lag grows', lambda: gauges(env)[LAG] >= 2)
@@ -73,7 +74,7 @@ def notify_names_the_command_that_skips_a_rejected_event(env):
     receiver = Receiver(env)
     receiver.respond = lambda handler: (
         (422, {}, b'bad host') if handler.headers['webhook-id'] == ids[1] else (200, {}, b''))
-    options = ('--url-file', write(env, 'the url', receiver.url))
+    options = ('--url-file', replace_file(env, 'the url', receiver.url))
     for _ in range(2):
         done = once(env, *options, expect=None)
         complains(done, 1, f'the event {ids[1]} to 127.0.0.1:{receiver.port}: status 422: bad host')
@@ -204,8 +205,7 @@ def notify_waits_for_ipam_and_ends_if_its_token_is_rejected(env):
     process = follow(env, *options)
     wait_until('the outage is logged', lambda: 'cannot reach' in process.log())
     env.ipam('allocate', 'net-1')
-    env.start('server', ['./ipam', 'server', '--host', '127.0.0.1', '--port', str(port),
-                         '--auth', 'required'])
+    start_server(env, '--auth', 'required', port=port)
     wait_until('the change arrives',
                lambda: 'ip_allocated' in [event['type'] for event in receiver.events()])
     env.ipam('token', 'revoke', 'hook')
@@ -244,7 +244,7 @@ def notify_refuses_a_damaged_or_foreign_state_file(env):
         env.ipam('network', 'add', f'10.9.{number}.0/24', '--db', 'other')
     complains(once(env, '--db', 'other', expect=None), 2, '--reset')
     for text in ('', state[:20], re.sub('rev-', 'ver-', state), 'x' * 10000):
-        write(env, 'state', text)
+        replace_file(env, 'state', text)
         complains(once(env, expect=None), 2, '--reset')
         check_equal(read(env, 'state'), text, 'the refused state file')
     check_equal(ids_in(printed(once(env, '--reset', '--since', 'start'))), ids_in(history(client)),
@@ -298,7 +298,7 @@ def notify_asks_for_an_upgrade_of_an_older_server(env):
 def notify_refuses_wrong_usage(env):
     start_server(env)
     url = f'--url http://127.0.0.1:{free_port()}/private'
-    write(env, 'short', 'whsec_private')
+    replace_file(env, 'short', 'whsec_private')
     for options, message in (
             ('--action ip_relased', "did you mean 'ip_released'"),
             ('--site ""', '--site must not be empty'),

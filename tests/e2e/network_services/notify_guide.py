@@ -5,14 +5,15 @@ import shutil
 import signal
 import socket
 
-from api.tls import make_certificates
-from cli.standalone import start_server
 from harness import ROOT, Client, check, check_equal, test, wait_until
-from network_services.dns_servers import need_programs
-from network_services.notify_lab import Receiver, allocate, read, signature, write, write_script
-from operations.documents import commands_in, read_document, with_ipam_in_the_path
-from operations.monitoring import named_metrics, promtool
-from operations.services import Machine
+from harness.documents import commands_in, read_document
+from harness.files import read, replace_file
+from harness.guides import with_ipam_in_the_path
+from harness.metrics import named_metrics, promtool
+from harness.notify_lab import Receiver, allocate, signature, write_script
+from harness.programs import need_programs
+from harness.servers import make_certificates, start_server
+from harness.services import Machine
 
 GUIDE = 'docs/connect/notifications.md'
 RULES = 'docs/reference/notification-rules.md'
@@ -52,7 +53,7 @@ def notify_guide_examples_reach_their_receivers(env):
     env.ipam('network', 'add', '10.1.0.0/24', '--site', 'London')
     certificates = make_certificates(env, 'certificates')
     chat, cmdb = Receiver(env), Receiver(env, certificates)
-    write(env, 'slack.url', chat.url + '/services/T0/B0/key\n')
+    replace_file(env, 'slack.url', chat.url + '/services/T0/B0/key\n')
     write_script(env, 'mail', 'echo "$*" >> mails; cat >> mails')
     write_script(env, 'logger', f'exec {shutil.which("logger")} --socket syslog "$@"')
     syslog = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -87,7 +88,7 @@ def notify_unit_delivers_and_its_alerts_fit_its_metrics(env):
     machine, chat = Machine(env), Receiver(env)
     shutil.copytree(os.path.join(ROOT, EXAMPLE), f'/usr/share/doc/ipam/{EXAMPLE}',
                     dirs_exist_ok=True)
-    write(env, 'slack.url', chat.url)
+    replace_file(env, 'slack.url', chat.url)
     machine.start('ipam')
     machine.follow(read_document(GUIDE).partition('\n## Run it as a service\n')[2])
     wait_until('the service has a position',

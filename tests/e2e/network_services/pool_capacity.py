@@ -3,8 +3,8 @@ import json
 import pathlib
 from typing import Any
 
-from cli.standalone import start_server
 from harness import check, check_equal, test
+from harness.servers import start_server
 
 END = 4_000_000_000
 

@@ -2,13 +2,16 @@
 import json
 import time
 
-from cli.standalone import complains, says, start_server
-from cluster.preloads import own_wall_clock
-from compat.rolling_update import install, released_program
-from harness import check_equal, test
+from harness import check_equal, check_has, test
+from harness.commands import complains
+from harness.files import write
+from harness.preloads import own_wall_clock
+from harness.releases import install, released_program
+from harness.sample_data import hex_mac
+from harness.servers import start_server
 from network_services.scan_lab import Lab
-from network_services.scan_routers import FAR, ROUTER, RoutedLab, replace_walker, write
-from network_services.scanning import NETWORK, mac, next_free, observed, scan
+from network_services.scan_steps import (FAR, NETWORK, ROUTER, RoutedLab, next_free, observed,
+                                         replace_walker, scan)
 
 KEA_HEADER = 'address,hwaddr,client_id,valid_lifetime,expire,subnet_id,hostname,state\n'
 
@@ -19,7 +22,7 @@ def events(client):
 
 
 def lease(last, number, seconds=3600):
-    return f'10.77.0.{last},{mac(number)},,{seconds},{int(time.time()) + seconds},1,,0\n'
+    return f'10.77.0.{last},{hex_mac(number)},,{seconds},{int(time.time()) + seconds},1,,0\n'
 
 
 def list_in_router(env, entries, first=''):
@@ -32,22 +35,23 @@ def list_in_router(env, entries, first=''):
 @test()
 def scan_withholds_a_released_address_only_while_a_router_lists_it(env):
     lab = Lab(env)
-    lab.add_host(mac(2), '10.77.0.2/24')
-    port = lab.add_host(mac(3), '10.77.0.3/24')
+    lab.add_host(hex_mac(2), '10.77.0.2/24')
+    port = lab.add_host(hex_mac(3), '10.77.0.3/24')
     server, client = start_server(env)
     client.post('/networks', {'cidr': NETWORK, 'gateway': '10.77.0.1'})
-    entries = {f'10.77.0.{n}': mac(n) for n in (2, 3, 4)}
+    entries = {f'10.77.0.{n}': hex_mac(n) for n in (2, 3, 4)}
     for ip, one in entries.items():
         client.post('/allocations', {'cidr': NETWORK, 'ip': ip, 'mac': one})
     # One host has gone before the scan, and another is released after it has replied.
     env.ipam('release', '10.77.0.4')
     list_in_router(env, entries, first='./ipam release 10.77.0.3 >/dev/null')
-    says(scan(env, NETWORK, '--router', ROUTER), 'Found 4 hosts: 4 recorded, 0 unchanged')
+    check_has(scan(env, NETWORK, '--router', ROUTER).stdout,
+              'Found 4 hosts: 4 recorded, 0 unchanged')
     check_equal(events(client), [], 'events')
     check_equal(next_free(client), '10.77.0.5', 'next address while the router lists the hosts')
 
     lab.ip(f'link delete {port}', namespace='hosts')
-    list_in_router(env, {'10.77.0.2': mac(2)})
+    list_in_router(env, {'10.77.0.2': hex_mac(2)})
     server.stop()
     env.variables.update(own_wall_clock(env), FAKETIME='+3d')
     _, client = start_server(env)
@@ -62,23 +66,24 @@ def scan_with_a_router_protects_the_addresses_of_a_load_balancer(env):
     lab.ip(*(f'address add 10.78.0.{n}/27 dev eth0' for n in range(5, 23)), namespace='h3')
     scan(env, FAR, '--router', ROUTER, '--expect-every', '900')
     check_equal(next_free(lab.client), '10.78.0.23', 'next address')
-    says(env.ipam('service', 'list', '--output', 'json'), f'{mac(3)} responded for 19 addresses')
+    check_has(env.ipam('service', 'list', '--output', 'json').stdout,
+              f'{hex_mac(3)} responded for 19 addresses')
 
 
 def check_full_networks(env, client):
     """Scans real hosts, a load balancer and a firewall, which all answer many pings."""
     lab, networks = Lab(env), [f'10.78.{n}.0/27' for n in range(3)]
-    lab.add_host(mac(254), f'{ROUTER}/24')
+    lab.add_host(hex_mac(254), f'{ROUTER}/24')
     lab.ip(f'route add 10.78.0.0/16 via {ROUTER}')
     lab.ip(*(f'route add local 10.78.{block} dev lo'
              for block in ('0.0/27', '1.0/28', '1.16/30', '2.0/27')), namespace='hosts')
     ids = [client.post('/networks', {'cidr': cidr}).json()['id'] for cidr in networks]
-    list_in_router(env, {**{f'10.78.0.{n}': mac(n) for n in range(1, 31)},
-                         **{f'10.78.1.{n}': mac(99) for n in range(1, 20)},
-                         **{f'10.78.2.{n}': mac(100 + n) for n in range(1, 9)}})
+    list_in_router(env, {**{f'10.78.0.{n}': hex_mac(n) for n in range(1, 31)},
+                         **{f'10.78.1.{n}': hex_mac(99) for n in range(1, 20)},
+                         **{f'10.78.2.{n}': hex_mac(100 + n) for n in range(1, 9)}})
     done = scan(env, *networks, '--router', ROUTER, expect=None)
     complains(done, 1, f'Error: 30 addresses in {networks[2]} were not recorded')
-    says(done, 'Found 79 hosts: 57 recorded, 0 unchanged')
+    check_has(done.stdout, 'Found 79 hosts: 57 recorded, 0 unchanged')
     check_equal([len(observed(client, one)) for one in ids], [30, 19, 8], 'hosts')
 
 
@@ -93,10 +98,10 @@ def scan_and_import_omit_their_hints_for_a_server_of_1_4(env):
     _, client = start_server(env)
     install(env, env.binary)
     check_full_networks(env, client)
-    says(scan(env, '--where', 'cidr=10.78.1.0/27'), 'Found 19 hosts')
+    check_has(scan(env, '--where', 'cidr=10.78.1.0/27').stdout, 'Found 19 hosts')
     client.post('/networks', {'cidr': NETWORK})
     write(env, 'leases.csv', KEA_HEADER + lease(2, 2))
-    says(env.ipam('observation', 'import', 'leases.csv', '--partial'), '1 recorded')
+    check_has(env.ipam('observation', 'import', 'leases.csv', '--partial').stdout, '1 recorded')
 
 
 @test()
@@ -109,7 +114,7 @@ def imported_leases_succeed_each_other_in_a_pool(env):
         text += rows
         write(env, 'leases.csv', text)
         env.ipam('observation', 'import', 'leases.csv', '--partial')
-    check_equal(observed(client, field='mac'), {'10.77.0.100': mac(2)}, 'clients')
+    check_equal(observed(client, field='mac'), {'10.77.0.100': hex_mac(2)}, 'clients')
     check_equal((observed(client), events(client)), ({'10.77.0.100': 'reserved'}, []), 'findings')
 
 

@@ -4,75 +4,21 @@ import json
 import os
 import pathlib
 import re
-import secrets
 import sys
 
-from cli.standalone import complains, says, start_server
-from harness import check, check_equal, test, wait_until
+from harness import check, check_equal, check_has, test, wait_until
+from harness.commands import complains
+from harness.files import write
 from harness.programs import need
+from harness.sample_data import hex_mac
+from harness.servers import start_server
 from network_services.scan_lab import Lab
-from network_services.scanning import mac, next_free, observed, scan, scan_on_terminal
-from operations.documents import read_document
+from network_services.scan_steps import (FAR, FAR_IPV6, HOSTS, ROUTER, RoutedLab, next_free,
+                                         observed, replace_walker, scan, scan_on_terminal)
 
-ROUTER = '10.77.0.254'
-FAR, FAR_IPV6 = '10.78.0.0/27', 'fd00:1::/64'
-# Host 2 ignores ping, and the MAC address of host 4 consists of printable characters.
-HOSTS = {2: mac(2), 3: mac(3), 4: '42:43:44:45:46:47'}
 # This program runs its arguments, and prints their user time, system time and peak memory.
 MEASURE = ('import os, sys; child = os.spawnv(os.P_NOWAIT, sys.argv[1], sys.argv[1:]); '
            'print(*os.wait4(child, 0)[2][:3], file=sys.stderr)')
-
-
-class RoutedLab(Lab):
-    """Adds a router with an SNMP agent, the hosts behind it, and a server with their networks."""
-
-    def __init__(self, env, version):
-        super().__init__(env)
-        self.add_namespace('router')
-        self.add_host(mac(254), f'{ROUTER}/24', 'fd00::fe/64', namespace='router')
-        self.ip('address add fd00::1/64 dev lan', f'route add {FAR} via {ROUTER}',
-                f'route add {FAR_IPV6} via fd00::fe')
-        self.ip('link add far up type bridge', 'address add 10.78.0.1/27 dev far',
-                'address add fd00:1::1/64 dev far', namespace='router')
-        for family in ('ipv4', 'ipv6'):
-            self.sysctl('conf/all/forwarding', 1, 'router', family)
-        for n, address in HOSTS.items():
-            self.add_namespace(f'h{n}')
-            self.ip(f'link add far{n} type veth peer name eth0 address {address} netns h{n}',
-                    f'link set far{n} master far up', namespace='router')
-            self.ip('link set eth0 up', f'address add 10.78.0.{n}/27 dev eth0',
-                    f'address add fd00:1::{n}/64 dev eth0', 'route add default via 10.78.0.1',
-                    'route add ::/0 via fd00:1::1', namespace=f'h{n}')
-        self.sysctl('icmp_echo_ignore_all', 1, 'h2')
-        self.sysctl('icmp/echo_ignore_all', 1, 'h2', 'ipv6')
-        self.start_agent(version)
-        _, self.client = start_server(env)
-        self.client.post('/networks', {'cidr': FAR, 'gateway': '10.78.0.1'})
-        self.client.post('/networks', {'cidr': FAR_IPV6})
-
-    def start_agent(self, version):
-        env = self.env
-        self.secret = secret = secrets.token_hex(12)
-        env.variables.update(SNMPCONFPATH=env.directory, SNMP_PERSISTENT_DIR=env.path('snmp'))
-        write(env, 'agent.conf', f'rocommunity {secret}\nrouser ipam priv\n'
-                                 f'createUser ipam SHA-256 {secret} AES {secret}\n')
-        example = read_document('examples/discovery/snmp.conf').replace('SECRET', secret)
-        write(env, 'snmp.conf',
-              example if version == '3' else f'defVersion 2c\ndefCommunity {secret}\n')
-        agent = env.start('snmpd', ['ip', 'netns', 'exec', 'router', need('snmpd'), '-f', '-Lo',
-                                    '-C', '-c', 'agent.conf', '-I', '-smux', 'udp:161,udp6:161'])
-        wait_until('the agent runs', lambda: 'NET-SNMP version' in agent.log())
-
-
-def write(env, name, text):
-    pathlib.Path(env.path(name)).write_text(text, encoding='ascii')
-
-
-def replace_walker(env, script):
-    """Puts a shell script in the place of snmpbulkwalk."""
-    write(env, 'snmpbulkwalk', f'#!/bin/sh\n{script}\n')
-    os.chmod(env.path('snmpbulkwalk'), 0o755)
-    env.variables['PATH'] = f'{env.directory}:{env.variables["PATH"]}'
 
 
 def peak_kibibytes(process):
@@ -88,7 +34,7 @@ def check_hosts_are_found(env, version, router):
     for n in HOSTS:
         lab.client.post('/allocations', {'cidr': FAR_IPV6, 'ip': f'fd00:1::{n}'})
     # The router still remembers a host that has been unplugged.
-    lab.ip(f'neigh add 10.78.0.9 lladdr {mac(9)} dev far nud stale', namespace='router')
+    lab.ip(f'neigh add 10.78.0.9 lladdr {hex_mac(9)} dev far nud stale', namespace='router')
     replace_walker(env, f'echo "$@" >>calls; exec {need("snmpbulkwalk")} "$@"')
     output = scan_on_terminal(env, FAR, FAR_IPV6, '--router', router).decode()
     for text in ('Waiting for the routers', 'Reading routers: 0 of 1', '\x1b[KFound 7 hosts',
@@ -145,17 +91,17 @@ def scan_with_an_unread_router_is_partial_where_no_other_was_read(env):
     done = scan(env, FAR, branch, '--router', ROUTER, '--router', f'{ROUTER}:1161',
                 '--expect-every', '900', expect=None)
     service = env.ipam('service', 'list', '--output', 'json')
-    says(service, 'failing')
+    check_has(service.stdout, 'failing')
     for text in (f'cannot read the router {ROUTER}:1161', 'Timeout', 'line 4 is invalid'):
         complains(done, 1, text)
-        says(service, text)
+        check_has(service.stdout, text)
     check(lab.secret not in done.stdout + done.stderr + service.stdout, 'the secret was shown')
     check_equal(observed(client), {**statuses, '10.78.0.2': 'unknown', '10.78.0.20': 'stale'},
                 'statuses behind the router that was read')
     check_equal(observed(client, 'net-3'), {'10.79.0.1': 'unknown', '10.79.0.2': 'ok'},
                 'statuses in the other network')
 
-    write(env, 'arp.txt', f'10.79.0.3 dev eth0 lladdr {mac(3)} REACHABLE\n')
+    write(env, 'arp.txt', f'10.79.0.3 dev eth0 lladdr {hex_mac(3)} REACHABLE\n')
     for options, status in ((['--partial'], 'ok'), ([], 'stale')):
         env.ipam('observation', 'import', 'arp.txt', *options)
         check_equal(observed(client, 'net-3')['10.79.0.2'], status, f'after an import {options}')
@@ -168,7 +114,7 @@ def scan_distrusts_proxy_arp_in_the_table_of_a_router(env):
            'route add 10.78.0.8/29 dev d0', 'route add 10.78.0.16/28 dev d0', namespace='h3')
     for name in ('ip_forward', 'conf/eth0/proxy_arp'):
         lab.sysctl(name, 1, 'h3')
-    complains(scan(env, FAR, '--router', ROUTER), 0, f'{mac(3)} responded for')
+    complains(scan(env, FAR, '--router', ROUTER), 0, f'{hex_mac(3)} responded for')
     check_equal(observed(lab.client, field='mac'), {
         '10.78.0.1': None, '10.78.0.2': HOSTS[2], '10.78.0.3': None, '10.78.0.4': HOSTS[4]},
         'hosts')
@@ -177,14 +123,15 @@ def scan_distrusts_proxy_arp_in_the_table_of_a_router(env):
 @test()
 def scan_keeps_the_entries_that_a_router_drops_before_its_end(env):
     lab = Lab(env)
-    lab.add_host(mac(254), f'{ROUTER}/24')
+    lab.add_host(hex_mac(254), f'{ROUTER}/24')
     lab.ip(f'route add {FAR} via {ROUTER}')
     _, client = start_server(env)
     client.post('/networks', {'cidr': FAR, 'pool': True})
     # Each reading shows another host. The 64 probes take just over the pause between readings.
     replace_walker(env, 'case "$*" in *.4.22.1.2) echo >>calls\n'
-                        f'echo .1.3.6.1.2.1.4.22.1.2.3.10.78.0.$(wc -l <calls) {mac(2)}; esac')
-    says(env.ipam('scan', FAR, '--router', ROUTER, '--rate', '2', seconds_max=120), 'was partial')
+                        f'echo .1.3.6.1.2.1.4.22.1.2.3.10.78.0.$(wc -l <calls) {hex_mac(2)}; esac')
+    check_has(env.ipam('scan', FAR, '--router', ROUTER, '--rate', '2', seconds_max=120).stdout,
+              'was partial')
     check_equal(list(observed(client))[:2], ['10.78.0.1', '10.78.0.2'], 'hosts')
 
 

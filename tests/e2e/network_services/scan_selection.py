@@ -2,16 +2,18 @@
 import os
 import shutil
 
-from cli.standalone import complains, says, start_server
-from harness import ROOT, check, check_equal, test
+from harness import ROOT, check, check_equal, check_has, test
+from harness.commands import complains
+from harness.sample_data import hex_mac
+from harness.servers import start_server
+from harness.services import Machine
 from network_services.scan_lab import Lab
-from network_services.scanning import NETWORK, mac, observed, scan
-from operations.services import Machine
+from network_services.scan_steps import NETWORK, observed, scan
 
 
 @test()
 def scan_reports_a_missing_network_and_records_the_others(env):
-    Lab(env).add_host(mac(2), '10.77.0.2/24')
+    Lab(env).add_host(hex_mac(2), '10.77.0.2/24')
     _, client = start_server(env)
     client.post('/networks', {'cidr': NETWORK})
     done = scan(env, '10.99.0.0/24', 'net-9', NETWORK, '--expect-every', '900', expect=None)
@@ -19,12 +21,12 @@ def scan_reports_a_missing_network_and_records_the_others(env):
         complains(done, 1, text)
     check('partial' not in done.stdout, done.stdout)
     check_equal(list(observed(client)), ['10.77.0.1', '10.77.0.2'], 'hosts')
-    says(env.ipam('service', 'list', '--output', 'json'), '10.99.0.0/24 is not in')
+    check_has(env.ipam('service', 'list', '--output', 'json').stdout, '10.99.0.0/24 is not in')
 
 
 @test()
 def scan_probes_only_the_networks_that_match_a_filter(env):
-    Lab(env).add_host(mac(2), '10.77.0.2/24', '10.77.0.130/24')
+    Lab(env).add_host(hex_mac(2), '10.77.0.2/24', '10.77.0.130/24')
     _, client = start_server(env)
     client.post('/vrfs', {'name': 'red'})
     for cidr, tag, vrf in (('10.0.0.0/8', 'top', 'default'), (NETWORK, 'site', 'default'),
@@ -43,7 +45,7 @@ def scan_probes_only_the_networks_that_match_a_filter(env):
 
 @test()
 def scan_units_read_their_own_settings(env):
-    Lab(env).add_host(mac(2), '10.77.0.2/24', '10.77.0.18/24')
+    Lab(env).add_host(hex_mac(2), '10.77.0.2/24', '10.77.0.18/24')
     machine = Machine(env, starts_bind=False)
     _, client = start_server(env)
     client.post('/networks', {'cidr': '10.77.0.0/28'})

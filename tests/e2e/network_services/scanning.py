@@ -3,48 +3,19 @@ import contextlib
 import datetime
 import json
 import os
-import pty
 import shutil
 import socket
-import subprocess
 import time
 
-from cli.standalone import complains, says, start_server
-from harness import Cluster, check, check_equal, same_on_all, test
-from network_services.dns_servers import REVERSE, Bind
+from harness import check, check_equal, check_has, test
+from harness.clusters import Cluster
+from harness.commands import complains
+from harness.dns_servers import REVERSE, Bind
+from harness.load import same_on_all
+from harness.sample_data import hex_mac
+from harness.servers import start_server
 from network_services.scan_lab import OWN_MAC, PROXY_MAC, Lab
-
-NETWORK = '10.77.0.0/24'
-
-
-def mac(number):
-    return f'02:00:00:00:00:{number:02x}'
-
-
-def scan(env, *arguments, expect=0):
-    return env.ipam('scan', *arguments, '--rate', '2000', expect=expect)
-
-
-def scan_on_terminal(env, *arguments):
-    reader, writer = pty.openpty()
-    output = b''
-    with subprocess.Popen(['./ipam', 'scan', *arguments, '--rate', '2000'], cwd=env.directory,
-                          env=env.variables, stdin=writer, stdout=writer, stderr=writer):
-        os.close(writer)
-        with contextlib.suppress(OSError):  # Linux reports the end of the output as EIO.
-            while chunk := os.read(reader, 4096):
-                output += chunk
-    os.close(reader)
-    return output
-
-
-def observed(client, network='net-1', field='status'):
-    rows = client.get(f'/networks/{network}/observations').json()
-    return {row['ip']: row.get(field) or None for row in rows}
-
-
-def next_free(client, network='net-1'):
-    return client.post('/allocations', {'network_id': network}).json()['ip']
+from network_services.scan_steps import NETWORK, next_free, observed, scan, scan_on_terminal
 
 
 @test()
@@ -52,9 +23,9 @@ def scan_finds_differences_and_protects_them_on_a_cluster(env):
     lab = Lab(env)
     lab.sysctl('icmp_echo_ignore_all', 1, 'hosts')
     for number, last in ((2, 2), (10, 10), (99, 11), (21, 20), (22, 20)):
-        lab.add_host(mac(number), f'10.77.0.{last}/24')
+        lab.add_host(hex_mac(number), f'10.77.0.{last}/24')
     lab.add_namespace('other')
-    lab.add_host(mac(50), '10.66.0.2/24', namespace='other')
+    lab.add_host(hex_mac(50), '10.66.0.2/24', namespace='other')
     lab.ip('address add 10.66.0.1/24 dev lan')
     cluster = Cluster(env).form().start()
     leader, follower = cluster.leader(), cluster.follower()
@@ -62,7 +33,8 @@ def scan_finds_differences_and_protects_them_on_a_cluster(env):
     leader.post('/networks', {'cidr': NETWORK, 'gateway': '10.77.0.1'})
     leader.post('/networks', {'cidr': '10.66.0.0/24'})
     for last in (10, 11, 12):
-        leader.post('/allocations', {'cidr': NETWORK, 'ip': f'10.77.0.{last}', 'mac': mac(last)})
+        leader.post('/allocations',
+                    {'cidr': NETWORK, 'ip': f'10.77.0.{last}', 'mac': hex_mac(last)})
     day = datetime.datetime.now(datetime.timezone.utc).date()
 
     scan(env, NETWORK)
@@ -70,7 +42,7 @@ def scan_finds_differences_and_protects_them_on_a_cluster(env):
         '10.77.0.1': 'reserved', '10.77.0.2': 'unknown', '10.77.0.10': 'ok',
         '10.77.0.11': 'mismatch', '10.77.0.12': 'unseen', '10.77.0.20': 'conflict'}, 'statuses')
     macs = observed(leader, field='mac')
-    check_equal((macs['10.77.0.1'], macs['10.77.0.2']), (OWN_MAC, mac(2)), 'MAC addresses')
+    check_equal((macs['10.77.0.1'], macs['10.77.0.2']), (OWN_MAC, hex_mac(2)), 'MAC addresses')
     same_on_all(cluster.nodes, '/networks/net-1/observations')
     check_equal([(entry['action'], entry['details'].split(': ')[1])
                  for entry in leader.get('/audit?resource=net-1&limit=2').json()],
@@ -94,7 +66,7 @@ def scan_finds_differences_and_protects_them_on_a_cluster(env):
 @test()
 def scan_distrusts_proxy_arp_and_firewalls(env):
     lab, far = Lab(env), '10.79.0.0/26'
-    lab.add_host(mac(2), '10.77.0.2/24')
+    lab.add_host(hex_mac(2), '10.77.0.2/24')
     lab.add_proxy('10.77.0.254', NETWORK)
     lab.ip(f'route add local {far} dev lo', namespace='router')
     lab.ip(f'route add {far} via 10.77.0.254')
@@ -103,12 +75,13 @@ def scan_distrusts_proxy_arp_and_firewalls(env):
     client.post('/networks', {'cidr': far})
 
     complains(scan(env, NETWORK), 0, PROXY_MAC)
-    check_equal(observed(client, field='mac'), {'10.77.0.1': OWN_MAC, '10.77.0.2': mac(2)}, 'hosts')
+    check_equal(observed(client, field='mac'), {'10.77.0.1': OWN_MAC, '10.77.0.2': hex_mac(2)},
+                'hosts')
     check_equal(next_free(client), '10.77.0.3', 'next address')
 
     # A new namespace allows no ICMP datagram sockets, so these scans use raw sockets.
     complains(scan(env, far, expect=None), 1, '--trust')
-    says(scan(env, far, '--trust', '--dry-run'), '62 would be recorded')
+    check_has(scan(env, far, '--trust', '--dry-run').stdout, '62 would be recorded')
     check_equal(observed(client, 'net-2'), {}, 'hosts behind the firewall')
     scan(env, far, '--trust', '--interface', 'lan')
     check_equal(len(observed(client, 'net-2')), 62, 'trusted hosts')
@@ -117,7 +90,7 @@ def scan_distrusts_proxy_arp_and_firewalls(env):
 @test()
 def scan_without_privileges_uses_ping_or_explains_why_not(env):
     lab, network = Lab(env, '10.77.0.1/27'), '10.77.0.0/27'
-    lab.add_host(mac(2), '10.77.0.2/27', '10.77.0.30/27', 'fd00::3/64')
+    lab.add_host(hex_mac(2), '10.77.0.2/27', '10.77.0.30/27', 'fd00::3/64')
     lab.ip('address add fd00::1/64 dev lan')
     _, client = start_server(env)
     client.post('/networks', {'cidr': network})
@@ -148,13 +121,13 @@ def scan_without_privileges_uses_ping_or_explains_why_not(env):
     # The systemd service has these privileges.
     done = as_nobody('--inh-caps=+net_raw', '--ambient-caps=+net_raw')
     check_equal((done.returncode, done.stderr), (0, ''), 'result with CAP_NET_RAW')
-    check_equal(observed(client, field='mac')['10.77.0.30'], mac(2), 'MAC address found by ARP')
+    check_equal(observed(client, field='mac')['10.77.0.30'], hex_mac(2), 'MAC address found by ARP')
 
 
 @test()
 def scan_refuses_what_it_cannot_probe(env):
     lab = Lab(env)
-    lab.add_host(mac(2), '10.77.0.2/24')
+    lab.add_host(hex_mac(2), '10.77.0.2/24')
     lab.ip('link add unplugged up type veth peer name far-end',
            'address add 10.55.0.1/24 dev unplugged')
     _, client = start_server(env)
@@ -182,7 +155,7 @@ def scan_refuses_what_it_cannot_probe(env):
 @test()
 def scan_uses_arp_on_an_interface_without_an_address(env):
     lab, network = Lab(env), '10.88.0.0/28'
-    lab.add_host(mac(5), '10.88.0.5/28')
+    lab.add_host(hex_mac(5), '10.88.0.5/28')
     _, client = start_server(env)
     client.post('/networks', {'cidr': network})
     # The interface first has an address in another network, and then none at all.
@@ -191,7 +164,7 @@ def scan_uses_arp_on_an_interface_without_an_address(env):
                              (f'route add {network} dev lan', [])):
         lab.ip(command)
         scan(env, network, *options)
-        check_equal(observed(client, field='mac'), {'10.88.0.5': mac(5)}, f'after {command}')
+        check_equal(observed(client, field='mac'), {'10.88.0.5': hex_mac(5)}, f'after {command}')
         env.ipam('observation', 'forget', network)
     complains(scan(env, network, '--interface', 'port1', expect=None), 1, 'port of a bridge')
 
@@ -200,9 +173,9 @@ def scan_uses_arp_on_an_interface_without_an_address(env):
 def scan_reports_conflicts_on_a_gateway_in_a_pool_and_on_its_own_address(env):
     lab = Lab(env)
     lab.add_namespace('twin')
-    lab.add_host(mac(1), lab.own, namespace='twin')
+    lab.add_host(hex_mac(1), lab.own, namespace='twin')
     for number, last in ((2, 100), (3, 100), (4, 101), (5, 254), (6, 254)):
-        lab.add_host(mac(number), f'10.77.0.{last}/24')
+        lab.add_host(hex_mac(number), f'10.77.0.{last}/24')
     _, client = start_server(env)
     client.post('/networks', {'cidr': NETWORK, 'gateway': '10.77.0.254'})
     env.ipam('reservation', 'add', NETWORK, '10.77.0.100', '10.77.0.199', '-t', 'dhcp')
@@ -216,7 +189,7 @@ def scan_reports_conflicts_on_a_gateway_in_a_pool_and_on_its_own_address(env):
 @test()
 def scan_records_reachable_networks_and_names_the_others(env):
     lab, others = Lab(env), ('10.81.0.0/28', '10.82.0.0/28', '10.83.0.0/28')
-    lab.add_host(mac(2), '10.77.0.2/24')
+    lab.add_host(hex_mac(2), '10.77.0.2/24')
     lab.ip(f'route add blackhole {others[0]}', f'route add {others[2]} via 10.77.0.2')
     _, client = start_server(env)
     for cidr in (NETWORK, *others):
@@ -226,14 +199,14 @@ def scan_records_reachable_networks_and_names_the_others(env):
                  f'14 addresses of {others[1]}', f'no address of {others[2]} answered ping'):
         complains(done, 1, text)
     check_equal(list(observed(client)), ['10.77.0.1', '10.77.0.2'], 'hosts')
-    says(env.ipam('service', 'list'), 'failing')
+    check_has(env.ipam('service', 'list').stdout, 'failing')
 
 
 @test()
 def scan_resolves_names_and_survives_a_dead_name_server(env):
     # Lab() ensures that the loopback interface belongs to a private network namespace.
     lab, network = Lab(env), '10.77.0.0/28'
-    lab.add_host(mac(2), *(f'10.77.0.{last}/24' for last in (2, 3, 4, 5)))
+    lab.add_host(hex_mac(2), *(f'10.77.0.{last}/24' for last in (2, 3, 4, 5)))
     bind = Bind(env, {REVERSE: '2.0.77 PTR Printer.example.com.\n2.0.77 PTR zebra.example.com.\n'
                                '3.0.77 CNAME 3.0-15.0.77\n3.0-15.0.77 PTR nas.example.com.\n'
                                '4.0.77 PTR two\\032words.example.com.\n'},
@@ -244,7 +217,7 @@ def scan_resolves_names_and_survives_a_dead_name_server(env):
              '10.77.0.4': None, '10.77.0.5': None}
     live = ('--resolve', '--dns-server', f'127.0.0.1:{bind.port}')
     day = datetime.datetime.now(datetime.timezone.utc).date()
-    says(scan(env, network, *live), 'Name lookups: 2 found, 3 without a name, 0 failed')
+    check_has(scan(env, network, *live).stdout, 'Name lookups: 2 found, 3 without a name, 0 failed')
     check_equal(observed(client, field='hostname'), names, 'names')
     again = json.loads(scan(env, network, *live, '--output', 'json').stdout)
     check_equal(again['names'], {'found': 2, 'unnamed': 3, 'failed': 0}, 'counts in JSON')
@@ -268,7 +241,7 @@ def scan_resolves_names_and_survives_a_dead_name_server(env):
             while silent.recv(512):
                 queries += 1
     check_equal(queries, 5, 'queries of one scan without and one scan with --resolve')
-    says(done, '0 found, 0 without a name, 5 failed')
+    check_has(done.stdout, '0 found, 0 without a name, 5 failed')
     complains(done, 0, '127.0.0.55:53: it did not respond')
     check_equal(observed(client, field='hostname'), names, 'names after failed lookups')
 
@@ -279,28 +252,28 @@ def scan_finds_the_hosts_of_an_attached_ipv6_network(env):
     addresses = ('10', '20', '20', 'abcd', '9d3a:71c2:5be0:44f1', '9d3a:1:2:3', '200:5eff:fe00:1')
     for number, last in enumerate(addresses, 1):
         lab.add_namespace(f'h{number}')
-        lab.add_host(mac(number), f'fd00::{last}/64', namespace=f'h{number}')
+        lab.add_host(hex_mac(number), f'fd00::{last}/64', namespace=f'h{number}')
     lab.sysctl('icmp/echo_ignore_all', 1, 'h1', 'ipv6')
     _, client = start_server(env)
     client.post('/networks', {'cidr': network, 'gateway': 'fd00::1'})
     for last in (*range(2, 101), '9d3a:1:2:3'):
         client.post('/allocations', {'cidr': network, 'ip': f'fd00::{last}'})
     start = time.monotonic()
-    says(env.ipam('scan', network), 'temporary IPv6 address (1)')
+    check_has(env.ipam('scan', network).stdout, 'temporary IPv6 address (1)')
     seconds = time.monotonic() - start
     env.notes.append(f'100 allocations in {seconds:.1f} s')
     env.check_time(seconds < 10, f'the scan took {seconds:.1f} s')
     check_equal({ip: status for ip, status in observed(client).items() if status != 'unseen'}, {
         'fd00::1': 'reserved', 'fd00::10': 'ok', 'fd00::20': 'conflict', 'fd00::abcd': 'unknown',
         'fd00::9d3a:1:2:3': 'ok', 'fd00::200:5eff:fe00:1': 'unknown'}, 'statuses')
-    check_equal(observed(client, field='mac')['fd00::abcd'], mac(4), 'MAC address')
+    check_equal(observed(client, field='mac')['fd00::abcd'], hex_mac(4), 'MAC address')
 
     lab.sysctl('ping_group_range', '0 0')
     audit = client.get('/audit').body
-    lab.add_host(mac(9), 'fd00::6c1f:20aa:93d7:1e05/64')
-    says(scan(env, network), 'temporary IPv6 address (2)')
+    lab.add_host(hex_mac(9), 'fd00::6c1f:20aa:93d7:1e05/64')
+    check_has(scan(env, network).stdout, 'temporary IPv6 address (2)')
     check_equal(client.get('/audit').body, audit, 'audit log after a new temporary address')
-    lab.add_host(mac(10), lab.own)
+    lab.add_host(hex_mac(10), lab.own)
     scan(env, network)
     check_equal(observed(client)['fd00::1'], 'conflict', 'status of the own address')
 
@@ -308,7 +281,7 @@ def scan_finds_the_hosts_of_an_attached_ipv6_network(env):
     lab.ip(f'address delete {lab.own} dev lan')
     complains(scan(env, network, expect=None), 1, 'cannot send a probe')
     scan(env, network, '--interface', 'lan')
-    check_equal(observed(client, field='mac')['fd00::10'], mac(1), 'MAC address on a trunk')
+    check_equal(observed(client, field='mac')['fd00::10'], hex_mac(1), 'MAC address on a trunk')
 
 
 @test()
@@ -325,7 +298,7 @@ def scan_needs_some_but_not_too_many_ipv6_candidates(env):
 
 @test()
 def scan_shows_progress_on_a_terminal(env):
-    Lab(env).add_host(mac(2), '10.77.0.2/24')
+    Lab(env).add_host(hex_mac(2), '10.77.0.2/24')
     start_server(env)
     env.ipam('network', 'add', NETWORK)
     output = scan_on_terminal(env, NETWORK)
@@ -336,12 +309,12 @@ def scan_shows_progress_on_a_terminal(env):
 def scan_and_adopt_record_an_existing_network(env):
     lab = Lab(env, '192.168.1.10/24')
     for last in (1, 20, 30):
-        lab.add_host(mac(last), f'192.168.1.{last}/24')
+        lab.add_host(hex_mac(last), f'192.168.1.{last}/24')
     env.ipam('network', 'add', '192.168.1.0/24', '--gateway', '192.168.1.1')
-    says(env.ipam('scan', '192.168.1.0/24'),
-         'Found 4 hosts: 4 recorded, 0 unchanged, 0 outside the address plan')
+    check_has(env.ipam('scan', '192.168.1.0/24').stdout,
+              'Found 4 hosts: 4 recorded, 0 unchanged, 0 outside the address plan')
     env.ipam('adopt', '192.168.1.0/24', '--all')
     allocations = json.loads(env.ipam('list', '--output', 'json').stdout)
     check_equal({row['ip']: row['mac'] for row in allocations},
-                {'192.168.1.10': OWN_MAC, '192.168.1.20': mac(20), '192.168.1.30': mac(30)},
+                {'192.168.1.10': OWN_MAC, '192.168.1.20': hex_mac(20), '192.168.1.30': hex_mac(30)},
                 'allocations')

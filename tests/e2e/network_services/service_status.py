@@ -9,30 +9,17 @@ import signal
 import time
 from typing import Any, Dict, List
 
-from api.sign_in import start_guarded_cluster
-from cli.standalone import start_server
-from compat.promises import for_each_release, read_json
-from compat.rolling_update import install, released_program
-from harness import Client, Cluster, check, check_equal, metric, test, wait_until
+from harness import Client, check, check_equal, metric, test, wait_until
+from harness.clusters import Cluster
+from harness.commands import ipam_json
+from harness.files import read_json
+from harness.proxies import start_guarded_cluster
+from harness.releases import for_each_release, install, released_program
+from harness.sample_service import SYNC, add_host, prepare_plan
+from harness.servers import local_url, start_server
 
-SYNC = ('dhcp', 'sync', 'dnsmasq', '--file', 'hosts', '--reload', 'test -e reload-works')
 REPORT = {'kind': 'dns', 'state': 'ok'}
 FAILURE_SECONDS_MAX = 10
-
-
-def url_of(port: int) -> str:
-    return f'http://127.0.0.1:{port}'
-
-
-def prepare_plan(env: Any, *target: str) -> None:
-    pathlib.Path(env.path('reload-works')).touch()
-    env.ipam('network', 'add', '10.0.0.0/24', '--tags', 'dhcp', *target)
-    add_host(env, 1, *target)
-
-
-def add_host(env: Any, number: int, *target: str) -> None:
-    env.ipam('allocate', '-c', '10.0.0.0/24', '-H', f'host-{number}', '--mac',
-             f'02:00:00:00:00:{number:02}', *target)
 
 
 def send(node: Any, token: str, method: str, path: str, body: Any = None) -> Any:
@@ -61,7 +48,7 @@ def service_failure_and_silence_appear_on_every_node(env: Any) -> None:
     nodes, admin = cluster.nodes, ('--db', follower.directory)
     token = create_viewer(env, follower)
     prepare_plan(env, *admin)
-    viewer = ('--server', ','.join(url_of(node.http_port) for node in nodes), '--token', token)
+    viewer = ('--server', ','.join(local_url(node.http_port) for node in nodes), '--token', token)
     # The first process keeps the long default report interval, so during this test it reports again
     # only if its state changes.
     slow = env.start('slow', ['./ipam', *SYNC, '--name', 'slow', *viewer])
@@ -79,7 +66,7 @@ def service_failure_and_silence_appear_on_every_node(env: Any) -> None:
     check_equal((entry['kind'], entry['token']), ('dhcp', 'sync'), 'the kind and the token')
     check(entry['messages'] and entry['last_success_at'], entry)
     # Each node converts the time to its own clock, so the CLI must ask the same node.
-    listed = env.ipam('service', 'list', '--check', '--server', url_of(follower.http_port),
+    listed = env.ipam('service', 'list', '--check', '--server', local_url(follower.http_port),
                       '--token', token, expect=1)
     check(entry['last_success_at'] in listed.stdout and 'slow is failing' in listed.stderr, listed)
     labels = f'{{id="{entry["id"]}",name="slow",kind="dhcp"}}'
@@ -169,9 +156,9 @@ def service_single_run_reports_only_if_it_is_expected(env: Any) -> None:
 def service_reports_avoid_a_node_that_hangs(env: Any) -> None:
     cluster = Cluster(env).form().start()
     hung, healthy = cluster.follower(), cluster.leader()
-    prepare_plan(env, '--server', url_of(healthy.http_port))
+    prepare_plan(env, '--server', local_url(healthy.http_port))
     sync = env.start('sync', ['./ipam', *SYNC, '--name', 'a', '--expect-every', '1', '--server',
-                              f'{url_of(hung.http_port)},{url_of(healthy.http_port)}'])
+                              f'{local_url(hung.http_port)},{local_url(healthy.http_port)}'])
 
     def reported_at() -> List[str]:
         return [one['reported_at'] for one in healthy.get('/services').json()]
@@ -215,7 +202,17 @@ def service_reports_leave_older_nodes_working(env: Any, release: str) -> None:
     # The oldest releases have no DHCP export, so the synchronization may fail. Its status is
     # reported in either case.
     pathlib.Path(env.path('reload-works')).touch()
-    once = (*SYNC, '--once', '--server', url_of(old.http_port))
+    once = (*SYNC, '--once', '--server', local_url(old.http_port))
     expected = env.ipam(*once, expect=None).returncode
     done = env.ipam(*once, '--expect-every', '60', expect=expected)
     check_equal(done.stderr.count('too old'), 1, f'the warnings in {done.stderr}')
+
+
+@test()
+def dns_and_dhcp_have_their_own_status(env):
+    _, client = start_server(env)
+    client.request('PUT', '/services/ns1', {'kind': 'dns', 'state': 'ok'})
+    client.request('PUT', '/services/kea', {'kind': 'dhcp', 'state': 'failing',
+                                            'messages': ['reload failed']})
+    check_equal([row['name'] for row in ipam_json(env, 'dns', 'status', '--check')], ['ns1'], 'DNS')
+    check('reload failed' in env.ipam('dhcp', 'status', '--check', expect=1).stdout, 'DHCP')

@@ -2,10 +2,10 @@
 import re
 
 from harness import check_equal, test, wait_until
+from harness.dhcp_lab import add_host, start_plan
+from harness.dns_servers import FORWARD, REVERSE, Bind, Sync
 from harness.rewriting_proxy import start_proxy
-from network_services.dhcp import add_host, start_plan
-from network_services.dns_servers import FORWARD, REVERSE, Bind, Sync
-from network_services.dns_sync import Plan
+from network_services.dns_plan import Plan
 
 
 def reads_of(client, route):

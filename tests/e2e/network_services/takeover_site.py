@@ -10,7 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from harness import ROOT, Environment, check, check_equal, wait_until
-from operations.services import Machine
+from harness.sample_data import mac
+from harness.services import Machine
 
 PRIMARY, SECONDARY = '10.77.0.2', '10.77.0.3'
 ZONES = ('example.com', '10.in-addr.arpa')
@@ -42,10 +43,6 @@ UNIT_COMMANDS = {'dnsmasq': '/usr/sbin/dnsmasq -k --log-facility=- -x /run/dnsma
 
 Lease = dict[str, str]
 Record = tuple[str, str, str]  # The name, the type and the value.
-
-
-def mac(number: int) -> str:
-    return f'02:00:00:00:{number // 100:02}:{number % 100:02}'
 
 
 def on(host: str, command: str) -> list[str]:

@@ -3,10 +3,11 @@ machine has its own hosts file."""
 import os
 import re
 
-from harness import Client, Cluster, check, check_equal, test, wait_until
-from operations.drills import DRILLS, drill_nodes, run_lines
-from operations.guide import commands_of
-from operations.guide_hosts import address, ask, make_machines
+from harness import Client, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.documents import commands_of
+from harness.drills import DRILLS, drill_nodes, run_lines
+from harness.machines import address, ask, make_machines
 
 CLUSTER = ['--cluster-id', '100', '--data-dir']
 

@@ -5,18 +5,16 @@ import os
 import shutil
 import stat
 
-from cli.standalone import complains, start_server
-from harness import Cluster, Node, check, check_equal, free_port, test, wait_until
+from harness import check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster, add_empty_node
+from harness.commands import complains, ipam_json
+from harness.servers import start_server
 
 GAP = 10_000_000
 
 
 def shell(env, line, expect=0):
     return env.run(['bash', '-o', 'pipefail', '-c', line], expect=expect)
-
-
-def ipam_json(env, *arguments):
-    return json.loads(env.ipam(*arguments, '--output', 'json').stdout)
 
 
 def make_database(env):
@@ -138,17 +136,6 @@ def restore_skips_the_ids_and_revisions_of_lost_writes(env):
     _, client = start_server(env, '--db', 'again')
     check_lost(client, lost_revision)
     check_equal(create_one_of_each(client, 4), [number + GAP + 1 for number in lost], 'no new gap')
-
-
-def add_empty_node(env, cluster, member):
-    node = Node(env, 9, cluster)
-    env.ipam('cluster', 'join', '--node-id', '9', '--cluster-id', str(cluster.id), '--raft-addr',
-             node.address, '--data-dir', node.directory, '--initial-members',
-             f'{member.id}:{member.address}')
-    node.start()
-    member.post('/cluster/nodes', {'node_id': 9, 'addr': node.address}, expect=204)
-    node.wait_healthy()
-    return node
 
 
 @test()

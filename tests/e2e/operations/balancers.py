@@ -6,17 +6,17 @@ import re
 import shutil
 import signal
 import socket
-import struct
-import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from cluster.cluster import make_networks
-from harness import (ROOT, Client, Cluster, Load, check, check_equal, free_port, test,
-                     verify_nothing_lost, wait_until, yaml_shape)
+from harness import ROOT, Client, check, check_equal, free_port, test, wait_until, yaml_shape
+from harness.clusters import Cluster
+from harness.load import Load, verify_nothing_lost
+from harness.netbox import ADDRESSES, PREFIXES, Netbox
 from harness.programs import need
+from harness.proxies import Names, adapted, private_nginx_folders, start_haproxy
 from harness.retrying import RetryingLoad, verify_exactly_once
-from netbox.netbox import ADDRESSES, PREFIXES, Netbox
+from harness.sample_data import make_networks
 
 
 class Balanced:
@@ -27,64 +27,6 @@ class Balanced:
 
     def client(self, **options):
         return Client(self.port, **options)
-
-
-def adapted(env, source, replacements):
-    with open(os.path.join(ROOT, 'examples', source), encoding='utf-8') as file:
-        text = file.read()
-    for old, new in replacements:
-        check(old in text, f'{old!r} is not in examples/{source}')
-        text = text.replace(old, new)
-    path = env.path(os.path.basename(source))
-    with open(path, 'w', encoding='utf-8') as file:
-        file.write(text)
-    return path
-
-
-def private_nginx_folders(env):
-    """Returns the replacement that keeps nginx away from the machine's own temporary folders.
-
-    As root, nginx gives these folders to its `user`. Only root exists in a user namespace.
-    """
-    paths = ''.join(f'    {kind}_temp_path {env.path("nginx-" + kind)};\n'
-                    for kind in ('client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'))
-    return '\nhttp {\n', '\nuser root;\nhttp {\n' + paths
-
-
-class Names:
-    """A name server such as Docker's, until the test's process ends. Its answers may be kept for
-    ten minutes, so that who goes by that is late."""
-
-    def __init__(self):
-        self.table = {}
-        self.socket = socket.socket(type=socket.SOCK_DGRAM)
-        self.socket.bind(('127.0.0.1', 0))
-        self.address = f'127.0.0.1:{self.socket.getsockname()[1]}'
-        threading.Thread(target=self._serve, daemon=True).start()
-
-    def know(self, nodes):
-        """From now on these alone: each by its own name, and all of them as `nodes`."""
-        self.table = {'nodes': [node.host for node in nodes],
-                      **{f'node{node.id}{domain}': [node.host] for node in nodes
-                         for domain in ('', '.example.com')}}
-
-    def _serve(self):
-        while True:
-            query, sender = self.socket.recvfrom(4096)
-            self.socket.sendto(self._answer(query), sender)
-
-    def _answer(self, query):  # RFC 1035 §4.1
-        labels, at = [], 12
-        while query[at]:
-            labels.append(query[at + 1:at + 1 + query[at]].decode())
-            at += 1 + query[at]
-        found = self.table.get('.'.join(labels).lower())
-        is_ipv4 = query[at + 1:at + 3] == b'\0\1'
-        records = [b'\xc0\x0c' + struct.pack('>HHIH', 1, 1, 600, 4) + socket.inet_aton(address)
-                   for address in found or [] if is_ipv4]
-        flags = 0x8180 if found else 0x8183
-        return (query[:2] + struct.pack('>HHHHH', flags, 1, len(records), 0, 0) +
-                query[12:at + 5] + b''.join(records))
 
 
 def one_port(env):
@@ -108,18 +50,6 @@ def start_nginx(env, cluster, names):
                f'daemon off; pid {env.path("nginx.pid")};']
     env.run([*command, '-t'])
     return env.start('nginx', command), port
-
-
-def start_haproxy(env, cluster, names):
-    """(process, port)"""
-    program = need('haproxy')
-    port = free_port()
-    path = adapted(env, 'haproxy/haproxy.cfg', [
-        ('bind :8080', f'bind 127.0.0.1:{port}'),
-        ('parse-resolv-conf', f'nameserver test {names.address}'),
-        ('.example.com:8080', f'.example.com:{cluster.nodes[0].http_port}')])
-    env.run([program, '-c', '-f', path])
-    return env.start('haproxy', [program, '-db', '-f', path]), port
 
 
 def wait_for_answer(balancer, port, node=None):

@@ -3,33 +3,14 @@ import glob
 import json
 import os
 import re
-import shutil
 import signal
 import socket
-import subprocess
 
-from harness import ROOT, Client, Cluster, check, check_equal, test, wait_until
-from operations.guide import commands_of, curl, expected_status, need_ports, run_curl_commands
-
-SCRIPT = 'scripts/3-node-cluster.sh'
-PORTS = (8081, 8082, 8083, 5001, 5002, 5003)
-
-
-def settings(env):
-    """Copies the script next to the binary under test. Its set-up and build are replaced, because
-    they would change the repository's binary. scripts/test.sh runs the real ones."""
-    need_ports(*PORTS)
-    os.mkdir(env.path('scripts'))
-    for name in (SCRIPT, 'scripts/failover.py'):
-        shutil.copy(os.path.join(ROOT, name), env.path(name))
-    for name in ('setup', 'build'):
-        with open(env.path(f'scripts/{name}.sh'), 'w', encoding='ascii') as file:
-            file.write(f'#!/bin/sh\necho {name} "$@" >>calls\n')
-        os.chmod(file.name, 0o755)
-    variables = {**env.variables, 'IPAM_CLUSTER_DATA': env.path('data')}
-    env.closers.append(lambda: subprocess.run([env.path(SCRIPT), 'stop'], env=variables,
-                                              capture_output=True))
-    return variables
+from harness import ROOT, Client, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.documents import commands_of
+from harness.guides import (PORTS, SCRIPT, curl, expected_status, prepare_cluster_script,
+                            run_curl_commands)
 
 
 def script(env, variables, *arguments, expect=0):
@@ -47,7 +28,7 @@ def networks(port):
 @test(300)
 def cluster_script_detached(env):
     """Start, the guide's curl commands at each node, stop; the data stays."""
-    variables = settings(env)
+    variables = prepare_cluster_script(env)
     started = script(env, variables, '--detach')
     check('curl' in started.stdout and 'stop' in started.stdout, started.stdout)
     with open(env.path('calls'), encoding='ascii') as file:
@@ -89,7 +70,7 @@ def cluster_script_detached(env):
 
 @test(300)
 def cluster_script_in_the_foreground(env):
-    variables = settings(env)
+    variables = prepare_cluster_script(env)
     # Whoever runs the tests in the background has SIGINT ignored, and a shell inherits that.
     process = env.start('script', ['env', '--default-signal=INT', SCRIPT], env=variables,
                         start_new_session=True)
@@ -112,7 +93,7 @@ def cluster_script_in_the_foreground(env):
 
 @test(300)
 def cluster_script_leaves_other_processes_alone(env):
-    variables = settings(env)
+    variables = prepare_cluster_script(env)
     with socket.socket() as other:
         other.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         other.bind(('127.0.0.1', 8082))
@@ -131,7 +112,7 @@ def cluster_script_leaves_other_processes_alone(env):
 
 @test(300)
 def cluster_script_cleans_up_an_interrupted_failover(env):
-    variables = settings(env)
+    variables = prepare_cluster_script(env)
     script(env, variables, '--detach')
     process = env.start('failover', ['env', '--default-signal=INT', SCRIPT, 'failover'],
                         env=variables, start_new_session=True)

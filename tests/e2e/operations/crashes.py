@@ -3,10 +3,10 @@ import pathlib
 import re
 
 from harness import check, free_port, test
+from harness.documents import commands_in
 from harness.programs import need
-from operations.documents import commands_in
-from operations.guide import wait_healthy
-from operations.packaging import made
+from harness.servers import wait_healthy
+from operations.package_files import made
 
 
 @test(600)

@@ -5,22 +5,12 @@ import os
 import re
 import shutil
 
-from cli.standalone import start_server
-from cluster.disks import fill, filler, mount_small_disks
-from harness import Cluster, check, check_equal, free_port, test, wait_until
-
-CIDR = '10.50.0.0/24'
-
-
-def allocate(client, count, prefix='host'):
-    names = [f'{prefix}-{number}' for number in range(count)]
-    for name in names:
-        client.post('/allocations', {'cidr': CIDR, 'hostname': name})
-    return set(names)
-
-
-def hostnames(client):
-    return {allocation['hostname'] for allocation in client.get('/allocations').json()}
+from harness import check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster
+from harness.data_directories import compact_logs, flip_a_bit, remove_databases
+from harness.disks import fill, filler, mount_small_disks
+from harness.sample_data import CIDR, allocate, hostnames, make_history
+from harness.servers import start_server
 
 
 def filled_server(env, directory='data'):
@@ -50,42 +40,6 @@ def rescue(env, error):
 def health(node):
     with node.connected() as client:
         return client.request('GET', '/health').body.decode()
-
-
-def make_history(client):
-    """Creates and returns a released allocation named `retired`. The server does not read it at
-    startup."""
-    old = client.post('/allocations', {'cidr': CIDR, 'hostname': 'retired'}).json()
-    client.post(f'/allocations/{old["id"]}/release', None, expect=204)
-    # Add a later audit entry, because the server reads the last audit entry at startup.
-    client.post('/networks', {'cidr': '10.51.0.0/24'})
-    return old
-
-
-def flip_a_bit(path, text):
-    with open(path, 'r+b') as file:
-        places = [found.start() for found in re.finditer(text, file.read())]
-        check(places, f'{path} does not contain {text}')
-        for place in places:
-            file.seek(place)
-            file.write(bytes([text[0] ^ 1]))
-
-
-def remove_databases(node):
-    for pattern in ('raft.*', 'state.db*'):
-        for path in glob.glob(os.path.join(node.directory, pattern)):
-            os.remove(path)
-
-
-def compact_logs(nodes):
-    """Compacts the complete log of each node. It retries, because the leader keeps entries for a
-    while if a node has just stopped."""
-    def is_compacted(node):
-        env = node.env
-        env.ipam('cluster', 'snapshot', '--server', f'http://{node.host}:{node.http_port}')
-        status = node.status()
-        return status['snapshot_index'] == status['last_log_index']
-    wait_until('the logs are compacted', lambda: all(is_compacted(node) for node in nodes))
 
 
 @test()

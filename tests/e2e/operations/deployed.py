@@ -15,10 +15,10 @@ import signal
 import ssl
 from pathlib import Path
 
-from harness import ROOT, Response, check, check_equal, wait_until
+from harness import Response, check, check_equal, wait_until
+from harness.documents import blocks, secret_in
+from harness.machines import make_machines
 from operations import systemctl
-from operations.guide import blocks_of
-from operations.guide_hosts import make_machines
 
 NODES = (1, 2, 3)
 OWN_CA = '../reference/own-ca'
@@ -26,16 +26,6 @@ OWN_CA = '../reference/own-ca'
 ENTER_MACHINE = ('mount -n --rbind "$MACHINE_ROOT/var/lib" /var/lib; '
                  'mount -n --bind "$MACHINE_ROOT/run" /run; exec "$@"')
 X509_V_FLAG_NO_CHECK_TIME = 0x200000  # Nodes with expired certificates are checked too.
-
-
-def blocks(page, section, language='(?:ba)?sh'):
-    found = blocks_of(section, os.path.join(ROOT, 'docs/run', f'{page}.md'), language)
-    check(found, f'{page}.md has no block in the section {section!r}')
-    return found
-
-
-def secret_in(output):
-    return re.search(r'\bipam_\w{20,}', output)[0]
 
 
 class Deployment:

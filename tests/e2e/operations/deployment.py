@@ -5,16 +5,17 @@ Those for access, disks, TLS and upgrades are in deployment_*.py.
 import os
 from pathlib import Path
 
-from cluster.preloads import build_preload
-from cluster.slow_disks import HANGS_MS
 from harness import ROOT, Client, check, check_equal, free_port, test, wait_until
+from harness.cni_runtime import Host
+from harness.disks import HANGS_MS
+from harness.dns_servers import Bind
+from harness.documents import blocks, secret_in
+from harness.guides import start_command
+from harness.machines import address
+from harness.preloads import build_preload
 from harness.programs import need
-from network_services.cni_gc import Host
-from network_services.dns_servers import Bind
-from operations.deployed import NODES, OWN_CA, Deployment, OwnCaDeployment, blocks, secret_in
-from operations.guide import start_server
-from operations.guide_hosts import address
-from operations.services import Unit
+from harness.services import Unit
+from operations.deployed import NODES, OWN_CA, Deployment, OwnCaDeployment
 
 
 @test(240)
@@ -261,7 +262,7 @@ def cluster_without_systemd_stays_secured_after_a_restart(env):
     cluster.at_client('cp ipam-cluster-data/ca.pem .')
     serve, = blocks('without-systemd', 'Start the node')
     for _ in range(2):
-        server = start_server(env, serve, cluster.prefix(1))
+        server = start_command(env, serve, cluster.prefix(1))
         cluster.wait_until_secured(1)
         cluster.follow('without-systemd', 'Stop the node', 1)
         check_equal(server.wait(), 0, 'exit code on SIGTERM')

@@ -3,10 +3,11 @@ import re
 from pathlib import Path
 
 from harness import ROOT, check, check_equal, openldap, test, wait_until
+from harness.documents import blocks, secret_in
+from harness.machines import address
 from harness.openid import Provider, person
 from harness.programs import need
-from operations.deployed import NODES, Deployment, blocks, secret_in
-from operations.guide_hosts import address
+from operations.deployed import NODES, Deployment
 
 WORKSTATION = address(254)
 ORIGIN = {'Origin': 'https://ipam.example.com'}

@@ -4,10 +4,11 @@ import re
 from pathlib import Path
 
 from harness import Environment, check, check_equal, test
+from harness.documents import blocks
 from harness.programs import need_root
+from harness.services import Unit
 from operations import systemctl
-from operations.deployed import NODES, Deployment, blocks
-from operations.services import Unit
+from operations.deployed import NODES, Deployment
 
 NOBODY = 65534
 

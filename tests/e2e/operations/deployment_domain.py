@@ -1,14 +1,15 @@
 """Follows both guides for Active Directory on the cluster of the deployment guide, with Samba."""
 from pathlib import Path
 
-from api.active_directory import add_people
-from api.browsers import ORIGIN, check_refused
 from harness import check, check_equal, test, wait_until
+from harness.active_directory import add_people
+from harness.browsers import ORIGIN, check_refused
+from harness.documents import secret_in
+from harness.kerberos_zones import SECONDS_MAX, prepare
+from harness.machines import address
 from harness.samba import ADDRESS, DOMAIN, PASSWORD, DomainController
-from network_services.dns_kerberos import SECONDS_MAX, prepare
-from operations.deployed import NODES, Deployment, secret_in
-from operations.guide_hosts import address
-from operations.services import Machine
+from harness.services import Machine
+from operations.deployed import NODES, Deployment
 
 
 def join_networks(env, cluster):

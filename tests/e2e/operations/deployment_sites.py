@@ -3,7 +3,8 @@ import json
 import re
 
 from harness import check, check_equal, test, wait_until
-from operations.deployed import NODES, Deployment, blocks
+from harness.documents import blocks
+from operations.deployed import NODES, Deployment
 
 
 def ipam_on(cluster, node, command):

@@ -2,9 +2,10 @@
 import shlex
 from pathlib import Path
 
-from cluster.preloads import preload_of_faketime
 from harness import check, check_equal, test, wait_until
-from operations.deployed import NODES, OWN_CA, Deployment, OwnCaDeployment, blocks
+from harness.documents import blocks
+from harness.preloads import preload_of_faketime
+from operations.deployed import NODES, OWN_CA, Deployment, OwnCaDeployment
 
 RESTART = 'systemctl restart ipam-cluster@$N'
 # This replaces the files that the server itself reads, as an admin does without LoadCredential=.

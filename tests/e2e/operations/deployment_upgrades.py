@@ -2,11 +2,11 @@
 
 The old package has the binary of a release, but the current units and maintainer scripts.
 """
-from compat.promises import COMMAND_VERSIONS, for_each_release
-from compat.rolling_update import install, released_program
 from harness import check, check_equal, wait_until
-from operations.deployed import NODES, OWN_CA, OwnCaDeployment, blocks, secret_in
-from operations.packaging import made
+from harness.documents import blocks, secret_in
+from harness.releases import COMMAND_VERSIONS, for_each_release, install, released_program
+from operations.deployed import NODES, OWN_CA, OwnCaDeployment
+from operations.package_files import made
 
 RELEASED_COMMANDS = max(COMMAND_VERSIONS.values())
 BACKUP_MACHINE = 4

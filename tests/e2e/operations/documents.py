@@ -2,54 +2,18 @@
 configuration and installation verbatim. Pages that show their output are in tutorial.py.
 The operating guides are in deployment.py."""
 import json
-import os
 import re
-import shlex
 
-from harness import ROOT, Client, check, check_equal, test
-from operations.drills import drill_cluster
-from operations.guide import curl, need_ports, start_server, wait_healthy
-from reference import api_pages
+from harness import Client, check, check_equal, test
+from harness.documents import api_pages, commands_in, read_document
+from harness.drills import drill_cluster
+from harness.guides import curl, start_command, with_ipam_in_the_path
+from harness.servers import need_ports, wait_healthy
 
 # What a server alone, with what prepare() has made, cannot do: there is no cluster.
 NO_CLUSTER = ('/cluster/nodes', '/cluster/transfer-leader')
 # These examples need a person who has signed in. api/sessions.py sends such requests.
 NO_PERSON = ('/sign-in', '/sign-out', '/whoami/tokens', '/people/tokens')
-
-
-def read_document(path):
-    with open(os.path.join(ROOT, path), encoding='utf-8') as file:
-        return file.read()
-
-
-def commands_in(path, heading=None):
-    """The commands in the shell blocks of a document, or of one of its sections, in order."""
-    text = read_document(path)
-    if heading is not None:
-        check(f'\n## {heading}\n' in text, f'{path} has no section {heading!r}')
-        text = re.split(r'\n## ', text.partition(f'\n## {heading}\n')[2])[0]
-    commands = []
-    for block in re.findall(r'```(?:bash|sh)\n(.*?)```', text, re.S):
-        lines = ''
-        for line in block.split('\n'):
-            lines += line + '\n'
-            if line.endswith('\\'):
-                continue
-            try:
-                words = shlex.split(lines, comments=True)
-            except ValueError:  # within quotes
-                continue
-            if words:
-                commands.append(lines.strip())
-            lines = ''
-        check(not lines.strip(), f'{path}: a command does not end: {lines}')
-    check(commands, f'{path}, {heading}: no commands')
-    return commands
-
-
-def with_ipam_in_the_path(env):
-    env.variables['PATH'] = env.directory + ':' + env.variables['PATH']
-    env.variables['HOME'] = env.directory
 
 
 def answered(env, command, seconds_max=20):
@@ -83,7 +47,7 @@ def security_document(env):
     first, *rest = commands_in('docs/run/security.md', 'The first token')
     env.run(['ipam', 'vrf', 'add', 'blue'])
     env.run(['bash', '-c', first])
-    server = start_server(env, 'ipam server --auth required')
+    server = start_command(env, 'ipam server --auth required')
     client = Client(8080)
     wait_healthy(8080, server)
     check_equal(client.request('GET', '/networks').status, 401, 'a request without a token')
@@ -92,8 +56,8 @@ def security_document(env):
     check('ci' not in env.run(['ipam', 'token', 'list']).stdout, 'the token is not revoked')
     check_equal(server.stop(), 0, 'exit code on SIGTERM')
     env.run(['ipam', 'cluster', 'init', '--data-dir', 'node1-data', '--single-node'])
-    server = start_server(env, 'ipam server --cluster --config node1-data/cluster.json '
-                               '--auth required')
+    server = start_command(env, 'ipam server --cluster --config node1-data/cluster.json '
+                                '--auth required')
     wait_healthy(8080, server)
     env.run(['bash', '-c', f'{first} --cluster --db node1-data'])
 
@@ -105,7 +69,7 @@ def configuration_document(env):
     for port, command in (
             (8080, 'ipam server --host 127.0.0.1 --log-format json'),
             (9000, 'env IPAM_PORT=9000 IPAM_AUTH=required IPAM_DB_PATH=data ipam server')):
-        server = start_server(env, command)
+        server = start_command(env, command)
         wait_healthy(port, server)
         check_equal(server.stop(), 0, f'exit code on SIGTERM: {command}')
     env.ipam('cluster', 'init', '--data-dir', 'node1-data', '--single-node')

@@ -3,50 +3,14 @@ import json
 import os
 import shutil
 
-from cluster.cluster import make_networks
-from cluster.membership import audited
-from harness import (ROOT, Client, Cluster, Load, Node, Skip, check, check_equal, port_is_free,
-                     private_network, same_on_all, test, verify_nothing_lost, wait_until)
+from harness import check, check_equal, test, wait_until
+from harness.clusters import Node, audited
+from harness.documents import blocks_of, commands_of
+from harness.drills import DRILLS, as_in_the_drills, drill_cluster, run_lines, wait_for_api
+from harness.load import Load, same_on_all, verify_nothing_lost
 from harness.retrying import RetryingLoad, verify_exactly_once
-from operations.guide import blocks_of, commands_of, need_ports, start_server
-
-DRILLS = os.path.join(ROOT, 'tests/e2e/operations/drill_commands.md')
-
-
-def as_in_the_drills(node):
-    """Node N has its API on port 808N, its Raft port is 500N, its directory nodeN-data."""
-    node.http_port, node.raft_port = 8080 + node.id, 5000 + node.id
-    node.directory = node.env.path(f'node{node.id}-data')
-    node.config = os.path.join(node.directory, 'cluster.json')
-    node.address = f'localhost:{node.raft_port}'
-    return node
-
-
-def drill_nodes(env, size):
-    """Formed, but not started yet."""
-    cluster = Cluster(env, size)
-    for node in cluster.nodes:
-        as_in_the_drills(node)
-    ports = [port for number in range(1, 10) for port in (8080 + number, 5000 + number)]
-    if not private_network() and not all(port_is_free(port) for port in ports):
-        raise Skip('the ports of the drills are taken')
-    cluster.members = ','.join(f'{node.id}:{node.address}' for node in cluster.nodes)
-    env.variables['PATH'] = env.directory + ':' + env.variables['PATH']
-    return cluster.form()
-
-
-def drill_cluster(env, size):
-    return drill_nodes(env, size).start()
-
-
-def wait_for_api(port):
-    def healthy():
-        client = Client(port)
-        try:
-            return client.request('GET', '/health').status == 200
-        finally:
-            client.close()
-    wait_until(f'port {port} serves', healthy)
+from harness.sample_data import make_networks
+from harness.servers import need_ports
 
 
 def field(outputs, begin, title):
@@ -62,20 +26,6 @@ def meant_of(command, number):
                        ('--node-id ', ' '), ('add-node ', ' ')):
         command = command.replace(f'{begin}2{end}', f'{begin}{number}{end}')
     return command
-
-
-def run_lines(env, commands):
-    """Runs them in turn: (what each has printed, the server that was started)."""
-    outputs, server = {}, None
-    for command in commands:
-        if ' server ' in command:
-            server = start_server(env, command)
-            continue
-        port = command.partition('--server http://localhost:')[2][:4]
-        if port:  # a person would wait, too
-            wait_for_api(int(port))
-        outputs[command] = env.run(['bash', '-c', command]).stdout
-    return outputs, server
 
 
 def joined(env, cluster, number, before=()):

@@ -2,12 +2,12 @@
 import re
 from pathlib import Path
 
-from cli.login import recorder
 from harness import Environment, check, check_equal, test, wait_until
-from operations.deployed import Deployment, blocks, secret_in
-from operations.documents import read_document
-from operations.guide import need_ports
-from operations.tutorial import STEP, follow
+from harness.documents import blocks, read_document, secret_in
+from harness.guides import STEP, follow
+from harness.servers import need_ports
+from harness.tokens import recorder
+from operations.deployed import Deployment
 
 QUESTIONS = '../start/questions'
 

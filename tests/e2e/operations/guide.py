@@ -1,107 +1,11 @@
 """Runs the commands of compatible_commands.md verbatim, and reads commands from documents."""
 import itertools
-import os
-import re
 import shlex
 
-from harness import (ROOT, Client, Skip, check, check_equal, port_is_free, test, wait_until)
-
-COMPATIBLE_COMMANDS = os.path.join(ROOT, 'tests/e2e/operations/compatible_commands.md')
-
-
-def blocks_of(section, document, language='bash'):
-    """The code blocks in this language of the section with this heading, in order."""
-    with open(document, encoding='utf-8') as file:
-        text = file.read()
-    match = re.search(rf'^#+ {re.escape(section)}\n(.*?)(?=^#+ |\Z)',
-                      hide_code_comments(text), re.M | re.S)
-    check(match, f'{document} has no section {section!r}')
-    return re.findall(rf'```{language}\n(.*?)```', match.group(1), re.S)
-
-
-def commands_of(section, document=COMPATIBLE_COMMANDS):
-    """The shell commands of the section with this heading, verbatim, in order."""
-    commands = []
-    for block in blocks_of(section, document):
-        for line in re.sub(r'\\\n', '\\\\\x00', block).split('\n'):
-            line = line.replace('\x00', '\n').strip()
-            if line and not line.startswith(COMMENT):
-                commands.append(line)
-    check(commands, f'section {section!r} of {document} has no commands')
-    return commands
-
-
-COMMENT = '\x01'
-
-
-def hide_code_comments(text):
-    """A comment in a code block looks like a heading."""
-    def hide(match):
-        return re.sub(r'^#', COMMENT, match.group(0), flags=re.M)
-    return re.sub(r'```bash\n.*?```', hide, text, flags=re.S)
-
-
-def run_commands(env, commands, prefix=()):
-    """Runs each one to its end, but servers, which are returned as started processes."""
-    servers = []
-    for command in commands:
-        if ' server ' in command:
-            servers.append(start_server(env, command, prefix))
-        else:
-            env.run([*prefix, 'bash', '-c', command])
-    return servers
-
-
-def start_server(env, command, prefix=()):
-    name = f'server{len(env.processes) + 1}'
-    return env.start(name, [*prefix, 'bash', '-c', 'exec ' + command])
-
-
-def curl(env, command):
-    """Runs a curl command of the guide, as it stands: (status, body)."""
-    with open(env.path('.curlrc'), 'w', encoding='utf-8') as file:
-        file.write('silent\nshow-error\nmax-time = 20\nwrite-out = "\\n%{http_code}"\n')
-    done = env.run(['bash', '-c', command], env={**env.variables, 'CURL_HOME': env.directory})
-    body, _, status = done.stdout.rpartition('\n')
-    return int(status), body
-
-
-def expected_status(command, first=True):
-    """What the contract says of a curl command of the guide."""
-    if 'cluster/nodes' in command:
-        return 204
-    if '-X POST' in command and '/networks' in command:
-        return 201 if first else 409  # the same CIDR once more
-    if '-X POST' in command and '/allocations' in command:
-        return 404  # there is no net-123
-    return 200
-
-
-def run_curl_commands(env, port, first=True):
-    for section in ('Membership', 'Status', 'Requests', 'Diagnosis'):
-        for command in commands_of(section):
-            if not command.startswith('curl'):
-                continue
-            command = command.replace('localhost:8080', f'localhost:{port}')
-            status, body = curl(env, command)
-            check_equal(status, expected_status(command, first), f'{command}\n{body}')
-
-
-def need_ports(*ports):
-    taken = [port for port in ports if not port_is_free(port)]
-    if taken:
-        raise Skip(f'port {taken[0]} is taken, and there is no network namespace to be had')
-
-
-def wait_healthy(port, server, host='127.0.0.1'):
-    def healthy():
-        check(server.alive(), f'{server.name} has ended with {server.popen.returncode}')
-        client = Client(port, host=host)
-        try:
-            return client.request('GET', '/health').status == 200
-        finally:
-            client.close()
-    wait_until(f'{host}:{port} is healthy', healthy)
+from harness import check, check_equal, test
+from harness.documents import commands_of
+from harness.guides import run_commands, run_curl_commands, start_command
+from harness.servers import need_ports, wait_healthy
 
 
 @test()
@@ -130,7 +34,7 @@ def guide_single_machine_in_any_order(env):
     for order in itertools.permutations(range(3)):
         env.run(['rm', '-rf', 'node1-data', 'node2-data', 'node3-data'])
         run_commands(env, [forming[i] for i in order])
-        started = {i: start_server(env, servers[i]) for i in order}
+        started = {i: start_command(env, servers[i]) for i in order}
         for i, server in started.items():
             wait_healthy(8081 + i, server)
         if order == (0, 1, 2):

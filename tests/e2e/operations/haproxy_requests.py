@@ -6,9 +6,10 @@ import json
 import signal
 import socket
 
-from harness import Client, Cluster, check, check_equal, test, wait_until
-from operations.balancers import Names, start_haproxy
-from operations.guide_hosts import address, make_machines
+from harness import Client, check, check_equal, test, wait_until
+from harness.clusters import Cluster
+from harness.machines import address, make_machines
+from harness.proxies import Names, start_haproxy
 
 # This is half of the example's `timeout server`, which would end a request otherwise.
 WAIT_SECONDS_MAX = 30

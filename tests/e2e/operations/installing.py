@@ -6,10 +6,10 @@ import re
 import shutil
 import signal
 
-from api.tls import make_certificates
 from harness import ROOT, Client, Skip, check, check_equal, free_port, test, wait_until
 from harness.programs import need_root
-from operations.packaging import files_below, links_lead_somewhere
+from harness.servers import make_certificates
+from operations.package_files import files_below, links_lead_somewhere
 
 NOBODY = '65534'
 

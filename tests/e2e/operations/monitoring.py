@@ -1,47 +1,20 @@
 """What Prometheus and Grafana see: /metrics, and the examples made for them."""
 import json
 import os
-import re
-import subprocess
 import urllib.parse
-import urllib.request
 from pathlib import Path
 
-from cli.standalone import start_server
-from cluster.cluster import make_networks
-from harness import ROOT, Client, Cluster, check, check_equal, free_port, test, wait_until
+from harness import Client, check, check_equal, free_port, test, wait_until
+from harness.clusters import Cluster
+from harness.metrics import EXAMPLES, named_metrics, promtool, scrape, value
 from harness.programs import need
+from harness.sample_data import make_networks
+from harness.servers import start_server
 
-EXAMPLES = os.path.join(ROOT, 'examples', 'monitoring')
 # Made by Prometheus itself, there only while something is under way, or only with TLS or services.
 NOT_ON_EVERY_PAGE = {'ipam_raft_snapshot_sent_bytes', 'ipam_raft_snapshot_bytes',
                      'ipam_tls_certificate_expiry_seconds', 'ipam_service_ok',
                      'ipam_service_last_success_timestamp_seconds'}
-
-
-def scrape(node, path='/api/v1/metrics'):
-    """The text of the page; it is below /api/v1, and where Prometheus looks by itself."""
-    with urllib.request.urlopen(f'http://127.0.0.1:{node.http_port}{path}', timeout=10) as answer:
-        check(answer.headers['Content-Type'].startswith('text/plain; version=0.0.4'),
-              f'content type {answer.headers["Content-Type"]}')
-        return answer.read().decode()
-
-
-def value(page, sample):
-    """Of a line; 0 where there is none."""
-    found = re.search(f'^{re.escape(sample)} (\\S+)$', page, re.M)
-    return float(found.group(1)) if found else 0.0
-
-
-def named_metrics(text):
-    return set(re.findall(r'\b(?:ipam|process)_[a-z_]+\b', text))
-
-
-def promtool(*arguments, stdin=None):
-    done = subprocess.run([need('promtool'), *arguments], input=stdin, capture_output=True,
-                          text=True, cwd=EXAMPLES)
-    check(done.returncode == 0, f'promtool {arguments}: {done.stdout} {done.stderr}')
-    check(not done.stderr.strip(), f'promtool {arguments}: {done.stderr}')
 
 
 @test()

@@ -3,9 +3,9 @@ import pathlib
 import re
 import shutil
 
-from api.tls import Server, make_certificates
 from harness import ROOT, check, check_equal, test
 from harness.programs import need, need_root
+from harness.servers import TlsServer, make_certificates
 
 GIB = 2**30
 
@@ -24,7 +24,7 @@ def binary_needs_only_glibc_2_34(env):
 @test()
 def trusted_certificates_of_other_systems_are_found(env):
     need_root()
-    server = Server(env, make_certificates(env, 'certs'))
+    server = TlsServer(env, make_certificates(env, 'certs'))
     foreign = make_certificates(env, 'foreign')
 
     def list_with_bundle(path, expect, variable=''):

@@ -6,9 +6,9 @@ has a test of its own, such as `worked_example_of_protections`, which starts wit
 import pathlib
 
 from harness import ROOT, Environment, check, test
-from operations.documents import read_document
-from operations.guide import need_ports, start_server, wait_healthy
-from operations.tutorial import STEP, follow
+from harness.documents import read_document
+from harness.guides import STEP, follow, start_command
+from harness.servers import need_ports, wait_healthy
 
 # A page keeps an example only if its guide has none for the subject, which is given here.
 OWN_EXAMPLES = {
@@ -32,7 +32,7 @@ def register(page: str) -> None:
               'page to OWN_EXAMPLES with the subject that its guide lacks.')
         need_ports(8080)
         if page in NEED_A_SERVER:
-            wait_healthy(8080, start_server(env, './ipam server'))
+            wait_healthy(8080, start_command(env, './ipam server'))
         check(follow(env, page, opening_of(page)) > 0, f'the example of {page} shows no output')
     run.__name__ = f'worked_example_of_{page.replace("-", "_")}'
     test()(run)

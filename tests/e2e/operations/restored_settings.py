@@ -3,9 +3,11 @@ import json
 import shutil
 from pathlib import Path
 
-from cli.standalone import complains, start_server
-from cluster.clocks import HOUR, set_clock
-from harness import Cluster, check, check_equal, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.clocks import HOUR, set_clock
+from harness.clusters import Cluster
+from harness.commands import complains
+from harness.servers import start_server
 
 CIDR = '10.9.0.0/24'
 DAY = 24 * HOUR

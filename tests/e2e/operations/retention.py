@@ -6,11 +6,14 @@ import shutil
 import threading
 import time
 
-from cli.standalone import start_server
-from cluster.clocks import HOUR, allocate, form_with_clocks, hand_over, set_clock
-from cluster.histories import copy_of, set_back
-from cluster.preloads import build_preload
-from harness import Cluster, check, check_equal, same_on_all, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.clocks import HOUR, form_with_clocks, set_clock
+from harness.clusters import Cluster, hand_over
+from harness.data_directories import copy_of, set_back
+from harness.load import same_on_all
+from harness.preloads import build_preload
+from harness.sample_data import allocate_with_retries
+from harness.servers import start_server
 
 
 def actions(node):
@@ -37,15 +40,15 @@ def all_nodes_cut_the_audit_log_at_the_same_entry(env):
     # One node returns from this copy after the others have deleted its last audit entry.
     away.process.stop()
     shutil.copytree(away.directory, copy_of(away))
-    old = allocate(first, network, hostname='old')
-    allocate(first, network, hostname='later')
+    old = allocate_with_retries(first, network, hostname='old')
+    allocate_with_retries(first, network, hostname='later')
     for node in first, second:
         node.process.stop()
     for node in cluster.nodes:
         set_clock(node, 72 * HOUR)
     cluster.start().wait_healthy()
     wait_until('the audit log is cut', lambda: 'audit_cut' in actions(first), 90)
-    new = allocate(first, network, hostname='new')
+    new = allocate_with_retries(first, network, hostname='new')
     for node in cluster.nodes:
         node.process.stop()
     set_back(away)
@@ -73,8 +76,8 @@ def all_nodes_cut_the_audit_log_at_the_same_entry(env):
 def nothing_is_deleted_unless_the_settings_of_all_voters_allow_it(env):
     cluster, network = form_with_clocks(env)
     first, second, third = cluster.nodes
-    old = allocate(first, network)
-    allocate(first, network)
+    old = allocate_with_retries(first, network)
+    allocate_with_retries(first, network)
     for node in cluster.nodes:
         node.process.stop()
 
@@ -86,7 +89,7 @@ def nothing_is_deleted_unless_the_settings_of_all_voters_allow_it(env):
     def check_kept():
         hand_over(cluster, first)
         # The timer that ends this lease also starts deletions.
-        path = f'/allocations/{allocate(first, network, ttl=1)["id"]}'
+        path = f'/allocations/{allocate_with_retries(first, network, ttl=1)["id"]}'
         wait_until('a lease ends', lambda: first.get(path).json()['status'] == 'expired')
         check('audit_cut' not in actions(first), 'the audit log was cut')
         first.get(f'/allocations?at={old["revision"]}')
@@ -121,7 +124,7 @@ def a_snapshot_needs_little_more_memory_than_a_start(env):
     usual = peak_bytes(away)
 
     away.process.stop()
-    allocate(leader, network, hostname='meanwhile')
+    allocate_with_retries(leader, network, hostname='meanwhile')
     others = [node for node in cluster.nodes if node is not away]
 
     def is_compacted():

@@ -4,14 +4,13 @@ import os
 import re
 import time
 
-from cli.standalone import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains
 from harness import check, check_equal, free_port, metric, test
+from harness.commands import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains
+from harness.documents import blocks
+from harness.drills import drill_cluster
+from harness.metrics import LAST_BACKUP
 from harness.probes import without_probes
-from operations.deployed import blocks
-from operations.drills import drill_cluster
-from operations.services import Unit
-
-LAST_BACKUP = 'ipam_last_backup_timestamp_seconds'
+from harness.services import Unit
 
 
 @test()

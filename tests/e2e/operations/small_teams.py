@@ -1,9 +1,9 @@
 """Follows the guides for a team that has only tokens, and for a cluster without invitations."""
-from cli.hints import hints_in
 from harness import Client, Environment, check, check_equal, test
-from operations.deployed import blocks, secret_in
-from operations.documents import commands_in, with_ipam_in_the_path
-from operations.guide import need_ports, start_server, wait_healthy
+from harness.commands import hints_in
+from harness.documents import blocks, commands_in, secret_in
+from harness.guides import start_command, with_ipam_in_the_path
+from harness.servers import need_ports, wait_healthy
 
 
 @test()
@@ -11,7 +11,7 @@ def each_person_gets_a_token(env: Environment) -> None:
     with_ipam_in_the_path(env)
     need_ports(8080)
     env.ipam('token', 'create', 'root', '--role', 'admin')
-    wait_healthy(8080, start_server(env, 'ipam server --auth required'))
+    wait_healthy(8080, start_command(env, 'ipam server --auth required'))
     outputs = [env.run(['bash', '-c', command]).stdout
                for command in commands_in('docs/run/security.md', 'Give each person a token')]
     alice, old_bob = [secret_in(text) for text in outputs]
@@ -45,7 +45,7 @@ def cluster_forms_without_invitations(env: Environment) -> None:
     need_ports(8081, 8082, 8083, 5001, 5002, 5003)
     prepare, serve = blocks('without-systemd', 'Form a cluster without invitations')
     env.run(['bash', '-ec', prepare])
-    servers = {node: start_server(env, serve, ['env', f'N={node}']) for node in (1, 2, 3)}
+    servers = {node: start_command(env, serve, ['env', f'N={node}']) for node in (1, 2, 3)}
     for node, server in servers.items():
         wait_healthy(8080 + node, server)
     env.ipam('network', 'add', '10.0.0.0/24', '--server', 'http://127.0.0.1:8081')

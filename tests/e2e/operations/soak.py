@@ -11,18 +11,19 @@ import statistics
 import time
 from pathlib import Path
 
-from api.active_directory import SETTINGS, add_people
-from api.browsers import ORIGIN
-from cluster.joining import create, https
-from harness import Cluster, check, check_equal, test, wait_until
+from harness import check, check_equal, test, wait_until
+from harness.active_directory import SETTINGS, add_people
+from harness.browsers import ORIGIN
+from harness.clusters import Cluster
+from harness.dhcp_lab import NETWORK, Lab
+from harness.dns_servers import REVERSE
+from harness.documents import secret_in
+from harness.kea_pair import Kea
+from harness.kerberos_zones import KEYTAB, expected, prepare, served
+from harness.notify_lab import Receiver, follow
 from harness.samba import DOMAIN, HOST, PASSWORD, DomainController
-from network_services.dhcp import NETWORK, mac
-from network_services.dhcp_lab import Lab
-from network_services.dns_kerberos import KEYTAB, expected, prepare, served
-from network_services.dns_servers import REVERSE
-from network_services.kea_pair import Kea
-from network_services.notify_lab import Receiver, follow
-from operations.deployed import secret_in
+from harness.sample_data import mac
+from harness.secured_clusters import create_secured, https
 
 MINUTES = 70
 HOSTS = 5  # Each further host replaces the oldest one.
@@ -74,7 +75,7 @@ class Soak:
         env = self.env
         for node in self.nodes:
             node.variables = {**env.variables, **SETTINGS, 'IPAM_PUBLIC_URL': f'{ORIGIN}/'}
-        create(self.nodes[0])
+        create_secured(self.nodes[0])
         token = env.ipam('token', 'create', 'root', '--role', 'admin', '--db', 'node1').stdout
         for node in self.nodes[1:]:
             file = f'node{node.id}.invitation'

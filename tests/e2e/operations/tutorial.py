@@ -6,67 +6,14 @@ matches any text, and the amount of white space within a line does not matter. I
 `Warning:` or `Error:`, the block includes the standard error, and with `Error:` the last command
 must fail.
 """
-import contextlib
 import json
-import os
 import re
-import signal
-from concurrent.futures import ThreadPoolExecutor
 
-from cli.pictures import in_terminal
-from cli.terminal import open_terminal, read_terminal
 from harness import check, check_equal, test
-from operations.documents import read_document, with_ipam_in_the_path
-from operations.guide import need_ports, start_server, wait_healthy
-
-STEP = re.compile(r'^```(?:bash|sh)\n(.*?)^```\n(?:```text\n(.*?)^```\n)?', re.M | re.S)
-
-
-def matches(expected, output):
-    def squeezed(text):
-        return '\n'.join(' '.join(line.split()) for line in text.strip().split('\n'))
-    pattern = '.*'.join(re.escape(part.strip()) for part in squeezed(expected).split('...'))
-    return re.fullmatch(pattern, squeezed(output), re.S) is not None
-
-
-def shell_step(commands: str, expected: str) -> str:
-    """Returns the commands, preceded by a form feed that separates their output."""
-    step = f'printf "\\f"\n{{\n{commands}}}'
-    if re.search('^Error: ', expected, re.M):
-        return f'if {step} 2>&1; then exit 1; fi\n'
-    return f'{step} 2>&1\n' if re.search('^Warning: ', expected, re.M) else f'{step}\n'
-
-
-def follow(env, page, text=None):
-    """Runs the commands of a page, or of this part of its text, and checks their output. Returns
-    the number of outputs that were compared."""
-    with_ipam_in_the_path(env)
-    steps = STEP.findall(read_document(page) if text is None else text)
-    screen, device = open_terminal(80)
-    # The trace of the commands stays in the log if a step redirects its standard error.
-    script = f'exec >&{device} 9>&2; BASH_XTRACEFD=9\n' + ''.join(
-        shell_step(*step) for step in steps)
-    shell = env.start('shell', ['bash', '-e', '-x', '-c', script], start_new_session=True,
-                      env={**env.variables, 'TERM': 'dumb'}, pass_fds=[device])
-    os.close(device)
-    with ThreadPoolExecutor() as threads:
-        shown = threads.submit(read_terminal, screen)
-        try:
-            code = shell.wait(100)
-        finally:
-            # Kill the servers that the page started, because a failure leaves them running.
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(shell.popen.pid, signal.SIGKILL)
-    outputs = shown.result().split('\f')[1:]
-    check_equal(code, 0, f'exit code of the commands of {page} after {outputs[-1:]}')
-    compared = 0
-    for (commands, expected), output in zip(steps, outputs, strict=True):
-        if not expected:
-            continue
-        check(matches(expected, output),
-              f'{page}:\n{commands}printed:\n{output}\nbut the page shows:\n{expected}')
-        compared += 1
-    return compared
+from harness.documents import read_document
+from harness.guides import STEP, follow, matches, start_command
+from harness.servers import need_ports, wait_healthy
+from harness.terminal import in_terminal
 
 
 @test()
@@ -86,7 +33,7 @@ def readme_on_one_machine(env):
     commands, expected = STEP.search(section).groups()
     output = env.run(['bash', '-ec', commands]).stdout
     check(matches(expected, output), f'the commands printed:\n{output}')
-    server = start_server(env, re.search(r'`(\./ipam server.*?)`', section)[1])
+    server = start_command(env, re.search(r'`(\./ipam server.*?)`', section)[1])
     wait_healthy(8080, server)
     check('web-server' in env.ipam('list').stdout, 'the CLI does not follow the server')
     check_equal(server.stop(), 0, 'exit code on SIGTERM')

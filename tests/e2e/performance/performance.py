@@ -7,7 +7,7 @@ import shutil
 import sys
 
 from harness import ROOT, Environment, Skip, check, check_equal, test
-from operations.documents import commands_in, read_document
+from harness.documents import commands_in, read_document
 
 sys.path.insert(0, os.path.join(ROOT, 'tools', 'bench'))
 from instructions import deviations  # noqa: E402

@@ -9,7 +9,8 @@ import json
 import sqlite3
 import time
 
-from harness import check, check_equal, ip_number, same_on_all, wait_until
+from harness import check, check_equal, wait_until
+from harness.load import ip_number, same_on_all
 
 HEAL_SECONDS_MAX = 300  # a healthy cluster takes one or two, but the machine may be shared
 EXPIRY_SECONDS_MAX = 120  # This covers the longest TTL and the grace period after an outage.

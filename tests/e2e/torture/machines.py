@@ -11,8 +11,9 @@ import socket
 import sys
 import threading
 
-from harness import Client, Cluster, Node, Skip, check, wait_until
-from operations.guide_hosts import address, make_machines
+from harness import Client, Skip, check, wait_until
+from harness.clusters import Cluster, Node
+from harness.machines import address, make_machines
 from torture import wire
 
 HTTP_PORT, RAFT_PORT = 8080, 5000

@@ -11,8 +11,8 @@ import uuid
 from collections.abc import Iterator
 from typing import Any
 
-from api.grants import Caller, bearer
 from harness import Client, Environment, Response, check, free_port, wait_until
+from harness.tokens import Caller, bearer
 from meter import Meter
 
 # The timeout is generous, because the machine may be busy and only processor time is measured.

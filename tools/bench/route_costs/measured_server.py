@@ -7,8 +7,8 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 import plan
-from api.browsers import Site
 from harness import Environment
+from harness.browsers import Site
 from harness.openid import person
 from installation import DATA, EXAMPLES, SECONDS_MAX, Installation, wait_for_state_db
 from meter import Meter

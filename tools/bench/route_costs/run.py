@@ -18,11 +18,11 @@ from typing import NamedTuple
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 sys.path += [os.path.join(ROOT, folder) for folder in ('tests/e2e', 'tests')]
-from api.grants import Caller  # noqa: E402
 from api_coverage import row_of  # noqa: E402
-from cluster.own_revisions import netbox_routes  # noqa: E402
 from customers import check_customers  # noqa: E402
 from harness import Environment  # noqa: E402
+from harness.netbox import netbox_routes  # noqa: E402
+from harness.tokens import Caller  # noqa: E402
 from installation import DATA, Installation, environment  # noqa: E402
 from limits_page import Listed, listed_requests  # noqa: E402
 from measured_server import MeasuredServer, UnexpectedResponse, provide_plan  # noqa: E402

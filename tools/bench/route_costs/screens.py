@@ -5,7 +5,7 @@ import statistics
 from collections.abc import Iterator
 from urllib.parse import parse_qsl, unquote, urlencode
 
-from api.grants import Caller
+from harness.tokens import Caller
 from installation import Example, Installation
 from recording import VISITS, Recorded, record, unvisited
 

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 import plan
-from api.browsers import Site
 from harness import Client
+from harness.browsers import Site
 from harness.openid import person
 
 

@@ -1,4 +1,4 @@
-"""A local webhook receiver, and other helpers for the tests and the benchmark of `ipam notify`."""
+"""Runs `ipam notify` and a local receiver of its webhooks."""
 import base64
 import collections
 import contextlib
@@ -7,15 +7,15 @@ import hmac
 import http.server
 import json
 import os
-import pathlib
 import re
 import socket
 import ssl
 import threading
 import time
 
-from cli.standalone import start_server
 from harness import check, wait_until
+from harness.files import read, replace_file
+from harness.servers import start_server
 
 Post = collections.namedtuple('Post', 'path headers body time port')
 
@@ -24,19 +24,8 @@ def new_secret():
     return 'whsec_' + base64.b64encode(os.urandom(32)).decode()
 
 
-def write(env, name, text):
-    """Replaces a file atomically, because the process may read it at any time."""
-    pathlib.Path(env.path(name + '.new')).write_text(text, encoding='utf-8')
-    os.replace(env.path(name + '.new'), env.path(name))
-    return env.path(name)
-
-
-def read(env, name):
-    return pathlib.Path(env.path(name)).read_text(encoding='utf-8')
-
-
 def write_script(env, name, text):
-    os.chmod(write(env, name, f'#!/bin/sh\n{text}\n'), 0o755)
+    os.chmod(replace_file(env, name, f'#!/bin/sh\n{text}\n'), 0o755)
     return env.path(name)
 
 
@@ -168,7 +157,7 @@ def allocate(client, count=1, network='net-1'):
 
 def import_hosts(env, count, *options):
     """Imports hosts into 10.128.0.0/9, which must exist."""
-    write(env, 'hosts.csv', 'ip,hostname\n' + ''.join(
+    replace_file(env, 'hosts.csv', 'ip,hostname\n' + ''.join(
         f'10.{128 + i // 62500}.{i // 250 % 250}.{i % 250 + 1},host{i}\n' for i in range(count)))
     env.ipam('import', 'hosts.csv', *options, seconds_max=300)
 

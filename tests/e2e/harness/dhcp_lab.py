@@ -1,24 +1,23 @@
-"""A bridge with real DHCP servers and a real client, for the tests and the benchmark.
+"""A bridge with real DHCP servers and a real client, and the address plan that they serve.
 
 The caller must be root in network and mount namespaces of its own, with an empty /run.
 """
 import json
 import os
-import shutil
 import socket
 
-from harness import Skip, wait_until
-from harness.programs import need_root
+from harness import wait_until
+from harness.programs import need_programs, need_root
+from harness.sample_data import mac
+from harness.servers import start_server
 
 KEA_SOCKET = '/run/kea/kea4-ctrl-socket'
+NETWORK = '10.77.0.0/24'
 
 
-def need_programs(env, *names):
+def need_lab_programs(env, *names):
     need_root()
-    env.variables['PATH'] += ':/usr/sbin:/sbin'
-    for name in (*names, 'busybox'):
-        if not shutil.which(name, path=env.variables['PATH']):
-            raise Skip(f'{name} is not installed')
+    need_programs(env, *names, 'busybox')
 
 
 def kea_command(name):
@@ -33,7 +32,7 @@ class Lab:
     """The bridge `lan` has the address 10.77.0.1/24. The DHCP server's file is `self.file`."""
 
     def __init__(self, env, program):
-        need_programs(env, program)
+        need_lab_programs(env, program)
         self.env, self.file = env, env.path('generated')
         # dnsmasq drops its root privileges, so other users need access to the directory.
         os.chmod(env.directory, 0o755)
@@ -92,3 +91,18 @@ class Lab:
         wait_until('dnsmasq has started', lambda: f'read {self.file}' in dnsmasq.log())
         return ['dhcp', 'sync', 'dnsmasq', '--file', self.file,
                 '--reload', f'kill -HUP {dnsmasq.popen.pid}']
+
+
+def start_plan(env, *options):
+    """Starts a server with a network whose pool has one free address, 10.77.0.101."""
+    server, client = start_server(env, *options)
+    env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
+    env.ipam('network', 'add', NETWORK, '--gateway', '10.77.0.1', '-t', 'dhcp')
+    env.ipam('reservation', 'add', NETWORK, '10.77.0.100', '10.77.0.101', '-t', 'dhcp')
+    env.ipam('allocate', '-c', NETWORK, '--ip', '10.77.0.100', '--force')
+    return server, client
+
+
+def add_host(client, number, **fields):
+    return client.post('/allocations', {'cidr': NETWORK, 'ip': f'10.77.0.{number}',
+                                        'mac': mac(number), **fields}).json()['id']

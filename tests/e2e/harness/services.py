@@ -11,9 +11,9 @@ import shutil
 import socket
 
 from harness import ROOT, Client, Skip, check, wait_until
-from harness.programs import need_root
-from network_services.dns_servers import need_programs, write_file
-from operations.tutorial import STEP, matches
+from harness.files import write_private_file
+from harness.guides import STEP, matches
+from harness.programs import need_programs, need_root
 
 SYSTEM_COMMAND = re.compile(r'^((?:apt-get|systemctl) .*)\n', re.M)
 OVERLAYS = ('/etc', '/usr', '/var')
@@ -106,7 +106,7 @@ class Machine:
                             f'lowerdir={path},upperdir={upper},workdir={work}'], expect=None)
             if done.returncode != 0:
                 raise Skip(f'cannot mount an overlay on {path}: {done.stderr.strip()}')
-        env.run(['mount', '--bind', env.binary, write_file('/usr/bin/ipam', '')])
+        env.run(['mount', '--bind', env.binary, write_private_file('/usr/bin/ipam', '')])
         shutil.copytree(os.path.join(ROOT, 'examples/dns-dhcp'),
                         '/usr/share/doc/ipam/examples/dns-dhcp', dirs_exist_ok=True)
         os.makedirs('/etc/ipam', exist_ok=True)

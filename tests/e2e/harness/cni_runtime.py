@@ -1,17 +1,15 @@
-"""Imitates a container runtime for the tests and the benchmark of the CNI plugin."""
+"""Imitates a container runtime for the tests of the CNI plugin."""
 import base64
 import json
 import os
 import subprocess
 
 from harness import check, check_equal
+from harness.programs import need_root
+from harness.servers import local_url
 
 VERSIONS = ('0.1.0', '0.2.0', '0.3.0', '0.3.1', '0.4.0', '1.0.0', '1.1.0')
 REFERENCE_PLUGINS = '/usr/lib/cni'
-
-
-def url(port):
-    return f'http://127.0.0.1:{port}'
 
 
 def addresses_of(result):
@@ -32,7 +30,7 @@ class Runtime:
             os.symlink(env.binary, os.path.join(self.plugins, 'ipam-cni'))
         self.program = os.path.join(self.plugins, 'ipam-cni')
         self.config = {'cniVersion': version, 'name': 'pods', 'type': 'bridge', 'ipam': {
-            'type': 'ipam-cni', 'server': [url(port) for port in ports], 'node': node,
+            'type': 'ipam-cni', 'server': [local_url(port) for port in ports], 'node': node,
             'networks': [{'cidr': one} if isinstance(one, str) else one for one in networks],
             **section}}
 
@@ -70,3 +68,45 @@ class Runtime:
         with open(path, 'w') as file:
             json.dump(self.config, file)
         return path
+
+
+def need_namespaces(env):
+    need_root()
+    env.variables['PATH'] += ':/usr/sbin:/sbin'
+
+
+class Host:
+    """A node whose configuration file, cache and namespaces are in the test's folder."""
+
+    def __init__(self, env, port, networks, **section):
+        self.env, self.cache = env, env.path('results')
+        for folder in (self.cache, env.path('netns')):
+            os.makedirs(folder, exist_ok=True)
+        self.configure(port, networks, **section)
+
+    def configure(self, port, networks, **section):
+        self.runtime = Runtime(self.env, [port], networks, '1.1.0', **section)
+        self.file = self.runtime.save()
+
+    def start(self, name):
+        """Runs ADD for a new container and writes its cache entry. Returns the container's first
+        address."""
+        netns = self.env.path('netns', name)
+        open(netns, 'w').close()
+        result = self.runtime.call('ADD', name, variables={'CNI_ARGS': f'K8S_POD_NAME={name}'})
+        self.runtime.cache(self.cache, name, netns=netns, result=result,
+                           cniArgs=[['K8S_POD_NAME', name]])
+        return addresses_of(result)[0].partition('/')[0]
+
+    def kill(self, name):
+        """Simulates a container that ends without a DEL, so its cache entry remains."""
+        os.remove(self.env.path('netns', name))
+
+    def gc(self, *options, min_age=0, expect=0):
+        """Runs `ipam cni gc`, and returns the action for each address. The finished process is
+        stored in `self.done`."""
+        self.done = self.env.ipam('cni', 'gc', self.file, '--cache-dir', self.cache, '--min-age',
+                                  str(min_age), '--output', 'json', *options, expect=expect)
+        rows = json.loads(self.done.stdout)
+        check_equal(len({row['ip'] for row in rows}), len(rows), f'different addresses in {rows}')
+        return {row['ip']: row['action'] for row in rows}

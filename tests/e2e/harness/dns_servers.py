@@ -1,4 +1,4 @@
-"""Starts real DNS servers on loopback for the tests and the benchmark of `ipam dns sync`.
+"""Starts real DNS servers on loopback for the tests of `ipam dns sync`.
 
 A record is a tuple (name, type, value), with names in lowercase and without the final dot. Knot and
 PowerDNS are configured with the blocks of docs/reference/dns-rules.md, which checks them too.
@@ -8,11 +8,12 @@ import ipaddress
 import json
 import os
 import re
-import shutil
 import sqlite3
 import subprocess
 
 from harness import ROOT, Skip, check, check_equal, free_port, wait_until
+from harness.files import write_private_file
+from harness.programs import need_programs
 
 FORWARD, REVERSE = 'example.com', '10.in-addr.arpa'
 # The name server is outside the zones, so an empty zone needs no address record.
@@ -21,20 +22,6 @@ EMPTY_ZONE = ('$TTL 3600\n@ SOA ns.example.net. admin.example.net. 1 3600 600 60
 MAINTAINED_BY_THE_SERVER = {'SOA', 'NS', 'RRSIG', 'NSEC', 'DNSKEY', 'CDS', 'CDNSKEY', 'TYPE65534'}
 ACTIONS = ('add', 'delete', 'adopt', 'keep', 'conflict', 'skip', 'shared', 'unknown')
 POWERDNS_SCHEMA = '/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql'
-
-
-def need_programs(env, *programs):
-    env.variables['PATH'] += ':/usr/sbin:/sbin'
-    for program in programs:
-        if not shutil.which(program, path=env.variables['PATH']):
-            raise Skip(f'{program} is not installed; run scripts/setup.sh ci')
-
-
-def write_file(path, text):
-    with open(path, 'w', encoding='utf-8') as file:
-        file.write(text)
-    os.chmod(path, 0o600)
-    return path
 
 
 def guide_blocks(heading):
@@ -84,7 +71,7 @@ class DnsServer:
         raise NotImplementedError
 
     def write(self, name, text):
-        return write_file(os.path.join(self.directory, name), text)
+        return write_private_file(os.path.join(self.directory, name), text)
 
     def start(self):
         self.process = self.env.start(self.programs[0], self.command)

@@ -1,12 +1,13 @@
-"""Helpers that sign users in at the mock OpenID provider, using the same requests as the web UI."""
+"""Signs users in at the mock OpenID provider, using the same requests as the web UI."""
 import glob
 import json
 from http.cookies import SimpleCookie
 
-from api.grants import Caller, bearer, create_token
-from cli.standalone import start_server
-from harness import Cluster, check, check_equal
+from harness import check, check_equal
+from harness.clusters import Cluster
 from harness.openid import Provider, person
+from harness.servers import start_server
+from harness.tokens import Caller, bearer, create_token
 
 ORIGIN = 'https://ipam.example.com'
 COOKIE = '__Host-ipam-session'
