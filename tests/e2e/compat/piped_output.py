@@ -6,7 +6,7 @@ import json
 import re
 import shlex
 
-from harness import Environment, check, test
+from harness import Environment, check, check_equal, test
 from harness.clusters import Cluster
 from harness.demo import COPYING, READING, WRITING, masked, report_services, start_fixed_demo
 from harness.releases import install, released_program
@@ -72,8 +72,14 @@ def wide_output_in_a_pipe_drops_and_cuts_nothing(env: Environment) -> None:
     start_fixed_demo(env)
     description = 'This description is much too long for any terminal, ' * 4 + 'and it ends here'
     env.ipam('network', 'edit', '10.10.20.0/24', '-d', description)
+
+    def wide(line: str) -> str:
+        code, shown, error = run_piped(env, f'{line} -o wide')
+        check_equal(code, int(line.startswith('!')), f'the exit code of {line} after {error!r}')
+        return shown
+
     for line in READING:
-        shown = run_piped(env, f'{line} -o wide')[1]
+        shown = wide(line)
         check(not re.search('…|No room for|\x1b', shown), f'{line} printed {shown}')
     for line in 'network list', 'network show 10.10.20.0/24', 'tree', 'history --limit 1':
-        check(description in run_piped(env, f'{line} -o wide')[1], f'{line} lacks the description')
+        check(description in wide(line), f'{line} lacks the description')
