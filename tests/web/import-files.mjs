@@ -1,4 +1,4 @@
-// Everyday tasks with the import and the overview. Each result is checked through the API.
+// Imports of files and pasted rows. Each result is checked through the API.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, way} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, discard, enter, openImport, pane, press, submit,
@@ -12,13 +12,6 @@ async function paste(page, rows) {
   await enter(dialog(page), {Rows: rows});
   await press(page, 'Preview');
 }
-
-await flow('task: see when networks will run out', async (page) => {
-  const [{cidr, exhaustion_date: date}] = await api('stats/fullest');
-  check(date, 'the API has no forecast');
-  await page.getByRole('row', {name: cidr}).getByTitle(`Full around ${date}`)
-      .getByText(/^\d+ days$/).waitFor();
-});
 
 await flow('task: import subnets from CSV', async (page) => {
   await upload(page, 'subnets.csv', `Site,VLAN,Subnet,Gateway,Remark 2

@@ -1,0 +1,20 @@
+// The System screen creates a token, and the overview reports the health of the server.
+import {api, flow} from './browser.mjs';
+import {checkEqual, dialog, enter, press, submit} from './steps.mjs';
+
+await flow('task: create a token', async (page) => {
+  await page.getByText('Authentication is off').waitFor();
+  await page.locator('#bar').getByText('Open to everyone').waitFor();
+  await press(page, 'New token');
+  await enter(dialog(page), {Name: 'monitoring'});
+  await press(dialog(page), 'Create');
+  await submit(page, 'Done');
+  checkEqual((await api('tokens')).map(({name, role}) => [name, role]), [['monitoring', 'viewer']]);
+}, {hash: '#/vrf/default/system'});
+
+await flow('the overview reports a health problem', async (page) => {
+  await page.route('**/health', (route) => route.fulfill({json: {warning: 'the disk is full'}}));
+  await page.reload();
+  await page.getByRole('listitem').filter({hasText: 'The server needs attention.'})
+      .getByText('the disk is full').waitFor();
+}, {isAlone: true});
