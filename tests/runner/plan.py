@@ -147,6 +147,7 @@ CI = [
     Check('table of limits', 'python3 tests/style/test_limits.py', cores=0),
     Check('links', 'python3 tests/style/test_links.py', cores=0),
     Check('names', 'python3 tests/style/test_names.py', cores=0),
+    Check('imports of tests', 'python3 tests/style/test_imports.py', cores=0),
     Check('rules of Raft', 'python3 tests/style/test_raft_rules.py', cores=0),
     Check('maintained keys', 'python3 tests/style/test_maintained_keys.py', cores=0),
     Check('npm lock', 'python3 tests/npm/test_lock.py', cores=0),
