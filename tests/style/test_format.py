@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
-"""Checks that clang-format would change no C++ file that was added after release 1.7.0.
+"""Checks that clang-format would change no C++ file.
 
-The older files are listed in files-without-lint.txt and files-without-format.txt. The Git history
-cannot replace these lists, because a shallow clone or an archive lacks it. The script first tests
-itself on a badly formatted line (a canary).
+The older files in files-without-lint.txt and files-without-format.txt are exempt. The script first
+tests itself on a badly formatted line (a canary).
 """
 import pathlib
 import shutil
@@ -36,7 +35,7 @@ def main() -> int:
     files = [path for path in files_of_tree()
              if path.endswith(('.cpp', '.hpp')) and path not in older]
     wrong = [path for path in files if not is_formatted(pathlib.Path(ROOT, path).read_bytes())]
-    print(f'{len(wrong)} of {len(files)} new C++ files are not formatted')
+    print(f'{len(wrong)} of {len(files)} C++ files are not formatted')
     if wrong:
         print(f'To format them, run: {TOOL} -i', *wrong)
     return 1 if wrong else 0

@@ -78,7 +78,7 @@ await flow('who changed what, of everything and of one network', async (page) =>
   await visit(page, 'Activity');
   await page.getByRole('row', {name: 'Allocated 10.2.1.81'}).waitFor();
   await page.getByLabel('About').fill('10.2.2.0/24');
-  await page.getByRole('button', {name: 'Show'}).click();
+  await page.getByRole('button', {name: 'Show', exact: true}).click();
   await page.getByRole('row', {name: 'Allocated 10.2.1.81'}).waitFor({state: 'detached'});
   await page.getByRole('link', {name: '10.2.2.0/24'}).first().click();
   await heading(page, '10.2.2.0/24');
