@@ -107,7 +107,7 @@ TEST_CASE("the tunnel networks and pools of a firewall are reported") {
 <row><address>10.8.3.1</address><mask>24</mask></row>
 </addresses></item></tunnels></wireguard></installedpackages></pfsense>)",
       {"a NAT rule names 10.7.0.8,", "OpenVPN uses 10.8.0.0/24,", "IPsec uses 10.8.1.0/25,",
-       "uses 10.8.2.16-10.8.2.20,", "range ::10-::20 was not", "WireGuard uses 10.8.3.0/24,"});
+       "uses 10.8.2.16-10.8.2.20,", "range ::10-::20 is not", "WireGuard uses 10.8.3.0/24,"});
   // The first tunnel is assigned to an interface, so its network is imported.
   check_warnings(R"(<opnsense>
 <interfaces><opt1><ipaddr>10.8.4.1</ipaddr><subnet>24</subnet></opt1></interfaces>
