@@ -85,10 +85,10 @@ CommandResult adopt_one(Context& context) {
     return base::fail(failed(fmt::format(
         "{0} is already allocated as {1}; to change it, use `ipam allocation edit {1}`", ip,
         printable(text_of(holder, "id")))));
-  const std::string network_id = text_of(client::member(address, "network"), "id");
-  if (network_id.empty())
-    return base::fail(failed(fmt::format(
-        "no network contains {}; create one with `ipam network add CIDR`, or check --vrf", ip)));
+  std::string network_id = text_of(client::member(address, "network"), "id");
+  if (network_id.empty()) {
+    TRY(network_id, find_network_of_address(context, ip));  // This explains why there is none.
+  }
   const boost::json::object seen = client::object_of(client::member(address, "observation"));
   if (text_of(seen, "last_seen").empty())
     return base::fail(failed(fmt::format("{0} has not been seen, so it was not adopted; scan its "

@@ -19,6 +19,7 @@
 #include "cli/support/supplies.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace cli {
 
@@ -44,6 +45,13 @@ CommandResult check_allocate(const Arguments& arguments) {
       name && arguments.positionals().empty() && ipam::parse_address(*name))
     return base::fail(failed(
         fmt::format("network not found: {0}; to allocate this address, use --ip {0}", *name)));
+  if (const auto range = transfer::read_range(arguments.get("network-id").value_or(""));
+      range && range->first < range->last && !arguments.positionals().empty() &&
+      arguments.positional(0).find('/') == std::string::npos)
+    return base::fail(failed(fmt::format(
+        "{} is a range; to allocate it as one block, give {} --count {} instead",
+        printable(arguments.positional(0)), ipam::to_string(range->first),
+        range->last.value - range->first.value + 1)));
   if (!has_network && arguments.has("reservation"))
     return base::fail(usage("--reservation requires the network that has the reservation"));
   if (const auto count = arguments.get("count")) {
@@ -216,6 +224,30 @@ std::string restoring_revision(Context& context, const std::string& ip, const st
   return "";
 }
 
+// Returns true if the caller is known to be an editor in the request's network. Other roles can
+// neither use --force nor add a subnet.
+bool is_editor_for(Context& context, const boost::json::object& body) {
+  Query query;
+  for (const char* field : {"network_id", "cidr"})
+    if (body.contains(field)) query.emplace_back("network", text_of(body, field));
+  if (body.contains("cidr") && body.contains("vrf"))
+    query.emplace_back("vrf", text_of(body, "vrf"));
+  const auto caller = get_object(context, "/whoami", query);
+  const std::string role = caller ? text_of(*caller, query.empty() ? "role" : "permission") : "";
+  return role == "editor" || role == "admin";
+}
+
+// Names the other VRFs that have a subnet for the address, such as "; the VRF lab has 10.3.0.0/24".
+std::string subnets_elsewhere(Context& context, const std::string& ip, const std::string& vrf) {
+  const auto match = find_vrf(context, ip);
+  std::string text;
+  if (!match) return text;
+  for (const auto& [name, network] : match->networks)
+    if (name != vrf && text_of(network, "status") != "container")
+      text += fmt::format("; the VRF {} has {}", printable(name), text_of(network, "cidr"));
+  return text;
+}
+
 // Replaces the server's advice, which ends with --force, if the request shows a better remedy.
 CommandError with_better_advice(Context& context, const boost::json::object& body,
                                 CommandError error) {
@@ -225,6 +257,11 @@ CommandError with_better_advice(Context& context, const boost::json::object& bod
     error.message = fact;
     return error;
   }
+  const bool is_editor = is_editor_for(context, body);
+  if (!is_editor)
+    error.message = fact;
+  else if (error.reason == "NETWORK_NOT_ACTIVE")
+    error.message = fact + "; choose another network or, to allocate it anyway, use --force";
   const bool is_in_quarantine = error.reason == "ADDRESS_IN_QUARANTINE";
   if (!is_in_quarantine && error.reason != "NETWORK_NOT_ACTIVE") return error;
   const auto match = find_vrf(context, ip, context.arguments.get("vrf"));
@@ -238,15 +275,18 @@ CommandError with_better_advice(Context& context, const boost::json::object& bod
   const auto& [vrf, network] = *found;
   const std::string hostname = context.arguments.get("hostname").value_or("");
   if (!is_in_quarantine) {
-    if (text_of(network, "status") == "container")
-      error.message = fmt::format(
-          "no subnet of the container {} contains {}; check the address, or add its subnet with "
-          "`ipam network add CIDR{}`",
-          text_of(network, "cidr"), ip, vrf == "default" ? "" : shell_option("vrf", vrf));
+    if (text_of(network, "status") != "container") return error;
+    const std::string elsewhere = subnets_elsewhere(context, ip, vrf);
+    error.message = fmt::format("no subnet of the container {} contains {}{}",
+                                text_of(network, "cidr"), ip, elsewhere);
+    if (is_editor && elsewhere.empty())
+      error.message +=
+          fmt::format("; check the address, or add its subnet with `ipam network add CIDR{}`",
+                      vrf == "default" ? "" : shell_option("vrf", vrf));
   } else if (const auto revision = restoring_revision(context, ip, vrf, hostname);
              !revision.empty()) {
-    error.message = fmt::format("{}; to restore that host, run `ipam undo {}`{}", fact, revision,
-                                hostname.empty() ? ". For another host, use --force" : "");
+    error.message = fmt::format("{}; to restore that host, run `ipam undo {}`", fact, revision);
+    if (is_editor && hostname.empty()) error.message += ". For another host, use --force";
   }
   return error;
 }

@@ -27,6 +27,9 @@ base::Result<std::vector<std::string>, CommandError> cidrs_of_address(Context& c
   } else {
     const auto vrf = scope.vrf ? scope.vrf : context.arguments.get(scope.vrf_option);
     TRY(const VrfMatch match, find_vrf(context, ip, vrf));
+    if (match.networks.empty())
+      return base::fail(failed(fmt::format("no network contains the address {}{}", ip,
+                                           vrf ? " in the VRF " + printable(*vrf) : "")));
     for (const auto& [name, network] : match.networks) cidrs.push_back(text_of(network, "cidr"));
   }
   return cidrs;
@@ -52,9 +55,6 @@ base::Result<std::string, CommandError> plain_address(Context& context, const st
   const std::string ip = ipam::to_string(interface.address);
   const std::string cidr = ipam::to_string(interface.network);
   TRY(const auto cidrs, cidrs_of_address(context, ip, scope));
-  if (cidrs.empty())
-    return base::fail(
-        failed(fmt::format("no network contains the address {}; {} was not found", ip, cidr)));
   const auto other = std::ranges::find_if(cidrs, [&](const auto& one) { return one != cidr; });
   if (other == cidrs.end()) return ip;
   if (std::ranges::count(cidrs, cidr) > 0)

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <vector>
 
 #include "api/core/token_secret.hpp"
@@ -83,6 +84,21 @@ FoundId sole_network(Context& context, const VrfMatch& match, const std::string&
   const boost::json::object& network = match.networks.begin()->second;
   context.client.remember_network(text_of(network, "id"), text_of(network, "cidr"));
   return text_of(network, "id");
+}
+
+// Returns true if the caller is known to be an editor in the whole VRF, which is a name or an ID.
+bool may_add_networks(Context& context, const std::string& vrf) {
+  const auto caller = get_object(context, "/whoami");
+  if (!caller) return false;
+  const std::string role = text_of(*caller, "role");
+  if (role != "editor" && role != "admin") return false;
+  const boost::json::array& own = client::elements_of(client::member(*caller, "vrfs"));
+  if (own.empty()) return true;
+  const auto vrfs = get_candidates(context, "/vrfs", {}, std::nullopt);
+  return vrfs && std::ranges::any_of(*vrfs, [&](const boost::json::value& one) {
+           return (text_of(one, "name") == vrf || text_of(one, "id") == vrf) &&
+                  std::ranges::count(own, client::member(one, "id")) > 0;
+         });
 }
 
 bool narrows_allocation(const Arguments& arguments) {
@@ -213,8 +229,13 @@ FoundId find_network_of_address(Context& context, const std::string& ip) {
   const auto vrf = context.arguments.get("vrf");
   TRY(const VrfMatch match, find_vrf(context, ip, vrf));
   if (!match.networks.empty()) return sole_network(context, match, "vrf");
-  return base::fail(failed(fmt::format(
-      "no network contains {}{}; create one with `ipam network add CIDR`", ip, in_vrf_text(vrf))));
+  std::string message = fmt::format("no network contains {}{}", ip, in_vrf_text(vrf));
+  TRY(const VrfMatch anywhere, vrf ? find_vrf(context, ip) : match);
+  for (const auto& [name, network] : anywhere.networks)
+    message += fmt::format("; the VRF {} has {}", printable(name), text_of(network, "cidr"));
+  if (anywhere.networks.empty() && may_add_networks(context, vrf.value_or("default")))
+    message += "; create one with `ipam network add CIDR`";
+  return base::fail(failed(message));
 }
 
 CommandResult add_block_of_network(Context& context, const std::string& id, Query& query) {

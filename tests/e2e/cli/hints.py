@@ -215,6 +215,52 @@ def hints_find_a_released_host_and_fit_the_token(env: Environment) -> None:
 
 
 @test()
+def hints_add_no_network_that_another_vrf_has(env: Environment) -> None:
+    env.variables['IPAM_DB_PATH'] = 'trial'
+    for line in ('vrf add lab', 'network add 10.3.0.0/24 --vrf lab',
+                 'network add 10.4.0.0/24 --vrf lab', 'network add 10.4.0.0/16 --status container'):
+        shell(env, f'ipam {line}')
+    for command, subnet in (('allocate', '10.3.0'), ('adopt', '10.3.0'), ('allocate', '10.4.0')):
+        error = env.ipam(command, f'{subnet}.9', '--vrf', 'default', expect=EXIT_FAILED).stderr
+        check(f'the VRF lab has {subnet}.0/24' in error and 'network add' not in error, error)
+
+
+@test()
+def hints_name_only_what_the_caller_may_do(env: Environment) -> None:
+    url = production(env)
+    for line in ('vrf add lab', 'network add 10.4.0.0/16 --status container',
+                 'network add 10.5.0.0/24 --status deprecated', 'network add 10.6.0.0/24',
+                 'reservation add 10.6.0.5-10.6.0.9'):
+        shell(env, f'ipam {line}')
+    Path(env.path('hosts.csv')).write_text('ip,hostname\n10.9.0.7,trial\n')
+    editor, allocator, limited = (
+        secret_in(shell(env, f'ipam token create {options}'))
+        for options in ('ed --role editor', 'ci --role allocator', 'lab --role editor --vrf lab'))
+
+    def refusal(token: str, line: str) -> str:
+        return env.ipam(*line.split(), '--server', url, '--token', token, expect=EXIT_FAILED).stderr
+    for line, advice, able, unable in (
+            ('allocate 10.9.0.1', 'network add', editor, allocator),
+            ('allocate 10.9.0.1', 'network add', editor, limited),
+            ('allocate 10.9.0.1 --vrf lab', 'network add', limited, allocator),
+            ('allocate 10.4.0.1', 'network add', editor, allocator),
+            ('allocate --ip 10.5.0.7', 'anyway, use --force', editor, allocator),
+            ('allocate --cidr 10.6.0.0/24 --ip 10.6.0.7', '--force', editor, allocator),
+            ('import hosts.csv', '--create-subnets', editor, allocator)):
+        check_has(refusal(able, line), advice)
+        error = refusal(unable, line)
+        check(advice not in error, f'{line}: {error}')
+
+
+@test()
+def hints_turn_a_range_into_a_block(env: Environment) -> None:
+    env.ipam('network', 'add', '10.0.0.0/24')
+    check_has(env.ipam('allocate', '10.0.0.130-135', expect=EXIT_FAILED).stderr,
+              'is a range', '10.0.0.130 --count 6')
+    check_has(env.ipam('allocate', '10.0.0.130', '--count', '6').stdout, '10.0.0.135')
+
+
+@test()
 def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
     url = production(env)
     other = TlsServer(env, make_certificates(env, 'keys'))

@@ -30,7 +30,9 @@ def a_masked_column_is_announced_with_the_option_that_leaves_it_out(env: Environ
         output = plan.load(rows, '--create-subnets', '24', *options_for(output, 'holds secrets'))
         check('holds secrets' not in output and 'hunter2' not in plan.export(), output)
     output = plan.load('IP,SNMP Community\n10.0.0.9,hunter2\n', '--strict')
-    check_has(output, '"SNMP Community" is stored as metadata')
+    check_has(output, '"SNMP Community" is stored as metadata',
+              "import again with --column 'SNMP Community=ignore'")
+    check('To leave it out' not in output, output)
     check_has(plan.export(), '"snmp community":"hunter2"')
 
 
