@@ -436,7 +436,7 @@ std::string host_bits_remedy(std::vector<Field>& fields) {
   if (!host || !host->has_network || host->address == host->network.base ||
       !read_network(ipam::to_string(host->network), mask))
     return {};
-  return fmt::format(" If {} is in use, also enter it in a new column \"Reserved range\"",
+  return fmt::format(". If {} is in use, also enter it in a new column \"Reserved range\"",
                      ipam::to_string(host->address));
 }
 
