@@ -79,7 +79,7 @@ def document_reserves_the_addresses_in_rows_of_subnets(env: Environment) -> None
 @test()
 def document_keeps_the_address_of_a_subnet_with_host_bits(env: Environment) -> None:
     document = Document(env, table('Name,Subnet', 'a,10.1.0.7/24'))
-    (cidr, address, column), = document.remedies(r'mean (\S+)\? If (\S+) is in use.* "(.*)"')
+    (cidr, address, column), = document.remedies(r'network (\S+)\. If (\S+) is in use.* "(.*)"')
     document.text = table(f'Name,Subnet,{column}', f'a,{cidr},{address}')
     check_equal(document.imported('reservation', 'start'), ['10.1.0.7'], 'the reservations')
 
