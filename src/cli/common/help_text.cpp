@@ -53,7 +53,9 @@ std::string option_section(std::string_view heading, std::span<const OptionSpec>
                            bool is_brief, std::size_t width) {
   if (!is_brief) return fmt::format("\n{}:\n{}", heading, option_help_rows(options, width));
   std::string names;
-  for (const OptionSpec& option : options) names += " --" + option.name;
+  for (const OptionSpec& option : options)
+    names +=
+        (option.short_name == 0 ? " --" : fmt::format(" -{}/--", option.short_name)) + option.name;
   return fmt::format("\n{}:\n{}", heading,
                      fill_lines("  ", base::split_list(names, " "), 2, help_width(width)));
 }
