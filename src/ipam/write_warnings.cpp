@@ -64,8 +64,10 @@ constexpr std::size_t warning_characters_max = 500;
 
 template <class Body>
 bool may_cause_warning(const Body& body) {
-  // Automatic allocation skips gateways and pools, and a MAC address is an option.
-  if constexpr (std::is_same_v<Body, Allocate>) return static_cast<bool>(body.options);
+  // Automatic allocation skips gateways and pools, so it can only repeat a MAC address.
+  if constexpr (std::is_same_v<Body, Allocate>)
+    return body.options && (body.options->ip || body.options->reservation ||
+                            find_value(body.options->metadata, mac_key) != nullptr);
   if constexpr (std::is_same_v<Body, UpdateAllocation>) return body.metadata.has_value();
   if constexpr (std::is_same_v<Body, CreateNetwork>) return static_cast<bool>(body.like);
   return std::is_same_v<Body, CreateReservation> || std::is_same_v<Body, UpdateReservation> ||
