@@ -84,7 +84,7 @@ def help_of_server_begins_with_the_common_options(env):
                 ['port', 'host', 'db', 'cluster', 'config', 'auth'], 'the first options')
     server, = (one for one in specifications(env)['commands'] if one['words'] == 'server')
     for option in server['options']:
-        check(f'--{option["name"]}' in text.split(), f'the help lacks {option["name"]}')
+        check(f'--{option["name"]}' in re.split(r'[\s/]', text), f'the help lacks {option["name"]}')
 
 
 @test()
