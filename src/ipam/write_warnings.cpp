@@ -169,8 +169,7 @@ std::string range_in_warning(const auto& object) {
 }
 
 std::string host_in_warning(const Allocation& host) {
-  return fmt::format("{} ({})", range_in_warning(host),
-                     host.hostname.empty() ? to_string(host.id) : host.hostname);
+  return range_in_warning(host) + (host.hostname.empty() ? "" : " (" + host.hostname + ")");
 }
 
 // Counts strings, and keeps the first few.

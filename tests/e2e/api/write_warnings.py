@@ -236,7 +236,7 @@ def write_warnings_are_counted_on_a_follower(env):
                        for n in range(1, 201)])
     named = ', '.join(f'10.0.2.{n}' for n in range(3, 13))
     check_equal(send(follower, *requests_of(hosts)[0]).texts,
-                [f'The MAC address {MAC} of 10.0.2.2 is already used by 10.0.2.1 (alloc-6). '
+                [f'The MAC address {MAC} of 10.0.2.2 is already used by 10.0.2.1. '
                  f'Similar warnings apply to {named} and 188 more.'], 'the warnings')
 
 

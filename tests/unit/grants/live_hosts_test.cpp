@@ -222,7 +222,7 @@ TEST_CASE("a move warns about a contested DHCP reservation, but not about aliase
   for (const int host : {1, 2}) world.add_host(host, mac_member(1));
   CHECK(header_of(world.move_first(R"(,"dry_run":true)"), "Warning").empty());
   for (const char* more : {R"(,"dry_run":true)", ""})
-    CHECK(header_of(world.move_first(more, "net-1"), "Warning").find("may pass to 10.0.1.2 ") !=
+    CHECK(header_of(world.move_first(more, "net-1"), "Warning").find("may pass to 10.0.1.2,") !=
           std::string::npos);
   LiveWorld named;
   named.add_host(1, R"(,"metadata":{"dns.aliases":"www"})");
