@@ -230,7 +230,7 @@ TEST_CASE("mac is a validated view of metadata.mac, and a duplicate gives a warn
   CHECK(header_of(allocate("net-2", R"("mac":"001cc478ec46")"), "Warning").empty());
   const http::Response twin = allocate("net-1", R"("mac":"00-1c-c4-78-ec-46")");
   CHECK(twin.status == 201);
-  CHECK(header_of(twin, "Warning").find("10.0.0.1 (alloc-1)") != std::string::npos);
+  CHECK(header_of(twin, "Warning").find("used by 10.0.0.1.") != std::string::npos);
   CHECK(text_at(allocate("net-1", R"("mac":"unknown")"), "reason") == "INVALID_FIELD");
   CHECK_FALSE(
       parsed(allocate("net-1", R"("metadata":{"mac":"unknown"})")).as_object().contains("mac"));
