@@ -53,9 +53,9 @@ bool is_valid(const Prefix& prefix);
 // Dotted quad (no leading zeros, RFC 6943 §3.1.1) or RFC 4291 text, without zone or brackets.
 std::optional<Address> parse_address(std::string_view text);
 
-// The error is the sentence that users read: "invalid CIDR: …", and for host bits it names the
-// prefix that was probably meant: "invalid CIDR 10.0.0.5/16: host bits are set; did you mean
-// 10.0.0.0/16?".
+// The error is the sentence that users read: "invalid CIDR: …", and for host bits it names both
+// readings: "invalid CIDR 10.0.0.5/16: host bits are set; this is the address 10.0.0.5 in the
+// network 10.0.0.0/16".
 base::Result<Prefix, std::string> parse_prefix(std::string_view text);
 
 std::string to_string(const Address& address);  // IPv6 as RFC 5952 §4 and §5 say
