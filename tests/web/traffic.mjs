@@ -25,7 +25,7 @@ function countTraffic() {
   const {fetch: send} = window;
   window.traffic = {bytes: 0, open: 0};
   window.fetch = async (url, options) => {
-    if (/\/(watch|health|services)\b/.test(url)) return send(url, options);
+    if (/\/watch\b/.test(url)) return send(url, options);
     ++window.traffic.open;
     try {
       const response = await send(url, options);
@@ -54,9 +54,12 @@ async function open(page, query) {
   await page.clock.pauseAt(await page.evaluate(() => Date.now() + 5000));
 }
 
+/** The steps are short, because the page goes offline if a health check seems to take seconds. */
 async function pass(page, seconds) {
-  await page.clock.runFor(1000 * seconds);
-  await settled(page);
+  for (let i = 0; i < seconds; ++i) {
+    await page.clock.runFor(1000);
+    await settled(page);
+  }
 }
 
 for (const [order, query] of [['address', ''], ['hostname', 'addresses.sort=name']])
@@ -73,7 +76,7 @@ for (const [order, query] of [['address', ''], ['hostname', 'addresses.sort=name
     check(rate <= 100_000, `the page has read ${Math.round(rate)} bytes a second`);
     await pass(page, 25);
     await host(page, `a-${order}-${seconds}`).waitFor();
-    for (let polls = 0; polls < 3; ++polls) await pass(page, 30);
+    await pass(page, 90);
     await edit(ipOf(0), {hostname: `a-${order}-late`});
     await host(page, `a-${order}-late`).waitFor();
   }, {isAlone: true});
