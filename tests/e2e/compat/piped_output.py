@@ -1,6 +1,7 @@
 """Compares the piped output of the commands in harness/demo.py with that of release 1.8.0.
 
-Each binary runs its own demo, so the comparison includes the server.
+Both use the demo of that release, because the sample data has changed since. The recordings compare
+the servers.
 """
 import json
 import re
@@ -28,7 +29,7 @@ def results_of(env: Environment, program: str) -> dict[str, Result]:
                   if any(option['name'] == 'columns' for option in command['options']))
     results = {}
     for output in FORMATS:
-        url = start_fixed_demo(env)
+        url = start_fixed_demo(env, released_program(env, 'bea6765'))
         lines = [f'{line} {output}' for line in READING]
         lines += [f'{line} {columns} {output}' for line in READING for columns in COLUMNS
                   if f'{line} '.startswith(lists) and '--columns' not in line]
@@ -36,7 +37,7 @@ def results_of(env: Environment, program: str) -> dict[str, Result]:
         report_services(url)
         results.update({f'{line} {output} (step {number})': run_piped(env, f'{line} {output}')
                         for number, line in enumerate(WRITING)})
-        start_fixed_demo(env)
+        start_fixed_demo(env, released_program(env, 'bea6765'))
         results.update({f'{line} {output}': run_piped(env, f'{line} {output}') for line in COPYING})
     return results
 
