@@ -51,6 +51,7 @@ TreeRow tree_row_of(const boost::json::object& network, const ipam::Prefix& pref
     const double share = supply->share_of(supply->used);
     row.use = supply->kind == "subnets" ? Use{.delegated = share} : Use{.allocated = share};
     row.figure = printable(supply->figure());
+    row.narrow_figure = printable(supply->narrow_figure());
   }
   return row;
 }
@@ -62,6 +63,7 @@ void pack_tree_row(std::string& out, const TreeRow& row) {
   if (row.use) pack_value(out, *row.use);
   pack(out, row.text);
   pack(out, row.figure);
+  pack(out, row.narrow_figure);
 }
 
 TreeRow unpack_tree_row(std::string_view packed) {
@@ -71,6 +73,7 @@ TreeRow unpack_tree_row(std::string_view packed) {
   if (unpack_value<bool>(packed)) row.use = unpack_value<Use>(packed);
   row.text = unpack(packed);
   row.figure = unpack(packed);
+  row.narrow_figure = unpack(packed);
   return row;
 }
 

@@ -84,11 +84,15 @@ void TableLayout::pack_cells(std::string& cells, const boost::json::object& row)
   for (const MeasuredColumn& measured : columns_) {
     const std::string text = measured.column.text(row);
     pack(cells, measured.column.is_below ? text : printable(text, canvas_));
+    if (measured.column.narrow_text)
+      pack(cells, printable(measured.column.narrow_text(row), canvas_));
   }
 }
 
 void TableLayout::measure(std::string_view cells) {
   for (MeasuredColumn& measured : columns_) {
+    if (measured.column.narrow_text)
+      measured.full_width = std::max(measured.full_width, width_of(unpack(cells), canvas_));
     const std::string_view cell = unpack(cells);
     if (cell.size() > measured.width)
       measured.width = std::max(measured.width, width_of(cell, canvas_));
@@ -157,15 +161,25 @@ void TableLayout::shrink_columns() {
   }
 }
 
+void TableLayout::widen_narrow_columns() {
+  for (MeasuredColumn& measured : columns_) {
+    if (measured.full_width <= measured.width) continue;
+    const std::size_t total = line_width(SIZE_MAX) + measured.full_width - measured.width;
+    if (canvas_.width == 0 || total <= canvas_.width) measured.width = measured.full_width;
+  }
+}
+
 void TableLayout::append_header(std::string& out) {
   std::string titles;
   for (MeasuredColumn& measured : columns_) {
     const Column& column = measured.column;
     measured.is_hidden = column.is_below || (column.hidden_if_empty && !measured.has_values);
     pack(titles, column.is_below ? "" : printable(column.title, canvas_));
+    if (column.narrow_text) pack(titles, printable(column.title, canvas_));
   }
   if (canvas_.width > 0 && !keeps_columns_) leave_out_columns();
   if (canvas_.width > 0) shrink_columns();
+  widen_narrow_columns();
   append_line(out, titles, true);
 }
 
@@ -182,6 +196,8 @@ void TableLayout::append_line(std::string& out, std::string_view cells, bool is_
   for (const MeasuredColumn& measured : columns_) {
     const Column& column = measured.column;
     std::string_view cell = unpack(cells);
+    const std::string_view narrow = column.narrow_text ? unpack(cells) : cell;
+    if (measured.width < measured.full_width) cell = narrow;
     if (measured.is_left_out && !column.is_secondary && !is_header && !cell.empty())
       moved.append(cell).append(column_gap, ' ');
     while (column.is_below && !(cell.empty() && moved.empty()))

@@ -35,6 +35,8 @@ struct Column {
   bool is_below = false;  // Its cells follow their rows as indented lines, and may have several.
   bool is_required = false;  // It is never left out, nor cut for a secondary column.
   bool is_list = false;      // It is cut only at the commas between its items.
+  // If this is set, a table shows its result unless the full text costs no other column any room.
+  std::function<std::string(const boost::json::object&)> narrow_text = {};
 };
 
 // Marks a column that is shown only if it leaves the others enough room.
@@ -73,12 +75,14 @@ class TableLayout {
     bool has_values = false;
     std::size_t first_item_width = 0;  // This is the widest first item of a list.
     std::size_t address_width = 0;     // A cell that is an address is never cut.
+    std::size_t full_width = 0;        // With narrow_text, `width` starts as the narrow one.
 
     std::size_t shrunk_to(std::size_t cell_width) const;
   };
   std::size_t line_width(std::size_t cell_width) const;
   void leave_out_columns();
   void shrink_columns();
+  void widen_narrow_columns();
   void append_line(std::string& out, std::string_view cells, bool is_header) const;
 
   std::vector<MeasuredColumn> columns_;

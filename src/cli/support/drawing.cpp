@@ -182,6 +182,8 @@ bool wants_colors(const Environment& environment) {
 void TreeDrawing::measure(const TreeRow& row) {
   name_width_ = std::max(name_width_, branch_width * row.depth + row.name.size());
   figure_width_ = std::max(figure_width_, row.figure.size());
+  narrow_figure_width_ = std::max(narrow_figure_width_, row.narrow_figure.size());
+  if (row.use) text_width_ = std::max(text_width_, width_of(printable(row.text, canvas_), canvas_));
   if (row.depth < path_.size()) has_next_sibling_[path_[row.depth]] = true;
   path_.resize(row.depth);
   path_.push_back(has_next_sibling_.size());
@@ -205,9 +207,12 @@ void TreeDrawing::append_row(std::string& out, const TreeRow& row) {
     width = name_width_ + 2;
   }
   if (row.use && figure_width_ > 0) {
-    out += fmt::format("{} {:<{}}  ", bar_of(*row.use, short_bar_cells, canvas_), row.figure,
-                       figure_width_);
-    width += short_bar_cells + figure_width_ + 3;
+    width += short_bar_cells + 3;
+    const bool is_narrow = canvas_.width > 0 && width + figure_width_ + text_width_ > canvas_.width;
+    const std::size_t figure_width = is_narrow ? narrow_figure_width_ : figure_width_;
+    out += fmt::format("{} {:<{}}  ", bar_of(*row.use, short_bar_cells, canvas_),
+                       is_narrow ? row.narrow_figure : row.figure, figure_width);
+    width += figure_width;
   } else if (row.use) {
     out += fmt::format("{} {:>4}  ", bar_of(*row.use, long_bar_cells, canvas_),
                        percent_of(*row.use));

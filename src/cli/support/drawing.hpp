@@ -33,6 +33,7 @@ struct TreeRow {
   // The row's descriptive text. It is truncated if the line is too long.
   std::string text = {};
   std::string figure = {};  // If any row has one, figures replace the percentages.
+  std::string narrow_figure = {};  // These are shown if the full figures would cut a text.
 };
 
 // Draws a tree in two passes. Call measure() for every row, then append_row() for the same rows,
@@ -48,6 +49,8 @@ class TreeDrawing {
   const Canvas canvas_;
   std::size_t name_width_ = 0;
   std::size_t figure_width_ = 0;
+  std::size_t narrow_figure_width_ = 0;
+  std::size_t text_width_ = 0;
   std::vector<bool> has_next_sibling_;  // One flag for each row.
   std::vector<std::size_t> path_;       // The current row and its ancestors, indexed by depth.
   std::size_t drawn_ = 0;

@@ -39,6 +39,11 @@ std::string usage_cell(const boost::json::object& network) {
   return has_capacity(network) ? "" : used_share(network);
 }
 
+std::string narrow_usage_cell(const boost::json::object& network) {
+  const auto supply = main_supply(network);
+  return supply ? supply->narrow_figure() : usage_cell(network);
+}
+
 std::string usage_sort_text(const boost::json::object& network) {
   const auto supply = main_supply(network);
   if (!supply) return usage_cell(network);
@@ -72,6 +77,12 @@ std::string ShownSupply::figure() const {
   return counts(is_running_out() ? fmt::format("{} ({})", unit, state) : unit);
 }
 
+std::string ShownSupply::narrow_figure() const {
+  ShownSupply narrow = *this;
+  if (used != size) narrow.reserved.clear();
+  return narrow.figure();
+}
+
 bool has_capacity(const boost::json::object& network) { return !capacity_in(network).is_null(); }
 
 std::vector<ShownSupply> shown_supplies(const boost::json::object& network) {
@@ -99,7 +110,7 @@ std::optional<ShownSupply> measured_main_supply(const boost::json::object& netwo
 
 Column usage_column() {
   return {.title = "Usage", .text = usage_cell, .hidden_if_empty = true,
-          .sort_text = usage_sort_text};
+          .sort_text = usage_sort_text, .narrow_text = narrow_usage_cell};
 }
 
 std::string figure_count(const std::string& count) {

@@ -28,6 +28,8 @@ struct ShownSupply {
   std::string counts(std::string_view note = "") const;
   // Returns a text for lists, such as "57 of 60 DHCP (low)".
   std::string figure() const;
+  // Returns the figure without the reserved addresses, unless nothing else is left.
+  std::string narrow_figure() const;
 };
 
 // In these functions, `network` has the member `cidr`, and either `capacity` or `stats`.

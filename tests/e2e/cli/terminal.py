@@ -4,7 +4,7 @@ import json
 import shlex
 
 from cli.steps import add_networks
-from harness import Environment, check, check_equal, test
+from harness import Environment, check, check_equal, check_has, test
 from harness.servers import start_server
 from harness.terminal import in_pipe, on_terminal, terminal_output
 
@@ -61,6 +61,23 @@ def terminal_names_vacant_reserved_addresses(env):
         refused = env.ipam('allocate', f'10.0.{lan}.0/24', expect=1)
         check('add --reservation' in refused.stderr, refused.stderr)
         env.ipam('allocate', f'10.0.{lan}.0/24', '--reservation', f'res-{lan + 1}')
+
+
+@test()
+def terminal_cuts_no_text_for_the_count_of_reserved_addresses(env):
+    start_server(env)
+    description = 'Office LAN, second floor, east'
+    for lan, first in ((1, 55), (2, 22)):
+        env.ipam('network', 'add', f'10.0.{lan}.0/24', '--gateway', 'first', '-d', description)
+        env.ipam('allocate', f'10.0.{lan}.0/24', '--count', '20')
+        env.ipam('reservation', 'add', f'10.0.{lan}.{first}-10.0.{lan}.254')
+    for command in (['network', 'list'], ['tree']):
+        check_has(terminal_output(env, command, 120), '20 of 53, 200 reserved', description)
+        # The second LAN has nothing left to allocate, which only the suffix explains.
+        check_has(terminal_output(env, command, 65), '20 of 20 (full), 233 reserved')
+    env.ipam('reservation', 'delete', '10.0.2.0/24', 'res-2')
+    for command in (['network', 'list'], ['tree']):
+        check_equal(terminal_output(env, command, 65).count(description), 2, f'texts in {command}')
 
 
 @test()
