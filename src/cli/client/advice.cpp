@@ -20,7 +20,7 @@ struct Translation {
 // Phrases in the server's advice, and their replacements for the CLI. Longer phrases come first, so
 // that they are replaced before their parts. Servers of earlier releases write "with force: true".
 constexpr std::array advice_phrases{
-    Translation{"ip and set force: true", "--ip and use --force"},
+    Translation{"ip and set force: true", "the address and use --force"},
     Translation{"set force: true", "use --force"},
     Translation{"Set force: true", "Use --force"},
     Translation{"force: true", "--force"},

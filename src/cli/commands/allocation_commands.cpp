@@ -200,7 +200,7 @@ CommandError with_reservation_advice(Context& context, CommandError error) {
 }
 
 // Returns the revision that released the address's last holder, if undoing it restores only that
-// host. `hostname` is the name that the user wants for the address, or is empty.
+// host, and the host has no new address. `hostname` is the name that the user wants, or is empty.
 std::string restoring_revision(Context& context, const std::string& ip, const std::string& vrf,
                                const std::string& hostname) {
   const auto address = get_object(context, "/addresses/" + ip, {{"vrf", vrf}, {"limit", "1"}});
@@ -210,6 +210,11 @@ std::string restoring_revision(Context& context, const std::string& ip, const st
   const boost::json::value& holder = holders.front();
   if (!hostname.empty() && !base::equal_ignoring_case(hostname, text_of(holder, "hostname")))
     return "";
+  if (const std::string name = text_of(holder, "hostname"); !name.empty()) {
+    const auto same = context.client.get(
+        "/allocations", {{"network_id", text_of(holder, "network_id")}, {"hostname", name}});
+    if (!client::elements_of(client::parse_or_null(same ? *same : "")).empty()) return "";
+  }
   const auto history =
       context.client.get("/history", {{"resource", text_of(holder, "id")}, {"limit", "1"}});
   const boost::json::value changes = client::parse_or_null(history ? *history : "");
@@ -286,7 +291,13 @@ CommandError with_better_advice(Context& context, const boost::json::object& bod
   } else if (const auto revision = restoring_revision(context, ip, vrf, hostname);
              !revision.empty()) {
     error.message = fmt::format("{}; to restore that host, run `ipam undo {}`", fact, revision);
-    if (is_editor && hostname.empty()) error.message += ". For another host, use --force";
+    // A replacement often has the same name, but other details.
+    boost::json::object attributes;
+    const bool has_details = put_attributes(context.arguments, attributes) ||
+                             body.contains("description") || body.contains("tags") ||
+                             body.contains("metadata");
+    if (is_editor && (hostname.empty() || has_details))
+      error.message += ". For another host, use --force";
   }
   return error;
 }

@@ -13,6 +13,7 @@
 #include "cli/support/address_argument.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/model/addresses/mac.hpp"
 
 namespace cli {
 namespace {
@@ -106,8 +107,9 @@ bool narrows_allocation(const Arguments& arguments) {
 }
 
 std::string search_advice(const std::string& name) {
+  const bool is_numeric = name.find_first_not_of("0123456789.-") == name.npos;
   const bool is_mistyped_address =
-      name.find('/') != name.npos || name.find_first_not_of("0123456789.") == name.npos;
+      name.find('/') != name.npos || (is_numeric && !ipam::parse_mac(name));
   if (api::has_secret(name) || is_mistyped_address) return "";
   // Unlike `ipam search`, this command also finds a released host.
   return fmt::format("; to find the address of a host, run `ipam list --all --query {}`",

@@ -40,7 +40,7 @@ base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::strin
 base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
                                                                       const std::string& subject);
 
-// Points to `ipam search` if the server has refused `subject`, which may be a hostname.
+// Suggests a search if the server has refused `subject`, which may be a hostname.
 CommandError with_search_advice(CommandError error, const std::string& subject);
 
 // Returns the most specific network that contains the address. Fails if several VRFs have one.

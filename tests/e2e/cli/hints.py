@@ -215,6 +215,33 @@ def hints_find_a_released_host_and_fit_the_token(env: Environment) -> None:
 
 
 @test()
+def hints_offer_an_undo_only_beside_what_it_cannot_do(env: Environment) -> None:
+    env.variables['IPAM_DB_PATH'] = 'trial'
+    for line in ('network add 10.0.0.0/24 --quarantine 1d', 'allocate 10.0.0.7 -H db',
+                 'release 10.0.0.7'):
+        env.ipam(*line.split())
+    again = 'allocate 10.0.0.7 -H db'.split()
+    replacement = [*again, '--mac', '02:00:00:00:00:07']
+    check_has(env.ipam(*replacement, expect=EXIT_FAILED).stderr, 'ipam undo', 'use --force')
+    env.ipam(*'allocate 10.0.0.8 -H db'.split())
+    error = env.ipam(*again, expect=EXIT_FAILED).stderr
+    check('undo' not in error, f'an undo would give the host two addresses: {error}')
+    check_has(env.ipam(*replacement, '--force').stdout, '10.0.0.7')
+
+
+@test()
+def hints_of_a_move_name_only_its_own_options(env: Environment) -> None:
+    env.variables['IPAM_DB_PATH'] = 'trial'
+    for line in ('network add 10.0.0.0/16 --status container', 'network add 10.0.0.0/24',
+                 'allocate 10.0.0.7'):
+        env.ipam(*line.split())
+    move = 'move 10.0.0.7 --to 10.0.9.7'.split()
+    error = env.ipam(*move, expect=EXIT_FAILED).stderr
+    check_equal(re.findall(r'--[a-z-]+', error), ['--force'], error)
+    check_has(env.ipam(*move, '--force').stdout, '10.0.9.7')
+
+
+@test()
 def hints_add_no_network_that_another_vrf_has(env: Environment) -> None:
     env.variables['IPAM_DB_PATH'] = 'trial'
     for line in ('vrf add lab', 'network add 10.3.0.0/24 --vrf lab',
@@ -292,14 +319,16 @@ def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
 @test()
 def hints_name_the_right_option_or_a_search(env: Environment) -> None:
     shell(env, 'export IPAM_DB_PATH=trial; ipam network add 10.0.0.0/24 && '
-               'ipam allocate net-1 -H web.example.com -d "Bob\'s"')
+               'ipam allocate net-1 -H web.example.com -d "Bob\'s" --mac 00:11:22:33:44:55')
     for line, meant in (('list --json', '--output json'), ('list --format json', '--output'),
                         ('history --user bob', '--actor')):
         complains(env.ipam(*line.split(), expect=None), EXIT_USAGE, f"did you mean '{meant}'?")
     for command in ('history', 'address show', 'release'):
-        for name in ('web', 'web.example.com', "Bob's"):
+        for name in ('web', 'web.example.com', "Bob's", '0011.2233.4455'):
             done = env.ipam(*command.split(), name, '--db', 'trial', expect=EXIT_FAILED)
             check('10.0.0.1' in shell(env, hints_in(done.stderr, 'list')[0]), done.stderr)
+    error = env.ipam('release', '10.0.0.1-2', '--db', 'trial', expect=EXIT_FAILED).stderr
+    check('ipam list' not in error, f'a search finds no range: {error}')
     complains(env.ipam('release', '`ipam list`', '--db', 'trial', expect=None), EXIT_FAILED,
               "address '`ipam list`'; to find the address of a host, run "
               "`ipam list --all --query '`ipam list`' --db trial`")
