@@ -19,7 +19,9 @@ COLUMNS = ('--columns id,name,cidr,ip,network,status,description', '--sort -id -
 
 def run_piped(env: Environment, line: str) -> Result:
     done = env.ipam(*shlex.split(line.lstrip('!')), expect=None)
-    return done.returncode, masked(done.stdout), masked(done.stderr)
+    # The server omits the fraction of a time that happens to be a whole second.
+    stdout = re.sub(r'(T12:\d\d:\d\d)Z', r'\1.000Z', done.stdout)
+    return done.returncode, masked(stdout), masked(done.stderr)
 
 
 def results_of(env: Environment, program: str) -> dict[str, Result]:
