@@ -326,7 +326,10 @@ void SimulatedNode::on_state_work() {
   world_.trace.record(world_.now, TraceKind::work, id_, disk_.calls());
   if (!next) return;
   // A new task would wake the real thread, but waits for this event, so the event must come soon.
-  const state::Moment wake = std::min(*next, moment(world_.now) + state::commit_delay);
+  // A snapshot needs one task for each chunk, so it cannot wait for the usual delay.
+  const bool sends_snapshot = process_->loop->snapshot_progress().has_value();
+  const auto pause = sends_snapshot ? std::chrono::milliseconds(2) : state::commit_delay;
+  const state::Moment wake = std::min(*next, moment(world_.now) + pause);
   const auto due = std::chrono::duration_cast<std::chrono::microseconds>(wake.time_since_epoch());
   schedule_work(std::max<Time>(static_cast<Time>(due.count()), world_.now));
 }
