@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <utility>
 
 #include "../rounds.hpp"
 #include "model.hpp"
@@ -42,6 +43,7 @@ class Simulation {
       else if (dice < 17) damage_zone();
       else if (dice < 35) actor.process->read_events(random_.between(1, 4));
       else advance(actor);
+      if (std::exchange(has_repeated_bookmark_, false)) forget_undone_updates();
       ipam_.is_down = random_.chance(3);
     }
     finish();
@@ -84,6 +86,13 @@ class Simulation {
                        .interval_ms = 40'000,
                        .deletions_percent_max = 100,
                        .message_rrsets_max = simulated_rrsets_max});
+  }
+
+  // The invariants need unique bookmarks, but a restore lets two updates write the same one (see
+  // src/syncer/dns/README.md). Nothing that builds on the first of them may arrive afterward.
+  void forget_undone_updates() {
+    for (Actor& actor : actors_) restart(actor);
+    strays_.clear();
   }
 
   void change_plan() {
@@ -132,6 +141,7 @@ class Simulation {
     if (!strays_.empty() && random_.chance(20)) {
       serve(strays_.back());
       strays_.pop_back();
+      if (has_repeated_bookmark_) return;
     }
     if (auto task = actor.process->sync.next(now_)) actor.exchanges.push_back({*std::move(task)});
     if (actor.exchanges.empty()) return;
@@ -153,6 +163,7 @@ class Simulation {
       return response;
     const auto after = server_.bookmark(request.zone);
     REQUIRE(after);
+    has_repeated_bookmark_ = !bookmarks_.emplace(request.zone, to_rdata(*after)).second;
     REQUIRE(request.changes.size() <= simulated_rrsets_max + 1);
     if (before) {
       REQUIRE(after->revision >= before->revision);
@@ -246,6 +257,8 @@ class Simulation {
   std::vector<Request> strays_;
   std::map<std::string, Lines> foreign_;
   std::map<std::string, Backup> backups_;
+  std::set<std::pair<std::string, std::string>> bookmarks_;  // all that were written, by zone
+  bool has_repeated_bookmark_ = false;
 };
 
 }  // namespace
