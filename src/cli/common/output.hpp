@@ -35,7 +35,7 @@ struct Column {
   bool is_below = false;  // Its cells follow their rows as indented lines, and may have several.
   bool is_required = false;  // It is never left out, nor cut for a secondary column.
   bool is_list = false;      // It is cut only at the commas between its items.
-  // If this is set, a table shows its result unless the full text costs no other column any room.
+  // If this is set, a table shows its shorter result when the other columns need the room.
   std::function<std::string(const boost::json::object&)> narrow_text = {};
 };
 

@@ -33,7 +33,7 @@ struct TreeRow {
   // The row's descriptive text. It is truncated if the line is too long.
   std::string text = {};
   std::string figure = {};  // If any row has one, figures replace the percentages.
-  std::string narrow_figure = {};  // These are shown if the full figures would cut a text.
+  std::string narrow_figure = {};  // It replaces `figure` if any row's text would be cut.
 };
 
 // Draws a tree in two passes. Call measure() for every row, then append_row() for the same rows,

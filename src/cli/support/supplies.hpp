@@ -28,7 +28,7 @@ struct ShownSupply {
   std::string counts(std::string_view note = "") const;
   // Returns a text for lists, such as "57 of 60 DHCP (low)".
   std::string figure() const;
-  // Returns the figure without the reserved addresses, unless nothing else is left.
+  // Returns the figure without its reserved addresses, unless no address is left to allocate.
   std::string narrow_figure() const;
 };
 

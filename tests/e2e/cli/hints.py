@@ -215,7 +215,7 @@ def hints_find_a_released_host_and_fit_the_token(env: Environment) -> None:
 
 
 @test()
-def hints_offer_an_undo_only_beside_what_it_cannot_do(env: Environment) -> None:
+def hints_about_a_quarantine_fit_a_replaced_or_moved_host(env: Environment) -> None:
     env.variables['IPAM_DB_PATH'] = 'trial'
     for line in ('network add 10.0.0.0/24 --quarantine 1d', 'allocate 10.0.0.7 -H db',
                  'release 10.0.0.7'):
