@@ -137,6 +137,7 @@ class RandomCommands : RandomValues {
     if (chance(15)) extras.status = number<NetworkStatus>(1, 4);
     if (chance(30)) extras.strategy = number<Strategy>(1, 5);
     if (chance(25)) extras.gateway = address_in(it.prefix);
+    if (chance(20)) extras.gateway = usable_range(it.prefix, false).last;
     if (chance(30)) extras.threshold_percent = number(1, 60);
     if (chance(10)) extras.comments = text();
     extras.is_pool = chance(10);
@@ -151,6 +152,7 @@ class RandomCommands : RandomValues {
     it.prefix.base.value &= it.prefix.mask();
     NetworkExtras own;
     own.metadata = metadata();
+    if (chance(50)) own.metadata["dhcp.dns"] = "198.51.100.53";
     if (chance(80)) it.extras = own;
   }
   NetworkModel model() {
@@ -276,6 +278,11 @@ class RandomCommands : RandomValues {
     const NetworkId network = id<Network>();
     const Address first = address_in(prefix_of(network));
     it = {network, first, after(first, 3), text(), tags(), metadata()};
+    if (chance(60)) return;
+    // A copy of another size moves the reservations that adjoin at the end of its model.
+    it.last = prefix_of(network).last();
+    it.last.value -= number(1, 2);
+    it.first = it.last;
   }
   void fill(UpdateReservation& it) {
     it.id = id<Reservation>();
