@@ -132,7 +132,7 @@ def main():
     parser.add_argument('--nodes', type=int, help='number of nodes in the torture test (default 3)')
     parser.add_argument('--binary', default=programs.BINARY)
     parser.add_argument('--released', default=os.path.join(harness.ROOT, 'build-released'),
-                        help='folder with COMMIT/ipam for each release, for rolling upgrades')
+                        help='folder with COMMIT/ipam of the previous release, for mixed tests')
     arguments = parser.parse_args()
     arguments.binary = os.path.abspath(arguments.binary)
 

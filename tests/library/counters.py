@@ -33,15 +33,12 @@ class Counters:
         with open(self.path(node, suffix), encoding='utf-8') as file:
             return file.read()
 
-    def arguments(self, node):
-        return [self.addresses[node], *self.initial]
-
     def start(self, *nodes):
         for node in nodes:
             with open(self.path(node, '.out'), 'wb') as out, \
                     open(self.path(node, '.log'), 'wb') as log:
                 self.processes[node] = subprocess.Popen(
-                    [self.program, str(node), self.path(node), *self.arguments(node)],
+                    [self.program, str(node), self.path(node), self.addresses[node], *self.initial],
                     stdin=subprocess.PIPE, stdout=out, stderr=log, bufsize=0)
             self.sent[node] = 0
 
@@ -114,16 +111,6 @@ class Counters:
         self.await_voters()
 
 
-class ReleasedCounters(Counters):
-    def arguments(self, node):
-        os.makedirs(self.path(node), exist_ok=True)
-        return self.initial
-
-    def await_text(self, text):
-        wait_until(text, lambda: all(text in self.output(node) for node in self.processes),
-                   SECONDS_MAX)
-
-
 def kills(cluster, *nodes):
     for victims in ([nodes[0]], [nodes[1]], nodes):
         cluster.add(100, victims)
@@ -193,27 +180,9 @@ def empty_majority_does_not_bootstrap(cluster):
     cluster.verify()
 
 
-def released_example(cluster):
-    """This program does not pass its incarnation to the core, so Node has to."""
-    cluster.start(1, 2, 3)
-    wait_until('a node leads', lambda: any('leads' in cluster.output(node) for node in (1, 2, 3)),
-               SECONDS_MAX)
-    for node in (1, 2, 3):
-        cluster.send(node, '1')
-        cluster.await_text(f'+1 gives {node}\n')
-    cluster.kill(1, 2, 3)
-    shutil.rmtree(cluster.path(2))
-    cluster.start(2, 3)
-    cluster.send(2, '')
-    cluster.send(3, '')
-    cluster.await_text('not read: no leader')
-    cluster.start(1)
-    cluster.await_text('+1 gives 3\n')
-
-
-def run(scenario, kind, program, *arguments):
+def run(scenario, program, *arguments):
     with tempfile.TemporaryDirectory(prefix='ipam-counter-') as directory:
-        cluster = kind(os.path.abspath(program), directory)
+        cluster = Counters(os.path.abspath(program), directory)
         try:
             scenario(cluster, *arguments)
         except Exception:
@@ -227,14 +196,11 @@ def run(scenario, kind, program, *arguments):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('counter', help='binary of examples/counter')
-    parser.add_argument('--released', help='binary of released_counter.cpp')
     parser.add_argument('--rounds', type=int, default=1, help='number of times for each fault')
     parser.add_argument('--seed', type=int, default=1, help='seed that selects the faulty nodes')
     options = parser.parse_args()
-    scenarios = [(faults, Counters, options.counter, options.rounds, options.seed),
-                 (empty_majority_does_not_bootstrap, Counters, options.counter)]
-    if options.released:
-        scenarios.append((released_example, ReleasedCounters, options.released))
+    scenarios = [(faults, options.counter, options.rounds, options.seed),
+                 (empty_majority_does_not_bootstrap, options.counter)]
     with ThreadPoolExecutor() as pool:
         for result in [pool.submit(run, *scenario) for scenario in scenarios]:
             result.result()

@@ -1,13 +1,9 @@
 counter = executable('counter', '../../examples/counter/counter.cpp',
   dependencies: [usual, raft_replica])
-# This is the example of release 1.3.0. It must keep working without any edit.
-released_counter = executable('released_counter', 'released_counter.cpp',
-  dependencies: [usual, raft_replica])
 readme_source = custom_target(input: '../../raft/README.md', output: 'guests.cpp', capture: true,
   command: ['sed', '-n', '/^#include "raft/,/^```/{/^```/!p}', '@INPUT@'])
 executable('guests', readme_source, dependencies: [usual, raft_replica])
 
 test('raft replica', executable('test_replica', 'replica_test.cpp',
   dependencies: [usual, unit, raft_replica]))
-test('raft counter', find_program('counters.py'), args: [counter, '--released', released_counter],
-  timeout: 120)
+test('raft counter', find_program('counters.py'), args: [counter], timeout: 120)

@@ -93,7 +93,8 @@ def build(name: str, targets: str) -> Check:
 
 
 FUZZERS = sorted(path.stem.removeprefix('fuzz_') for path in TREE.glob('tests/fuzz/fuzz_*.cpp'))
-RELEASES = sorted(path.name for path in TREE.glob('tests/e2e/compat/releases/*'))
+# Only the previous release has recorded requests.
+[PREVIOUS] = [path.parent.name for path in TREE.glob('tests/e2e/compat/releases/*/requests.jsonl')]
 
 # The short run compiles only the tests of Raft, the simulators and the engine, because compiling
 # takes most of its time. This table maps Meson's name of each test to its programs.
@@ -103,7 +104,7 @@ MAIN_UNIT_TESTS = {
     'raft transport': 'tests/unit/raft_transport/test_raft_transport',
     'raft node': 'tests/unit/raft_node/test_raft_node',
     'raft replica': 'tests/library/test_replica',
-    'raft counter': 'tests/library/counter tests/library/released_counter',
+    'raft counter': 'tests/library/counter',
     'simulation': 'tests/simulation/test_simulation',
     'scenarios': 'tests/simulation/test_scenarios',
     'simulation of nodes': 'tests/simulation/node/test_node_simulation',
@@ -122,8 +123,8 @@ ASAN_BUILD = sanitized_build('build the asan tests', 'asan meson-test-prereq too
 TSAN_BUILD = sanitized_build('build tsan', f'tsan {BINARY} meson-test-prereq tests/race_canary')
 FUZZ_BUILD = sanitized_build('build the fuzzers',
                              'fuzz ' + ' '.join(f'tests/fuzz/fuzz_{name}' for name in FUZZERS))
-RELEASE_BUILDS = [Check(f'build release {commit}', f'tests/e2e/compat/build_release.sh {commit}',
-                        cores=CORES) for commit in RELEASES]
+RELEASE_BUILD = Check('build the previous release', f'tests/e2e/compat/build_release.sh {PREVIOUS}',
+                      cores=CORES)
 
 # The two suites run side by side, so that no core idles while the last simulation ends.
 SHORT = [dataclasses.replace(suite, cores=0) for suite in (
@@ -209,7 +210,7 @@ PARTS = {
                      f"IPAM_TEST_SEED={FRESH_SEED} build/{HOSTS} --no-skip -tc='triples*'",
                      (build('build the model of hosts', f'build {HOSTS}'),))],
     'upgrades': [end_to_end('upgrades', f'--selection released --seed {FRESH_SEED}', SERVER_BUILD,
-                            *RELEASE_BUILDS)],
+                            RELEASE_BUILD)],
     'speed': [Check('speed guard', GUARD, (BENCH_BUILD,), is_alone=True),
               Check('speed canary', f'{GUARD} --burden 200', (BENCH_BUILD,), is_alone=True,
                     must_fail_with='ABOVE ITS BOUND.*ABOVE ITS BOUND'),

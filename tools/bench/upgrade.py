@@ -135,7 +135,7 @@ def upgrade(cluster: Cluster, load: PacedLoad) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('old', help='the binary of an earlier release')
+    parser.add_argument('old', help='the binary of the previous release')
     parser.add_argument('new', help='a binary with a higher command version')
     source = parser.add_mutually_exclusive_group()
     source.add_argument('--hosts', type=int, default=300_000, choices=(3000, 30_000, 300_000),

@@ -4,12 +4,9 @@ import json
 import pathlib
 
 from api.field_steps import HOST, KINDS, define, patch, refused, undo, values_in, with_network
-from harness import ROOT, Client, check, check_equal, check_has, test, wait_until
-from harness.clusters import one_state
+from harness import ROOT, Client, check, check_equal, check_has, test
 from harness.cni_runtime import Runtime
 from harness.commands import complains, ipam_line
-from harness.load import same_on_all
-from harness.releases import MixedCluster, for_each_release, install, released_program
 from harness.servers import start_server
 from harness.terminal import terminal_output
 
@@ -304,40 +301,6 @@ def field_columns_appear_only_on_a_terminal(env):
         ipam_line(env, line, expect=2)
     ipam_line(env, 'field delete risk')
     ipam_line(env, 'allocate net-1')
-
-
-@for_each_release(commands_min=5, commands_max=5)
-def field_definitions_wait_for_the_upgrade_and_spare_pods(env, release):
-    released = released_program(env, release)
-    install(env, released)
-    cluster = MixedCluster(env).form()
-    for node in cluster.nodes:
-        cluster.start_node(node, released)
-    cluster.wait_healthy()
-    first, *others = cluster.nodes
-    first.post('/networks', {'cidr': '10.0.0.0/16'})
-    cluster.replace(first, env.binary)
-    field = {'key': 'stage', 'kinds': KINDS, 'required': True}
-    for path, body in (('/custom-fields', field), ('/custom-fields', {**field, 'dry_run': True}), (
-            '/transactions', {'operations': [{'op': 'custom_field.create', **field}]})):
-        check_equal(first.post(path, body, 503).reason(), 'NOT_READY', path)
-    check_equal(first.get('/custom-fields?at=1').json(), [], 'the fields')
-    server = f'http://127.0.0.1:{others[0].client().port}'
-    check('10.0.0.0/16' in terminal_output(env, ['network', 'list', '--server', server], 120),
-          'a released server lists nothing')
-    for node in others:
-        cluster.replace(node, env.binary)
-    wait_until('the new version is active', lambda: first.status()['command_version'] >= 6)
-    first.post('/custom-fields', field)
-    others[0].post('/allocations', HOST, 400)
-    runtime = Runtime(env, [first.client().port], ['10.0.0.0/16'])
-    pathlib.Path(runtime.program).unlink()
-    pathlib.Path(runtime.program).symlink_to(released)
-    check_equal([runtime.add('pod') for _ in range(2)], [['10.0.0.1/16']] * 2, 'the addresses')
-    runtime.call('DEL', 'pod')
-    cluster.replace(first, env.binary)
-    one_state(cluster.nodes)
-    check_equal(len(json.loads(same_on_all(cluster.nodes, '/custom-fields'))), 1, 'the fields')
 
 
 @test()

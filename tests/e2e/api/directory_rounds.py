@@ -12,9 +12,9 @@ from harness.browsers import NETWORK, Site, at, check_refused, personal_token
 from harness.clusters import Cluster
 from harness.commands import complains
 from harness.openldap import BASE, LOCKOUT_THRESHOLD, NETOPS, PASSWORD, OpenLdap, group, user
-from harness.releases import MixedCluster, install, released_program
 from harness.schema import complaint
-from harness.tokens import bearer, create_token
+from harness.stored_data import cluster_of, resume_recording
+from harness.tokens import Caller, bearer, create_token
 
 ALICE = f'uid=alice,{BASE}'
 DISABLE = change(ALICE, 'pwdAccountLockedTime', '000001010000Z')
@@ -58,11 +58,11 @@ class ClusterSite(PasswordSite):
         self.port = running[min(running)].http_port
         self.admin = bearer(self.port, self.token)
 
-    def expect_on_all(self, caller, status):
-        clients = [at(node.http_port, caller) for node in self.cluster.nodes
-                   if node.process.alive()]
-        wait_until(f'all nodes return {status}', lambda: all(
-            client.allocate(NETWORK).status == status for client in clients))
+
+def expect_on_all(cluster, caller, status):
+    clients = [at(node.http_port, caller) for node in cluster.nodes if node.process.alive()]
+    wait_until(f'all nodes return {status}', lambda: all(
+        client.allocate(NETWORK).status == status for client in clients))
 
 
 def follow_one_account(site, directory, disable, enable, expire, extend, rename, delete):
@@ -74,11 +74,11 @@ def follow_one_account(site, directory, disable, enable, expire, extend, rename,
         directory.modify(ldif)
         site.run_round()
         for caller in (session, token):
-            site.expect_on_all(caller, status)
+            expect_on_all(site.cluster, caller, status)
     check_equal(token.get('/whoami').json()['user'], 'renamed', 'the name')
     directory.modify(delete)
     site.server.kill()
-    site.expect_on_all(token, 401)
+    expect_on_all(site.cluster, token, 401)
     site.find_leader()
     entries = site.admin.get('/audit?action=person_suspended').json()
     check_equal([one['details'].split('account is ')[1].split()[0] for one in entries],
@@ -112,7 +112,7 @@ def directory_round_at_samba_follows_an_account_across_a_failover(env):
         site, controller, *(change(alice, 'userAccountControl', flags) for flags in (514, 512)),
         *(change(alice, 'accountExpires', end) for end in (130000000000000000, 0)),
         change(alice, 'sAMAccountName', 'renamed'), deletion(alice))
-    site.expect_on_all(bob, 201)
+    expect_on_all(site.cluster, bob, 201)
     check_equal([one.get('directory_spelling') for one in site.admin.get('/grants').json()
                  if one.get('unknown_group')], ['netops'] * 3, 'the spellings')
 
@@ -279,31 +279,21 @@ def unusable_provider_raises_a_warning(env):
 
 @test(240)
 def directory_round_takes_over_the_tokens_of_a_release(env):
-    released, directory = released_program(env, '7a524b8'), OpenLdap(env)
-    configure(env, directory.settings)
-    install(env, released)
-    cluster = MixedCluster(env)
-    cluster.form()
-    for node in cluster.nodes:
-        cluster.start_node(node, released)
-    cluster.wait_healthy()
-    site = ClusterSite(env, cluster, '*')
-    site.admin.post('/grants', {'group': NETOPS, 'role': 'admin'})
-    alice, bob = (personal_token(site.sign_in(name)) for name in ('alice', 'bob'))
-    alice.post('/tokens', {'name': 'ci', 'role': 'editor'})
+    """In release 1.4.0, alice and carol made personal tokens, and alice made the token `ci`."""
+    facts = resume_recording(env, '7a524b8', 'directory')
+    directory = OpenLdap(env, user('carol', 'entryUUID: 00000000-0000-4000-8000-0000000ca201'))
     directory.modify(DISABLE)
-    for node in cluster.nodes:
-        site.expect_on_all(alice, 201)
-        cluster.replace(node, env.binary)
-        cluster.wait_healthy()
-    site.expect_on_all(alice, 401)
+    configure(env, directory.settings)
+    cluster = cluster_of(env).start()
+    expect_on_all(cluster, Caller(0, facts['alice']), 401)
     env.variables['IPAM_LDAP_BASE'] = BASE.replace(',', ', ')
     for node in cluster.nodes:
-        cluster.replace(node, env.binary)
+        check_equal(node.process.stop(), 0, f'exit code of node {node.id}')
+        node.start()
         cluster.wait_healthy()
-    site.expect_on_all(bob, 201)
-    site.find_leader()
-    check_equal(site.admin.get('/tokens/ci').json()['creator_account'], 'disabled', 'the creator')
+    expect_on_all(cluster, Caller(0, facts['carol']), 201)
+    admin = bearer(cluster.nodes[0].http_port, facts['root'])
+    check_equal(admin.get('/tokens/ci').json()['creator_account'], 'disabled', 'the creator')
 
 
 def measure_round(env, site, directory, names, move_all):

@@ -5,9 +5,8 @@ from typing import Any
 
 from api.team_clients import admin_and_red_team
 from harness import check, check_equal, test
-from harness.releases import install, released_program
 from harness.servers import start_server
-from harness.terminal import on_terminal, terminal_output
+from harness.terminal import on_terminal
 
 
 def assign(client: Any, cidr: str, tenant: str, vrf: str = 'default') -> Any:
@@ -88,16 +87,12 @@ def former_tenants_match_the_unfiltered_history(env: Any) -> None:
                             f'{address} in pages of {limit} with --seed {env.seed}')
 
 
-def check_address_of_acme(env: Any, revision: str) -> None:
-    shown = on_terminal(env, 'address', 'show', '10.9.0.9', '--at', revision)
-    for line in ['Tenant', 'Acme'], ['Network', 'Acme-uplink']:
-        check(line in [words[:1] + words[-1:] for words in shown], f'{line} is not in {shown}')
-
-
 @test()
 def former_tenants_are_shown_on_terminals_only(env: Any) -> None:
     revision = reassign(start_server(env)[1])
-    check_address_of_acme(env, revision)
+    shown = on_terminal(env, 'address', 'show', '10.9.0.9', '--at', revision)
+    for line in ['Tenant', 'Acme'], ['Network', 'Acme-uplink']:
+        check(line in [words[:1] + words[-1:] for words in shown], f'{line} is not in {shown}')
     lines = on_terminal(env, 'history', '10.9.0.9')[1:]
     check_equal([' '.join(row[3:5] + changes) for row, changes in zip(lines[::2], lines[1::2])],
                 ['network_created 10.9.0.8/30 description: Globex-uplink; tenant: Globex',
@@ -105,15 +100,3 @@ def former_tenants_are_shown_on_terminals_only(env: Any) -> None:
                  'network_created 10.9.0.8/29 description: Acme-uplink; tenant: Acme'], 'history')
     check_equal(env.ipam('history', '10.9.0.9').stdout.strip(), 'No changes found', 'in a pipe')
     check('Acme' not in env.ipam('address', 'show', '10.9.0.9', '--at', revision).stdout, 'a pipe')
-
-
-@test()
-def former_tenants_are_omitted_with_a_warning_by_release_1_5_0(env: Any) -> None:
-    install(env, released_program(env, 'ea5902b'))
-    client = start_server(env)[1]
-    install(env, env.binary)
-    revision = reassign(client)
-    client.post('/allocations', {'network_id': 'net-3'})
-    shown = terminal_output(env, ('history', '10.9.0.9'), 120, has_notes=True)
-    check('ip_allocated' in shown and 'older than 1.6.0' in shown, shown)
-    check_address_of_acme(env, revision)

@@ -6,13 +6,12 @@ import time
 from typing import Any
 
 from harness import check, check_equal, check_has, test, wait_until
-from harness.clusters import Cluster, one_state
+from harness.clusters import Cluster
 from harness.cni_runtime import Runtime
 from harness.commands import EXIT_FAILED, complains
 from harness.documents import commands_in
 from harness.guides import with_ipam_in_the_path
 from harness.netbox_clients import CLIENTS, SYSTEM_PYTHON, need_pynetbox
-from harness.releases import MixedCluster, for_each_release, install, released_program
 from harness.servers import start_server
 from harness.tokens import (AUTHENTICATION, WATCH_CLOSE_SECONDS_MAX, Caller, bearer,
                             check_forbidden, create_token)
@@ -241,32 +240,3 @@ def grants_let_the_cni_plugin_allocate_and_release(env: Any) -> None:
         check_equal(admin.get('/allocations').json(), [], 'the allocations after DEL')
     refusal = runtime('deploy', PARIS).call('ADD', 'pod', code=7)
     check('allocator' in json.dumps(refusal), f'the missing role is not named: {refusal}')
-
-
-@for_each_release(commands_max=3)
-def grants_are_not_ready_beside_a_released_node(env: Any, release: str) -> None:
-    released = released_program(env, release)
-    install(env, released)
-    cluster = MixedCluster(env)
-    cluster.form()
-    for node in cluster.nodes:
-        cluster.start_node(node, released)
-    cluster.wait_healthy()
-    *upgraded, last = cluster.nodes
-    for node in upgraded:
-        cluster.replace(node, env.binary)
-    if cluster.leader() is last:
-        upgraded[0].post('/cluster/transfer-leader', {'node_id': upgraded[0].id}, expect=204)
-    writes = [('/grants', {'group': 'team', 'role': 'editor'}),
-              ('/tokens', {'name': 'member', 'role': 'viewer', 'groups': ['team']}),
-              ('/tokens', {'name': 'cni', 'role': 'allocator'})]
-    for node in upgraded:
-        node.wait_healthy()
-        node.post('/tokens', {'name': f'plain-{node.id}', 'role': 'editor'})
-        for path, body in writes:
-            check_equal(node.post(path, body, 503).reason(), 'NOT_READY', f'the refusal of {body}')
-    cluster.replace(last, env.binary)
-    for path, body in writes:
-        wait_until(f'{body} is accepted',
-                   lambda: last.client().request('POST', path, body).status == 201)
-    one_state(cluster.nodes)

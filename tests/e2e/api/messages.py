@@ -14,7 +14,6 @@ from harness import check, check_equal, check_has, test, wait_until
 from harness.clusters import Cluster
 from harness.commands import complains
 from harness.load import same_on_all
-from harness.releases import MixedCluster, for_each_release, install, released_program
 from harness.servers import start_server
 
 AWKWARD = '=1+1, "CHG-7" 100% <b>Größe</b>\nsecond line\u009b2J'
@@ -130,23 +129,3 @@ def limited_token_sees_a_message_only_if_the_write_lies_in_its_vrfs(env: Any) ->
         body = red.get(f'/history?objects=true&order={order}').body.decode()
         for hidden in 'secret', 'blue', admin.get('/vrfs/blue').json()['id']:
             check(hidden not in body, f'red sees {hidden} in {body}')
-
-
-@for_each_release(commands_max=3)
-def message_is_refused_while_a_release_is_in_the_cluster(env: Any, release: str) -> None:
-    released = released_program(env, release)
-    install(env, released)
-    cluster = MixedCluster(env)
-    cluster.form()
-    cluster.prove_secret()
-    old, _, new = cluster.nodes
-    for node in cluster.nodes:
-        cluster.start_node(node, env.binary if node is new else released)
-    cluster.wait_healthy()
-    with new.connected() as client:
-        refused = client.request('POST', '/vrfs', {'name': 'red'}, with_message('a'))
-    check_equal((refused.status, refused.reason()), (503, 'NOT_READY'), 'an upgraded node')
-    complains(env.ipam('vrf', 'add', 'red', '--message', 'a',
-                       '--server', f'http://127.0.0.1:{old.http_port}', expect=None),
-              1, 'cannot record a message')
-    new.post('/vrfs', {'name': 'red'})

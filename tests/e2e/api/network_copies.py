@@ -5,13 +5,12 @@ import itertools
 import json
 import threading
 
-from harness import check, check_equal, test, wait_until
+from harness import check, check_equal, test
 from harness.clusters import Cluster
-from harness.commands import EXIT_FAILED, EXIT_USAGE, result_of
+from harness.commands import EXIT_USAGE, result_of
 from harness.demo import start_demo
 from harness.dhcp_lab import Lab
 from harness.load import same_on_all
-from harness.releases import add_node, install, released_program
 from harness.sample_data import mac
 from harness.servers import start_server
 from harness.terminal import terminal_output
@@ -186,40 +185,3 @@ def concurrent_copies_never_overlap_or_leak_a_reserved_address(env):
     check_equal(sorted(ip for client in clients for ip in client.result()),
                 [block[offset] for block in blocks for offset in (6, 7, 8)], 'allocated addresses')
     check_equal(len(json.loads(same_on_all(cluster.nodes, '/allocations'))), 3 * COPIES, 'hosts')
-
-
-@test()
-def copy_is_refused_until_the_server_is_upgraded(env):
-    install(env, released_program(env, 'b43e95d'))
-    server, client = start_server(env)
-    install(env, env.binary)
-    env.ipam('network', 'add', '10.0.0.0/16')
-    env.ipam('network', 'carve', '10.0.0.0/16', '-p', '24', '--gateway', 'first')
-    lines = [f'network {words} --like 10.0.0.0/24'
-             for words in ('add 10.1.0.0/24', 'carve 10.0.0.0/16')]
-    for line in lines:
-        error = env.ipam(*line.split(), expect=EXIT_FAILED).stderr
-        check('nothing was changed. Upgrade the server to 1.8.0' in error, error)
-    check_equal(len(client.get('/networks').json()), 2, 'networks')
-    server.stop()
-    start_server(env)
-    check_equal([result_of(env, lines[0])['gateway'], result_of(env, lines[1])[0]['gateway']],
-                ['10.1.0.1', '10.0.1.1'], 'gateways after the upgrade')
-
-
-@test()
-def copy_is_refused_until_all_nodes_are_upgraded(env):
-    cluster, node = add_node(env, released_program(env, 'b43e95d'), env.binary)
-    node.wait_healthy()
-    body = {'cidr': '10.1.0.0/16', 'like': '10.0.0.0/16'}
-    check_equal(cluster.nodes[0].post('/networks', body, 400).reason(), 'UNKNOWN_FIELD', 'old node')
-    check_equal(node.post('/networks', body, 503).reason(), 'NOT_READY', 'new node')
-    error = env.ipam('network', 'add', body['cidr'], '--like', body['like'], '--server',
-                     f'http://127.0.0.1:{node.http_port}', expect=EXIT_FAILED).stderr
-    check('nothing was changed. Upgrade all nodes' in error, error)
-    check_equal(len(node.get('/networks').json()), 1, 'networks')
-    for old in cluster.nodes:
-        old.process.stop()
-        old.start().wait_healthy()
-    wait_until('the cluster uses the new commands', lambda: node.status()['command_version'] >= 10)
-    node.post('/networks', body)

@@ -9,7 +9,6 @@ from harness.commands import EXIT_FAILED, complains
 from harness.documents import commands_in
 from harness.guides import with_ipam_in_the_path
 from harness.openid import person
-from harness.releases import MixedCluster, for_each_release, install, released_program
 from harness.schema import complaint
 from harness.servers import start_server
 from harness.tokens import Caller, bearer, check_forbidden
@@ -298,30 +297,3 @@ def session_commands_of_the_manual_work(env):
     env.run(['bash', '-c', revocation])
     check_ended(alice)
     check_ended(bearer(site.port, secret))
-
-
-@for_each_release(commands_max=3)
-def session_is_not_ready_beside_a_released_node(env, release):
-    released, site = released_program(env, release), Site(env)
-    install(env, released)
-    cluster = MixedCluster(env)
-    cluster.form()
-    for node in cluster.nodes:
-        cluster.start_node(node, released)
-    cluster.wait_healthy()
-    *upgraded, last = cluster.nodes
-    env.variables.update(site.settings)
-    for node in upgraded:
-        cluster.replace(node, env.binary)
-    for node in upgraded:
-        node.wait_healthy()
-        response = site.send('/sign-in/start', port=node.http_port)
-        if response.status == 200:
-            response = site.send('/sign-in', site.begin(port=node.http_port), node.http_port)
-        check_refused(response, 503, 'NOT_READY')
-    cluster.replace(last, env.binary)
-    wait_until('the new version is active', lambda: env.ipam(
-        'grant', 'add', '*', '--role', 'viewer', '--db', last.directory, expect=None
-    ).returncode == 0)
-    site.port = last.http_port
-    site.sign_in().get('/networks')

@@ -12,7 +12,6 @@ from harness import Client, check, check_equal, free_port, test, wait_until
 from harness.demo import start_demo
 from harness.programs import need
 from harness.proxies import private_nginx_folders
-from harness.releases import MixedCluster, install, released_program
 from harness.servers import start_server
 from harness.terminal import terminal_output
 
@@ -305,16 +304,6 @@ def add_varied_plan(client):
         client.post('/networks', {'cidr': f'2001:db8:{number + 2}::1:0/112'})
 
 
-def trees(env, url, *options):
-    """Returns the output in a pipe and on a terminal, for several arguments."""
-    def outputs(words):
-        command = ['tree', *words.split(), '--server', url, *options]
-        return env.ipam(*command).stdout, terminal_output(env, command, 120)
-    return {words: outputs(words) for words in (
-        '', '--depth 1', '--depth 2', '--vrf lab', '10.0.0.0/8 --vrf lab', '-o csv', '-o json',
-        '-o json --depth 2')}
-
-
 @test()
 def networks_list_their_free_blocks(env):
     _, client = start_server(env)
@@ -332,35 +321,11 @@ def networks_list_their_free_blocks(env):
                     'INVALID_PARAMETER', f'reason for {query}')
 
 
-@test(seconds_max=240)
-def tree_is_the_same_at_released_and_current_nodes(env):
-    released = released_program(env, 'bea6765')
-    install(env, released)
-    cluster = MixedCluster(env).form()
-    for node, program in zip(cluster.nodes, (released, env.binary, released)):
-        cluster.start_node(node, program)
-    cluster.wait_healthy()
-    install(env, env.binary)
-    ports = [node.http_port for node in cluster.nodes]
-    add_varied_plan(Client(ports[0]))
-    relay = CountingRelay(env)
-
-    def compare(*options):
-        relay.ports = ports[:1]
-        expected = trees(env, relay.url, *options)
-        for relay.ports in (ports[1:2], ports):  # The current node, and then a load balancer.
-            relay.reset()
-            for words, output in trees(env, relay.url, *options).items():
-                check_equal(output, expected[words], f'tree {words}')
-            check_equal(bool(relay.requests('GET /api/v1/networks/')), relay.ports is ports,
-                        'whether there are requests for single networks')
-        return expected[''][0]
-    check('or more smaller free blocks' in compare(), 'no network has over 1000 free blocks')
-
-    limited = cluster.nodes[0].post(
-        '/tokens', {'name': 'lab', 'role': 'viewer', 'vrfs': ['lab']}).json()
-    for node in cluster.nodes:
-        node.variables = {**env.variables, 'IPAM_AUTH': 'required'}
-        cluster.replace(node, cluster.programs[node.id])
-    install(env, env.binary)
-    check('10.100.0.0/16' not in compare('--token', limited['secret']), 'another VRF is shown')
+@test()
+def tree_needs_no_request_for_single_networks(env):
+    _, client = start_server(env)
+    add_varied_plan(client)
+    relay = CountingRelay(env, client.port)
+    tree = env.ipam('tree', '--server', relay.url).stdout
+    check('or more smaller free blocks' in tree, 'no network has over 1000 free blocks')
+    check(not relay.requests('GET /api/v1/networks/'), relay.connections)

@@ -1,7 +1,6 @@
 """Tests that the CLI retries a request if the response is lost or the node is killed."""
 import concurrent.futures
 import json
-import os
 import socket
 import socketserver
 import threading
@@ -9,7 +8,7 @@ import threading
 from harness import check, check_equal, test, wait_until
 from harness.clusters import Cluster, url_of
 from harness.probes import PROBE, read_request, without_probes
-from harness.releases import for_each_release, install, released_program
+from harness.releases import install, released_program
 from harness.servers import start_server
 
 CIDR = '10.0.0.0/24'
@@ -86,12 +85,11 @@ def cli_with_one_url_writes_once_if_the_first_response_is_lost(env):
     write_through_a_lossy_proxy(env, start_server(env)[1])
 
 
-@for_each_release()
-def cli_retries_safely_with_a_server(env, release):
-    current = os.path.realpath(env.path('ipam'))
-    install(env, released_program(env, release))
+@test()
+def cli_retries_safely_with_a_released_server(env):
+    install(env, released_program(env))
     _, server = start_server(env)
-    install(env, current)
+    install(env, env.binary)
     write_through_a_lossy_proxy(env, server)
 
 

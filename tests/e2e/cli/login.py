@@ -16,9 +16,9 @@ from harness.cni_runtime import Runtime
 from harness.commands import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains, log_in
 from harness.documents import secret_in
 from harness.programs import need_root
-from harness.releases import released_program
 from harness.servers import TlsServer, make_certificates, start_server
 from harness.services import Unit
+from harness.stored_data import resume_recording
 from harness.tokens import recorder
 
 FILE = '.config/ipam/login'
@@ -202,14 +202,16 @@ def login_is_kept_for_each_cluster(env: Environment) -> None:
 
 
 @test()
-def login_file_is_shared_with_the_previous_release(env: Environment) -> None:
-    released, first, second = released_program(env, 'ea5902b'), recorder(env), recorder(env)
-    env.run([released, 'login', first.url, '--token', 'old'])
+def login_file_of_a_release_is_used_and_kept(env: Environment) -> None:
+    """Release 1.5.0 has saved the token `old`."""
+    recorded_url = resume_recording(env, 'ea5902b', 'login')['url']
+    file, first, second = Path(env.path(FILE)), recorder(env), recorder(env)
+    file.write_text(file.read_text().replace(recorded_url, first.url))
     user_of(env)
     log_in(env, 'new', second.url)
     user_of(env, '--server', first.url)
-    env.run([released, 'whoami', '--output', 'json'])
-    check_equal(first.credentials + second.credentials, ['Bearer old'] * 3 + ['Bearer new'] * 2,
+    user_of(env)
+    check_equal(first.credentials + second.credentials, ['Bearer old'] * 2 + ['Bearer new'] * 2,
                 'credentials')
 
 

@@ -5,7 +5,6 @@ import re
 import shlex
 
 from harness import Environment, check, check_equal, test
-from harness.releases import install, released_program
 from harness.servers import start_server
 from harness.terminal import terminal_output
 
@@ -51,15 +50,14 @@ def set_up(env: Environment) -> None:
         env.ipam(*line.split())
 
 
-def check_writes(env: Environment, has_lookup: bool = True) -> None:
+def check_writes(env: Environment) -> None:
     set_up(env)
     folder = pathlib.Path(env.directory)
     (folder / 'changes.json').write_text(json.dumps(
         [{'op': 'network.create', 'cidr': '10.5.0.0/24', 'vlan': 15, 'metadata': {'site': 'M'}}]))
     (folder / 'seen.arp').write_text('10.1.1.77 dev eth0 lladdr 00:1c:c4:78:ec:46 REACHABLE\n')
     env.ipam('observation', 'import', 'seen.arp')
-    for line, created in WRITES.items():
-        names = created if has_lookup else None
+    for line, names in WRITES.items():
         check('Note: this' not in env.ipam(*line.split(), '--dry-run').stderr, f'piped {line}')
         check_equal(notes_of(env, line + ' --dry-run'), [f'would create {names}'] if names else [],
                     f'the dry run of {line}')
@@ -91,15 +89,6 @@ def new_records_are_named_through_a_server(env: Environment) -> None:
 @test()
 def new_records_are_named_in_a_local_database(env: Environment) -> None:
     check_writes(env)
-
-
-@test()
-def new_records_are_not_named_by_a_server_without_the_lookup(env: Environment) -> None:
-    install(env, released_program(env, 'b43e95d'))
-    start_server(env)
-    install(env, env.binary)
-    check_writes(env, has_lookup=False)
-    check_equal(env.ipam('network', 'edit', 'net-2', '--site', 'York').stderr, '', 'the warnings')
 
 
 @test()

@@ -107,9 +107,9 @@ def reads_keep_the_format_of_a_directory(env, release):
     check(format_of(state) >= 11, 'a write did not upgrade the directory')
 
 
-@for_each_release()
-def release_opens_its_directory_and_its_restored_backup_after_reads(env, release):
-    old = released_program(env, release)
+@test()
+def release_opens_its_directory_and_its_restored_backup_after_reads(env):
+    old = released_program(env)
     install(env, old)
     env.ipam('network', 'add', '10.77.1.0/24')
     env.ipam('allocate', '-c', '10.77.1.0/24', '-H', 'mail', '--ttl', '3600')

@@ -1,13 +1,12 @@
 """Tests that a node that is off, frozen or cut off hardly delays a new client."""
 import json
-import os
 import signal
 import time
 
 from harness import check, check_equal, test, wait_until
 from harness.cni_runtime import Runtime
 from harness.machines import BRIDGE, address, ask, leader_seen_by, start_guide_cluster
-from harness.releases import for_each_release, install, released_program
+from harness.releases import install, released_program
 from harness.sample_service import SYNC, prepare_plan
 
 CIDR = '10.0.0.0/24'
@@ -83,10 +82,9 @@ def unavailable_node_hardly_delays_new_clients(env):
     fail_the_first_node(env, *start_guide_cluster(env))
 
 
-@for_each_release(300, commands_min=6)
-def unavailable_node_is_skipped_in_a_cluster_of(env, release):
-    current = os.path.realpath(env.path('ipam'))
-    install(env, released_program(env, release))
+@test(300)
+def unavailable_node_is_skipped_in_a_released_cluster(env):
+    install(env, released_program(env))
     machines, servers = start_guide_cluster(env)
-    install(env, current)
+    install(env, env.binary)
     fail_the_first_node(env, machines, servers)

@@ -165,7 +165,7 @@ def recovery_takes_a_refusal_of_tls_for_a_response(env):
 
 @test()
 def recovery_is_refused_beside_released_nodes_with_tls(env):
-    check_responses_with_tls(env, released_program(env, 'd62fba5'))
+    check_responses_with_tls(env, released_program(env))
 
 
 def contents(directory):

@@ -80,13 +80,10 @@ class Product:
                 | {('silent', one['ip']) for one in silent})
 
     def capacity(self, cidr):
-        """Returns None for releases before 1.5.0, which then miss every warning and forecast."""
-        return self.get(f'/networks/{cidr.replace("/", "%2F")}/stats').get('capacity')
+        return self.get(f'/networks/{cidr.replace("/", "%2F")}/stats')['capacity']
 
     def running_out(self):
         """Returns the state of each network that the filter selects."""
-        if not self.capacity(PARENTS[0]):
-            return {}
         return {network['cidr']: self.capacity(network['cidr'])['state']
                 for network in self.get('/networks?filter=capacity%3Dlow')}
 
@@ -96,6 +93,5 @@ class Product:
                 for entry in self.get('/audit?action=pool_low&limit=10000')]
 
     def forecast(self, network):
-        capacity = self.capacity(network.cidr)
-        date = capacity and capacity['supplies'][0]['exhaustion_date']
+        date = self.capacity(network.cidr)['supplies'][0]['exhaustion_date']
         return date and datetime.date.fromisoformat(date)

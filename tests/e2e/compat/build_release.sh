@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the binary of a release, for the tests of rolling updates.
+# Builds the binary of a release, for its recording and for the tests of rolling upgrades.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 
@@ -7,9 +7,8 @@ if [ $# -ne 1 ] || [ "$1" = -h ] || [ "$1" = --help ]; then
   cat <<'TEXT'
 Usage: tests/e2e/compat/build_release.sh COMMIT
 
-Builds ipam as of COMMIT, one of those in tests/e2e/compat/releases, in build-released/COMMIT/,
-where tests/e2e/run.py looks for it. The clone must have that commit. A binary that is already
-there is kept.
+Builds ipam as of COMMIT in build-released/COMMIT/, where tests/e2e/run.py looks for the previous
+release. The clone must have that commit. A binary that is already there is kept.
 TEXT
   [ $# -eq 1 ] && exit 0 || exit 2
 fi

@@ -7,8 +7,9 @@ from typing import Any, Dict, Iterable, Iterator, List, NamedTuple
 
 # The maximum length of a value that is quoted in a message.
 TEXT_MAX = 160
-# The sections of corrected.json.
-PARTS = ('allowed', 'requests', 'commands', 'server', 'backup', 'cluster', 'log')
+# The sections of corrected.json. Only the previous release has those about programs.
+DATA_PARTS = ('server', 'backup', 'cluster', 'log')
+PARTS = ('allowed', 'requests', 'commands', *DATA_PARTS)
 
 
 class Difference(NamedTuple):

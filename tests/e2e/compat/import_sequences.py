@@ -8,7 +8,7 @@ import random
 from typing import Any, Callable, Iterator, NamedTuple, Optional
 
 from harness import Client, Environment, check, free_port, test, wait_until
-from harness.releases import COMMAND_VERSIONS, released_program
+from harness.releases import released_program
 
 SEQUENCES = 15
 IMPORTS = 6
@@ -161,7 +161,7 @@ def unintended(old: Result, new: Result, note_intended: Callable[[str], None]) -
 
 @test(seconds_max=600)
 def import_sequences_match_the_previous_release(env: Environment) -> None:
-    previous = released_program(env, max(COMMAND_VERSIONS, key=COMMAND_VERSIONS.__getitem__))
+    previous = released_program(env)
     intended: list[str] = []
     faults, codes = [], []
     for has_tokens, has_fields in itertools.product((False, True), repeat=2):

@@ -1,7 +1,7 @@
-"""Compares the piped output of the commands in harness/demo.py with that of release 1.8.0.
+"""Compares the piped output of the commands in harness/demo.py with that of the previous release.
 
-Both use the demo of that release, because the sample data has changed since. The recordings compare
-the servers.
+Both use the demo of that release, because the sample data may change. The recordings compare the
+servers.
 """
 import json
 import re
@@ -31,7 +31,7 @@ def results_of(env: Environment, program: str) -> dict[str, Result]:
                   if any(option['name'] == 'columns' for option in command['options']))
     results = {}
     for output in FORMATS:
-        url = start_fixed_demo(env, released_program(env, 'bea6765'))
+        url = start_fixed_demo(env, released_program(env))
         lines = [f'{line} {output}' for line in READING]
         lines += [f'{line} {columns} {output}' for line in READING for columns in COLUMNS
                   if f'{line} '.startswith(lists) and '--columns' not in line]
@@ -39,7 +39,7 @@ def results_of(env: Environment, program: str) -> dict[str, Result]:
         report_services(url)
         results.update({f'{line} {output} (step {number})': run_piped(env, f'{line} {output}')
                         for number, line in enumerate(WRITING)})
-        start_fixed_demo(env, released_program(env, 'bea6765'))
+        start_fixed_demo(env, released_program(env))
         results.update({f'{line} {output}': run_piped(env, f'{line} {output}') for line in COPYING})
     return results
 
@@ -52,14 +52,14 @@ def check_same_output(env: Environment, new: dict[str, Result], old: dict[str, R
 
 
 @test(seconds_max=400)
-def piped_output_equals_that_of_release_1_8_0(env: Environment) -> None:
-    old = results_of(env, released_program(env, 'bea6765'))
+def piped_output_equals_that_of_the_previous_release(env: Environment) -> None:
+    old = results_of(env, released_program(env))
     check_same_output(env, results_of(env, env.binary), old)
 
 
 @test()
-def piped_cluster_status_equals_that_of_release_1_8_0(env: Environment) -> None:
-    programs = env.binary, released_program(env, 'bea6765')
+def piped_cluster_status_equals_that_of_the_previous_release(env: Environment) -> None:
+    programs = env.binary, released_program(env)
     node = Cluster(env, size=1).form().start().leader()
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{node.http_port}'
     node.post('/networks', {'cidr': '10.0.0.0/24'})

@@ -1,4 +1,4 @@
-"""Tests that clients of a release work with the current binary and that its data opens intact.
+"""Tests that clients of the previous release work, and that the data of every release opens intact.
 
 releases/COMMIT holds the responses of that release (see record.py). Its corrected.json lists the
 intentional differences as {"location": "reason"}. The "allowed" section lists requests that the
@@ -10,13 +10,15 @@ from typing import Any, Dict, Iterator, List
 
 from compat import replay, stored
 from compat.api_document import document_breaks
-from compat.differences import PARTS, Difference, differences, judge
-from harness import check, check_equal, wait_until
+from compat.differences import DATA_PARTS, PARTS, Difference, differences, judge
+from harness import check, check_equal, test
+from harness.clusters import one_state
 from harness.files import read_json
-from harness.releases import for_each_release
+from harness.releases import PREVIOUS, RELEASES, for_each_release
 from harness.stored_data import (Alone, Answers, answers_of, cluster_of,
                                  continue_after_the_recording, unpacked)
 
+PREVIOUS_RELEASE = os.path.join(RELEASES, PREVIOUS)
 KILLED_STARTS = 6
 BREAKS_SHOWN = 40
 
@@ -26,10 +28,14 @@ def read_lines(path: str) -> List[Any]:
         return [json.loads(line) for line in file]
 
 
-def check_promises(release: str, part: str, found: Iterator[Difference]) -> None:
+def check_promises(release: str, part: str, found: Iterator[Difference],
+                   unchecked: tuple[str, ...] = ()) -> None:
+    """The test did not look at the locations that begin with a string in `unchecked`."""
     corrections: Dict[str, Dict[str, str]] = read_json(f'{release}/corrected.json')
-    check_equal(sorted(corrections), sorted(PARTS), 'parts of corrected.json')
-    broken = judge(found, corrections[part])
+    check_equal(sorted(corrections), sorted(PARTS if release == PREVIOUS_RELEASE else DATA_PARTS),
+                'parts of corrected.json')
+    broken = judge(found, {place: reason for place, reason in corrections[part].items()
+                           if not place.startswith(unchecked)})
     shown = '\n'.join(broken[:BREAKS_SHOWN] + ['…'] * (len(broken) > BREAKS_SHOWN))
     name = os.path.basename(release)
     check(not broken, f'{len(broken)} promises of {name} are broken. Where '
@@ -37,7 +43,7 @@ def check_promises(release: str, part: str, found: Iterator[Difference]) -> None
                       f'"{part}":\n{shown}')
 
 
-# ---- clients that were written for the release ----
+# ---- clients that were written for the previous release ----
 def request_breaks(server: Any, release: str) -> Iterator[Difference]:
     client = server.client()
     conversation = replay.Conversation(client)
@@ -68,10 +74,10 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
     client.close()
 
 
-@for_each_release()
-def released_requests_are_answered_as_they_were(env: Any, release: str) -> None:
-    server = Alone(env, os.path.basename(release)).start().wait_healthy()
-    check_promises(release, 'requests', request_breaks(server, release))
+@test()
+def released_requests_are_answered_as_they_were(env: Any) -> None:
+    server = Alone(env, 'empty').start().wait_healthy()
+    check_promises(PREVIOUS_RELEASE, 'requests', request_breaks(server, PREVIOUS_RELEASE))
     check_equal(server.process.stop(), 0, 'exit code')
 
 
@@ -82,12 +88,12 @@ def command_breaks(env: Any, release: str) -> Iterator[Difference]:
                                              f'{row["line"]} (line {number})')
 
 
-@for_each_release(300)
-def released_commands_do_what_they_did(env: Any, release: str) -> None:
-    check_promises(release, 'commands', command_breaks(env, release))
+@test(300)
+def released_commands_do_what_they_did(env: Any) -> None:
+    check_promises(PREVIOUS_RELEASE, 'commands', command_breaks(env, PREVIOUS_RELEASE))
 
 
-# ---- data that the release stored ----
+# ---- data that any release stored ----
 def alone_breaks(env: Any, facts: Any) -> Iterator[Difference]:
     server = Alone(env, 'alone')
     killed = [stored.kill_while_it_opens(server, changes) for changes in range(1, KILLED_STARTS)]
@@ -140,9 +146,7 @@ def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
         yield from server_breaks(node, facts['cluster'], f'node {node.id}')
     for node in cluster.nodes:
         node.post('/networks', {'cidr': f'10.99.{node.id}.0/24'})
-    wait_until('all nodes have one state', lambda: len({
-        (status['applied_index'], status['digest'])
-        for status in (node.status() for node in cluster.nodes)}) == 1)
+    one_state(cluster.nodes)
 
 
 @for_each_release()

@@ -91,12 +91,6 @@ def answer_differences(old: Answer, new: Answer, place: str) -> Iterator[Differe
     if 'text' in old and 'text' in new:
         yield from text_differences(old['text'], new['text'], place)
         old = {name: value for name, value in old.items() if name != 'text'}
-    if 'csv' in old and 'csv' in new and not any(row.get('type') == 'vrf' for row in new['csv']):
-        # Omitted VRFs are a difference of their own, so that the other rows are still compared.
-        others = [row for row in old['csv'] if row.get('type') != 'vrf']
-        if others != old['csv']:
-            yield Difference(f'{place}.csv VRF rows', 'are gone')
-            old = {**old, 'csv': others}
     yield from differences(old, new, place)
 
 

@@ -1,6 +1,6 @@
-"""Tests clusters that mix nodes of a release with current nodes, as during a rolling upgrade.
+"""Tests clusters that mix the previous release with current nodes, as during a rolling upgrade.
 
-The tests need the binary of each release, which build_release.sh puts in build-released/COMMIT/.
+The tests need the binary of that release, which build_release.sh puts in build-released/COMMIT/.
 """
 import json
 import shutil
@@ -9,15 +9,14 @@ from typing import Any
 from harness import check, check_equal, test, wait_until
 from harness.clusters import one_state
 from harness.load import same_on_all
-from harness.releases import MixedCluster, add_node, for_each_release, install, released_program
+from harness.releases import MixedCluster, add_node, install, released_program
 from harness.servers import start_server
-from harness.terminal import on_terminal
 
 
-@for_each_release(300)
-def mixed_versions_bootstrap_a_cluster(env: Any, release: str) -> None:
+@test(300)
+def mixed_versions_bootstrap_a_cluster(env: Any) -> None:
     """The first entry of a current leader is a configuration, which the release must accept."""
-    released = released_program(env, release)
+    released = released_program(env)
     cluster = MixedCluster(env)
     old = cluster.nodes[-1]
 
@@ -43,9 +42,9 @@ def mixed_versions_bootstrap_a_cluster(env: Any, release: str) -> None:
     check_equal(len(json.loads(same_on_all(cluster.nodes, '/allocations'))), 1, 'allocations')
 
 
-@for_each_release()
-def node_of_today_joins_a_released_cluster(env: Any, release: str) -> None:
-    cluster, node = add_node(env, released_program(env, release), env.binary)
+@test()
+def node_of_today_joins_a_released_cluster(env: Any) -> None:
+    cluster, node = add_node(env, released_program(env), env.binary)
     nodes = [*cluster.nodes, node]
     wait_until('it votes', lambda: all(
         member['voter'] for member in node.status()['members'] if member['node_id'] == node.id)
@@ -58,37 +57,10 @@ def node_of_today_joins_a_released_cluster(env: Any, release: str) -> None:
 
 
 @test()
-def terminal_shows_utilization_if_the_server_has_no_capacity(env: Any) -> None:
-    install(env, released_program(env, '7a524b8'))
-    start_server(env)
-    install(env, env.binary)
-    env.ipam('network', 'add', '10.0.0.0/28')
-    env.ipam('allocate', '10.0.0.0/28', '-k', '7')
-    check_equal(on_terminal(env, 'network', 'fullest')[1],
-                ['net-1', '10.0.0.0/28', 'default', '50.0%', '7'], 'fullest')
-    card = on_terminal(env, 'network', 'show', 'net-1')
-    check(['Utilization', '50.0%'] in card, f'the card lacks the utilization: {card}')
-
-
-@test()
-def partial_scan_is_left_out_until_all_nodes_support_it(env: Any) -> None:
-    cluster, node = add_node(env, released_program(env, '05a12ea'), env.binary)
-    node.wait_healthy()
-    node.post('/networks', {'cidr': 'fd00::/64'})
-    for number, server in enumerate((cluster.nodes[0], node), 1):
-        with open(env.path('leases'), 'w', encoding='ascii') as file:
-            file.write(f'0 02:00:00:00:00:01 10.0.0.{number} * *\n0 1 fd00::1 * *\n')
-        done = env.run([env.binary, 'observation', 'import', 'leases',
-                        '--server', f'http://127.0.0.1:{server.http_port}'])
-        check('1 of the hosts could not be recorded' in done.stderr, done.stderr)
-        check_equal(node.get('/observations/summary').json()['total'], number, 'observations')
-
-
-@for_each_release()
-def released_node_is_refused_by_a_cluster_of_today(env: Any, release: str) -> None:
+def released_node_is_refused_by_a_cluster_of_today(env: Any) -> None:
     """The node is refused because its release does not support the cluster's command version. It
     joins after it has been upgraded."""
-    cluster, node = add_node(env, env.binary, released_program(env, release))
+    cluster, node = add_node(env, env.binary, released_program(env))
     refusal = f', and this cluster uses version {cluster.nodes[0].status()["command_version"]}'
     for one in cluster.nodes:
         wait_until(f'node {one.id} says why', lambda one=one: refusal in one.process.log())
@@ -99,10 +71,10 @@ def released_node_is_refused_by_a_cluster_of_today(env: Any, release: str) -> No
     one_state([*cluster.nodes, node])
 
 
-@for_each_release()
-def downgrade_by_restore_keeps_the_grace_period(env: Any, release: str) -> None:
+@test()
+def downgrade_by_restore_keeps_the_grace_period(env: Any) -> None:
     """The current binary restores a release's backup, and that release serves the result."""
-    released = released_program(env, release)
+    released = released_program(env)
     install(env, released)
     env.ipam('network', 'add', '10.0.0.0/24')
     env.ipam('allocate', '-c', '10.0.0.0/24', '-T', '600')

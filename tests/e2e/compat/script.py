@@ -457,6 +457,27 @@ REQUESTS: List[Request] = [
     ask('POST /networks/10.84.4.0/22/subnets', {'like': '10.84.0.0/24', 'prefix_length': 23}),
     ask('GET /search?q=10.84.'),
 
+    # Copies that keep overrides and move reservations at the end were added in c1c1083.
+    ask('POST /networks', {'cidr': '10.85.0.0/22', 'status': 'container',
+                           'metadata': {'dhcp.dns': '192.0.2.53', 'site': 'Hull'}}),
+    ask('POST /networks', {'cidr': '10.85.0.0/24', 'gateway': 'last', 'tags': ['dhcp'],
+                           'metadata': {'dhcp.dns': '198.51.100.53', 'site': 'Hull'}}),
+    ask('POST /networks/10.85.0.0/24/reservations', {'start': '10.85.0.250', 'end': '10.85.0.253'}),
+    ask('POST /networks', {'cidr': '10.85.4.0/22', 'like': '10.85.0.0/22',
+                           'metadata': {'dhcp.dns': '203.0.113.53', 'site': 'Ely'}}),
+    ask('POST /networks', {'cidr': '10.85.2.0/23', 'like': '10.85.0.0/24'}),
+    ask('GET /networks/10.85.2.0/23/reservations'), ask('GET /networks/10.85.2.0/23/stats'),
+    ask('GET /networks?within=10.85.0.0/16&free_blocks=2'),
+
+    # Probable mistakes, and a secret in place of a token's name
+    ask('POST /allocations', {'cidr': '10.85.0.0/24', 'ip': '10.85.0.254', 'force': True}),
+    ask('POST /transactions', {'operations': 2 * [
+        {'op': 'allocation.create', 'cidr': '10.85.0.0/24', 'mac': '02:00:00:00:85:01'}]}),
+    ask('POST /allocations', {'cidr': '10.85.0.0/24', 'ip': '10.85.0.100'}),
+    ask('POST /networks/10.85.0.0/24/reservations',
+        {'start': '10.85.0.100', 'end': '10.85.0.199', 'tags': ['dhcp']}),
+    ask('DELETE /tokens/ipam_' + 64 * 'a'),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -594,3 +615,9 @@ COMMANDS += [f'./ipam {words} --db ninth' for words in (
     'network add 10.15.0.0/22 --status container', 'network add 10.15.0.0/24 --gateway first',
     'network add 10.15.1.0/24 --like 10.15.0.0/24 --dry-run',
     'network carve 10.15.0.0/22 --like 10.15.0.0/24', 'network list -o json')]
+
+# These commands were added in c1c1083.
+COMMANDS += [f'./ipam {words} --db tenth' for words in (
+    'network add 10.16.0.0/24', 'reservation add 10.16.0.0/24 10.16.0.100-200',
+    'allocate 10.16.0.0/24 --exclude 10.16.0.1-9', 'allocate --ip 10.16.0.77/24',
+    'address show 10.16.0.77/24', 'network show 10.16.0.0/24 -o json', 'release 10.16.0.77/24')]

@@ -1,44 +1,40 @@
-"""Runs a test for each recorded release, and mixes released binaries with the current one."""
+"""Runs a test for each recorded release, and mixes the previous binary with the current one."""
 import os
 import shutil
 from typing import Any, Callable, Dict, List
 
-from harness import ROOT, Skip, check, check_equal, test
+from harness import ROOT, Skip, check, check_equal, test, wait_until
 from harness.clusters import Cluster, Node
 
 RELEASES = os.path.join(ROOT, 'tests/e2e/compat/releases')
 COMMAND_VERSIONS = {'fbfdfd0': 1, 'bb3df2f': 2, 'e8b47cd': 3, 'ade729a': 4, '05a12ea': 5,
-                    '7a524b8': 6, 'ea5902b': 7, 'd62fba5': 8, 'b43e95d': 9, 'bea6765': 10}
+                    '7a524b8': 6, 'ea5902b': 7, 'd62fba5': 8, 'b43e95d': 9, 'bea6765': 10,
+                    'c1c1083': 11}
+# Only the programs of this release must keep working, so only its binary is built.
+PREVIOUS = max(COMMAND_VERSIONS, key=COMMAND_VERSIONS.__getitem__)
+RELEASED_COMMANDS = COMMAND_VERSIONS[PREVIOUS]
 
 
-def releases() -> List[str]:
-    found = sorted(os.listdir(RELEASES))
-    check(found, f'{RELEASES} is empty')
-    return [os.path.join(RELEASES, name) for name in found]
-
-
-def for_each_release(seconds_max: int = 120, commands_min: int = 1,
-                     commands_max: int = max(COMMAND_VERSIONS.values())
-                     ) -> Callable[[Callable[[Any, str], None]], None]:
-    """Registers the test NAME_COMMIT for each release whose command version is in the range. The
+def for_each_release(commands_min: int = 1) -> Callable[[Callable[[Any, str], None]], None]:
+    """Registers the test NAME_COMMIT for each release with at least this command version. The
     function gets the release's folder."""
     def register(function: Callable[[Any, str], None]) -> None:
-        for release in releases():
-            if not commands_min <= COMMAND_VERSIONS[os.path.basename(release)] <= commands_max:
+        for commit in sorted(os.listdir(RELEASES)):
+            if COMMAND_VERSIONS[commit] < commands_min:
                 continue
 
-            def run(env: Any, release: str = release) -> None:
+            def run(env: Any, release: str = os.path.join(RELEASES, commit)) -> None:
                 function(env, release)
-            run.__name__ = f'{function.__name__}_{os.path.basename(release)}'
-            test(seconds_max)(run)
+            run.__name__ = f'{function.__name__}_{commit}'
+            test()(run)
     return register
 
 
-def released_program(env: Any, release: str) -> str:
-    commit = os.path.basename(release)
-    program = os.path.join(env.released, commit, 'ipam')
+def released_program(env: Any) -> str:
+    """Returns the binary of the previous release."""
+    program = os.path.join(env.released, PREVIOUS, 'ipam')
     if not os.access(program, os.X_OK):
-        raise Skip(f'{program} is missing; run tests/e2e/compat/build_release.sh {commit}')
+        raise Skip(f'{program} is missing; run tests/e2e/compat/build_release.sh {PREVIOUS}')
     return str(program)
 
 
@@ -48,6 +44,11 @@ def install(env: Any, program: str) -> None:
     link = env.path('ipam')
     os.symlink(program, link + '.new')
     os.replace(link + '.new', link)
+
+
+def wait_for_the_new_version(nodes: List[Any]) -> None:
+    wait_until('the new command version is active', lambda: all(
+        node.status()['command_version'] > RELEASED_COMMANDS for node in nodes))
 
 
 class MixedCluster(Cluster):

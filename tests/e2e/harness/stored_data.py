@@ -12,6 +12,7 @@ from harness import Client, check, free_port, wait_until
 from harness.clusters import Cluster
 from harness.files import read_json
 from harness.preloads import own_wall_clock
+from harness.releases import RELEASES
 
 # Maps each path to the status and the body of its response.
 Answers = Dict[str, List[Any]]
@@ -28,9 +29,9 @@ def belong_to_the_day(env: Any, time: str) -> None:
     env.variables.update({**own_wall_clock(env), 'FAKETIME': f'@{time}', 'TZ': 'UTC'})
 
 
-def unpacked(env: Any, release: str) -> Any:
+def unpacked(env: Any, release: str, name: str = 'data') -> Any:
     """Unpacks the data directories into the test's folder, and returns their recorded facts."""
-    with tarfile.open(f'{release}/data.tar.gz') as archive:
+    with tarfile.open(f'{release}/{name}.tar.gz') as archive:
         archive.extractall(env.directory)
     facts = read_json(env.path('facts.json'))
     belong_to_the_day(env, facts['time'])
@@ -46,6 +47,13 @@ def continue_after_the_recording(env: Any, time: str) -> None:
     began = datetime.datetime.fromisoformat(f'{time}+00:00')
     offset = began + datetime.timedelta(minutes=5) - datetime.datetime.now(datetime.timezone.utc)
     env.variables['FAKETIME'] = f'{round(offset.total_seconds()):+d}'
+
+
+def resume_recording(env: Any, commit: str, name: str) -> Any:
+    """Unpacks one of a release's further archives, sets the clock, and returns the facts."""
+    facts = unpacked(env, f'{RELEASES}/{commit}', name)
+    continue_after_the_recording(env, facts['time'])
+    return facts
 
 
 class Alone:

@@ -8,7 +8,6 @@ from harness import check, check_equal, check_has, test
 from harness.mock_netbox import (ADDRESS_LIST, DEFINITIONS, PREFIX_LIST, NetboxWithFields,
                                  defined_fields, recorded_fields)
 from harness.netbox import define_fields
-from harness.releases import for_each_release, install, released_program
 from harness.servers import start_server
 from imports.mock_phpipam import Phpipam
 from imports.results import counts_of, exported, only_row
@@ -234,22 +233,3 @@ def moved_fields_are_found_by_their_labels_in_tables(env):
              '--column', 'überwacht=ignore')
     del values['warranty']
     only_row(exported(env), hostname='a', metadata=values)
-
-
-@for_each_release(commands_min=5, commands_max=5)
-def released_node_and_cli_skip_definitions(env, release):
-    released, today = released_program(env, release), env.binary
-    source = NetboxWithFields(env)
-    server, own = start_server(env)
-    source.run()
-    rows = exported(env)
-    pathlib.Path(env.path('all.json')).write_bytes(own.get('/export').body)
-    install(env, released)
-    source.run()
-    env.ipam('import', '--db', 'old', 'all.json')
-    check_equal([{**row, 'revision': 0} for row in exported(env, '--db', 'old')],
-                [{**row, 'revision': 0} for row in rows if row['type'] != 'field'], 'the rows')
-    server.stop()
-    start_server(env, '--db', 'empty')
-    install(env, today)
-    check_has(source.run('--db', 'empty').stdout, 'cannot store them', 'prefixes: 18 of 18')

@@ -3,10 +3,10 @@ from typing import Any
 
 from harness import check, check_equal, check_has, test
 from harness.mock_netbox import NetboxWithFields, defined_fields
-from harness.netbox import (ADDRESSES, AGGREGATES, GROUPS, PREFIXES, RANGES, ROLES, SITES, TAGS,
-                            TENANTS, VLANS, Netbox, column)
-from harness.releases import for_each_release, install, released_program
+from harness.netbox import (ADDRESSES, GROUPS, PREFIXES, RANGES, ROLES, SITES, TAGS, TENANTS, VLANS,
+                            Netbox, column)
 from harness.servers import start_server
+from harness.stored_data import resume_recording
 from netbox.steps import Installation, has, prefix, start
 
 LABELS = SITES, TENANTS, ROLES, GROUPS, TAGS
@@ -193,18 +193,14 @@ def netbox_prefix_id_finds_the_addresses_of_a_prefix(env: Any) -> None:
     box(400, 'GET', ADDRESSES + '?prefix_id=99')
 
 
-@for_each_release(commands_min=6, commands_max=6)
-def released_move_from_netbox_keeps_what_it_serves(env: Any, release: Any) -> None:
-    programs = released_program(env, release), env.binary
+@test()
+def released_move_from_netbox_keeps_what_it_serves(env: Any) -> None:
+    """Release 1.4.0 has imported the same objects."""
+    facts = resume_recording(env, '7a524b8', 'netbox')
     source = NetboxWithFields(env)
     source.lists['ipam/prefixes'][50] = {'id': 50, 'prefix': '100.64.0.0/16', 'status': 'container'}
     source.copy('ipam/aggregates', 1, 50, prefix='100.65.0.0/16')
-    served = []
-    for program in programs:
-        install(env, program)
-        site = Installation(env)
-        source.run('--custom-fields')
-        served.append([site.ids(path) for path in (*LABELS, PREFIXES, AGGREGATES)])
-        served[-1].append(site.box.get(PREFIXES + '108/')['custom_fields'])
-        site.server.stop()
-    check_equal(served[1], served[0], 'the IDs and values after the upgrade and a second import')
+    site = Installation(env)
+    source.run('--custom-fields')
+    check_equal({path: site.ids(path) for path in facts['ids']}, facts['ids'], 'the IDs')
+    check_equal(site.box.get(PREFIXES + '108/')['custom_fields'], facts['custom_fields'], 'values')

@@ -1,4 +1,4 @@
-"""Tests the boot settings of dhcpd's hosts, from a takeover to servers of different releases."""
+"""Tests the boot settings of dhcpd's hosts, from a takeover to an upgrade."""
 import json
 import re
 import shlex
@@ -9,8 +9,9 @@ from pathlib import Path
 from harness import Environment, check, check_equal, check_has, test
 from harness.commands import complains
 from harness.dhcp_lab import add_host, need_lab_programs, start_plan
-from harness.releases import install, released_program
 from harness.sample_data import mac
+from harness.servers import local_url, start_server
+from harness.stored_data import resume_recording
 from network_services.takeover_site import DHCP_CLIENT, Lease, Site, on
 from network_services.takeover_steps import follow, resolve_differences
 
@@ -132,21 +133,20 @@ def takeover_of_dhcpd_keeps_300_hosts_booting(env: Environment) -> None:
                     f'the lease of {number}')
 
 
-def start_booting_plan(env: Environment) -> tuple[Path, Path]:
-    """Starts a server with one host, and returns the generated file and its state."""
+def include_generated_file(env: Environment) -> Path:
     need_lab_programs(env, 'dhcpd')
     Path(env.path('dhcpd.conf')).write_text(f'include "{env.path("ipam.conf")}";')
-    add_host(start_plan(env)[1], 11)
-    return Path(env.path('ipam.conf')), Path(env.path('ipam.conf.state'))
+    return Path(env.path('ipam.conf'))
 
 
-def set_boot_file(env: Environment, name: str, *options: str) -> None:
-    env.ipam('allocation', 'edit', '10.77.0.11', '--metadata', f'dhcp.boot-file={name}', *options)
+def set_boot_file(env: Environment, name: str) -> None:
+    env.ipam('allocation', 'edit', '10.77.0.11', '--metadata', f'dhcp.boot-file={name}')
 
 
 @test()
 def dhcp_boot_settings_reach_a_running_dhcpd_only_when_confirmed(env: Environment) -> None:
-    file, state = start_booting_plan(env)
+    file, state = include_generated_file(env), Path(env.path('ipam.conf.state'))
+    add_host(start_plan(env)[1], 11)
     set_boot_file(env, 'a.efi')
     plain = env.ipam('export', '--format', 'dhcpd').stdout
     check('a.efi' not in plain, plain)
@@ -177,38 +177,13 @@ def dhcp_boot_settings_reach_a_running_dhcpd_only_when_confirmed(env: Environmen
 
 
 @test()
-def dhcp_boot_settings_survive_an_older_server_and_its_upgrade(env: Environment) -> None:
-    released = released_program(env, 'b43e95d')
-    file, _ = start_booting_plan(env)
-    new_server = env.variables.pop('IPAM_SERVER')
-    install(env, released)
-    add_host(start_plan(env, '--db', 'old')[1], 11)
-    install(env, env.binary)
-    old_server = env.variables['IPAM_SERVER']
-    for server in (new_server, old_server):
-        set_boot_file(env, 'a.efi', '--server', server)
-
-    def sync(server: str, *options: str, expect: int = 0) -> str:
-        # The two servers stand for one cluster, so the guard against another database must pass.
-        state = Path(f'{file}.state')
-        if state.exists():
-            state.write_text(re.sub(r'"revision":\d+,', '', state.read_text()))
-        return str(env.ipam(*SYNC, '--server', server, *options, expect=expect).stderr)
-
-    env.run([released, *SYNC])
+def dhcp_boot_settings_wait_for_a_confirmation_after_an_upgrade(env: Environment) -> None:
+    """Release 1.6.0 has synchronized a host with the key dhcp.boot-file, which it ignored."""
+    resume_recording(env, 'd62fba5', 'dhcpd')
+    file = include_generated_file(env)
+    env.variables['IPAM_SERVER'] = local_url(start_server(env)[1].port)
     plain = file.read_text()
-    check('boot' not in sync(old_server), 'a warning although nothing would be lost')
-    check('does not get yet' in sync(new_server), 'no warning after the upgrade')
-    check_equal(Path(env.path('reloads')).read_text(), '\n', 'the reloads of dhcpd')
-
-    own = f'host a {{ hardware ethernet {mac(11)}; fixed-address 10.77.0.11; filename "a.efi"; }}'
-    file.write_text(own)
-    check('Upgrade all ipam servers' in sync(old_server, expect=1), 'no advice in a takeover')
-    sync(new_server)
-    booting = file.read_text()
-    check('filename "a.efi";' in booting and booting != own, booting)
-    check('Upgrade all ipam servers' in sync(old_server, expect=1), 'no advice')
-    check_equal(file.read_text(), booting, 'the file after a response of the older server')
-    sync(old_server, '--force')
-    sync(new_server)
-    check_equal(file.read_text(), plain, 'the file after the boot settings were given up')
+    complains(env.ipam(*SYNC), 0, 'does not get yet')
+    check_equal(file.read_text(), plain, 'the file after the upgrade')
+    env.ipam(*SYNC, '--force')
+    check_has(file.read_text(), 'filename "a.efi";')

@@ -7,9 +7,8 @@ import random
 from harness import check, check_equal, check_has, test
 from harness.commands import complains
 from harness.dhcp_lab import NETWORK, Lab, add_host, need_lab_programs, start_plan
-from harness.releases import released_program
 from harness.sample_data import mac
-from network_services.dhcp_steps import HOST, REPORT, Site, kea_subnets, subnet
+from network_services.dhcp_steps import HOST, REPORT, Site, kea_subnets, resume_plan, subnet
 
 OPTION = {'option-data': [{'name': 'interface-mtu', 'data': '1400'}]}
 
@@ -173,12 +172,11 @@ def dhcp_first_sync_adds_only_listed_subnets_to_a_shared_network(env):
 
 @test()
 def dhcp_first_sync_after_an_upgrade_serves_the_same_and_reports(env):
-    released = released_program(env, 'd62fba5')
+    """Release 1.6.0 has synchronized this site after the network 10.78.0.0/24 was added."""
     site = Site(env, subnet(pools=[{'pool': '10.77.0.101/32', **OPTION}]))
     site.share(f'"reservations-global": true, "reservations": [{json.dumps(HOST)}], ')
+    site.client = resume_plan(env, site.server, 'kea')
     site.lab.start_kea()
-    env.ipam('network', 'add', '10.78.0.0/24', '-t', 'dhcp')
-    env.run([released, *site.command, '--once'])
     before = site.file()
     site.check_report('ok', 'global reservation', '10.78.0.0/24 is in the shared', '--once --force')
     check_equal(site.file(), before, 'the file after the upgrade')

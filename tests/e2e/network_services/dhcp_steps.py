@@ -1,9 +1,12 @@
 """Prepares the first synchronization of a DHCP server, and reads what has been synchronized."""
 import json
+import shutil
 
 from harness import check, check_equal
 from harness.dhcp_lab import NETWORK, Lab, add_host, kea_command, start_plan
 from harness.sample_data import mac
+from harness.servers import local_url, start_server
+from harness.stored_data import resume_recording
 
 HOST = {'hw-address': mac(11), 'ip-address': '10.77.0.11'}
 REPORT = ('--once', '--expect-every', '1h')
@@ -33,12 +36,23 @@ def subnet(**members):
             'pools': [{'pool': '10.77.0.101/32'}], 'reservations': [dict(HOST)], **members}
 
 
+def resume_plan(env, server, name):
+    """Replaces the server's data and the generated files with those that release 1.6.0 wrote.
+    Returns a client of the restarted server."""
+    check_equal(server.stop(), 0, 'exit code')
+    shutil.rmtree(env.path('ipam-data'))
+    resume_recording(env, 'd62fba5', name)
+    _, client = start_server(env)
+    env.variables['IPAM_SERVER'] = local_url(client.port)
+    return client
+
+
 class Site:
     """A Kea whose subnets were moved into the generated file and the base file."""
 
     def __init__(self, env, *subnets):
         self.env, self.lab = env, Lab(env, 'kea-dhcp4')
-        _, self.client = start_plan(env)
+        self.server, self.client = start_plan(env)
         add_host(self.client, 11)
         self.command = [*self.lab.configure_kea(), '--reload-interval', '0', '--base', 'base.json']
         self.declare(*subnets)

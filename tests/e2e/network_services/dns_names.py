@@ -1,12 +1,11 @@
 """Tests aliases and the ownership of names with real DNS servers."""
 import base64
-import os
 
 from harness import check, check_equal, test, wait_until
 from harness.cni_runtime import Runtime
 from harness.dns_servers import (FORWARD, REVERSE, Bind, Knot, PowerDns, Sync, check_records,
                                  records_of)
-from harness.releases import install, released_program
+from harness.stored_data import resume_recording
 from network_services.dns_plan import FOLLOW_SECONDS_MAX, Plan, forward, numbered
 
 DHCID = base64.b64encode(b'\0\1\1' + bytes(range(32))).decode()
@@ -110,25 +109,17 @@ def dns_protects_names(env, server):
 @for_each_server
 def dns_upgrades_zones(env, server):
     """Zones that version 1.1.0 wrote stay usable without --reset, although the naming rules have
-    changed."""
-    current = os.path.realpath(env.path('ipam'))
-    install(env, released_program(env, 'e8b47cd'))
-    dns = server(env).start()
-    plan = Plan(env, '10.8.0.0/24', '10.9.0.0/24', '10.88.0.0/24')
-    plan.name({'10.8.0.1': 'www', '10.9.0.1': 'www', '10.8.0.2': 'hidden', '10.8.0.3': 'app',
-               '10.8.0.4': 'gone'})
-    plan.run('allocation', 'edit', '10.8.0.2', '--metadata', 'dns.sync=false')
-    plan.run('allocation', 'edit', '10.8.0.3', '--metadata', 'dns.aliases=shop')
-    Runtime(env, [plan.port], [{'cidr': '10.88.0.0/24'}]).add(
-        'first', variables={'CNI_ARGS': 'K8S_POD_NAMESPACE=team;K8S_POD_NAME=db'})
+    changed. The recorded plan has `www` in two networks, `hidden` with dns.sync=false, `app` with
+    the alias `shop`, and the pod `db` in the namespace `team`."""
+    facts = resume_recording(env, 'e8b47cd', 'dns')
+    plan = Plan(env)
+    del env.variables['LD_PRELOAD']  # BIND and dig do not run with libfaketime.
+    dns = server(env, facts['zones']).start()
+    plan.hosts.update(facts['hosts'])
     sync = Sync(dns, plan.port)
-    sync.once()
     former = plan.records() | records_of({'10.88.0.1': 'db'})
     check_records(dns.records(), former, 'zones of the release')
 
-    check_equal(plan.process.stop(), 0, 'exit code of the released server')
-    install(env, current)
-    plan.start()
     plan.release('10.8.0.4')
     del plan.hosts['10.8.0.2']
     expected = plan.records() | records_of({'10.88.0.1': 'db.team'}) | {alias('shop', 'app')}

@@ -14,7 +14,6 @@ from harness.files import read, replace_file
 from harness.notify_lab import (Receiver, allocate, follow, gauges, history, ids_in, new_secret,
                                 once, printed, signature, start_with_network)
 from harness.preloads import preload_of_faketime
-from harness.releases import released_program
 from harness.servers import start_server
 
 LAG, LAST_SUCCESS = 'ipam_notify_lag_seconds', 'ipam_notify_last_success_timestamp_seconds'
@@ -281,17 +280,6 @@ def notify_reports_events_that_a_retention_has_deleted(env):
         env.ipam(*shlex.split(done.stderr.partition('run: ipam ')[2]))
         for start in starts:
             complains(once(env, *options, '--since', start, state=start, expect=None), 2, message)
-
-
-@test()
-def notify_asks_for_an_upgrade_of_an_older_server(env):
-    port = free_port()
-    env.start('server', [released_program(env, 'e8b47cd'), 'server', '--host', '127.0.0.1',
-                         '--port', str(port)])
-    wait_until('the server is healthy',
-               lambda: Client(port).request('GET', '/health').status == 200)
-    complains(env.ipam('notify', '--state', 'state', '--server', f'http://127.0.0.1:{port}',
-                       expect=None), 2, 'Upgrade')
 
 
 @test()

@@ -6,7 +6,6 @@ from harness import check_equal, check_has, test
 from harness.commands import complains
 from harness.files import write
 from harness.preloads import own_wall_clock
-from harness.releases import install, released_program
 from harness.sample_data import hex_mac
 from harness.servers import start_server
 from network_services.scan_lab import Lab
@@ -70,8 +69,10 @@ def scan_with_a_router_protects_the_addresses_of_a_load_balancer(env):
               f'{hex_mac(3)} responded for 19 addresses')
 
 
-def check_full_networks(env, client):
+@test()
+def scan_tells_a_full_network_from_a_firewall(env):
     """Scans real hosts, a load balancer and a firewall, which all answer many pings."""
+    _, client = start_server(env)
     lab, networks = Lab(env), [f'10.78.{n}.0/27' for n in range(3)]
     lab.add_host(hex_mac(254), f'{ROUTER}/24')
     lab.ip(f'route add 10.78.0.0/16 via {ROUTER}')
@@ -85,23 +86,6 @@ def check_full_networks(env, client):
     complains(done, 1, f'Error: 30 addresses in {networks[2]} were not recorded')
     check_has(done.stdout, 'Found 79 hosts: 57 recorded, 0 unchanged')
     check_equal([len(observed(client, one)) for one in ids], [30, 19, 8], 'hosts')
-
-
-@test()
-def scan_tells_a_full_network_from_a_firewall(env):
-    check_full_networks(env, start_server(env)[1])
-
-
-@test()
-def scan_and_import_omit_their_hints_for_a_server_of_1_4(env):
-    install(env, released_program(env, '7a524b8'))
-    _, client = start_server(env)
-    install(env, env.binary)
-    check_full_networks(env, client)
-    check_has(scan(env, '--where', 'cidr=10.78.1.0/27').stdout, 'Found 19 hosts')
-    client.post('/networks', {'cidr': NETWORK})
-    write(env, 'leases.csv', KEA_HEADER + lease(2, 2))
-    check_has(env.ipam('observation', 'import', 'leases.csv', '--partial').stdout, '1 recorded')
 
 
 @test()

@@ -9,12 +9,11 @@ import signal
 import time
 from typing import Any, Dict, List
 
-from harness import Client, check, check_equal, metric, test, wait_until
+from harness import check, check_equal, metric, test, wait_until
 from harness.clusters import Cluster
 from harness.commands import ipam_json
-from harness.files import read_json
 from harness.proxies import start_guarded_cluster
-from harness.releases import for_each_release, install, released_program
+from harness.releases import install, released_program
 from harness.sample_service import SYNC, add_host, prepare_plan
 from harness.servers import local_url, start_server
 
@@ -173,14 +172,13 @@ def service_reports_avoid_a_node_that_hangs(env: Any) -> None:
     check('was not reported' not in sync.log(), sync.log())
 
 
-@for_each_release()
-def service_reports_leave_older_nodes_working(env: Any, release: str) -> None:
-    current = os.path.realpath(env.path('ipam'))
-    install(env, released_program(env, release))
+@test()
+def service_reports_reach_a_released_node(env: Any) -> None:
+    install(env, released_program(env))
     cluster = Cluster(env).form().start()
     old = cluster.leader()
     upgraded = [node for node in cluster.nodes if node is not old]
-    install(env, current)
+    install(env, env.binary)
     for node in upgraded:
         node.process.stop()
         node.start().wait_healthy()
@@ -192,20 +190,8 @@ def service_reports_leave_older_nodes_working(env: Any, release: str) -> None:
     wait_until('the other upgraded node has the report', has_spread)
     old.post('/networks', {'cidr': '10.1.0.0/24'})
     check('malformed' not in old.process.log(), old.process.log())
-    if '/services' in read_json(f'{release}/openapi.json')['paths']:
-        wait_until('the older node has the report',
-                   lambda: has_spread() and old.get('/services').json())
-        return
-    check_equal(Client(old.http_port).request('PUT', '/services/a', REPORT).reason(), 'NOT_FOUND',
-                'the refusal of the older node')
-
-    # The oldest releases have no DHCP export, so the synchronization may fail. Its status is
-    # reported in either case.
-    pathlib.Path(env.path('reload-works')).touch()
-    once = (*SYNC, '--once', '--server', local_url(old.http_port))
-    expected = env.ipam(*once, expect=None).returncode
-    done = env.ipam(*once, '--expect-every', '60', expect=expected)
-    check_equal(done.stderr.count('too old'), 1, f'the warnings in {done.stderr}')
+    wait_until('the older node has the report',
+               lambda: has_spread() and old.get('/services').json())
 
 
 @test()

@@ -1,14 +1,13 @@
 """Follows docs/run/upgrade.md with Debian packages, which dpkg installs below each machine's root.
 
-The old package has the binary of a release, but the current units and maintainer scripts.
+The old package has the previous binary, but the current units and maintainer scripts.
 """
-from harness import check, check_equal, wait_until
+from harness import check, check_equal, test, wait_until
 from harness.documents import blocks, secret_in
-from harness.releases import COMMAND_VERSIONS, for_each_release, install, released_program
+from harness.releases import RELEASED_COMMANDS, install, released_program
 from operations.deployed import NODES, OWN_CA, OwnCaDeployment
 from operations.package_files import made
 
-RELEASED_COMMANDS = max(COMMAND_VERSIONS.values())
 BACKUP_MACHINE = 4
 
 
@@ -76,9 +75,9 @@ def upgrade_and_downgrade_standalone_server(cluster, released, old, new):
     check_equal(cluster.at_client('ipam list').count('web-server'), 1, 'restored hosts')
 
 
-@for_each_release(600, commands_min=RELEASED_COMMANDS)
-def deployed_packages_are_upgraded_and_downgraded(env, release):
-    released = released_program(env, release)
+@test(600)
+def deployed_packages_are_upgraded_and_downgraded(env):
+    released = released_program(env)
     old, new = installation(env, 'old', released), installation(env, 'new', env.binary)
     cluster = OwnCaDeployment(env)
     for node in cluster.machines:

@@ -1,11 +1,12 @@
-"""Tests that a rolling upgrade from each release keeps the history of its clients linearizable."""
+"""Tests that a rolling upgrade keeps the history of its clients linearizable."""
 import collections
 import random
 from typing import Any, List
 
-from harness import check, check_equal
+from harness import check, check_equal, test
 from harness.clusters import one_state
-from harness.releases import MixedCluster, for_each_release, install, released_program
+from harness.releases import (RELEASED_COMMANDS, MixedCluster, install, released_program,
+                              wait_for_the_new_version)
 from harness.retrying import RetryingLoad
 from harness.sample_data import make_networks
 from torture import check as checker, final_checks
@@ -61,10 +62,11 @@ class Clients:
         return f'{self.keyed.count()} writes with a key, {report.line()}'
 
 
-@for_each_release(300)
-def rolling_update_loses_nothing(env: Any, release: str) -> None:
-    """Upgrades the nodes in any order, with one downgrade and with leaders of both versions."""
-    released, today = released_program(env, release), env.binary
+@test(300)
+def rolling_update_loses_nothing(env: Any) -> None:
+    """Upgrades the nodes in any order, with leaders of both versions. Before the last node is
+    upgraded, the other two go back to the previous release once."""
+    released, today = released_program(env), env.binary
     install(env, released)
     cluster = MixedCluster(env)
     cluster.form()
@@ -74,12 +76,14 @@ def rolling_update_loses_nothing(env: Any, release: str) -> None:
     cluster.wait_healthy()
     clients = Clients(cluster, env.seed)
     order = random.Random(env.seed).sample(cluster.nodes, len(cluster.nodes))
-    cluster.replace(order[0], today)
+    for program in today, released, today:
+        for node in order[:-1]:
+            cluster.replace(node, program)
+            clients.write_under_each_kind(cluster)
+            check_equal(node.status()['command_version'], RELEASED_COMMANDS, 'the version')
+    cluster.replace(order[-1], today)
+    wait_for_the_new_version(cluster.nodes)
     clients.write_under_each_kind(cluster)
-    cluster.replace(order[0], released)
-    for node in order:
-        cluster.replace(node, today)
-        clients.write_under_each_kind(cluster)
     clients.stop()
     one_state(cluster.nodes)
     env.notes.append(clients.check_nothing_lost(cluster.nodes))
