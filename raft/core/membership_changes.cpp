@@ -110,6 +110,8 @@ bool RaftCore::identify_members(Leader& leader) {
   for (auto& [peer, member] : identified.members) {
     const ProcessInfo process =
         peer == id() ? options_.process : leader.progress.at(peer).process;
+    // An absent member cannot return with an older binary, so it must not hold the others back.
+    member.command_version = std::max(member.command_version, options_.command_version_floor);
     // A voter with another data directory is no matter of writing it down: demote_strangers().
     if (process.incarnation == 0 || (!member.learner() && !is_of(member, process))) continue;
     identify(member, process, membership_.current().command_version());

@@ -254,10 +254,10 @@ struct MemberClock {
   std::int64_t wall_ms = 0;  // of its machine
   std::int64_t time_ms = 0;  // replicated time, as far as it knows; 0: it has no idea
   bool is_known = false;     // it has that from a leader, or a majority agreed on it
-  bool is_slow = false;      // it leads, and its time runs at half speed
+  bool unused = false;       // It keeps its place in the peer protocol.
 
   static void fields(auto& it, auto visit) {
-    visit(it.wall_ms, it.time_ms, it.is_known, it.is_slow);
+    visit(it.wall_ms, it.time_ms, it.is_known, it.unused);
   }
 };
 
@@ -313,26 +313,6 @@ using MessageBody =
                   StateDigest, StateDiverged, LeaderTime, SilentMembers,
                   HistoryNews, MemberClock, ForkEvidence, CommitStalled, StorageDelay,
                   HostMessage, LogEvidence>;
-
-// The first version of the protocol (Handshake::protocol_max) that knows a message. Programs before
-// end a connection over one that they do not know: they are sent none.
-inline std::uint16_t protocol_since(const MessageBody& body) {
-  constexpr std::size_t last_of_first = 19;
-  static_assert(std::is_same_v<std::variant_alternative_t<last_of_first, MessageBody>, LeaderTime>);
-  constexpr std::size_t last_of_third = 22;
-  static_assert(
-      std::is_same_v<std::variant_alternative_t<last_of_third, MessageBody>, MemberClock>);
-  constexpr std::size_t last_of_fourth = 24;
-  static_assert(
-      std::is_same_v<std::variant_alternative_t<last_of_fourth, MessageBody>, CommitStalled>);
-  constexpr std::size_t last_of_fifth = 26;
-  static_assert(
-      std::is_same_v<std::variant_alternative_t<last_of_fifth, MessageBody>, HostMessage>);
-  if (body.index() > last_of_fifth) return 7;  // Protocol 6 added no message.
-  if (body.index() > last_of_fourth) return 5;
-  if (body.index() > last_of_third) return 4;
-  return body.index() <= last_of_first ? 1 : 3;
-}
 
 struct Message {
   NodeId from;

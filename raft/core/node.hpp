@@ -36,6 +36,8 @@ struct CoreOptions {
   // whose disks were lost would elect one another, beside those that have what was acknowledged.
   // So none may be missing at the very first start.
   bool founders_all_vote = false;
+  // Every member counts as knowing this command version, so the shell must refuse older processes.
+  std::uint32_t command_version_floor = 0;
   unsigned heartbeat_ticks = 1;
   std::size_t message_bytes_max = 1u << 20;      // of entry data in one AppendEntries
   std::size_t uncommitted_bytes_max = 64u << 20;  // beyond: refused; a leader alone fills no disk

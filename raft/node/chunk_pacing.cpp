@@ -26,7 +26,6 @@ ChunkPacing::ChunkPacing(std::size_t chunk_bytes_max, std::uint64_t timeout_tick
 
 void ChunkPacing::restart() {
   window_bytes_ = chunk_bytes_min_;
-  window_bytes_max_ = window_chunks_max * chunk_bytes_max_;
   resend_ticks_ = timeout_ticks_ = timeout_ticks_min_;
   was_resent_ = false;
 }
@@ -41,17 +40,15 @@ void ChunkPacing::on_acknowledged(std::uint64_t ticks) {
   const std::uint64_t link_ticks = ticks - latency_ticks_;
   const std::uint64_t link_ticks_max = timeout_ticks_min_ / link_time_divisor;
   if (2 * link_ticks <= link_ticks_max)
-    window_bytes_ = std::min(window_bytes_ + chunk_bytes(), window_bytes_max_);
+    window_bytes_ = std::min(window_bytes_ + chunk_bytes(), window_chunks_max * chunk_bytes_max_);
   else if (link_ticks > link_ticks_max)
     window_bytes_ = std::max(window_bytes_ - chunk_bytes() / 2, chunk_bytes_min_);
 }
 
 // Returns to the smallest chunk size and doubles the resend timeout. The chunk that timed out may
-// still occupy the link. If several chunks were in flight, the rest of the transfer sends one at a
-// time, because a receiver before protocol 6 drops the chunks that arrive while it is writing.
+// still occupy the link.
 void ChunkPacing::on_timeout() {
   was_resent_ = true;
-  if (window_chunks() > 1) window_bytes_max_ = chunk_bytes_max_;
   window_bytes_ = chunk_bytes_min_;
   resend_ticks_ = std::min(2 * resend_ticks_, timeout_ticks_max_);
 }

@@ -50,7 +50,6 @@ class ChunkPacing {
   const std::uint64_t timeout_ticks_min_;
   const std::uint64_t timeout_ticks_max_;
   std::size_t window_bytes_ = 0;
-  std::size_t window_bytes_max_ = 0;
   std::uint64_t timeout_ticks_ = 0;
   std::uint64_t resend_ticks_ = 0;
   std::uint64_t latency_ticks_ = 0;  // the round trip of the smallest chunk

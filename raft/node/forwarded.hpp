@@ -25,7 +25,7 @@ class ForwardedProposals {
  public:
   ForwardedProposals(NodeId self, const ForwardLimits& limits) : self_(self), limits_(limits) {}
 
-  // Refuses commands that are too large, which only an older version forwards.
+  // Refuses commands that are too large for an entry.
   void add(NodeId from, std::vector<Proposal> proposals, std::vector<Message>& out);
   void tick();
   bool empty() const { return waiting_.empty(); }

@@ -223,9 +223,9 @@ bool Histories::is_hidden(const Other& other) {
 // Returns the verdict on which side of a fork was rolled back. Both nodes use the same facts, so
 // they reach the same conclusion.
 //
-// The function waits up to one interval for the other node's ForkEvidence. Nodes older than
-// protocol 4 never send it. Verdict::undecided is also delayed by one interval, because a third
-// node may still show the other node that it was rolled back.
+// The function waits up to one interval for the other node's ForkEvidence. Verdict::undecided is
+// also delayed by one interval, because a third node may still show the other node that it was
+// rolled back.
 Verdict Histories::weigh(const Other& other) const {
   if (other.log_match == LogMatch::same) return Verdict::results_differ;
   const Record& ours = other.different->first;

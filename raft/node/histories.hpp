@@ -108,8 +108,8 @@ class Histories {
 
   // ---- queries ----
   // Returns true if this node may exchange Raft messages with the node `other`. Both nodes must
-  // have found that their histories match. `run` identifies the other node's process. Older
-  // versions send no history and have a `run` of 0, so they are not compared.
+  // have found that their histories match. `run` identifies the other node's process. A host
+  // that sets no `run` is not compared.
   bool is_open(NodeId other, std::uint64_t run) const;
   // Like the overload above, for the latest known process of `other`. A node that has not reported
   // a history yet is treated as having `run` 0.
@@ -161,7 +161,7 @@ class Histories {
     // between the two histories.
     std::optional<std::uint64_t> fork_found_tick;
     std::optional<ForkEvidence> evidence;
-    std::optional<LogMatch> log_match;  // Nodes before protocol 7 leave this empty.
+    std::optional<LogMatch> log_match;  // This is empty until LogEvidence has arrived.
     Verdict verdict = Verdict::none;
     bool is_due = false;       // A message must be sent to the other node.
     // True if the comparison must be repeated, even if the histories matched before.

@@ -48,6 +48,7 @@ bool has_joined(const Configuration& configuration, NodeId id) {
 NodeOptions completed(NodeOptions options, const LogStore& store) {
   options.driver.tick_ms = static_cast<std::uint64_t>(options.tick.count());
   options.driver.core.process.incarnation = store.identity().incarnation;
+  options.driver.core.founders_all_vote = true;
   return options;
 }
 
@@ -75,6 +76,7 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
   self.node_id = options_.identity.node_id;
   self.cluster_epoch = epoch_of(loop_.core());
   self.command_version_in_force = loop_.core().configuration().command_version();
+  self.command_version_floor = options_.driver.core.command_version_floor;
   self.process = options_.driver.core.process;
   self.address = options_.address;
   self.note = options_.note;
@@ -117,11 +119,10 @@ void Node::change_members(const MemberChange& change,
   loop_.change_members(change, std::move(done));
 }
 
-void Node::broadcast(const base::SharedBytes& data, std::uint32_t command_version_min) {
+void Node::broadcast(const base::SharedBytes& data) {
   ASSERT(data != nullptr);
   for (const PeerStatus& peer : peers())
-    if (core().configuration().contains(peer.id) &&
-        peer.process.command_version >= command_version_min)
+    if (core().configuration().contains(peer.id))
       send({core().id(), peer.id, Term(), HostMessage{data}});
   flush_messages();
 }

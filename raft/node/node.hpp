@@ -56,10 +56,7 @@ struct NodeOptions {
 class Node : public Proposer, private HostLoop::Shell {
  public:
   // `durable` was loaded from `store`; io, logger and host outlive the node. The node takes its
-  // incarnation and any loss of entries from the store.
-  //
-  // Set options.driver.core.founders_all_vote. Without it, an initial member with an emptied disk
-  // and one that has received no entry yet can elect a leader that lacks committed entries.
+  // incarnation and any loss of entries from the store, and always sets `founders_all_vote`.
   Node(asio::io_context& io, base::Logger& logger, const NodeOptions& options,
        std::unique_ptr<LogStore> store, DurableState durable, Host& host);
   ~Node() override;
@@ -72,10 +69,9 @@ class Node : public Proposer, private HostLoop::Shell {
   void read(base::UniqueFunction<void(bool ok)> done);
   void change_members(const MemberChange& change, std::function<void(MemberChangeReply)> done);
   // Sends `data` once to each other member, without the log and without a leader. A member misses
-  // it if it is not connected, if its queue is full, or if its peer protocol is older than 5.
-  // Members whose ProcessInfo::command_version is below `command_version_min` are left out.
+  // it if it is not connected, or if its queue is full.
   // REQUIRES: `data` is not null.
-  void broadcast(const base::SharedBytes& data, std::uint32_t command_version_min = 0);
+  void broadcast(const base::SharedBytes& data);
   void on_state_durable(Index index) override { loop_.on_state_durable(index); }
   void on_state_progress(Index index) override { loop_.on_state_progress(index); }
   // Cuts the log up to what the host's state holds durably; see Driver.

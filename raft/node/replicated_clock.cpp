@@ -49,17 +49,15 @@ void ReplicatedClock::on_stamp(std::int64_t stamp_ms, const ClockReading& now) {
   is_of_wall_clock_ = false;
 }
 
-void ReplicatedClock::on_leader_time(std::uint64_t term, std::int64_t leader_ms, bool is_slow,
+void ReplicatedClock::on_leader_time(std::uint64_t term, std::int64_t leader_ms,
                                      const ClockReading& now) {
   begin(now);
   heard_of_ = is_known_ = true;
   is_of_wall_clock_ = false;
-  // The leader's time may have run at half speed since its last message that arrived here.
-  const bool may_have_slowed = is_slow || is_slow_ || now.monotonic_ms - heard_at_ms_ > gap_ms_max;
-  is_slow_ = is_slow;
-  heard_at_ms_ = now.monotonic_ms;
+  const bool follows_gap =
+      now.monotonic_ms - std::exchange(heard_at_ms_, now.monotonic_ms) > gap_ms_max;
   const std::int64_t base = leader_ms - now.monotonic_ms;
-  if (term != term_ || may_have_slowed) {
+  if (term != term_ || follows_gap) {
     term_ = term;
     heard_.reset();
     window_end_ms_ = now.monotonic_ms;
@@ -76,8 +74,6 @@ void ReplicatedClock::on_leader_time(std::uint64_t term, std::int64_t leader_ms,
 
 void ReplicatedClock::begin_leading(const ClockReading& now) {
   begin(now);
-  // At half speed since the last leader was heard, as that one went on.
-  if (std::exchange(is_slow_, false)) base_ms_ -= (now.monotonic_ms - heard_at_ms_) / 2;
   draw_to(std::nullopt, std::nullopt);
   slewed_until_ms_ = now.monotonic_ms;
 }
@@ -95,7 +91,6 @@ void ReplicatedClock::agree(std::optional<std::int64_t> base_ms, const ClockRead
 void ReplicatedClock::step(std::int64_t by_ms) {
   base_ms_ += by_ms;
   floor_ms_ += std::min<std::int64_t>(by_ms, 0);
-  is_slow_ = false;
   draw_to(std::nullopt, std::nullopt);
 }
 
@@ -144,9 +139,7 @@ std::int64_t ReplicatedClock::now_ms(const ClockReading& now) {
 std::optional<std::int64_t> ReplicatedClock::take_offset_to_save(const ClockReading& now) {
   if (!heard_of_) return std::nullopt;
   const std::int64_t offset = now_ms(now) - now.wall_ms;
-  // Where time runs at half speed, what is saved is too much a moment later: then it is less by
-  // more, so that there are seconds between two writes.
-  const std::int64_t slack = is_slow_ ? saved_offset_slow_slack_ms : saved_offset_slack_ms;
+  constexpr std::int64_t slack = saved_offset_slack_ms;
   if (saved_offset_ms_ && *saved_offset_ms_ <= offset && offset - *saved_offset_ms_ <= slack)
     return std::nullopt;
   return saved_offset_ms_ = offset - slack / 2;

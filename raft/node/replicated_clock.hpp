@@ -49,7 +49,6 @@ class ReplicatedClock {
   // What is saved is less than the truth by up to so much, and never more: a lease may then end
   // late by it after a restart, not early. A move within it is not worth a write.
   static constexpr std::int64_t saved_offset_slack_ms = 50;
-  static constexpr std::int64_t saved_offset_slow_slack_ms = 2000;  // at half speed
 
   // `saved_offset_ms` is what take_offset_to_save() gave to the process before.
   explicit ReplicatedClock(std::optional<std::int64_t> saved_offset_ms)
@@ -69,10 +68,8 @@ class ReplicatedClock {
   std::int64_t floor_ms() const { return floor_ms_; }
   // A leader stamped something so and sent it; it arrived by now, and need not be committed.
   void on_stamp(std::int64_t stamp_ms, const ClockReading& now);
-  // The leader of this term said that it was so late; that arrived by now. `is_slow`: its time runs
-  // at half speed, as it did before protocol 6 when it was ahead.
-  void on_leader_time(std::uint64_t term, std::int64_t leader_ms, bool is_slow,
-                      const ClockReading& now);
+  // The leader of this term said that it was so late; that arrived by now.
+  void on_leader_time(std::uint64_t term, std::int64_t leader_ms, const ClockReading& now);
 
   // ---- of a leader ----
   void begin_leading(const ClockReading& now);
@@ -88,7 +85,6 @@ class ReplicatedClock {
   // nullopt: there is none.
   void draw_to(std::optional<std::int64_t> at_least_base_ms,
                std::optional<std::int64_t> at_most_base_ms);
-  bool is_slow() const { return is_slow_; }  // at half speed
   // The stamp of a leader: never less than one before. REQUIRES: is_known().
   std::int64_t lead(const ClockReading& now);
   // If an applied entry has moved the time ahead, the time runs on from there. Until this is
@@ -134,7 +130,6 @@ class ReplicatedClock {
   std::int64_t heard_at_ms_ = 0;    // monotonic: the last of them
 
   std::optional<std::int64_t> at_least_base_ms_, at_most_base_ms_;  // see draw_to()
-  bool is_slow_ = false;  // the leader that was heard runs at half speed
   std::int64_t slewed_until_ms_ = 0;  // monotonic
   std::int64_t slew_credit_ = 0;      // millionths of a millisecond
 };

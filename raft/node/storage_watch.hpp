@@ -3,7 +3,7 @@
 // faster storage. Driver owns this object. This code does no I/O.
 //
 // A node reports its delays only while they are long, so a member that reports nothing counts as
-// fast. Nodes older than protocol 5 never report.
+// fast.
 #pragma once
 
 #include <cstdint>

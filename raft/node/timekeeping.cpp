@@ -13,7 +13,7 @@ namespace {
 // It waits only if it does not know the replicated time.
 constexpr std::uint64_t patience_intervals = 2;
 // The number of intervals that the leader waits if fewer than a majority of the voters have
-// reported. Nodes older than protocol 3 never report their clocks.
+// reported.
 constexpr std::uint64_t majority_patience_intervals = 6;
 
 }  // namespace
@@ -44,7 +44,6 @@ void Timekeeping::hear(Term term, const LeaderTime& time) {
 }
 
 void Timekeeping::hear(NodeId from, const MemberClock& clock) {
-  if (from == core_.leader()) leader_is_slow_ = clock.is_slow;
   received_clocks_.emplace_back(from, clock);
 }
 
@@ -74,7 +73,7 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
   if (received_stamp_ms_) clock_.on_stamp(*std::exchange(received_stamp_ms_, std::nullopt), now);
   if (received_leader_ms_)
     clock_.on_leader_time(received_term_.value(), *std::exchange(received_leader_ms_, std::nullopt),
-                          leader_is_slow_, now);
+                          now);
   for (const auto& [from, clock] : received_clocks_) members_.hear(from, clock, now.monotonic_ms);
   received_clocks_.clear();
   if (core_.is_leader() && !std::exchange(leads_, true)) {

@@ -96,7 +96,6 @@ class Timekeeping {
   std::optional<std::int64_t> received_stamp_ms_, received_leader_ms_, state_time_ms_;
   // The highest term of any LeaderTime message. `received_leader_ms_` comes from this term.
   Term received_term_;
-  bool leader_is_slow_ = false;
   std::vector<std::pair<NodeId, MemberClock>> received_clocks_;
 
   Index leader_commit_;  // the highest commit index that a leader has sent with entries

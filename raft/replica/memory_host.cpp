@@ -34,7 +34,6 @@ NodeOptions node_options(const ReplicaOptions& options, const Identity& identity
   core.id = identity.node_id;
   core.seed = base::fresh_id();
   core.process.run = origin;
-  core.founders_all_vote = true;
   core.heartbeat_ticks = 2;  // A tick is 50 ms.
   core.first_wait_ticks_min = 5;
   core.election_timeout_ticks = 20;

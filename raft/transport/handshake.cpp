@@ -51,6 +51,13 @@ std::optional<PeerRefusal> check_programs(const Handshake& self, const Handshake
                     "versions up to {}. Upgrade this node to the release that the other nodes "
                     "run",
                     other.command_version_in_force, self.node_id.value(), known)};
+  if (known_there < self.command_version_floor)
+    return PeerRefusal{
+        RefusalReason::old_program,
+        fmt::format("node {} runs a release that is too old to share a cluster with this one "
+                    "(command version {}, but {} is required). Reinstall the old release here and "
+                    "upgrade one release at a time, or stop all nodes and upgrade them together",
+                    other.node_id.value(), known_there, self.command_version_floor)};
   return std::nullopt;
 }
 
@@ -70,18 +77,15 @@ base::Bytes encode(const Handshake& handshake) {
   writer.u64(handshake.process.incarnation);
   writer.u32(handshake.process.command_version);
   writer.string(handshake.address);
-  if (handshake.protocol_max < protocol_with_proof) return out;
   writer.u8(static_cast<std::uint8_t>(handshake.proof));
   writer.raw({handshake.nonce.data(), handshake.nonce.size()});
   writer.u32(handshake.command_version_in_force);
-  if (handshake.protocol_max < protocol_with_runs) return out;
   writer.u64(handshake.process.run);
   writer.string(handshake.twin);
   writer.u64(handshake.first_record.hash);
   writer.i64(handshake.first_record.time_ms);
-  const bool calls_voter = handshake.called_voter && handshake.protocol_max >= protocol_with_claims;
-  if (calls_voter || !handshake.note.empty()) writer.string(handshake.note);
-  if (calls_voter) writer.u64(handshake.called_voter.value());
+  if (handshake.called_voter || !handshake.note.empty()) writer.string(handshake.note);
+  if (handshake.called_voter) writer.u64(handshake.called_voter.value());
   return out;
 }
 
@@ -97,15 +101,13 @@ std::optional<Handshake> decode_handshake(base::BytesView bytes) {
   handshake.process.incarnation = reader.u64();
   handshake.process.command_version = reader.u32();
   handshake.address = reader.string();
-  if (handshake.protocol_max >= protocol_with_proof) {
+  if (handshake.protocol_max >= protocol_oldest) {
     const std::uint8_t proof = reader.u8();
     if (proof > static_cast<std::uint8_t>(Proof::required)) return std::nullopt;
     handshake.proof = static_cast<Proof>(proof);
     const base::BytesView nonce = reader.raw(handshake.nonce.size());
     std::copy(nonce.begin(), nonce.end(), handshake.nonce.begin());
-    if (!reader.at_end()) handshake.command_version_in_force = reader.u32();
-  }
-  if (handshake.protocol_max >= protocol_with_runs) {
+    handshake.command_version_in_force = reader.u32();
     handshake.process.run = reader.u64();
     handshake.twin = reader.string();
     handshake.first_record.hash = reader.u64();
@@ -115,8 +117,7 @@ std::optional<Handshake> decode_handshake(base::BytesView bytes) {
     const base::BytesView note = rest.string();
     if (rest.ok() && note.size() <= note_bytes_max && printable(note)) handshake.note = note;
     const NodeId called{rest.u64()};
-    if (rest.ok() && handshake.protocol_max >= protocol_with_claims)
-      handshake.called_voter = called;
+    if (rest.ok()) handshake.called_voter = called;
   }
   if (!reader.ok() || !handshake.node_id || handshake.address.size() > address_bytes_max ||
       handshake.twin.size() > address_bytes_max || !printable(handshake.address) ||
@@ -135,12 +136,6 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
   const auto refusal = [](RefusalReason reason, std::string text) {
     return PeerRefusal{reason, std::move(text)};
   };
-  if (other.protocol_min > self.protocol_max || other.protocol_max < self.protocol_min)
-    return refusal(other_protocol,
-                   fmt::format("the other node supports peer protocol versions {} to {}, but this "
-                               "node supports {} to {}. Upgrade the older node",
-                               other.protocol_min, other.protocol_max, self.protocol_min,
-                               self.protocol_max));
   if (other.node_id == probe_id && other.cluster_id == 0)
     return refusal(not_a_node, "it only asked whether this node runs, as a recovery does first");
   if (other.cluster_id != self.cluster_id)
@@ -149,6 +144,14 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
                                "cluster {}. Check the Raft addresses and the cluster id of both "
                                "nodes",
                                other.cluster_id, self.cluster_id));
+  if (other.protocol_min > self.protocol_max || other.protocol_max < self.protocol_min) {
+    if (auto too_old = check_programs(self, other)) return too_old;
+    return refusal(other_protocol,
+                   fmt::format("the other node supports peer protocol versions {} to {}, but this "
+                               "node supports {} to {}. Upgrade the older node",
+                               other.protocol_min, other.protocol_max, self.protocol_min,
+                               self.protocol_max));
+  }
   if (auto foreign = check_founding(self, other)) return foreign;
   if (other.cluster_epoch != self.cluster_epoch && other.cluster_epoch != 0 &&
       self.cluster_epoch != 0)
@@ -170,8 +173,7 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
     return refusal(twin, describe_twins(self.node_id, "on this machine and at " + other.twin));
   if (self.proof == Proof::required && other.proof == Proof::none)
     return refusal(no_proof, "this node requires the cluster secret, but the other node has no "
-                             "cluster secret or is too old to use one. Copy cluster.secret to that "
-                             "node");
+                             "cluster secret. Copy cluster.secret to that node");
   if (other.proof == Proof::required && self.proof == Proof::none)
     return refusal(no_proof, "the other node requires authentication with the cluster secret, and "
                              "this node has none. Copy cluster.secret from another node to this "
@@ -181,11 +183,11 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
 
 bool is_claim(const Handshake& dialer, const Handshake& acceptor) {
   return dialer.called_voter == acceptor.node_id && dialer.cluster_id == acceptor.cluster_id &&
-         acceptor.protocol_max >= protocol_with_claims && check_founding(dialer, acceptor);
+         check_founding(dialer, acceptor);
 }
 
 bool reports_recovery(const Handshake& dialer, const Handshake& acceptor) {
-  return std::min(dialer.protocol_max, acceptor.protocol_max) >= protocol_with_recoveries &&
+  return std::min(dialer.protocol_max, acceptor.protocol_max) >= protocol_oldest &&
          dialer.cluster_id == acceptor.cluster_id && !check_founding(dialer, acceptor) &&
          dialer.cluster_epoch != 0 && is_recovered(acceptor.cluster_epoch) &&
          era_of(acceptor.cluster_epoch) > era_of(dialer.cluster_epoch);
@@ -195,6 +197,13 @@ bool reports_upgrade(const Handshake& dialer, const Handshake& acceptor) {
   return dialer.cluster_id == acceptor.cluster_id && !check_founding(dialer, acceptor) &&
          dialer.cluster_epoch != 0 && dialer.cluster_epoch == acceptor.cluster_epoch &&
          dialer.process.command_version < acceptor.command_version_in_force;
+}
+
+bool is_below_floor(const Handshake& self, const Handshake& other) {
+  const std::uint32_t known_there = other.process.command_version;
+  const auto refusal = check(self, other);
+  return refusal && refusal->reason == RefusalReason::old_program &&
+         known_there >= self.command_version_in_force && known_there < self.command_version_floor;
 }
 
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard) {

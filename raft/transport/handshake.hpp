@@ -1,10 +1,10 @@
 // The first frame on a connection, in both directions. Pure.
-// Format, the same in every protocol version: u64 magic, u16 protocol_min, u16 protocol_max,
-// u64 cluster_id, u64 cluster_epoch, u64 node_id, u64 incarnation, u32 command_version, string
-// address. From protocol_max 2 on: u8 proof, 32 bytes nonce; then, where the sender says it, u32
-// version of commands in force. From 3 on: u64 run, string twin; u64 hash and i64 time in ms of the
-// first record, 0 and 0 where there is none. Then string note and, from 6 on, u64 called voter;
-// empty fields at the end are left out. A later version may append fields, which are ignored.
+// Every protocol version begins with u64 magic, u16 protocol_min, u16 protocol_max, u64 cluster_id,
+// u64 cluster_epoch, u64 node_id, u64 incarnation, u32 command_version, string address. Version 7
+// continues with u8 proof, 32 bytes nonce, u32 version of commands in force, u64 run, string twin,
+// and u64 hash and i64 time in ms of the first record, 0 and 0 where there is none. Then come
+// string note and u64 called voter; empty fields at the end are left out. A later version may
+// append fields, which are ignored.
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@ namespace raft {
 
 // Whether the sender proves that it knows the cluster's secret. The values are on the wire.
 enum class Proof : std::uint8_t {
-  none = 0,      // it has no secret, or is of version 1
+  none = 0,      // it has no secret
   offered = 1,   // where the other side has one too
   required = 2,  // it lets nobody in without
 };
@@ -27,11 +27,7 @@ enum class Proof : std::uint8_t {
 // Random bytes of one connection: what was proved on another is worth nothing on this one.
 using Nonce = std::array<char, 32>;
 
-// Version 2 knows proofs, and later versions further messages (protocol_since()).
-inline constexpr std::uint16_t protocol_with_proof = 2;
-inline constexpr std::uint16_t protocol_with_runs = 3;
-inline constexpr std::uint16_t protocol_with_claims = 6;
-inline constexpr std::uint16_t protocol_with_recoveries = 7;
+inline constexpr std::uint16_t protocol_oldest = 7;
 inline constexpr std::uint16_t protocol_latest = 7;
 
 // The node ID of a tool that only asks whether a node is running (probe.hpp).
@@ -39,7 +35,7 @@ inline constexpr NodeId probe_id{~std::uint64_t{0}};
 
 // What a connection says first; the other side checks it and answers with its own.
 struct Handshake {
-  std::uint16_t protocol_min = 1;
+  std::uint16_t protocol_min = protocol_oldest;
   std::uint16_t protocol_max = protocol_latest;
   std::uint64_t cluster_id = 0;
   // Of the configuration that the sender knows; 0: none yet.
@@ -65,6 +61,9 @@ struct Handshake {
   std::string note = {};
   // The node that the sender has dialed, if that node is a voter of the sender's cluster.
   NodeId called_voter = {};
+  // CoreOptions::command_version_floor. It is not sent, and it is no version in force: a node that
+  // hears of such a version stops serving, so one upgraded node would stop the others.
+  std::uint32_t command_version_floor = 0;
 };
 
 // Room for the fields, the longest addresses and what later versions append.
@@ -75,6 +74,7 @@ inline constexpr std::size_t note_bytes_max = 256;
 // at most note_bytes_max.
 base::Bytes encode(const Handshake& handshake);
 // nullopt where the other side is not one of us: another magic, or no handshake at all.
+// Of a protocol before protocol_oldest, it reads only the beginning, so that check() can refuse it.
 std::optional<Handshake> decode_handshake(base::BytesView bytes);
 
 // Why `self` must not talk to `other`; nullopt where it may, once what proof() says is proved.
@@ -91,6 +91,9 @@ bool reports_recovery(const Handshake& dialer, const Handshake& acceptor);
 // Returns true if the acceptor is in the dialer's cluster and epoch, and has activated a command
 // version that the dialer lacks. check() refuses such a pair too.
 bool reports_upgrade(const Handshake& dialer, const Handshake& acceptor);
+// Returns true if `other` is a node of this cluster that is refused only for the floor of `self`.
+// The cluster still uses a version that `other` knows, so it is `self` that was upgraded too far.
+bool is_below_floor(const Handshake& self, const Handshake& other);
 // Which process counts as a node where two say that they are it: the one that its address leads to,
 // else the one that came first, for as long as it is heard. 0: whoever comes.
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard);

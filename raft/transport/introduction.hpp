@@ -62,8 +62,12 @@ class Introduction {
   // only the node that it expects.
   bool has_recovery() const { return trusts_report() && reports_recovery(dialer(), acceptor()); }
   bool has_upgrade() const { return trusts_report() && reports_upgrade(dialer(), acceptor()); }
+  // This one only explains a refusal, so it needs no proof.
+  bool has_peer_below_floor() const {
+    return other_.node_id == expected_ && is_below_floor(self_, other_);
+  }
   // Returns the refusal that an acceptor holds back until the proofs. It also applies if the dialer
-  // hangs up instead, as older versions do.
+  // hangs up instead.
   std::optional<PeerRefusal> postponed_refusal() const;
   // REQUIRES: done(), has_claim(), has_recovery() or has_upgrade().
   const Handshake& other() const { return other_; }

@@ -86,7 +86,6 @@ std::uint64_t Peer::reached_run() {
 bool Peer::send(const Message& message) {
   last_send_ = std::chrono::steady_clock::now();
   if (!link_ || link_->connection->closed()) return false;
-  if (protocol_since(message.body) > other_.protocol_max) return false;
   Link& link = *link_;
   if (link.queued_messages + link.in_flight_messages >= limits_.queue_messages_max) return false;
   const std::size_t offset = begin_frame(link.queued);
@@ -129,7 +128,7 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       // That somebody else was found where the node came from says nothing of its address.
       if (!failure.empty() && !dialled.failure.empty()) failure = std::move(dialled.failure);
     } else {
-      self->reports_recovery_ = self->reports_upgrade_ = false;
+      self->reports_recovery_ = self->reports_upgrade_ = self->is_below_floor_ = false;
     }
     if (failure.empty()) {
       self->logger_.info("raft", "connected to node {} at {}{}", self->id_.value(), self->address_,
@@ -179,7 +178,7 @@ asio::awaitable<std::optional<PeerRefusal>> Peer::introduce(Connection& connecti
                                                             std::string host) {
   std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(host));
   if (refusal) {
-    reports_recovery_ = reports_upgrade_ = false;
+    reports_recovery_ = reports_upgrade_ = is_below_floor_ = false;
     co_return refusal;
   }
   Handshake own = *self_;
@@ -190,6 +189,7 @@ asio::awaitable<std::optional<PeerRefusal>> Peer::introduce(Connection& connecti
   refusal = co_await connection.introduce(introduction, decoder);
   reports_recovery_ = dials_its_address_ && introduction.has_recovery();
   reports_upgrade_ = dials_its_address_ && introduction.has_upgrade();
+  is_below_floor_ = introduction.has_peer_below_floor();
   if (!refusal) other_ = introduction.other();
   co_return refusal;
 }

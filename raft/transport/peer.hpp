@@ -45,6 +45,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   // See PeerStatus.
   bool reports_recovery() const { return reports_recovery_; }
   bool reports_upgrade() const { return reports_upgrade_; }
+  bool is_below_floor() const { return is_below_floor_; }
 
   // A peer that may retire closes itself when nothing was sent for learned_idle_timeout.
   void may_retire(bool yes) { may_retire_ = yes; }
@@ -110,6 +111,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   std::string twin_;
   bool reports_recovery_ = false;
   bool reports_upgrade_ = false;
+  bool is_below_floor_ = false;
   bool dials_its_address_ = true;  // False if the latest attempt went to where the node was seen.
   bool may_retire_ = false;
   bool is_voter_ = false;

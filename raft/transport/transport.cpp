@@ -207,7 +207,7 @@ std::vector<PeerStatus> Transport::peers() const {
     peers.push_back({id, entry.peer->address(), entry.peer->is_connected(), reaches_us,
                      entry.peer->failure(), entry.peer->process(),
                      implementation_->listener->note_of(id), entry.peer->reports_recovery(),
-                     entry.peer->reports_upgrade()});
+                     entry.peer->reports_upgrade(), entry.peer->is_below_floor()});
   }
   return peers;
 }

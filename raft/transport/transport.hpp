@@ -42,6 +42,7 @@ struct PeerStatus {
   // What the peer proved at its configured address, in the latest attempt to connect.
   bool reports_recovery = false;  // A forced recovery has dropped this node.
   bool reports_upgrade = false;   // A command version that this node lacks is active.
+  bool is_below_floor = false;    // See raft::is_below_floor. This needs no proof.
 };
 
 class Transport {

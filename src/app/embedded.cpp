@@ -129,7 +129,7 @@ class EmbeddedConnection : public client::Connection {
   // Any new command in the log would hide the outage from the server's next start.
   void start_for(const http::Request& request) {
     std::error_code ignored;
-    if (use_ == cli::DataUse::stale_backup ||
+    if (use_ == cli::DataUse::stale_backup || instance_->would_upgrade() ||
         (use_ == cli::DataUse::read &&
          (saves_or_verifies(request) || std::filesystem::exists(server_marker_, ignored)))) {
       mode_ = Mode::read_only;

@@ -123,7 +123,7 @@ template <class T>
 void put(Encoder& out, const Since<T>& field) {
   if (out.version() >= field.version)
     put(out, field.value);
-  else if (!field.is_hint && !(field.value == std::remove_const_t<T>()))
+  else if (!(field.value == std::remove_const_t<T>()))
     out.fail();
 }
 template <class T>

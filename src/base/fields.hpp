@@ -32,16 +32,10 @@ template <class T>
 struct Since {
   unsigned version;
   T& value;
-  bool is_hint = false;
 };
 template <class T>
 Since<T> since(unsigned version, T& value) {
   return {version, value};
-}
-// An older version refuses to encode a field that is in use, but it just omits a hint.
-template <class T>
-Since<T> hint_since(unsigned version, T& value) {
-  return {version, value, true};
 }
 
 // Encodes a 32-bit or 64-bit number at its full width, which suits random or large values.

@@ -56,7 +56,7 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   out.driver.snapshot_give_up_ticks = ticks(std::chrono::seconds(60));
   out.driver.core.id = raft::NodeId(options.node.node_id);
   out.driver.core.seed = base::fresh_id();
-  out.driver.core.founders_all_vote = true;
+  out.driver.core.command_version_floor = ipam::command_version_floor;
   out.driver.core.heartbeat_ticks = ticks(options.heartbeat);
   out.driver.core.catch_up_bytes_per_tick =
       catch_up_bytes_per_second * static_cast<std::size_t>(out.tick.count()) / 1000;
@@ -94,8 +94,11 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
       static_cast<void>(apply_whole_log(logger, options.node, *files, state::Execution::thread));
     return base::fail(files->missing_log);
   }
-  if (options.node.keeps_stored_version)
-    options.node.command_version = stored_command_version(*files);
+  if (options.node.keeps_stored_version) {
+    const ipam::CommandVersion stored = stored_command_version(*files);
+    options.node.command_version = std::max(stored, ipam::command_version_floor);
+    instance->would_upgrade_ = options.node.command_version != stored;
+  }
   const AuthMode auth = auth_mode_at_start(options.requires_auth, options.node, *files);
   const std::uint64_t origin = base::fresh_id();
   instance->hub_ = std::make_unique<api::WatchHub>(

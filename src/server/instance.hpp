@@ -62,6 +62,8 @@ class Instance {
   // Replaces start() on a standalone node that will get no writes. It applies the stored log and
   // starts neither Raft nor any timer, so nothing is appended and nothing expires.
   void start_read_only();
+  // True if the node is to keep its stored version, but start() would write a newer one.
+  bool would_upgrade() const { return would_upgrade_; }
   Executor& executor() { return *executor_; }
   StatusReporter& status() { return *status_; }
   // Logs the changes in the health of the node. It is also called once a second.
@@ -106,6 +108,7 @@ class Instance {
   std::function<void(bool is_required)> on_auth_decided_;
   std::unique_ptr<Gate> gate_;
   bool is_read_only_ = false;
+  bool would_upgrade_ = false;
   asio::steady_timer lease_timer_;
   asio::steady_timer keep_alive_timer_;  // of the watches
   asio::steady_timer upkeep_timer_;

@@ -4,6 +4,7 @@
 `test_style.py` first checks itself: each rule must find its canary, a line that breaks it, and must
 let a good line pass. Then it reads every .hpp and .cpp of the tree. Prints one line a violation.
 """
+import functools
 import os
 import re
 import subprocess
@@ -121,7 +122,8 @@ BUFFERED = re.compile(r'\bstd::(?:ranges::)?(?:stable_sort|stable_partition|inpl
 NAMES_RULES = re.compile(
     r'src/(?!ipam/model/(?:versions\.hpp|(?:command|command_header|outcome_codec)\.cpp)|'
     r'server/replica/node_files\.cpp)(?:ipam|api|netbox|server|transfer)/')
-VERSION = r'\b(?:(?:command_|active_|deciding_)?version_?|command_version_\w+)\b(?:\(\))?'
+REPLAYS_OLD_ENTRIES = re.compile(r'src/(?:ipam/|server/replica/lease_expiry\.cpp)')
+VERSION = r'\b(?:(?:command_|deciding_)?version_?|command_version_\w+)\b(?:\(\))?'
 VERSION_COMPARISON = re.compile(
     VERSION + r' (?:[<>]=?(?: |$)|[=!]= \d)|'
     r'(?: [<>]=?|\d [=!]=) (?:\w+(?:\.|->|::))*' + VERSION + r'(?![.-])|'
@@ -239,7 +241,22 @@ def check_pure(path, lines):
                 yield number, f'pure code names {what}: {line.strip()}'
 
 
+@functools.cache
+def replay_rules():
+    """Matches the rules of all versions up to the floor, which every new command follows."""
+    def read(name):
+        with open(os.path.join(ROOT, 'src/ipam/model', name)) as file:
+            return file.read()
+    floor = int(re.search(r'command_version_floor = (\d+)', read('command_version.hpp'))[1])
+    rules = re.findall(r'bool (\w+) = version >= (\d+)', read('versions.hpp'))
+    return re.compile(r'\.(?:%s)\b' % '|'.join(name for name, n in rules if int(n) <= floor))
+
+
 def check_versions(path, lines):
+    if path.startswith('src/') and not REPLAYS_OLD_ENTRIES.match(path):
+        for number, line in enumerate(lines, 1):
+            if replay_rules().search(line):
+                yield number, 'this rule always holds, except in the replay of old entries'
     if not NAMES_RULES.match(path):
         return
     for number, line in enumerate(lines, 1):
@@ -379,7 +396,9 @@ CANARIES = [
     ('src/api/a.cpp', 'if (with_undo <= steps.version()) return;', 1),
     ('src/netbox/a.cpp', 'if (item.version == 1) return;', 1),
     ('src/api/a.cpp', 'if (v != ipam::command_version_latest) return;', 1),
-    ('src/api/a.cpp', 'if (rules_of(version).has_undo && at < version.until) return;', 0),
+    ('src/ipam/a.cpp', 'if (rules_of(version).has_evidence && at < version.until) return;', 0),
+    ('src/api/a.cpp', 'if (rules_of(version).has_evidence) return;', 1),
+    ('src/server/a.cpp', 'if (rules.copies_move_end_groups) return;', 1),
     ('src/ipam/model/command_header.cpp', 'if (in.version() >= 4) return;', 0),
     ('src/base/a.hpp', 'int x;', 1),
     ('src/base/a.cpp', 'x' * (COLUMNS_MAX + 1), 1),

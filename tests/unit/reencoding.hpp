@@ -5,13 +5,12 @@
 
 namespace unit {
 
-// Returns true if `decoded` encodes to the bytes that it came from. Version 5 reads positional
-// headers but does not write them, so such an entry must only survive a round trip.
+// Returns true if `decoded` encodes to the bytes that it came from. Positional headers are only
+// read, so such an entry must only survive a round trip in the first version with tagged headers.
 inline bool encodes_back(const ipam::VersionedCommand& decoded, base::BytesView bytes) {
-  const auto again = ipam::encode(decoded.command, decoded.version);
-  if (decoded.version == 5 && bytes[1] != 0)
-    return again && ipam::decode_command(*again) == decoded;
-  return again == bytes;
+  if (bytes[1] == 0) return ipam::encode(decoded.command, decoded.version) == bytes;
+  const auto again = ipam::encode(decoded.command, 5);
+  return again && ipam::decode_command(*again) == ipam::VersionedCommand{decoded.command, 5};
 }
 
 }  // namespace unit

@@ -8,7 +8,6 @@
 #include "api/filter/finding.hpp"
 #include "base/stable_sort.hpp"
 #include "ipam/model/addresses/host_macs.hpp"
-#include "ipam/model/versions.hpp"
 
 namespace api {
 namespace {
@@ -74,8 +73,6 @@ Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
   if (vrf == nullptr || !caller_.may_see(vrf->id)) co_return vrf_not_found(report_.vrf);
   vrf_ = vrf->id;
   today_ = ipam::day_of(report_.now.value_or(steps.state().counters().now));
-  has_evidence_ = ipam::rules_of(steps.view().version).has_evidence;
-  follows_devices_ = ipam::rules_of(steps.view().version).discovery_follows_devices;
   std::size_t visits = 0;
   for (ipam::Sighting& sighting : report_.sightings) {
     locate(steps.state(), std::move(sighting));
@@ -90,7 +87,7 @@ Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
     if (++visits % list_visits_max == 0) co_await steps.yield();
   }
   if (report_.is_damaged) coverage_.disregard_absences();
-  if (has_evidence_) co_await coverage_.conclude(steps, today_, report_.is_split, changes_);
+  co_await coverage_.conclude(steps, today_, report_.is_split, changes_);
   if (has_changes()) co_return std::nullopt;
   co_return response();
 }
@@ -117,7 +114,6 @@ void ReportComparison::locate(const ipam::StateMachine& state, ipam::Sighting si
   if (is_new)
     reported = {network->id, network->gateway() == address,
                 state.sighting_context(network->id, address, report_.began_at)};
-  reported.context.follows_devices = follows_devices_;
   sighting.day = std::min(sighting.day, today_);
   // A released host that had many addresses is no proxy.
   const auto former = former_holder(sighting, reported.context);
@@ -192,8 +188,8 @@ void ReportComparison::compare(const ipam::StateMachine& state, const ipam::Addr
   const bool fills_pool = reported.context.is_leasable && !state.quarantine_of(address, vrf_);
   if (shows_stored_host || !sightings.empty())
     coverage_.add(reported.network_id, address, sightings, fills_pool);
-  arrange_sightings(sightings, has_evidence_ && reported.context.is_leasable);
-  if (follows_devices_) put_holder_first(sightings, reported.context);
+  arrange_sightings(sightings, reported.context.is_leasable);
+  put_holder_first(sightings, reported.context);
   merge(stored, reported);
 }
 
@@ -202,13 +198,12 @@ void ReportComparison::merge(const std::optional<ipam::Observation>& stored, Rep
   const std::size_t changes_before = changes_.sightings.size();
   std::set<ipam::MacNumber> cached;
   std::uint64_t hosts = 0, recorded = 0;
-  const bool has_lessee = follows_devices_ && reported.context.is_leasable && stored &&
-                          shows_lessee(reported.sightings, *stored);
+  const bool has_lessee =
+      reported.context.is_leasable && stored && shows_lessee(reported.sightings, *stored);
   for (ipam::Sighting& sighting : reported.sightings) {
     // A reply and a router's entry for it are one host.
     if (is_cached(sighting)) cached.insert({0, sighting.mac});
     if (sighting.evidence != ipam::Evidence::reply || !cached.contains(sighting.mac)) ++hosts;
-    if (!has_evidence_) sighting.evidence = ipam::Evidence::unstated;
     if (has_lessee && is_cached(sighting) && sighting.mac != stored->mac) continue;
     // Skip a sighting that is too old to keep and that its source will repeat. Otherwise, it would
     // be deleted and added again for ever.
@@ -231,7 +226,7 @@ void ReportComparison::merge(const std::optional<ipam::Observation>& stored, Rep
 
 ipam::Observe ReportComparison::take_command() {
   ipam::Observe command{.vrf = vrf_};
-  if (has_evidence_) command.began_at = report_.began_at;
+  command.began_at = report_.began_at;
   std::size_t start = 0;  // `taken_` counts through the three lists in this order.
   const auto take = [&](auto& from, auto& to) {
     while (command.size() < ipam::observe_sightings_max && taken_ - start < from.size())

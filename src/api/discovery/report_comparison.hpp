@@ -80,8 +80,6 @@ class ReportComparison {
   const Caller caller_;
   ipam::VrfId vrf_;
   ipam::Day today_ = 0;
-  bool has_evidence_ = false;  // The active command version can carry it.
-  bool follows_devices_ = false;
 
   std::map<ipam::Address, Reported> addresses_;
   std::map<ipam::NetworkId, NetworkAnswers> answers_;

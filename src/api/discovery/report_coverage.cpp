@@ -5,7 +5,6 @@
 
 #include "ipam/index/usage/usage_index.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
-#include "ipam/model/versions.hpp"
 
 namespace api {
 namespace {
@@ -93,7 +92,6 @@ Task<> ReportCoverage::conclude(Steps& steps, ipam::Day today, bool is_split,
 Task<> ReportCoverage::find_absences(Steps& steps, ipam::NetworkId id, bool is_split,
                                      std::vector<ipam::Absence>& absences) const {
   const Covered& covered = networks_.at(id);
-  const bool follows_devices = ipam::rules_of(steps.view().version).discovery_follows_devices;
   std::optional<ipam::Address> next = is_split ? present_.front() : ipam::Address();
   while (next) {
     const ipam::Address from = *next;
@@ -115,8 +113,7 @@ Task<> ReportCoverage::find_absences(Steps& steps, ipam::NetworkId id, bool is_s
           state.network_of(address, network->vrf) != network)
         return true;
       ipam::Absence absence = absence_of(seen, covered.days);
-      if (follows_devices && seen.released_on != 0)
-        judge_lease_of_trace(seen, covered.lease_day, absence);
+      if (seen.released_on != 0) judge_lease_of_trace(seen, covered.lease_day, absence);
       if (absence.evidence == 0) return true;
       const bool is_allocated = state.allocation_of(address, network->vrf).has_value();
       if (after_absence(seen, absence, is_allocated) != seen) absences.push_back(absence);

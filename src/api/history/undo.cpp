@@ -21,7 +21,6 @@
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/model/released_text.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/undo/edited_fields.hpp"
 
@@ -72,15 +71,13 @@ class UndoBuilder {
   // Fills in the command, or returns the refusal. Once a phase has refused the undo, the remaining
   // phases read nothing.
   Task<std::optional<http::Response>> build(Steps& steps, ipam::Command& command) {
-    const ipam::CommandVersion version = steps.view().version;
-    if (!ipam::rules_of(version).has_undo) co_return problem_too_new();
     co_await read_audit_entries(steps);
     co_await read_superseded_ids(steps);
     co_await read_versions(steps);
     co_await read_moved_leases(steps);
     co_await read_surroundings(steps);
-    if (ipam::rules_of(version).undo_follows_merged_labels) co_await read_label_merges(steps);
-    co_return complete(version, command);
+    co_await read_label_merges(steps);
+    co_return complete(command);
   }
 
  private:
@@ -90,22 +87,18 @@ class UndoBuilder {
     ipam::Revision revision;
   };
 
-  std::optional<http::Response> complete(ipam::CommandVersion version, ipam::Command& command) {
+  std::optional<http::Response> complete(ipam::Command& command) {
     if (refusal_) return refusal_;
     if (!undo_.reversals.empty() || !caller_.is_limited())
       undo_.reversals.insert(undo_.reversals.end(), namings_.begin(), namings_.end());
     if (undo_.reversals.empty()) return no_write();
-    const bool merges_edits = ipam::rules_of(version).undo_merges_edits;
-    for (ipam::Reversal& reversal : undo_.reversals) {
-      if (!merges_edits) reversal.later.reset();
+    for (ipam::Reversal& reversal : undo_.reversals)
       if (reversal.earlier && reversal.later)
         ipam::omit_unchanged_text(*reversal.earlier, *reversal.later);
-    }
-    if (merges_edits) undo_.surroundings = surroundings_.take_objects();
-    if (!ipam::rules_of(version).imports_spare_pools) undo_.imported_hosts.clear();
+    undo_.surroundings = surroundings_.take_objects();
     const bool has_too_many = undo_.surroundings.size() > ipam::undo_objects_max;
     ipam::Command sized{.body = std::exchange(undo_, {undo_.revision})};
-    const auto bytes = ipam::encode(sized, version);
+    const auto bytes = ipam::encode(sized, ipam::command_version_latest);
     if (has_too_many || (bytes && bytes->size() > undo_bytes_max)) refuse_as_too_large();
     command.body = std::move(sized.body);
     return refusal_;

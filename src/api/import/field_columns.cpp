@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "api/import/import_rows.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/cells.hpp"
 
 namespace api {
@@ -78,15 +77,13 @@ Task<> choose_edited_values(Steps& steps, ImportPlan& plan) {
   }
 }
 
-void pass_on_rival_values(ImportPlan& plan, std::vector<ipam::RowTerms>& terms,
-                          ipam::CommandVersion version) {
+void pass_on_rival_values(ImportPlan& plan, std::vector<ipam::RowTerms>& terms) {
   for (std::size_t index = 0; index < plan.rows.size(); ++index) {
     transfer::Row& row = plan.rows[index];
     ipam::Metadata* const metadata = metadata_in_row(row);
     if (metadata == nullptr) continue;
     for (const auto& [key, value] : row.column_values) {
-      if (ipam::rules_of(version).imports_have_one_rule &&
-          !std::holds_alternative<transfer::LabelRow>(row.object)) {
+      if (!std::holds_alternative<transfer::LabelRow>(row.object)) {
         terms.resize(plan.rows.size());
         terms[index].rivals[key] = ipam::cell_in(*metadata, key);
         take_column_value(*metadata, terms[index].resets, key, value);

@@ -15,7 +15,6 @@ Task<> choose_edited_values(Steps& steps, ImportPlan& plan);
 
 // Leaves the remaining entries to the state machine (RowTerms::rivals). `terms` is empty or has one
 // element for each row.
-void pass_on_rival_values(ImportPlan& plan, std::vector<ipam::RowTerms>& terms,
-                          ipam::CommandVersion version);
+void pass_on_rival_values(ImportPlan& plan, std::vector<ipam::RowTerms>& terms);
 
 }  // namespace api

@@ -14,7 +14,6 @@
 #include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "transfer/rows/plan.hpp"
 #include "transfer/rows/tag_lists.hpp"
@@ -444,14 +443,11 @@ bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::Sta
   return true;
 }
 
-void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller,
-                           ipam::OnConflict on_conflict) {
-  const bool is_supported = ipam::rules_of(version).has_vlans_and_labels;
-  if (is_supported && caller.may_change_catalog()) return;
+void withhold_catalog_rows(ImportPlan& plan, const Caller& caller, ipam::OnConflict on_conflict) {
+  if (caller.may_change_catalog()) return;
   // The state machine then refuses only the rows that would change something.
-  const bool is_compared = ipam::rules_of(version).unchanged_rows_need_no_grant &&
-                           !caller.is_limited() && on_conflict != ipam::OnConflict::fail;
-  const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
+  const bool is_compared = !caller.is_limited() && on_conflict != ipam::OnConflict::fail;
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!transfer::is_catalog_row(row.object)) return false;
     // Drop a label row without an error if it only carries a slug from a network row. An error
     // would prevent the import of that network.
@@ -459,7 +455,7 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
     const bool is_only_slug = label != nullptr && label->is_implied &&
                               label->description.empty() && label->metadata.empty();
     if (is_compared && !is_only_slug) return false;
-    if (!caller.may_change_catalog() && !is_only_slug)
+    if (!is_only_slug)
       plan.not_allowed.push_back(
           refused_row(row, Problem::forbidden,
                       caller.has_grants
@@ -469,8 +465,6 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
                             "labels. Import this row with a token for all VRFs"));
     return true;
   });
-  if (count > 0 && caller.may_change_catalog())
-    plan.ignored.push_back({std::string(catalog_rows_skipped), count});
 }
 
 void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
@@ -650,19 +644,17 @@ void keep_existing_tags(ImportPlan& plan, const ipam::StateMachine& state, const
   }
 }
 
-std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersion version) {
+std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan) {
   std::vector<ipam::RowTerms> terms;
   terms.reserve(plan.rows.size());
   for (const transfer::Row& row : plan.rows) {
-    terms.push_back(import_terms_of(row, version));
-    if (const auto revision = transfer::revision_in(row.object);
-        !revision.empty() && ipam::rules_of(version).imports_keep_protections) {
+    terms.push_back(import_terms_of(row));
+    if (const auto revision = transfer::revision_in(row.object); !revision.empty()) {
       terms.back().is_generated = true;
       terms.back().stamp = ipam::parse_export_stamp(revision);
     }
     if (const auto* const network = std::get_if<NetworkRow>(&row.object))
-      terms.back().is_status_stated =
-          ipam::rules_of(version).imports_have_one_rule && network->status == "active";
+      terms.back().is_status_stated = network->status == "active";
     terms.back().netbox_id = row.netbox_id;
     if (row.netbox_id)
       terms.back().highest_netbox_id = plan.highest_netbox_ids.at(row.object.index());

@@ -51,10 +51,9 @@ ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::
 // is neither in the file nor among the VRFs that the caller may see.
 bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
                        const Caller& caller);
-// Removes the VLAN and label rows if the cluster cannot store them yet or the caller may not write
-// them. Importing a network still creates its VLAN and labels as implicit records.
-void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller,
-                           ipam::OnConflict on_conflict);
+// Removes the VLAN and label rows that the caller may not write. Importing a network still creates
+// its VLAN and labels as implicit records.
+void withhold_catalog_rows(ImportPlan& plan, const Caller& caller, ipam::OnConflict on_conflict);
 // Adjusts implied VLAN and label rows so that they cannot make the import fail. A duplicate row is
 // reported as ignored. A slug that is already in use is derived again. In the conflict mode `fail`,
 // an existing record is left unchanged.
@@ -77,18 +76,16 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
 // `status` accepts it. Otherwise, it only says that the address is in use.
 void apply_stated_statuses(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
-// Clears the derived values that the mode `update` must not apply to existing objects. From command
-// version 4 on, the state machine does this itself, and this function is needed only for the report
-// of a dry run.
+// The state machine does the following for the mode `update`, and the report of a dry run needs it
+// here too. This one clears the derived values that must not apply to existing objects.
 void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
-// Adds the tags of existing objects to rows with derived tags. The state machine does this from
-// command version 5 on.
+// Adds the tags of existing objects to rows with derived tags.
 void keep_existing_tags(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
 // Returns the preconditions of each row, or an empty vector if no row has any. They ensure that a
 // row is imported only into the network that the file names or implies. They are needed because the
 // address plan may change before the command is applied.
-std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersion version);
+std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan);
 
 // Builds the Import command. `terms` is empty or has one element for each row.
 ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,

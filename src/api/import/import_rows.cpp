@@ -5,7 +5,6 @@
 #include "api/core/text.hpp"
 #include "base/assert.hpp"
 #include "ipam/model/catalog/field_values.hpp"
-#include "ipam/model/versions.hpp"
 
 namespace api {
 
@@ -178,7 +177,7 @@ ipam::CommandBody import_command_of(const transfer::Object& object) {
   return std::visit(CommandOf(), object);
 }
 
-ipam::RowTerms import_terms_of(const transfer::Row& row, ipam::CommandVersion version) {
+ipam::RowTerms import_terms_of(const transfer::Row& row) {
   ipam::RowTerms terms{.network = {}, .resets = row.resets};
   if (const auto* network = std::get_if<transfer::NetworkRow>(&row.object)) {
     if (network->status == ipam::to_string(ipam::NetworkStatus::active))
@@ -191,8 +190,7 @@ ipam::RowTerms import_terms_of(const transfer::Row& row, ipam::CommandVersion ve
     terms.resets.emplace_back("status");
   ipam::RowHints hints{.derived = row.hints.derived};  // The API applies the reader's other hints.
   if (vlan != nullptr && vlan->is_name_inherited) hints.derived.emplace_back("name");
-  if (!ipam::rules_of(version).imports_keep_protections) std::erase(hints.derived, "tags");
-  if (ipam::rules_of(version).has_derived_fields) ipam::add_hints(terms, hints);
+  ipam::add_hints(terms, hints);
   const auto* const allocation = std::get_if<transfer::AllocationRow>(&row.object);
   if (allocation != nullptr && allocation->has_network) terms.network = allocation->network;
   // A reader marks a fixed DHCP host in this way, because `resets` needs clear_empty in JSON.

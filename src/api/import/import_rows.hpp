@@ -24,7 +24,7 @@ std::vector<std::string> complaints_of(const transfer::Row& row);
 // REQUIRES: complaints_of() is empty for its row.
 ipam::CommandBody import_command_of(const transfer::Object& object);
 // Returns the row's import options and conditions, which are not part of its object.
-ipam::RowTerms import_terms_of(const transfer::Row& row, ipam::CommandVersion version);
+ipam::RowTerms import_terms_of(const transfer::Row& row);
 
 // Files refer to VRFs by name, so a name that looks like an id is still treated as a name.
 ipam::VrfReference import_vrf_of(const std::string& name);

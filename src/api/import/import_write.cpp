@@ -14,7 +14,6 @@
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
 #include "api/query/first_outcome.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace api {
@@ -23,46 +22,16 @@ namespace {
 // From this size on, the phases of an import are separate steps, with heartbeats between them.
 constexpr std::size_t large_import_rows_min = 2000;
 
-void ignore_gateway_marks(ImportPlan& plan) {
-  std::uint64_t count = 0;
-  for (transfer::Row& row : plan.rows) count += std::erase(row.hints.derived, "gateway");
-  if (count > 0) plan.ignored.push_back({"gateway mark, until all nodes are upgraded", count});
-}
-
-void ignore_definitions(ImportPlan& plan) {
-  const std::uint64_t count = std::erase_if(plan.rows, [](const transfer::Row& row) {
-    return std::holds_alternative<transfer::FieldRow>(row.object);
-  });
-  if (count > 0) plan.ignored.push_back({"custom field, until all nodes are upgraded", count});
-}
-
-void ignore_netbox_field_flags(ImportPlan& plan) {
-  std::uint64_t count = 0;
-  for (transfer::Row& row : plan.rows)
-    if (auto* const one = std::get_if<transfer::FieldRow>(&row.object)) {
-      if (one->field.is_loose || one->field.is_multiple) ++count;
-      one->field.is_loose = one->field.is_multiple = false;
-    }
-  if (count > 0)
-    plan.ignored.push_back({"flag loose or multiple, until all nodes are upgraded; then set it "
-                            "with PATCH /api/v1/custom-fields/ID", count});
-}
-
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.
 std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
-                                             const Caller& caller, ipam::CommandVersion version,
-                                             ipam::Command& command) {
-  if (file.clears_empty && !ipam::rules_of(version).has_row_terms) return problem_too_new();
+                                             const Caller& caller, ipam::Command& command) {
   const ipam::OnConflict on_conflict = file.on_conflict;
   if (!file.vrf.empty() && !apply_default_vrf(file.plan, file.vrf, state, caller))
     return vrf_not_found(parse_vrf(file.vrf));
   warn_of_shared_aggregates(file.plan, state, caller);
-  withhold_netbox_ids(file.plan, version, caller);
-  withhold_catalog_rows(file.plan, version, caller, on_conflict);
-  if (!ipam::rules_of(version).has_custom_fields) ignore_definitions(file.plan);
-  if (!ipam::rules_of(version).has_netbox_field_flags) ignore_netbox_field_flags(file.plan);
+  withhold_netbox_ids(file.plan, caller);
+  withhold_catalog_rows(file.plan, caller, on_conflict);
   settle_implied_catalog_rows(file.plan, state, on_conflict);
-  if (!ipam::rules_of(version).addresses_fill_gateways) ignore_gateway_marks(file.plan);
   drop_known(file.plan, state, caller);
   drop_dynamic_names(file.plan, state, caller);
   add_missing_subnets(file.plan, file.subnet_lengths, state, caller);
@@ -83,19 +52,16 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
                    fmt::format("the import has more than {} rows. Each VRF or subnet that it must "
                                "create counts as one additional row. Split the file",
                                ipam::operations_max));
-  if (on_conflict == ipam::OnConflict::update &&
-      (file.is_dry_run || !ipam::rules_of(version).has_derived_fields))
+  if (on_conflict == ipam::OnConflict::update && file.is_dry_run) {
     keep_existing_values(file.plan, state, caller);
-  if (on_conflict == ipam::OnConflict::update &&
-      (file.is_dry_run || !ipam::rules_of(version).imports_keep_protections))
     keep_existing_tags(file.plan, state, caller);
-  std::vector<ipam::RowTerms> terms;
-  if (ipam::rules_of(version).has_row_terms) terms = terms_of(file.plan, version);
-  if (!file.clears_empty && ipam::rules_of(version).imports_have_one_rule)
+  }
+  std::vector<ipam::RowTerms> terms = terms_of(file.plan);
+  if (!file.clears_empty)
     for (ipam::RowTerms& row : terms)
       if (ipam::has_field(row.resets, "quarantine_seconds"))
         ipam::add_hints(row, {.states_no_quarantine = true});
-  pass_on_rival_values(file.plan, terms, version);
+  pass_on_rival_values(file.plan, terms);
   if (auto refusal = check_strictly({}, file)) return refusal;
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);
   command.body = command_of(file.plan, on_conflict, std::move(terms));
@@ -115,11 +81,10 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   const bool is_large = file.plan.rows.size() >= large_import_rows_min;
   if (is_large) co_await steps.yield();
   if (!write.early_response) co_await choose_edited_values(steps, file.plan);
-  const ipam::CommandVersion version = steps.view().version;
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
-  if (steps.state().has_key(write.command, version)) as_read = file.plan;
+  if (steps.state().has_key(write.command, steps.view().version)) as_read = file.plan;
   if (!write.early_response)
-    write.early_response = prepare_import(file, steps.state(), caller, version, write.command);
+    write.early_response = prepare_import(file, steps.state(), caller, write.command);
   std::uint64_t emptied = 0;
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
@@ -139,7 +104,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
     if (*plan != nullptr) {
       file.plan = *std::move(as_read);
       ipam::Command unused;
-      prepare_import(file, **plan, caller, version, unused);
+      prepare_import(file, **plan, caller, unused);
     }
   }
   if (emptied > 0)

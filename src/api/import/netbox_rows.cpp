@@ -6,45 +6,19 @@
 #include <iterator>
 #include <map>
 
-#include "ipam/model/versions.hpp"
-
 namespace api {
-namespace {
 
-// Returns true if a label had an ID.
-bool withhold_label_ids(ImportPlan& plan) {
-  bool had_ids = false;
+void withhold_netbox_ids(ImportPlan& plan, const Caller& caller) {
+  if (caller.may_change_catalog()) return;  // All VRFs share the counters.
+  bool has_ids = false;
   for (transfer::Row& row : plan.rows) {
     row.hints.is_only_prefix = false;
-    if (!row.netbox_id || !std::holds_alternative<transfer::LabelRow>(row.object)) continue;
-    if (std::exchange(row.netbox_id->number, 0) != 0) had_ids = true;
-    plan.highest_netbox_ids[row.object.index()] = 0;
-  }
-  return had_ids;
-}
-
-}  // namespace
-
-void withhold_netbox_ids(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller) {
-  // All VRFs share the counters.
-  const ipam::Rules& rules = ipam::rules_of(version);
-  if (rules.labels_keep_netbox_ids && caller.may_change_catalog()) return;
-  const bool had_label_ids = withhold_label_ids(plan);
-  if (rules.imports_keep_netbox_ids && caller.may_change_catalog()) {
-    if (had_label_ids)
-      plan.warnings.push_back({0, "all new sites, tenants, roles, tags and VLAN groups get new "
-                                  "IDs. Keeping NetBox's requires that all nodes are upgraded"});
-    return;
-  }
-  bool has_ids = false;
-  for (transfer::Row& row : plan.rows)
     if (std::exchange(row.netbox_id, std::nullopt)) has_ids = true;
-  if (!has_ids) return;
-  plan.warnings.push_back(
-      {0, fmt::format("NetBox's IDs are not kept, so they may name other objects here. Keeping "
-                      "them requires {}",
-                      caller.may_change_catalog() ? "that all nodes are upgraded"
-                                                  : "the role editor for the whole address plan")});
+  }
+  if (has_ids)
+    plan.warnings.push_back({0, "NetBox's IDs are not kept, so they may name other objects here. "
+                                "Keeping them requires the role editor for the whole address "
+                                "plan"});
 }
 
 void warn_of_shared_aggregates(ImportPlan& plan, const ipam::StateMachine& state,

@@ -5,8 +5,8 @@
 
 namespace api {
 
-// Removes the NetBox IDs, with a warning, if the cluster or the caller cannot choose ids.
-void withhold_netbox_ids(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller);
+// Removes the NetBox IDs, with a warning, if the caller cannot choose ids.
+void withhold_netbox_ids(ImportPlan& plan, const Caller& caller);
 
 // Warns about each aggregate that contains a network of another VRF, if the import has one of the
 // two. NetBox counts that space as used, but here an aggregate belongs to the default VRF.

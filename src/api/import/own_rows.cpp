@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "ipam/model/imports/row_hints.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/cells.hpp"
 
 namespace api {
@@ -112,20 +111,15 @@ ipam::VrfId vrf_at_export(const ipam::StateMachine& state, const ipam::ObjectCha
 void note_seen_version(const View& view, ipam::Import& command, std::size_t row,
                        const std::optional<ipam::PlanObject>& version) {
   ipam::RowTerms& terms = command.terms[row];
-  const ipam::Rules& rules = ipam::rules_of(view.version);
-  const bool is_needed =
-      command.on_conflict == ipam::OnConflict::update
-          ? rules.imports_merge_edits
-          : command.on_conflict == ipam::OnConflict::skip && rules.imports_have_one_rule;
-  if (!is_needed || !version || !terms.stamp || !ipam::is_stamped_version(*version, *terms.stamp))
+  if (command.on_conflict == ipam::OnConflict::fail || !version || !terms.stamp ||
+      !ipam::is_stamped_version(*version, *terms.stamp))
     return;
-  if (rules.imports_name_both_holders && stamp_of_version(*version) != *terms.stamp &&
-      terms.encoded_hints.size() < ipam::resets_max)
+  if (stamp_of_version(*version) != *terms.stamp && terms.encoded_hints.size() < ipam::resets_max)
     ipam::add_hints(terms, {.is_revision_reused = true});
   const ipam::ObjectKind kind = terms.stamp->id.kind;
   ipam::Cells& seen = terms.seen.emplace();
   for (ipam::CellDifference& cell : ipam::differing_cells(*version, command.rows[row].body, terms))
-    if (!rules.imports_have_one_rule || !ipam::is_respelled(view.state.catalog(), kind, cell))
+    if (!ipam::is_respelled(view.state.catalog(), kind, cell))
       seen.emplace(std::move(cell.name), std::move(cell.held));
 }
 

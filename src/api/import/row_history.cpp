@@ -12,7 +12,6 @@
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/imports/row_hints.hpp"
 #include "ipam/model/released_text.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/row_review.hpp"
 
 namespace api {
@@ -124,8 +123,7 @@ std::vector<std::string> filled_among(std::vector<std::string> columns,
 
 // Returns the cells of `now` whose last writer decides what the row does or reports.
 ipam::Cells cells_to_follow(const ipam::Catalog& catalog, const ipam::PlanObject& now,
-                            const ipam::CommandBody& row, const ipam::RowTerms& terms,
-                            bool with_untouched) {
+                            const ipam::CommandBody& row, const ipam::RowTerms& terms) {
   ipam::Cells cells;
   if (!terms.seen) {
     for (const ipam::RowLoss& loss : ipam::losses_to_row(catalog, now, row, terms))
@@ -133,8 +131,7 @@ ipam::Cells cells_to_follow(const ipam::Catalog& catalog, const ipam::PlanObject
   } else if (terms.stamp && ipam::revision_of(now) != terms.stamp->revision) {
     const ipam::Cells& seen = *terms.seen;
     for (const ipam::CellDifference& cell : ipam::differing_cells(now, row, terms))
-      if (seen.contains(cell.name) ? seen.at(cell.name) != cell.held
-                                   : with_untouched && cell.name != "expires_at")
+      if (seen.contains(cell.name) ? seen.at(cell.name) != cell.held : cell.name != "expires_at")
         cells.emplace(cell.name, cell.held);
   }
   return cells;
@@ -160,7 +157,6 @@ ipam::AllocationId quarantined_after(const ipam::StateMachine& state, const ipam
 
 Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor) {
   if (command.on_conflict == ipam::OnConflict::fail) co_return;
-  const bool has_one_rule = ipam::rules_of(steps.view().version).imports_have_one_rule;
   const ipam::RowTerms no_terms;
   OwnImports own{actor};
   for (std::size_t row = 0; row < command.rows.size(); ++row) {
@@ -168,10 +164,9 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
     const ipam::RowTerms& given = command.terms.empty() ? no_terms : command.terms[row];
     std::optional<ipam::PlanObject> now;
     if (given.seen && given.stamp) now = steps.state().find(given.stamp->id);
-    else if (has_one_rule) now = holder_at_row(steps.state(), body);
+    else now = holder_at_row(steps.state(), body);
     if (!now) continue;
-    const ipam::Cells open =
-        cells_to_follow(steps.state().catalog(), *now, body, given, has_one_rule);
+    const ipam::Cells open = cells_to_follow(steps.state().catalog(), *now, body, given);
     if (open.empty()) continue;
     const ipam::PlanObject& held = *now;
     const ipam::Cells found = co_await own_cells_among(steps, held, open, own);
@@ -182,7 +177,6 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
       if (terms.seen && terms.seen->contains(name)) terms.seen->at(name) = value;
       else if (terms.seen) has_revert = true;
     }
-    if (!has_one_rule) continue;
     terms.own = found;
     terms.excuses_own_cells = !has_revert;
   }
@@ -215,9 +209,7 @@ Task<std::uint64_t> count_emptied_cells(Steps& steps, const ipam::Import& comman
 }
 
 Task<> mark_imported_holders(Steps& steps, ipam::Import& command) {
-  if (!ipam::rules_of(steps.view().version).imports_name_both_holders ||
-      command.on_conflict == ipam::OnConflict::fail)
-    co_return;
+  if (command.on_conflict == ipam::OnConflict::fail) co_return;
   std::set<ipam::Revision> imports;
   for (std::size_t row = 0; row < command.terms.size(); ++row) {
     ipam::RowTerms& terms = command.terms[row];
@@ -238,9 +230,7 @@ Task<> mark_imported_holders(Steps& steps, ipam::Import& command) {
 }
 
 Task<> recognize_returning_hosts(Steps& steps, ipam::Import& command) {
-  if (!ipam::rules_of(steps.view().version).imported_hosts_return ||
-      steps.state().quarantine_count() == 0)
-    co_return;
+  if (steps.state().quarantine_count() == 0) co_return;
   for (std::size_t row = 0; row < command.rows.size(); ++row) {
     const auto* const host = std::get_if<ipam::Allocate>(&command.rows[row].body);
     if (host == nullptr) continue;

@@ -25,7 +25,6 @@
 #include "api/review/review.hpp"
 #include "api/routes/bulk_move.hpp"
 #include "api/routes/transactions.hpp"
-#include "ipam/model/versions.hpp"
 
 namespace api {
 namespace {
@@ -264,7 +263,6 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
 // keep their order. Returns an error response if a host cannot be moved.
 std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove& move,
                                              const ipam::StateMachine& state,
-                                             ipam::CommandVersion version,
                                              ipam::Transaction& transaction) {
   if (move.ip && transaction.operations.size() > 1)
     return problem(Problem::invalid_field,
@@ -288,8 +286,7 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
                      "transaction. Nothing was moved. Move fewer hosts at a time");
     transaction.operations.push_back({*std::move(allocate), {}});
     transaction.operations.push_back(bulk_operation(change, host));
-    std::get<ipam::Release>(transaction.operations.back().body).is_move =
-        ipam::rules_of(version).moves_are_paired;
+    std::get<ipam::Release>(transaction.operations.back().body).is_move = true;
     change.matched.push_back(bulk_summary(host));
   }
   return std::nullopt;
@@ -391,7 +388,7 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
 // propose.
 std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
                                            const ipam::StateMachine& state,
-                                           ipam::CommandVersion version, ipam::Command& command) {
+                                           ipam::Command& command) {
   const std::size_t count_max =
       std::min(ipam::operations_max / change.operations_per_object(),
                bulk_copies_bytes_max / change.operation_bytes);
@@ -413,12 +410,11 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                         "count", count);
   if (count == 0) return bulk_report(change, {}, dry_run);
   if (change.move)
-    if (auto refusal = add_host_moves(change, *change.move, state, version, transaction))
-      return refusal;
+    if (auto refusal = add_host_moves(change, *change.move, state, transaction)) return refusal;
   if (!change.move && std::holds_alternative<ipam::Release>(change.operation.body))
     warn_of_partial_scans(change, state, transaction);
   if (dry_run) change.new_vlans = NewVlans(state, change.caller, transaction);
-  transaction.omits_results = !change.move && ipam::rules_of(version).has_omitted_results;
+  transaction.omits_results = !change.move;
   command.body = std::move(transaction);
   return std::nullopt;
 }
@@ -462,8 +458,8 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
     if (!change.has_ids) co_await scan_for_bulk(steps, change, type);
     change.review.has_matches = !change.ids.empty();
     change.warnings = co_await filter_warnings(steps, change.review);
-    write.early_response = prepare_bulk(change, type, write.is_dry_run, steps.state(),
-                                        steps.view().version, write.command);
+    write.early_response =
+        prepare_bulk(change, type, write.is_dry_run, steps.state(), write.command);
   }
   const Decided* const decided = co_await propose(steps, write);
   if (decided->replayed) change.warnings.clear();  // They describe the state after the change.

@@ -18,7 +18,7 @@ MemberResponse judge(const raft::ProbeResult& result, const NodeSpec& spec) {
   const auto& other = result.handshake;
   if (!other) return MemberResponse::running;
   const bool is_empty =
-      other->protocol_max >= raft::protocol_with_runs && other->first_record.number == 0;
+      other->protocol_max >= raft::protocol_oldest && other->first_record.number == 0;
   return is_empty || other->cluster_id != spec.cluster_id ? MemberResponse::without_data
                                                           : MemberResponse::running;
 }

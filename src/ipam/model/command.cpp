@@ -238,10 +238,7 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
   out.u8(version);
   put_header(out, kind_of(command.body), command);
   put_alternative(out, command.body);
-  if (const auto& guard = command.boot_guard ? command.boot_guard : boot_guard) {
-    if (!rules_of(version).has_boot_guards) return std::nullopt;
-    put(out, *guard);
-  }
+  if (const auto& guard = command.boot_guard ? command.boot_guard : boot_guard) put(out, *guard);
   if (!out.ok() || !is_known_in(version, command.body)) return std::nullopt;
   return out.take();
 }

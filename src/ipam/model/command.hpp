@@ -170,6 +170,7 @@ struct VersionedCommand {
 //
 // Returns nullopt if the version cannot represent the command. `boot_guard` is written if the
 // command has none of its own, which saves the server a copy of the command.
+// REQUIRES: the version is at least 5.
 std::optional<base::Bytes> encode(const Command& command, CommandVersion version,
                                   const std::optional<BootGuard>& boot_guard = {});
 // Returns nullopt unless the bytes are a command of a version up to `latest`.

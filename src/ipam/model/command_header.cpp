@@ -1,5 +1,7 @@
 #include "ipam/model/command_header.hpp"
 
+#include "base/assert.hpp"
+
 namespace ipam {
 namespace {
 
@@ -29,18 +31,6 @@ bool is_omitted(const Field& field) {
   return field == Field();
 }
 
-void put_tagged_header(base::Encoder& out, std::uint64_t kind, const Command& command) {
-  out.u8(tagged_header_mark);
-  out.varint(kind);
-  put(out, command.actor);
-  visit_tagged_fields(command, [&](std::uint8_t tag, const auto& field) {
-    if (is_omitted(field)) return;
-    out.u8(tag);
-    put(out, field);
-  });
-  out.u8(end_of_header);
-}
-
 std::uint64_t get_tagged_header(base::Decoder& in, Command& command) {
   const std::uint64_t kind = in.varint();
   get(in, command.actor);
@@ -53,24 +43,6 @@ std::uint64_t get_tagged_header(base::Decoder& in, Command& command) {
   });
   if (next != end_of_header || in.version() < version_with_tagged_header) in.fail();
   return kind;
-}
-
-void put_positional_header(base::Encoder& out, std::uint64_t kind, const Command& command) {
-  const bool has_message = !command.message.empty();
-  const bool has_groups = !command.groups.empty() || has_message;
-  const bool has_token = command.token || has_groups;
-  if (kind > positional_kind_mask) out.fail();
-  if (has_groups && out.version() < version_with_groups_and_messages) out.fail();
-  out.u8(static_cast<std::uint8_t>(kind | (command.precondition ? precondition_flag : 0U) |
-                                   (has_token ? token_flag : 0U)));
-  put(out, command.actor);
-  put(out, command.idempotency);
-  if (command.precondition) put(out, *command.precondition);
-  if (has_groups) put(out, TokenId());
-  if (has_token) put(out, command.token);
-  if (has_message) put(out, std::vector<std::string>());
-  if (has_groups) put(out, command.groups);
-  if (has_message) put(out, command.message);
 }
 
 void get_positional_fields(base::Decoder& in, std::uint8_t flags, Command& command) {
@@ -92,10 +64,16 @@ void get_positional_fields(base::Decoder& in, std::uint8_t flags, Command& comma
 }  // namespace
 
 void put_header(base::Encoder& out, std::uint64_t kind, const Command& command) {
-  if (out.version() >= version_with_tagged_header)
-    put_tagged_header(out, kind, command);
-  else
-    put_positional_header(out, kind, command);
+  ASSERT(out.version() >= version_with_tagged_header);
+  out.u8(tagged_header_mark);
+  out.varint(kind);
+  put(out, command.actor);
+  visit_tagged_fields(command, [&](std::uint8_t tag, const auto& field) {
+    if (is_omitted(field)) return;
+    out.u8(tag);
+    put(out, field);
+  });
+  out.u8(end_of_header);
 }
 
 std::uint64_t get_header(base::Decoder& in, Command& command) {

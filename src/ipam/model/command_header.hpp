@@ -24,7 +24,7 @@
 
 namespace ipam {
 
-// Marks the encoder as failed if its version lacks a field that the command uses.
+// REQUIRES: the version has a tagged header. Positional headers are only read.
 void put_header(base::Encoder& out, std::uint64_t kind, const Command& command);
 // Returns the kind, which the caller must validate.
 std::uint64_t get_header(base::Decoder& in, Command& command);

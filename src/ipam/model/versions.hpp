@@ -9,15 +9,12 @@
 
 namespace ipam {
 
-// A rule that begins with `has_` says that the version can encode a command or a field. Such a rule
-// exists only if the proposing node does something else without it.
+// The rules up to command_version_floor only serve to replay old entries, so they stay in this
+// folder. A rule that begins with `has_` says that the version can encode a command or a field.
 struct Rules {
   CommandVersion version = 0;
 
   // Version 2.
-  bool has_advance_clock = version >= 2;
-  bool has_row_terms = version >= 2;
-  bool has_deletion_to_parent = version >= 2;
   bool keys_belong_to_tokens = version >= 2;
   // A retry gets its stored outcome even if a later version has stricter limits.
   bool keys_are_checked_before_limits = version >= 2;
@@ -34,9 +31,6 @@ struct Rules {
   // Version 3.
   bool has_boot_guards = version >= 3;  // StepClock came with them.
   bool has_vlans_and_labels = version >= 3;
-  bool has_undo = version >= 3;
-  bool has_record_refusal = version >= 3;
-  bool has_operation_preconditions = version >= 3;
   bool keys_are_indexed = version >= 3;  // They are in KeyIndex, and commands carry its limit.
   // Earlier versions count only allocated addresses, and report a crossing in each decision.
   bool thresholds_count_unavailable = version >= 3;
@@ -45,12 +39,6 @@ struct Rules {
   bool tokens_move_with_clock = version >= 3;
 
   // Version 4.
-  bool has_cut_audit = version >= 4;
-  bool has_save_records = version >= 4;
-  bool has_derived_fields = version >= 4;
-  bool has_overrides = version >= 4;
-  bool has_allocation_in_reservation = version >= 4;
-  bool has_omitted_results = version >= 4;
   bool local_token_owns_keys = version >= 4;
   // Earlier versions look only at the oldest networks of a VLAN, and at those of all VRFs.
   bool scope_searches_own_vrfs = version >= 4;
@@ -83,8 +71,6 @@ struct Rules {
   bool undo_checks_surroundings = version >= 4;
 
   // Version 5.
-  bool has_require_authentication = version >= 5;
-  bool has_expiry_limits = version >= 5;
   bool wording_is_not_replicated = version >= 5;  // See outcome_summary.hpp.
   // With earlier versions, an idle leader writes nothing.
   bool silence_means_outage = version >= 5;
@@ -105,14 +91,12 @@ struct Rules {
   bool unchanged_rows_need_no_grant = version >= 5;
   // An import adds derived tags and recognizes outdated rows.
   bool imports_keep_protections = version >= 5;
-  bool imports_keep_netbox_ids = version >= 5;
   bool addresses_fill_gateways = version >= 5;
   // Earlier versions do not say which address of an undo requires an editor.
   bool undo_refusals_name_the_address = version >= 5;
   bool undo_respects_later_vrfs = version >= 5;
   // Earlier versions restore a host onto a later gateway, or where another host has appeared.
   bool undo_respects_later_hosts = version >= 5;
-  bool undo_follows_merged_labels = version >= 5;
   bool undo_follows_merged_vlans = version >= 5;
   // A network that links to a VLAN by its site affects the label of a group with that name.
   bool group_labels_follow_links = version >= 5;
@@ -131,7 +115,6 @@ struct Rules {
   // An import warns of replaced holders and of addresses that it leaves less protected.
   bool imports_report_concerns = version >= 6;
   bool imports_grow_pools = version >= 6;
-  bool imported_hosts_return = version >= 6;
   // Earlier versions make an ordinary reservation, and none for a skipped network.
   bool imported_routers_are_gateways = version >= 6;
   bool undo_restores_group_labels = version >= 6;
@@ -148,7 +131,6 @@ struct Rules {
   bool access_follows_directory = version >= 7;
   // NetworkExtras::is_only_prefix came with it, and so did a warning for each ID that changes.
   bool labels_keep_netbox_ids = version >= 7;
-  bool has_netbox_field_flags = version >= 7;
   bool moves_are_paired = version >= 7;  // See rules/addresses/host_moves.hpp.
   bool adoptions_are_stated = version >= 7;
   bool reuse_compares_values = version >= 7;
@@ -175,8 +157,6 @@ struct Rules {
   bool import_warnings_have_kinds = version >= 9;
   bool allocators_leave_dhcp_settings = version >= 9;  // This adds the metadata key dnsmasq.
   bool choices_spare_lans = version >= 9;
-  // These warnings concern a renamed tenant, a parent's quarantine and a choice in another VRF.
-  bool orders_warn_of_surprises = version >= 9;
   // Former owners block no change of networks, and a network with too many of them forgets some.
   bool former_owners_give_way = version >= 9;
 

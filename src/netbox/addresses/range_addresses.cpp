@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include "api/core/problems.hpp"
-#include "ipam/model/versions.hpp"
 #include "netbox/addresses/ranges.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
@@ -17,36 +16,13 @@ bool offers_addresses(const ipam::StateMachine& state, const ipam::Reservation& 
          ipam::hands_out_blocks(state.network(range.network_id)->status());
 }
 
-// Returns the next free address of the range, after the address that was chosen for the previous
-// object of the request.
-std::optional<ipam::Address> next_in_range(const Item& item, const ipam::Reservation& range) {
-  ipam::U128 from = range.first.value;
-  if (!item.operations.empty()) {
-    const auto& previous = std::get<ipam::Allocate>(item.operations.back().body);
-    const ipam::Address taken = previous.options->ip.value_or(range.last);
-    if (taken == range.last) return std::nullopt;
-    from = taken.value + 1;
-  }
-  const auto found = item.state.free_addresses(range.id, from, 1);
-  return found.empty() ? std::nullopt : std::optional(found.front());
-}
-
 void take_range_address(Item& item) {
   const ipam::Reservation* const range = find_range(item.state, item.caller, item.id);
   if (range == nullptr) {
     item.refusal = not_found("IP range", item.id);
     return;
   }
-  ipam::AllocateOptions options;
-  if (ipam::rules_of(item.version).has_allocation_in_reservation) {
-    options.reservation = range->id;
-  } else {
-    // Older command versions cannot allocate from a reservation, so this node chooses the address
-    // until all nodes are upgraded.
-    options.ip = next_in_range(item, *range);
-    options.force = true;
-  }
-  if (!offers_addresses(item.state, *range) || (!options.reservation && !options.ip)) {
+  if (!offers_addresses(item.state, *range)) {
     item.refusal = api::problem(
         api::Problem::network_full,
         fmt::format("the IP range {}-{} does not have enough available addresses, so none was "
@@ -56,6 +32,8 @@ void take_range_address(Item& item) {
     return;
   }
   item.form.pass_over({"address", "vrf"});
+  ipam::AllocateOptions options;
+  options.reservation = range->id;
   const ipam::Network& network = *item.state.network(range->network_id);
   allocate(item, network, RangeFields(*range).prefix_length.value_or(network.prefix.length),
            std::move(options));

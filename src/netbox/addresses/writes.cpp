@@ -12,7 +12,6 @@
 #include "base/ascii.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/released_text.hpp"
-#include "ipam/model/versions.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
 #include "netbox/core/page.hpp"
@@ -103,10 +102,7 @@ void update_prefix(Item& item) {
 }
 
 // Deletes the network but keeps its addresses, as NetBox does.
-void delete_prefix(Item& item) {
-  item.add(ipam::DeleteNetwork{ipam::NetworkId(item.id),
-                               ipam::rules_of(item.version).has_deletion_to_parent});
-}
+void delete_prefix(Item& item) { item.add(ipam::DeleteNetwork{ipam::NetworkId(item.id), true}); }
 
 // Reads a prefix length between `least` and the number of bits of the network's addresses.
 std::optional<int> read_length(Item& item, const ipam::Prefix& network, int least) {
@@ -123,8 +119,6 @@ std::optional<int> read_length(Item& item, const ipam::Prefix& network, int leas
 void take_prefix(Item& item) {
   const ipam::Network* const parent = item.network();
   if (parent == nullptr) return;
-  if (!ipam::rules_of(item.version).operations_refer_to_new_subnets)
-    item.refusal = api::problem_too_new();
   item.form.pass_over({"prefix", "vrf", "parent"});
   const auto length = read_length(item, parent->prefix, 0);
   if (!length) return item.form.reject("prefix_length", "is required");
@@ -243,15 +237,9 @@ void create_address(Item& item) {
                                "address, or clear mark_populated", ipam::to_string(ip)));
   // Allow a specifically requested address even in a container network or another IP range. A
   // quarantined address is still refused.
-  const ipam::UsableRange usable = ipam::usable_range(network->prefix, network->is_pool());
   ipam::AllocateOptions options;
   options.ip = ip;
-  if (ipam::rules_of(item.version).has_overrides)
-    options.overrides = ipam::overrides_of_records;
-  else
-    options.force = !item.state.quarantine_of(ip, vrf) && !item.state.allocation_of(ip, vrf) &&
-                    (!ipam::hands_out_addresses(network->status()) || ip < usable.first ||
-                     ip > usable.last || item.state.reservation_of(ip, vrf));
+  options.overrides = ipam::overrides_of_records;
   allocate(item, *network, given->length, std::move(options));
 }
 
@@ -342,8 +330,7 @@ class Submission {
   }
 
   api::Task<http::Response> run(api::Steps& steps, api::Write& write) {
-    if (!write.early_response)
-      write.early_response = complete(steps.state(), steps.view().version, write.command);
+    if (!write.early_response) write.early_response = complete(steps.state(), write.command);
     const api::Decided* const decided = co_await api::propose(steps, write);
     http::Response response = render(steps.state(), decided->outcome);
     if (!decided->replayed || method_ == http::Method::delete_) co_return response;
@@ -361,15 +348,14 @@ class Submission {
 
  private:
   // Fills in the command, or returns the response that takes its place.
-  std::optional<http::Response> complete(const ipam::StateMachine& state,
-                                         ipam::CommandVersion version, ipam::Command& command) {
+  std::optional<http::Response> complete(const ipam::StateMachine& state, ipam::Command& command) {
     std::vector<ipam::Operation> operations;
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       Form form(std::move(objects_[i].get_object()));
       if (method_ == http::Method::post) form.pass_over({"id"});
       const auto id = id_ ? id_ : form.number("id");
       if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
-      Item item{state, version, caller_, operations, std::move(form), id.value_or(0),
+      Item item{state, caller_, operations, std::move(form), id.value_or(0),
                 method_ == http::Method::patch};
       item.is_strict = display_.is_strict();
       item.is_in_array = is_array_;
@@ -378,8 +364,7 @@ class Submission {
       owners_.resize(operations.size(), i);
       if (method_ == http::Method::delete_) continue;
       if (const auto error = item.form.error()) return refused(i, *error);
-      if (ipam::rules_of(version).has_operation_preconditions || objects_.size() == 1)
-        operations.back().if_revision = item.if_revision;
+      operations.back().if_revision = item.if_revision;
     }
     if (operations.size() != 1) {
       command.body = ipam::Transaction{std::move(operations)};

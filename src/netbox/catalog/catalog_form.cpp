@@ -8,7 +8,6 @@
 
 #include "api/core/problems.hpp"
 #include "ipam/index/catalog/catalog.hpp"
-#include "ipam/model/versions.hpp"
 #include "netbox/catalog/catalog_display.hpp"
 #include "netbox/core/typed_values.hpp"
 #include "transfer/rows/tag_lists.hpp"
@@ -190,53 +189,14 @@ void CatalogForm::store_tags(const ipam::MetadataPatch& patch) {
   }
 }
 
-// Rewrites the references from other labels to `label` when it is renamed, such as a VLAN group's
-// reference to its site. This is needed only in command version 3, which does not track such
-// references. If `new_name` is nullopt, the label is being deleted, and the request is refused if
-// any reference exists.
-void CatalogForm::follow(const ipam::Label& label, const std::optional<std::string>& new_name) {
-  if (ipam::rules_of(request_.version).labels_refer_to_labels) return;
-  const auto rewrite = [&](const ipam::Label& user, const StoredField& field) {
-    const auto earlier = request_.rewritten.find(user.id);
-    const bool is_list = field.type == StoredType::tags;
-    const std::string text =
-        stored_value(earlier != request_.rewritten.end() ? earlier->second : user.metadata, field);
-    std::vector<std::string> names = is_list ? transfer::split_tags(text) : std::vector{text};
-    if (std::ranges::count(names, label.name) == 0) return true;
-    if (!new_name) {
-      refusal_ = api::problem(
-          api::problem_of(ipam::ErrorCode::label_in_use),
-          fmt::format("the {} {} was not deleted, because the {} {} uses it; first remove it there",
-                      ipam::noun_of(label.kind), label.name, ipam::noun_of(user.kind), user.name));
-      return false;
-    }
-    std::ranges::replace(names, label.name, *new_name);
-    const std::string value = is_list ? transfer::join_tags(names) : *new_name;
-    request_.rewritten[user.id][std::string(field.name)] = value;
-    ipam::MetadataPatch patch;
-    patch.entries[std::string(field.name)] = value;
-    add(ipam::UpdateLabel{.id = user.id, .metadata = std::move(patch)});
-    return true;
-  };
-  for (const CatalogModel& model : catalog_models())
-    for (const StoredField& field : model.fields)
-      if (model.kind && field.refers_to(label.kind))
-        request_.state.catalog().labels().visit(
-            *model.kind, {}, [&](const ipam::Label& user) { return rewrite(user, field); });
-}
-
 void CatalogForm::change_label(const ipam::Label& label) {
-  if (request_.method == http::Method::delete_) {
-    add(ipam::DeleteLabel{label.id});
-    return follow(label, std::nullopt);
-  }
+  if (request_.method == http::Method::delete_) return add(ipam::DeleteLabel{label.id});
   metadata_before_ = label.metadata;
   ipam::UpdateLabel command = read_label();
   command.id = label.id;
   if (!command.slug) command.slug = label.slug;  // In NetBox, a rename keeps the slug.
   add(command);
   if (command.metadata) store_tags(*command.metadata);
-  if (command.name && *command.name != label.name) follow(label, command.name);
 }
 
 void CatalogForm::change_tag(const std::string& slug) {

@@ -15,12 +15,9 @@ struct CatalogRequest {
   const api::Caller& caller;
   const CatalogModel& model;
   http::Method method;
-  ipam::CommandVersion version;  // the active command version
   // The operations for all objects of the request. For each object, only its first operation
   // returns the record that the response shows.
   std::vector<ipam::Operation> operations = {};
-  // The new metadata of the labels that refer to a renamed label.
-  std::map<ipam::LabelId, ipam::Metadata> rewritten = {};
   std::vector<std::string> new_tags = {};
 };
 
@@ -53,7 +50,6 @@ class CatalogForm {
   void create_vlan(const ipam::Label* from_group);
   void change_label(const ipam::Label& label);
   void store_tags(const ipam::MetadataPatch& patch);
-  void follow(const ipam::Label& label, const std::optional<std::string>& new_name);
 
   CatalogRequest& request_;
   const json::object& object_;

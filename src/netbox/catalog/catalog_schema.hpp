@@ -43,11 +43,6 @@ struct StoredField {
   std::string_view otherwise = {};
   // The kind of label that the field refers to, if any.
   ipam::LabelKind kind = ipam::LabelKind::site;
-
-  bool refers_to(ipam::LabelKind other) const {
-    return kind == other &&
-           (type == StoredType::label || type == StoredType::scope || type == StoredType::tags);
-  }
 };
 
 struct CatalogModel {

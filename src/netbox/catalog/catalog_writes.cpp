@@ -48,17 +48,15 @@ class CatalogSubmission {
   }
 
   api::Task<http::Response> run(api::Steps& steps, api::Write& write) {
-    if (!write.early_response)
-      write.early_response = complete(steps.state(), steps.view().version, write.command);
+    if (!write.early_response) write.early_response = complete(steps.state(), write.command);
     const api::Decided* const decided = co_await api::propose(steps, write);
     co_return render(steps.state(), decided->outcome);
   }
 
  private:
   // Fills in the command, or returns the response that takes its place.
-  std::optional<http::Response> complete(const ipam::StateMachine& state,
-                                         ipam::CommandVersion version, ipam::Command& command) {
-    CatalogRequest request{state, display_.caller(), display_.model(), method_, version};
+  std::optional<http::Response> complete(const ipam::StateMachine& state, ipam::Command& command) {
+    CatalogRequest request{state, display_.caller(), display_.model(), method_};
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       CatalogForm item(request, objects_[i].get_object());
       if (method_ == http::Method::post) item.form().pass_over({"id"});

@@ -8,7 +8,6 @@ namespace netbox {
 
 struct Item {
   const ipam::StateMachine& state;
-  ipam::CommandVersion version;
   const api::Caller& caller;
   std::vector<ipam::Operation>& operations;  // the operations of the whole request
   Form form;

@@ -31,7 +31,7 @@ const ipam::Vlan* find_vlan(const ipam::StateMachine& state, const api::Caller& 
                             std::uint64_t id);
 
 // Returns the nested JSON form of a label, or null if no label has the name. A tag without a label
-// is rendered with the id 0 instead. That happens only during a rolling upgrade, or if the tag is
+// is rendered with the id 0 instead. That happens only in the data of 1.0.0, or if the tag is
 // deleted while a list is being read.
 json::value nested_label(const ipam::StateMachine& state, std::string_view base_url,
                          ipam::LabelKind kind, std::string_view name);

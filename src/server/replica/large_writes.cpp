@@ -2,16 +2,14 @@
 
 #include <variant>
 
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/limits.hpp"
 #include "raft/node/envelope.hpp"
 
 namespace server {
 
-bool LargeWrites::covers(const ipam::Command& command, ipam::CommandVersion version,
-                         std::size_t size) {
+bool LargeWrites::covers(const ipam::Command& command, std::size_t size) {
   return size >= command_bytes_min && size <= raft::command_bytes_max &&
-         !command.idempotency.key.empty() && ipam::rules_of(version).keys_are_checked_before_limits;
+         !command.idempotency.key.empty();
 }
 
 void LargeWrites::write(const ipam::Command& command, ipam::CommandVersion version,

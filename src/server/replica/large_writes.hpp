@@ -31,7 +31,7 @@ class LargeWrites {
   explicit LargeWrites(Propose propose) : propose_(std::move(propose)) {}
 
   // Returns whether a command of this encoded size should go through write().
-  static bool covers(const ipam::Command& command, ipam::CommandVersion version, std::size_t size);
+  static bool covers(const ipam::Command& command, std::size_t size);
   // `bytes` is the command, encoded with `version` and `guard`. `may_be_in_log` is false if the
   // caller knows that no log entry has the key, which saves the probe.
   void write(const ipam::Command& command, ipam::CommandVersion version,

@@ -32,7 +32,7 @@ struct NodeSpec {
   ipam::CommandVersion command_version = ipam::command_version_latest;  // the program's latest
   state::Migrations migrations = state::known_migrations();
   // For a process that only reads. Instance::open() lowers `command_version` to the version of the
-  // directory, so that nothing is upgraded.
+  // directory, but not below the floor. See Instance::would_upgrade.
   bool keeps_stored_version = false;
   // False for a command that runs without a server. The time between such commands is no outage.
   bool is_server = false;

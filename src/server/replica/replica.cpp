@@ -12,7 +12,6 @@
 #include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/outcome_codec.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/release_warnings.hpp"
 #include "ipam/write_warnings.hpp"
 #include "server/replica/storage_advice.hpp"
@@ -29,7 +28,8 @@ raft::Configuration founders(const raft::Configuration& after_first_change) {
   return before;
 }
 
-// Before all founders have said what they know, it is the first one.
+// The version that a stored configuration activates, which is the first one until all initial
+// members have reported. It must not include the floor, because old entries are replayed with it.
 ipam::CommandVersion version_in_force(const raft::Configuration& members) {
   return static_cast<ipam::CommandVersion>(
       std::max<std::uint32_t>(ipam::command_version_first, members.command_version()));
@@ -61,8 +61,6 @@ constexpr std::size_t queued_changes_max = 500'000;
 // With fewer audit entries, a migration of state.db is too short to explain a stall.
 constexpr std::uint64_t long_migration_entries_min = 10'000;
 
-// The last version that leaves provisional VLANs and labels as they are.
-constexpr ipam::CommandVersion before_records = 2;
 // A smaller snapshot is loaded beside the old state, which goes on serving stale reads.
 constexpr std::uint64_t snapshot_beside_state_bytes_max = 4 << 20;
 
@@ -142,7 +140,7 @@ StorageProblems Replica::storage_problems() const {
 void Replica::attach(raft::Proposer& node) {
   node_ = &node;
   keep_leading_ = [&node] { node.send_overdue_heartbeats(); };
-  if (follows_own_clock() && node.machine_clocks())
+  if (is_only_member() && node.machine_clocks())
     boot_.emplace(ipam::Revision(node.core().log().last_index().value()), state_machine_);
 }
 
@@ -151,12 +149,10 @@ void Replica::attach(raft::Proposer& node) {
 void Replica::write(const ipam::Command& command, Written done) {
   if (node_->stopping() || !failure_.empty()) return done(WriteFailure::stopping);
   if (is_behind()) return done(WriteFailure::overloaded);
-  const ipam::CommandVersion version =
-      std::holds_alternative<ipam::SaveRecords>(command.body) ? active_version()
-                                                              : command_version();
+  const ipam::CommandVersion version = command_version();
   auto bytes = ipam::encode(command, version, boot_guard());
   if (!bytes) return done(WriteFailure::too_new);
-  if (!LargeWrites::covers(command, version, bytes->size()))
+  if (!LargeWrites::covers(command, bytes->size()))
     return propose(base::share(*std::move(bytes)), std::move(done));
   const raft::RaftCore& core = node_->core();
   const bool may_be_in_log = !core.is_leader() || core.log().last_index() > applied_.index ||
@@ -173,12 +169,10 @@ void Replica::propose(base::SharedBytes command, Written done) {
 
 // A node that is alone need not wait until its log says what it knows itself. Who is in its log is
 // with it already, applied or not.
-ipam::CommandVersion Replica::active_version() const {
-  return is_only_member() ? spec_.command_version : version_in_force(configuration_);
-}
-
+// Every member of a quorum knows the floor, because the transport refuses older nodes.
 ipam::CommandVersion Replica::command_version() const {
-  return has_unsaved_records() ? before_records : active_version();
+  if (is_only_member()) return spec_.command_version;
+  return std::max(version_in_force(configuration_), ipam::command_version_floor);
 }
 
 bool Replica::is_only_member() const {
@@ -281,10 +275,6 @@ void Replica::flush(std::function<void()> done) {
 
 // ---- time ----
 
-bool Replica::follows_own_clock() const {
-  return is_only_member() && ipam::rules_of(spec_.command_version).has_boot_guards;
-}
-
 std::optional<ipam::BootGuard> Replica::boot_guard() const {
   return boot_ && is_only_member() ? boot_->guard(*node_->machine_clocks()) : std::nullopt;
 }
@@ -293,11 +283,10 @@ std::optional<ipam::BootGuard> Replica::boot_guard() const {
 // A forward step at the start is no downtime: the time was already behind the clock when the server
 // stopped, so all deadlines move with it, including those from before the boot.
 base::SharedBytes Replica::time_step_command(const raft::TimeStep& step) {
-  if (step.keeps_stamps) {
-    auto bytes = ipam::encode({"system", ipam::StepClock{step.by_ms, true}}, command_version());
-    return bytes ? base::share(*std::move(bytes)) : nullptr;
-  }
-  if (!follows_own_clock()) return nullptr;
+  if (step.keeps_stamps)
+    return base::share(
+        *ipam::encode({"system", ipam::StepClock{step.by_ms, true}}, command_version()));
+  if (!is_only_member()) return nullptr;
   if (boot_) boot_->finish_replay(state_machine_, *node_->machine_clocks());
   std::optional<ipam::BootGuard> guard;
   if (!step.is_at_start)
@@ -321,12 +310,12 @@ void Replica::expire_leases() {
   if (expiring_ || !node_->core().is_leader()) return;
   const auto done = [this](WriteResult) { expiring_ = false; };
   const auto late = node_->time_to_advance_to();
-  if (late && ipam::rules_of(command_version()).has_advance_clock && !follows_own_clock()) {
+  if (late && !is_only_member()) {
     expiring_ = true;
     return write({"system", ipam::AdvanceClock{*late}}, done);
   }
   std::optional<ipam::ExpireLeases> expiry;
-  if (spec_.is_server && ipam::rules_of(command_version()).has_expiry_limits)
+  if (spec_.is_server)
     expiry = lease_expiry_.next(state_machine_, expiry_clock());
   else if (has_due_leases())
     expiry.emplace();
@@ -350,8 +339,8 @@ void Replica::apply(const raft::AppliedEntry& entry) {
     applied_ = before;
     return;
   }
-  // A standalone server writes commands in its latest version before a configuration activates
-  // that version, so either of the two triggers a migration.
+  // Commands of the floor, and those of a standalone server, can precede the configuration that
+  // activates their version, so either of the two triggers a migration.
   position.command_version = std::max(position.command_version, version_in_force(configuration_));
   if (state::has_migration_between(version_before, position.command_version) &&
       state_machine_.counters().next_audit > long_migration_entries_min)

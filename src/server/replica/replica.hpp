@@ -160,15 +160,10 @@ class Replica : public raft::Host {
   void record_event(ipam::RecordEvent event, ipam::Revision revision,
                     ipam::CommandVersion version, std::vector<ipam::Change>& changes);
   bool is_only_member() const;
-  ipam::CommandVersion active_version() const;
-  bool has_unsaved_records() const;
-  void save_records();
   void cut_audit_log();
   // Proposes an entry that changes nothing if the latest one is older than `age_max_ms`, and
   // returns whether it did.
   bool refresh_log_time(ipam::TimeMs age_max_ms);
-  // It is the only member, and its commands can step the time and carry a boot guard.
-  bool follows_own_clock() const;
   std::optional<ipam::BootGuard> boot_guard() const;
   void find_client_record(std::uint64_t before);
   void complete(const raft::ProposalId& id, WriteResult&& result);

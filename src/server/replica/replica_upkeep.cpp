@@ -1,13 +1,9 @@
-// The part of Replica that queries state.db with a time limit and proposes two maintenance
-// commands. CutAudit deletes old audit entries. SaveRecords completes the stored data after an
-// upgrade.
+// The part of Replica that queries state.db with a time limit, and deletes old audit entries.
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
 
 #include "ipam/index/usage/usage_index.hpp"
-#include "ipam/model/versions.hpp"
-#include "ipam/rules/upkeep/unsaved_records.hpp"
 #include "server/replica/replica.hpp"
 
 namespace server {
@@ -48,23 +44,7 @@ void Replica::advance(std::chrono::milliseconds elapsed) {
       is_probing_store_ = false;
       store_waits_.note_progress();
     });
-  if (!node_->core().is_leader() || is_tidying_) return;
-  if (has_unsaved_records())
-    save_records();
-  else
-    cut_audit_log();
-}
-
-bool Replica::has_unsaved_records() const {
-  return !is_only_member() && ipam::rules_of(active_version()).has_save_records &&
-         ipam::has_many_unsaved_records(state_machine_.catalog(), state_machine_.counters());
-}
-
-void Replica::save_records() {
-  is_tidying_ = true;
-  const ipam::SaveRecords next =
-      ipam::next_unsaved_records(state_machine_.catalog(), state_machine_.counters());
-  write({"system", next}, [this](const WriteResult&) { is_tidying_ = false; });
+  if (node_->core().is_leader() && !is_tidying_) cut_audit_log();
 }
 
 void Replica::set_retention(ipam::TimeMs history_ms, ipam::TimeMs audit_ms) {
@@ -83,8 +63,7 @@ bool Replica::refresh_log_time(ipam::TimeMs age_max_ms) {
   if (node_->time_ms() - state_machine_.counters().now <= age_max_ms) return false;
   is_tidying_ = true;
   const ipam::TimeMs before_all_deadlines = 1;
-  const bool can_limit = ipam::rules_of(command_version()).has_expiry_limits;
-  write({"system", ipam::ExpireLeases{can_limit ? before_all_deadlines : 0}},
+  write({"system", ipam::ExpireLeases{before_all_deadlines}},
         [this](const WriteResult&) { is_tidying_ = false; });
   return true;
 }
@@ -101,7 +80,7 @@ void Replica::on_voter_change_expected() {
 
 void Replica::cut_audit_log() {
   const ipam::TimeMs retention = audit_retention_ms_;
-  if (retention == 0 || !ipam::rules_of(command_version()).has_cut_audit) return;
+  if (retention == 0) return;
   const ipam::TimeMs interval = std::min(retention / cuts_per_retention, cut_interval_max_ms);
   // Only the time of the log counts. This node's own time may be a guess, or include a jump that
   // the audit log does not show yet. An idle leader brings the log up to date with an entry.

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "ipam/model/versions.hpp"
 #include "server/datadir/directory_use.hpp"
 
 namespace server {
@@ -33,8 +32,7 @@ void AuthRequirement::decide(base::UniqueFunction<void()> done) {
 bool AuthRequirement::has_work() const {
   if (mode_ == AuthMode::off || is_in_flight_ || node_.stopping() || !node_.core().leader())
     return false;
-  return mode_ == AuthMode::undecided ||
-         (!is_recorded() && ipam::rules_of(replica_.command_version()).has_require_authentication);
+  return mode_ == AuthMode::undecided || !is_recorded();
 }
 
 void AuthRequirement::advance() {

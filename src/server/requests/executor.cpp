@@ -12,7 +12,6 @@
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
 #include "ipam/index/usage/usage_index.hpp"
-#include "ipam/model/versions.hpp"
 #include "server/config/secret.hpp"
 #include "server/requests/audited_change.hpp"
 #include "server/requests/costs.hpp"
@@ -297,8 +296,7 @@ std::optional<http::Response> Executor::admit(ipam::Command& command) const {
     return api::problem(api::Problem::no_leader, why_no_leader(status_.surroundings()));
   if (ipam::IdempotencyKey& key = command.idempotency; !key.key.empty()) {
     key.retention_seconds = spec_.idempotency_seconds;
-    if (ipam::rules_of(replica_.command_version()).keys_are_indexed)
-      key.keys_max = spec_.idempotency_keys;
+    key.keys_max = spec_.idempotency_keys;
   }
   return std::nullopt;
 }

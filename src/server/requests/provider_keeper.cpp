@@ -11,7 +11,6 @@
 #include "api/core/warnings.hpp"
 #include "cli/common/output.hpp"
 #include "ipam/index/access/grant_table.hpp"
-#include "ipam/model/versions.hpp"
 
 namespace server {
 namespace {
@@ -56,8 +55,7 @@ ProviderKeeper::ProviderKeeper(asio::io_context& io, ldap::Directory* directory,
 void ProviderKeeper::advance() {
   if (!is_leading()) metrics_.directory_doubt.clear();
   if (is_busy_ || is_stopped_) return;
-  const bool runs_rounds = directory_ != nullptr && is_leading() &&
-                           ipam::rules_of(replica_.command_version()).access_follows_directory;
+  const bool runs_rounds = directory_ != nullptr && is_leading();
   const auto waited = Clock::now() - began_at_;
   const bool retries = has_failed_ || (!runs_rounds && !metrics_.provider.failure().empty());
   const bool is_due = is_requested_ || (runs_rounds && round_term_ != node_.core().term()) ||

@@ -124,10 +124,6 @@ std::optional<http::Response> SignInPerformer::refuse(const api::AskProvider& as
   if (directory_ &&
       wrong_passwords_.are_too_many(source, now_ms, std::ranges::count_if(attempts_, is_in_flight)))
     return too_many_sign_ins(request, source);
-  // Check that the cluster's command version supports sessions before calling the provider. An
-  // authorization code can be redeemed only once, so a later failure would waste it.
-  if (!ipam::encode({.body = ipam::SignIn{}}, replica_.deciding_version()))
-    return api::problem_too_new();
   return std::nullopt;
 }
 

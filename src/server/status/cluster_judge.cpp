@@ -37,7 +37,7 @@ int spare_voters(const api::ClusterView& view, const raft::Configuration& config
   return configuration.joint ? std::min(spare, spare_in(&raft::Member::outgoing)) : spare;
 }
 
-// Judges a member that responds. `report` is null if it sends none, as in older versions.
+// Judges a member that responds. `report` is null until the first one arrives.
 void judge_responding(api::MemberView& member, const NodeReport* report, bool has_leader) {
   member.state = MemberState::up;
   if (report != nullptr) {

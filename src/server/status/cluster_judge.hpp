@@ -41,8 +41,7 @@ class ClusterJudge {
   void receive(std::uint64_t from, NodeReport report, Time now);
   // Forgets the reports of nodes that have been removed.
   void keep_only(const raft::Configuration& configuration);
-  // Forgets the report of a node's earlier process, because the new one may be an older version
-  // that sends none. `run` identifies the process.
+  // Forgets the report of a node's earlier process. `run` identifies the process.
   void note_process(std::uint64_t id, std::uint64_t run);
   // Returns the nodes whose reports have stopped.
   std::vector<std::uint64_t> silent_peers(Time now) const;

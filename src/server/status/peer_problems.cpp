@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "ipam/model/command_version.hpp"
 #include "net/loopback.hpp"
 #include "raft/transport/address.hpp"
 
@@ -70,6 +71,13 @@ std::string cause_of_no_leader(const Surroundings& now) {
           "binary supports, so this node has stopped serving and kept its data. Upgrade this node "
           "to the release that node {0} runs, and restart it (see docs/run/upgrade.md)",
           peer.node_id);
+  for (const PeerView& peer : now.peers)
+    if (peer.is_below_floor)
+      return fmt::format(
+          "node {} runs a release before {}, which cannot share a cluster with this one. Reinstall "
+          "the old release here and upgrade one release at a time, or stop all nodes and upgrade "
+          "them together (see docs/run/upgrade.md)",
+          peer.node_id, ipam::release_of_floor);
   const std::string missing = missing_voters(now);
   const std::string besides = missing.empty() ? "" : " In addition, " + missing + '.';
   if (!missing.empty() && !now.recorded_address.empty() && now.recorded_address != now.own_address)

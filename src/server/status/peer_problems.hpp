@@ -25,6 +25,7 @@ struct PeerView {
   std::string shared_settings = {};
   bool reports_recovery = false;  // See raft::Node::dropped_by.
   bool reports_upgrade = false;   // See raft::Node::outdated_by.
+  bool is_below_floor = false;    // See raft::PeerStatus.
 };
 
 struct Surroundings {

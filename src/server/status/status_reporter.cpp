@@ -18,8 +18,6 @@ constexpr std::chrono::seconds log_write_memory{10};
 // A member is silent after this time, or after four heartbeats if they take longer.
 constexpr std::chrono::milliseconds member_silent_after{2000};
 constexpr int member_silent_after_ticks = 8;
-// A node that lacks this version cannot decode a report, and would log a warning.
-constexpr std::uint32_t node_report_command_version = 6;
 
 std::string_view role_name(const raft::RaftCore& core) {
   switch (core.role()) {
@@ -91,7 +89,7 @@ void StatusReporter::send_report() {
   const std::vector<Problem> current = problems();
   NodeReport report = own_report(current);
   if (node_.core().is_leader()) report.view = status_with(current).view;
-  node_.broadcast(base::share(encode_node_report(report)), node_report_command_version);
+  node_.broadcast(base::share(encode_node_report(report)));
 }
 
 void StatusReporter::receive_report(raft::NodeId from, base::BytesView bytes) {
@@ -185,7 +183,8 @@ Surroundings StatusReporter::surroundings() const {
   for (const raft::PeerStatus& peer : node_.peers())
     now.peers.push_back({peer.id.value(), peer.address, members.is_voter(peer.id), peer.is_reached,
                          peer.reaches_us, peer.failure, has_new_directory(peer.id, peer.process),
-                         peer.note, peer.id == node_.dropped_by(), peer.id == node_.outdated_by()});
+                         peer.note, peer.id == node_.dropped_by(), peer.id == node_.outdated_by(),
+                         peer.is_below_floor});
   return now;
 }
 

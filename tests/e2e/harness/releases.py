@@ -15,12 +15,13 @@ PREVIOUS = max(COMMAND_VERSIONS, key=COMMAND_VERSIONS.__getitem__)
 RELEASED_COMMANDS = COMMAND_VERSIONS[PREVIOUS]
 
 
-def for_each_release(commands_min: int = 1) -> Callable[[Callable[[Any, str], None]], None]:
-    """Registers the test NAME_COMMIT for each release with at least this command version. The
+def for_each_release(commands_min: int = 1, commands_max: int = RELEASED_COMMANDS
+                     ) -> Callable[[Callable[[Any, str], None]], None]:
+    """Registers the test NAME_COMMIT for each release whose command version is in the range. The
     function gets the release's folder."""
     def register(function: Callable[[Any, str], None]) -> None:
         for commit in sorted(os.listdir(RELEASES)):
-            if COMMAND_VERSIONS[commit] < commands_min:
+            if not commands_min <= COMMAND_VERSIONS[commit] <= commands_max:
                 continue
 
             def run(env: Any, release: str = os.path.join(RELEASES, commit)) -> None:

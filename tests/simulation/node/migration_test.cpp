@@ -7,6 +7,7 @@
 #include <functional>
 #include <utility>
 
+#include "base/codec.hpp"
 #include "server/replica/replica.hpp"
 #include "server/replica/restoration.hpp"
 #include "simulated_files.hpp"
@@ -14,6 +15,8 @@
 #include "state/database/database.hpp"
 #include "tests/unit/rounds.hpp"
 #include "tests/unit/temporary_directory.hpp"
+
+using namespace std::string_literals;
 
 namespace {
 
@@ -91,28 +94,35 @@ class MigratingNode {
   }
 
   // Applies a configuration of two members whose binaries know these command versions.
-  void configure(std::uint32_t first, std::uint32_t second) {
+  void configure(std::uint32_t first, std::uint32_t second, const char* address = "b:1") {
     raft::Configuration members;
     members.members[raft::NodeId(1)] = {"a:1", true, false, false, 1, first};
-    members.members[raft::NodeId(2)] = {"b:1", true, false, false, 2, second};
+    members.members[raft::NodeId(2)] = {address, true, false, false, 2, second};
     apply(raft::EntryKind::configuration, raft::encode(members));
+  }
+  // Applies a command with a positional header (command_header.hpp), which no node writes any more.
+  void apply_old(ipam::CommandVersion version, std::uint8_t kind, const ipam::IdempotencyKey& key,
+                 const std::string& body) {
+    base::Encoder header(version);
+    header.u8(version);
+    header.u8(kind);
+    base::put(header, "tester"s);
+    base::put(header, key);
+    apply(raft::EntryKind::command, header.take() + body);
   }
   void allocate(int count, ipam::CommandVersion version = 2) {
     for (int i = 0; i < count; ++i) {
-      ipam::Allocate allocate{};
-      allocate.network = ipam::NetworkId(1);
-      allocate.hostname = "web";
       // Use no idempotency key from command version 3 on, because the test schema lacks the table
       // for those keys.
       const ipam::IdempotencyKey key{version < 3 ? fmt::format("key-{}", index()) : "", 1, 60};
-      apply(raft::EntryKind::command, ipam::encode({"tester", allocate, key}, version).value());
+      // This allocates the host "web" in the first network. Version 3 has added a field.
+      apply_old(version, 3, key, "\0\1\1\3web\0\0\0\0"s + std::string(version >= 3 ? 1 : 0, '\0'));
     }
   }
   // Writes the data of a cluster that uses command version 2.
   void fill(int allocations = 10) {
     configure(2, 2);
-    const ipam::CreateNetwork network{*ipam::parse_prefix("10.0.0.0/16"), "", {}};
-    apply(raft::EntryKind::command, ipam::encode({"tester", network}, 2).value());
+    apply_old(2, 1, {}, "\4\x10\0\0\0\x0a\0\0\0"s);  // This creates 10.0.0.0/16.
     allocate(allocations);
     REQUIRE(replica_->state_machine().counters().next_allocation == 1U + allocations);
     REQUIRE(flush());
@@ -253,6 +263,17 @@ TEST_CASE("a migration runs when all members know its command version, and chang
   check_format(4, 2, 8);
   check_format(4, 3, 9);
   check_format(4, 4, 10);
+}
+
+TEST_CASE("an old configuration is replayed in its own version, and not in that of the floor") {
+  MigratingNode node;
+  node.configure(2, 2);
+  node.configure(2, 2, "c:1");
+  ipam::StateMachine released;
+  const ipam::RecordEvent moved{"node_moved", "node-2", "Node 2 is at c:1 now, and was at b:1"};
+  released.apply(ipam::Revision(2), 0, {"system", moved}, 2);
+  CHECK(node.digest() == released.digest());
+  CHECK(node.format() == 8);
 }
 
 TEST_CASE("a new node goes through the migrations with its first entry") {

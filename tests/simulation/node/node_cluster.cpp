@@ -178,9 +178,11 @@ void NodeCluster::update_programs() {
 
 void NodeCluster::upgrade(NodeId id, ipam::CommandVersion version) {
   node(id).installed = version;
-  if (!node(id).running()) return;
-  node(id).stop(Stop::gracefully);
-  world_.events.push(world_.now + 100 * millisecond, EventKind::restart, id);
+  if (node(id).running()) {
+    node(id).stop(Stop::gracefully);
+    world_.events.push(world_.now + 100 * millisecond, EventKind::restart, id);
+  }
+  node(id).corrects_time = true;
 }
 
 void NodeCluster::replace_damaged() {

@@ -62,9 +62,8 @@ NodeSettings draw_settings(std::uint64_t seed) {
   settings.update_begins = random.below(50) * second;
   settings.update_gap = random.below(5) * second;
   settings.is_standalone = draw_is_standalone(seed);
-  if (random.chance(25)) settings.first_version = ipam::command_version_latest - 1;
   settings.has_opening_drill =
-      settings.first_version == 1 &&
+      !random.chance(25) &&
       (settings.is_standalone ? random.chance(70) : draw_size(seed) >= 3 && random.chance(30));
   if (settings.has_opening_drill) settings.update_begins += opening_drill_time_max;
   if (random.chance(35)) {  // The transactions of state.db stay open, and outgrow their cache.
@@ -85,6 +84,7 @@ NodeSettings production_settings() {
   driver.core.election_timeout_ticks = 20;
   driver.core.heartbeat_ticks = 2;
   driver.core.founders_all_vote = true;
+  driver.core.command_version_floor = ipam::command_version_floor;
   driver.disk_stall_ticks = 20;
   driver.state_stall_ticks = 100;
   return settings;

@@ -198,11 +198,11 @@ ipam::Command NodeWorkload::draw_command() {
   if (!insists_on_.empty())
     return {.actor = "client", .body = ipam::CreateVrf{fmt::format("new{}", last_operation_), ""}};
   ipam::Command command = draw_first_command();
-  if (world_.oracle.version_in_force() >= 2 && second_.chance(second_percent_))
+  if (second_.chance(second_percent_))
     command = {.actor = "client", .body = draw_second_command()};
-  if (world_.oracle.version_in_force() >= 3 && second_.chance(second_percent_))
+  if (second_.chance(second_percent_))
     command = {.actor = "client", .body = draw_third_command()};
-  if (world_.oracle.version_in_force() >= 6 && fields_.chance(second_percent_ / 2))
+  if (fields_.chance(second_percent_ / 2))
     command = {.actor = "client",
                .body = unit::random_field_command(fields_, world_.oracle.machine())};
   return command;

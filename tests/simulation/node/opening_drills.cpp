@@ -1,4 +1,4 @@
-// The drills that begin a run, while all nodes still have the binary of command version 1.
+// The drills that begin a run, while all nodes still have the binary of the previous release.
 #include <algorithm>
 #include <utility>
 
@@ -74,9 +74,9 @@ void Drills::lose_membership_change() {
   script_.wait(500 * millisecond);
 }
 
-// Changes the wall clocks, and then upgrades the node. The old binary cannot correct the replicated
-// time, so the new binary starts with the correction pending. The oracle checks that the lease does
-// not end early.
+// Changes the wall clocks, and then upgrades the node. The old process does not correct the
+// replicated time, so the new one starts with the correction pending. The oracle checks that the
+// lease does not end early.
 void Drills::upgrade_with_clock_difference() {
   const ipam::Prefix prefix = *ipam::parse_prefix("192.0.2.0/24");
   write_and_wait([=] { return ipam::Command{"client", ipam::CreateNetwork{prefix, "", {}}}; });
@@ -86,11 +86,13 @@ void Drills::upgrade_with_clock_difference() {
     lease.ttl_seconds = 10;
     return ipam::Command{"client", std::move(lease)};
   });
-  script_.then(
-      [this] { faults_.set_all_clocks(world_.random.chance(70) ? 7'200'000 : -7'200'000); });
+  script_.then([this] {
+    subject().corrects_time = false;
+    faults_.set_all_clocks(world_.random.chance(70) ? 7'200'000 : -7'200'000);
+  });
   script_.wait(2 * second);
   script_.then([this] {
-    cluster_.upgrade(subject_, 3);
+    cluster_.upgrade(subject_, ipam::command_version_latest);
     // Set a long uptime. Shortly after a boot, the boot guard would protect the lease anyway.
     subject().set_uptime(3'600'000);
   });

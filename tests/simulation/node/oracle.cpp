@@ -106,7 +106,7 @@ void Oracle::apply_command(Index index, base::BytesView data) {
                     fmt::format("proposal {} of {:x} was refused and is committed at {}",
                                 envelope->id.sequence, envelope->id.origin, index.value()));
   const bool is_alone = configuration_.members.size() == 1;  // and knows itself
-  if (logged->version > version_in_force() && !is_alone)
+  if (logged->version > std::max(version_in_force(), ipam::command_version_floor) && !is_alone)
     throw Violation("entries_are_known_to_all",
                     fmt::format("entry {} is of version {}, and a member may know only {}",
                                 index.value(), logged->version, version_in_force()));

@@ -58,6 +58,7 @@ raft::Handshake SimulatedNode::handshake() const {
   raft::Handshake handshake;
   handshake.node_id = id_;
   handshake.process.command_version = installed;
+  handshake.command_version_floor = ipam::command_version_floor;
   if (running()) {
     handshake.process = process_info();
     handshake.command_version_in_force = core().configuration().command_version();

@@ -71,7 +71,7 @@ struct NodeSettings {
   unsigned image_percent = 3;  // of writes after which the platter is looked at
   // A rolling update to the latest version of commands: when, and from node to node.
   Time update_begins = 0, update_gap = 0;
-  ipam::CommandVersion first_version = 1;  // of the binary before that update
+  ipam::CommandVersion first_version = ipam::command_version_floor;  // before that update
   bool has_opening_drill = false;          // see drills.hpp
 };
 
@@ -199,7 +199,8 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   Time next_install_takes = 0;
   bool suspect = false;  // its disk has lied or rotted
   // The program that it starts the next time knows up to this version.
-  ipam::CommandVersion installed = 1;
+  ipam::CommandVersion installed = ipam::command_version_floor;
+  bool corrects_time = true;  // 1.0.0 did not, so its data can have a correction pending.
 
  private:
   SimulatedNode(NodeWorld& world, raft::NodeId id, raft::NodeId place,
@@ -210,7 +211,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   struct Process {
     std::uint64_t seed = 0;
     std::uint64_t incarnation = 0;
-    ipam::CommandVersion program = 1;
+    ipam::CommandVersion program = ipam::command_version_floor;
     std::uint64_t errors_before = 0;  // of the disk: those do not excuse this process
     std::unique_ptr<raft::LogStore> log;
     std::unique_ptr<server::Replica> replica;

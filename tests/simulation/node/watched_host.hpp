@@ -24,7 +24,7 @@ class SimulatedNode::WatchedHost : public raft::Host {
   }
   void on_voter_change_expected() override { replica().on_voter_change_expected(); }
   base::SharedBytes time_step_command(const raft::TimeStep& step) override {
-    return replica().time_step_command(step);
+    return node_.corrects_time ? replica().time_step_command(step) : nullptr;
   }
   void on_undecided_forks(const std::set<raft::NodeId>& nodes) override;
   void on_applied_batch() override { replica().on_applied_batch(); }

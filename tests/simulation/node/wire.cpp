@@ -59,7 +59,7 @@ auto fields(const HistoryNews& m) {
   return std::tuple(m.latest, m.answer, m.question, m.agrees, m.takes_back, m.committed);
 }
 auto fields(const MemberClock& m) {
-  return std::tuple(m.wall_ms, m.time_ms, m.is_known, m.is_slow);
+  return std::tuple(m.wall_ms, m.time_ms, m.is_known, m.unused);
 }
 auto fields(const ForkEvidence& m) { return std::tuple(m.client_record, m.is_rolled_back); }
 auto fields(const CommitStalled&) { return std::tuple(); }

@@ -536,19 +536,5 @@ TEST_CASE("observations of unallocated addresses age without a scan, and stay de
   CHECK(office.seen(3) == "ok");
 }
 
-TEST_CASE("evidence is ignored until its command version is active") {
-  Office office;
-  office.version = office.rules = 6;
-  office.release(office.allocate(2, 2));
-  office.report({entry("cache", 2, 2), entry("reply", 101, 5), entry("reply", 101, 6)},
-                R"(,"began_at_revision":1,"split":true)");
-  for (const int mac : {3, 4}) office.report({entry("lease", 100, mac)});
-  office.wait(40);
-  CHECK(office.seen(2) == "unknown");
-  CHECK(office.seen(100) == "conflict");
-  CHECK(office.perform(post("observations", R"({"hosts":[)" + entry("arp", 2, 2) + "]}")).status ==
-        400);
-}
-
 }  // namespace
 }  // namespace evidence_test

@@ -78,16 +78,6 @@ TEST_CASE("a refusal that depends on the plan is the first outcome of its key") 
   }
 }
 
-TEST_CASE("before version 3 of commands a refusal is returned but not stored") {
-  World world;
-  world.version = 2;
-  const http::Response refused = send(world, with_key(new_address, "k"));
-  CHECK(refused.status == 400);
-  CHECK(refused.body == send(world, new_address).body);
-  succeed(world, new_network);
-  CHECK(send(world, with_key(new_address, "k")).status == 201);
-}
-
 TEST_CASE("a key that is reused for a request that the plan refuses gets 422") {
   World world;
   succeed(world, with_key(new_network, "k"));

@@ -79,7 +79,7 @@ std::optional<api::Decided> World::propose(const ipam::Command& command, bool is
   }
   const bool is_empty = command == ipam::Command{.body = ipam::Transaction()};
   if (before_proposal && !is_empty) std::exchange(before_proposal, nullptr)();
-  const auto bytes = ipam::encode(command, version);
+  const auto bytes = ipam::encode(command, std::max(version, ipam::command_version_floor));
   if (!bytes) return std::nullopt;
   const auto decoded = ipam::decode_command(*bytes);
   if (!decoded || !(decoded->command == command)) throw std::runtime_error("codec lost a command");

@@ -288,22 +288,6 @@ TEST_CASE("a row gives a field that a new object has, too; with clear_empty also
   CHECK(world.perform(import("clear_empty=true", "")).status == 400);
 }
 
-TEST_CASE("before all nodes know that rows may empty fields, they are understood as before") {
-  World world;
-  world.version = 1;
-  REQUIRE(world.perform(post("networks", R"({"cidr":"10.0.0.0/24","status":"deprecated"})"))
-              .status == 201);
-  const std::string csv = "cidr,status\n10.0.0.0/24,active\n";
-  const auto tried = world.perform(import("format=csv&on_conflict=update&dry_run=true", csv));
-  CHECK(parsed(tried).at("changes").at(0).at("action").as_string() == "keep");
-  const auto done = parsed(world.perform(import("format=csv&on_conflict=update", csv)));
-  CHECK(done.at("unchanged").as_int64() == 1);
-  const auto refused =
-      world.perform(import("format=csv&on_conflict=update&clear_empty=true", csv));
-  CHECK(refused.status == 503);
-  CHECK(text_at(refused, "reason") == "NOT_READY");
-}
-
 TEST_CASE("a network that is deleted in the moment before an import is missed") {
   for (const char* const file : {"ip,cidr\n10.0.1.5,10.0.1.0/24\n",
                                  "10.0.1.0/24 - Office,\nip address,hostname\n10.0.1.5,web\n"}) {

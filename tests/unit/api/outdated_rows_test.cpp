@@ -210,7 +210,7 @@ TEST_CASE("outdated rows: a file of unknown age shortens no protection") {
 }
 
 TEST_CASE("outdated rows: a DHCP configuration adds its tag and frees no router") {
-  for (ipam::CommandVersion version = 4; version <= ipam::command_version_latest; ++version) {
+  for (ipam::CommandVersion version = 5; version <= ipam::command_version_latest; ++version) {
     ExportingWorld world;
     world.rules = world.version = version;
     CHECK(world.warnings_of(world.file()) == "[]");
@@ -219,7 +219,7 @@ TEST_CASE("outdated rows: a DHCP configuration adds its tag and frees no router"
     CHECK(text_at(world.perform(get("networks/net-1")), "tags") == R"(["floor-2","dhcp"])");
     CHECK(world.state.reservation(ipam::ReservationId(1))->tags.size() == 2);
     CHECK_FALSE(world.state.is_free(ipam::parse_address("10.7.0.253").value()));
-    CHECK(world.state.is_free(ipam::parse_address("10.7.0.254").value()) == (version == 4));
+    CHECK_FALSE(world.state.is_free(ipam::parse_address("10.7.0.254").value()));
   }
 }
 

@@ -218,16 +218,6 @@ TEST_CASE("a backup token cannot be limited to VRFs") {
   CHECK(ipam::check_limits(limited, ipam::command_version_latest).has_value());
 }
 
-TEST_CASE("the backup role does not exist before command version 4") {
-  const ipam::Command command{"root", ipam::CreateToken{"nightly", ipam::Role::backup}};
-  CHECK_FALSE(ipam::encode(command, 3).has_value());
-  auto bytes = ipam::encode(command, 4);
-  REQUIRE(bytes.has_value());
-  CHECK(ipam::decode_command(*bytes, 4).has_value());
-  bytes->front() = 3;
-  CHECK_FALSE(ipam::decode_command(*bytes, 4).has_value());
-}
-
 TEST_CASE("a secret is sent as Bearer, once") {
   World world;
   const api::SignInRules rules{.is_required = true, .local_hash = base::sha256("abc")};

@@ -115,8 +115,6 @@ TEST_CASE("undo says what cannot be undone") {
   CHECK(text_at(world.perform(grant), "detail").find("it changed a grant") != std::string::npos);
   world.oldest_known = ipam::Revision(4);
   CHECK(reason(world, release) == "REVISION_COMPACTED");
-  world.version = 2;
-  CHECK(reason(world, release) == "NOT_READY");
 }
 
 TEST_CASE("a restored network has its reservations, or undo says that their history is missing") {

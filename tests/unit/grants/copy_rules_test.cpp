@@ -399,11 +399,5 @@ TEST_CASE("one write copies no more objects than a transaction has operations") 
   succeed(world, world.undo_of_last_write());
 }
 
-TEST_CASE("a cluster with older members refuses a copy") {
-  OfficeWorld world;
-  world.version = world.rules = 9;
-  CHECK(reason(world, post("networks", fmt::format("{{{}}}", leeds))) == "NOT_READY");
-}
-
 }  // namespace
 }  // namespace copy_tests

@@ -179,20 +179,6 @@ TEST_CASE_FIXTURE(TwoSiteWorld,
   CHECK((denied() == std::pair(true, true)));
 }
 
-TEST_CASE_FIXTURE(GuardedWorld, "grants and groups are not ready in command version 3") {
-  version = rules = 3;
-  for (const http::Request& request :
-       {post("grants", R"({"group":"a","role":"editor"})"),
-        post("tokens", R"({"name":"a","role":"viewer","groups":["a"]})"),
-        post("tokens", R"({"name":"b","role":"allocator"})")}) {
-    const http::Response response = perform(request);
-    CHECK_MESSAGE(response.status == 503, request.body);
-    CHECK(response.body.find("NOT_READY") != std::string::npos);
-  }
-  check_allowed(token("plain", "editor"), post("networks", R"({"cidr":"10.0.0.0/24"})"));
-  CHECK(perform(get("grants")).body == "[]");
-}
-
 TEST_CASE_FIXTURE(TwoSiteWorld, "only a reader of all VRFs sees the free VIDs of a group") {
   const http::Response group = send(*this, post("/api/ipam/vlan-groups/", R"({"name":"core"})"));
   const http::Request free_vids =

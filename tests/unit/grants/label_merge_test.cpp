@@ -88,14 +88,12 @@ TEST_CASE("an object that has both tags keeps one after a merge") {
   CHECK(succeed(world, get("labels?name=old")) == "[]");
 }
 
-TEST_CASE("a label cannot be merged into itself, another kind or an older cluster") {
+TEST_CASE("a label cannot be merged into itself or into another kind") {
   MisspelledWorld world;
   CHECK(world.perform(world.merge("oslo", "oslo")).status == 400);
   CHECK(world.perform(world.merge("oslo", "new")).status == 400);
   CHECK(world.perform(post("labels/label-1/merge", R"({"into":"label-99"})")).status == 404);
   CHECK(world.perform(post("labels/label-1/merge", R"({"into":"Oslo"})")).status == 400);
-  world.version = 3;
-  CHECK(world.perform(world.merge("oslo", "Oslo")).status == api::problem_too_new().status);
 }
 
 TEST_CASE("only an admin merges a label that a grant names") {

@@ -269,11 +269,6 @@ TEST_CASE_FIXTURE(PeopleWorld, "the steps of a sign-in need no token and never q
   CHECK_FALSE(asks_provider(post("sign-in", R"({"code":"c","verifier":"v","id_token":"t"})")));
 }
 
-TEST_CASE_FIXTURE(PeopleWorld, "nobody signs in while an older command version is active") {
-  version = 3;
-  CHECK(text_at(finish_sign_in(*this, verified_person("alice", {"lab"})), "reason") == "NOT_READY");
-}
-
 TEST_CASE_FIXTURE(PeopleWorld, "the oldest session of a person makes room for the 21st") {
   const Credentials bob = session_of("bob");
   const Credentials oldest = session_of("alice");

@@ -97,17 +97,6 @@ TEST_CASE("a retry keeps the first message, and an undo has its own") {
   CHECK(newest_message(world) == "(none)");
 }
 
-TEST_CASE("command version 3 refuses a message, and audits no findings") {
-  World world;
-  world.version = world.rules = 3;
-  const http::Request write = post("networks", R"({"cidr":"10.0.0.0/24"})");
-  CHECK(text_at(world.perform(with_message(write, "a")), "reason") == "NOT_READY");
-  REQUIRE(world.perform(write).status == 201);
-  NewAuditEntries written(world);
-  REQUIRE(world.perform(post("observations", R"({"hosts":[{"ip":"10.0.0.7"}]})")).status == 200);
-  CHECK(written.all.empty());
-}
-
 TEST_CASE("changelog_message is the message of a write to the NetBox API") {
   using http::Method;
   World world;

@@ -125,8 +125,6 @@ TEST_CASE("one transaction creates a VLAN and its subnets with their gateways") 
   CHECK(subnet(2).gateway() == parse_address("2001:db8::1"));
   CHECK(metadata_of(subnet(2)) ==
         Metadata{{"site", "London"}, {"tenant", "Acme"}, {"vlan", "120"}, {"vlan_group", "Core"}});
-  CHECK_FALSE(encode({.body = transaction}, 2));
-  CHECK_FALSE(encode({.body = CreateVlan{}}, 2));
 }
 
 TEST_CASE("an operation with a revision fails the transaction if its object has changed") {

@@ -171,12 +171,10 @@ TEST_CASE("without a guard, a correction moves every deadline, and tokens move w
     CHECK(plan.ends(are_new) == std::vector<TimeMs>(3, began + 2 * hour_ms));
 }
 
-TEST_CASE("a boot guard and a clock step exist from version 3 on") {
+TEST_CASE("a boot guard and a clock step survive encoding") {
   Command command{.body = ExpireLeases{}};
   command.boot_guard = BootGuard{Revision(7), began, AllocationId(9), 1234};
-  CHECK(decode_command(*encode(command, 3))->command == command);
-  CHECK_FALSE(encode(command, 2));
-  CHECK_FALSE(encode({.body = StepClock{-5}}, 2));
-  CHECK(decode_command(*encode({.body = StepClock{-5}}, 3))->command.body ==
+  CHECK(decode_command(*encode(command, command_version_latest))->command == command);
+  CHECK(decode_command(*encode({.body = StepClock{-5}}, command_version_latest))->command.body ==
         CommandBody(StepClock{-5}));
 }

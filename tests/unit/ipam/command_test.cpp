@@ -362,7 +362,6 @@ TEST_CASE("changed bytes decode to a command that encodes to just these bytes, o
     CAPTURE(round);
     const Command command = random_command(random);
     base::Bytes bytes = *encode(command, command_version_latest);
-    if (random.chance(50)) bytes = encode(command, 4).value_or(bytes);  // a positional header
     // Often small numbers, which make defaults of what was written because it is none.
     const std::uint64_t value = random.below(round % 2 == 0 ? 256 : 3);
     bytes[random.below(bytes.size())] = static_cast<char>(value);
@@ -374,16 +373,20 @@ TEST_CASE("changed bytes decode to a command that encodes to just these bytes, o
   CHECK(accepted > 0);
 }
 
+static void check_first(const Command& command, base::BytesView bytes) {
+  CHECK(decode_command(bytes) == VersionedCommand{command, 1});
+}
+
 TEST_CASE("the format of version 1 stays as it is") {
   Command create;
   create.body = CreateNetwork{*parse_prefix("10.0.0.0/24"), "d", {"t"}};
-  CHECK(encode(create, 1) == base::Bytes("\x01\x01\x06system\x00\x04\x18\x00\x00\x00\x0a\x01"
-                                      "d\x01\x01t\x00",
-                                      22));
+  check_first(create, {"\x01\x01\x06system\x00\x04\x18\x00\x00\x00\x0a\x01"
+                       "d\x01\x01t\x00",
+                       22});
   Command release;
   release.actor = "";
   release.body = Release{AllocationId(300)};
-  CHECK(encode(release, 1) == base::Bytes("\x01\x04\x00\x00\xac\x02\x00", 7));
+  check_first(release, {"\x01\x04\x00\x00\xac\x02\x00", 7});
   Command allocate;
   allocate.actor = "a";
   Allocate body;
@@ -392,14 +395,13 @@ TEST_CASE("the format of version 1 stays as it is") {
   body.hostname = "h";
   body.ttl_seconds = 60;
   allocate.body = body;
-  CHECK(encode(allocate, 1) == base::Bytes("\x01\x03\x01"
-                                        "a\x00\x00\x02\x03\x01h\x00\x00\x01\x3c\x00",
-                                        15));
+  check_first(allocate, {"\x01\x03\x01"
+                       "a\x00\x00\x02\x03\x01h\x00\x00\x01\x3c\x00",
+                       15});
   Command update;
   update.actor = "";
   update.body = UpdateNetwork{.id = NetworkId(2), .status = NetworkStatus::container};
-  CHECK(encode(update, 1) ==
-        base::Bytes("\x01\x0e\x00\x00\x02\x00\x00\x02\x00\x00\x00\x00\x00", 13));
+  check_first(update, {"\x01\x0e\x00\x00\x02\x00\x00\x02\x00\x00\x00\x00\x00", 13});
 }
 
 TEST_CASE("the prefix of an update is behind its status, which has a bit that says so") {
@@ -408,9 +410,9 @@ TEST_CASE("the prefix of an update is behind its status, which has a bit that sa
   UpdateNetwork body{.id = NetworkId(2), .status = NetworkStatus::container};
   body.prefix = *parse_prefix("10.0.0.0/24");
   update.body = body;
-  CHECK(encode(update, 1) == base::Bytes("\x01\x0e\x00\x00\x02\x00\x00\x82\x04\x18\x00\x00\x00\x0a"
-                                      "\x00\x00\x00\x00\x00",
-                                      19));
+  check_first(update, {"\x01\x0e\x00\x00\x02\x00\x00\x82\x04\x18\x00\x00\x00\x0a"
+                       "\x00\x00\x00\x00\x00",
+                       19});
 }
 
 TEST_CASE("a precondition is behind the key, and its kind has a bit of its own") {
@@ -418,9 +420,9 @@ TEST_CASE("a precondition is behind the key, and its kind has a bit of its own")
   release.actor = "";
   release.body = Release{AllocationId(300)};
   release.precondition = Precondition{{Revision(7)}};
-  CHECK(encode(release, 1) == base::Bytes("\x01\x84\x00\x00\x01\x07\xac\x02\x00", 9));
+  check_first(release, {"\x01\x84\x00\x00\x01\x07\xac\x02\x00", 9});
   release.precondition->revisions.clear();  // one that nothing fulfils
-  CHECK(encode(release, 1) == base::Bytes("\x01\x84\x00\x00\x00\xac\x02\x00", 8));
+  check_first(release, {"\x01\x84\x00\x00\x00\xac\x02\x00", 8});
 }
 
 TEST_CASE("a token is behind the precondition, and its kind has a bit of its own") {
@@ -428,7 +430,7 @@ TEST_CASE("a token is behind the precondition, and its kind has a bit of its own
   release.actor = "";
   release.body = Release{AllocationId(300)};
   release.token = TokenId(5);
-  CHECK(encode(release, 1) == base::Bytes("\x01\x44\x00\x00\x05\xac\x02\x00", 8));
+  check_first(release, {"\x01\x44\x00\x00\x05\xac\x02\x00", 8});
   CHECK_FALSE(decode_command(base::BytesView("\x01\x44\x00\x00\x00\xac\x02\x00", 8)));  // none
 }
 
@@ -458,9 +460,7 @@ TEST_CASE("unknown versions and kinds, host bits and overlong numbers are no com
   // Of the versions that there are, those that a program knows.
   const base::Bytes later("\x02\x05\x00\x00", 4);
   CHECK(decode_command(later, 2) == VersionedCommand{{"", ExpireLeases{}}, 2});
-  CHECK(encode({"", ExpireLeases{}}, 2) == later);
   CHECK_FALSE(decode_command(later, 1));
-  CHECK_FALSE(encode({"", AdvanceClock{1}}, 1));
   CHECK_FALSE(decode_command(base::BytesView("\x00\x05\x00\x00", 4)));
   // A count of tags that could not follow.
   CHECK_FALSE(decode_command(

@@ -84,7 +84,6 @@ TEST_CASE("Observe records addresses of networks, and changes nothing in the add
   const Observe command{vrf_default,
                         {{v6, today - 2, 1}, {v6, today + 9, mac_number_max, std::string(253, 'h')},
                          {ObservedPlan::ip("10.9.0.1"), today}}};
-  CHECK_FALSE(encode({.body = command}, 2));
   const auto report = plan.make<ObservationReport>(command);
   CHECK(report == ObservationReport{2, 0});
   CHECK(decode_outcome(encode_outcome(report)) == Outcome(report));

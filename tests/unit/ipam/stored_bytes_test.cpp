@@ -19,28 +19,15 @@ std::string hex_of(base::BytesView bytes) {
   return text;
 }
 
-void check(const Command& command, std::string_view hex) {
-  const base::Bytes bytes = *encode(command, 1);
-  CHECK(hex_of(bytes) == hex);
-  CHECK(decode_command(bytes) == VersionedCommand{command, 1});
+// The versions with positional headers are only read.
+void check(const Command& command, std::string_view hex, CommandVersion version = 1) {
+  base::Bytes bytes;
+  for (std::size_t at = 0; at < hex.size(); at += 2)
+    bytes += static_cast<char>(std::stoi(std::string(hex.substr(at, 2)), nullptr, 16));
+  CHECK(decode_command(bytes) == VersionedCommand{command, version});
 }
-
-// Checks a command that version 1 cannot encode.
-void check_second(CommandBody body, std::string_view hex) {
-  const Command command{"", std::move(body)};
-  CHECK_FALSE(encode(command, 1));
-  const base::Bytes bytes = *encode(command, 2);
-  CHECK(hex_of(bytes) == hex);
-  CHECK(decode_command(bytes) == VersionedCommand{command, 2});
-}
-
-// Checks a command that the versions before 4 cannot encode.
-void check_fourth(const Command& command, std::string_view hex) {
-  CHECK_FALSE(encode(command, 3));
-  const base::Bytes bytes = *encode(command, 4);
-  CHECK(hex_of(bytes) == hex);
-  CHECK(decode_command(bytes) == VersionedCommand{command, 4});
-}
+void check_second(CommandBody body, std::string_view hex) { check({"", std::move(body)}, hex, 2); }
+void check_fourth(const Command& command, std::string_view hex) { check(command, hex, 4); }
 
 // Checks the encoding of a command with an empty actor. `hex` consists of 01, the kind of command,
 // 00 00 and the fields.
@@ -233,9 +220,7 @@ TEST_CASE("commands about allocations and reservations are these bytes") {
   const ExpireLeases grace{moment, 3, AllocationId(4), Revision(5)};
   CHECK(hex_of(*encode({"", grace}, 5)) == "05000500007b68e5cf8b010000030405");
   CHECK(hex_of(*encode({"", StepClock{-1, true}}, 5)) == "05001a0000ffffffffffffffff01");
-  CHECK_FALSE(encode({"", grace}, 4));
-  CHECK_FALSE(encode({"", StepClock{-1, true}}, 4));
-  CHECK(hex_of(*encode({"", AdvanceClock{moment}}, 2)) == "021800007b68e5cf8b010000");
+  check_second(AdvanceClock{moment}, "021800007b68e5cf8b010000");
   check_body(CreateReservation{NetworkId(300), v4, v6, "r", tags, metadata, VrfId(301)},
              "01100000ac0200ad02040700000a06090000000000000000000000b80d012001720201740275750201"
              "6b0176016c00");
@@ -366,7 +351,6 @@ TEST_CASE("the commands about people are these bytes") {
 
 TEST_CASE("the record of required authentication begins with version 5") {
   const Command command{"", RequireAuthentication()};
-  CHECK_FALSE(encode(command, 4));
   CHECK(encode(command, 5) == base::Bytes("\x05\0\x2d\0\0", 5));
 }
 
@@ -393,25 +377,22 @@ TEST_CASE("updates from the directory begin with version 7") {
   CHECK(encode(command, 7) == "\7\0\x31\0\0\1i\5\1\1p\2\1n\1\1g\1\4\1s\3\1\6\1\1G"s);
 }
 
-TEST_CASE("version 7 states moves and adoptions, and version 6 omits the adoption") {
+TEST_CASE("version 7 states moves and adoptions") {
   const Command release{"", Release{AllocationId(1), std::nullopt, true}};
   CHECK_FALSE(encode(release, 6));
   CHECK(hex_of(encode(release, 7).value()) == "0700040000010001");
   AllocateOptions named;
   named.ip = v4;
   Allocate allocate;
-  allocate.options = named;
-  const Command plain{"", allocate};
   named.adopts = false;
   allocate.options = named;
   const Command stated{"", allocate};
-  CHECK(encode(stated, 6).value() == encode(plain, 6).value());
+  CHECK_FALSE(encode(stated, 6));
   CHECK(decode_command(encode(stated, 7).value()) == VersionedCommand{stated, 7});
 }
 
 TEST_CASE("the destination of a reservation begins with version 5") {
   const Command command{"", UpdateReservation{.id = {}, .destination = NetworkId(7)}};
-  CHECK_FALSE(encode(command, 4));
   CHECK(encode(command, 5) == base::Bytes("\x05\0\x11\0\0\0\0\0\0\0\0\0\x07", 13));
 }
 

@@ -1,11 +1,11 @@
 // Tests saving provisional VLANs and labels in batches. These records are derived from data that an
 // older version wrote.
-#include "ipam/rules/upkeep/unsaved_records.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
 #include "ipam/state_machine.hpp"
+#include "../unsaved_records.hpp"
 
 namespace unsaved_records_test {
 
@@ -31,7 +31,6 @@ struct OldNode {
   Applied apply(const CommandBody& body, CommandVersion version = command_version_latest) {
     return machine.apply(++revision, 1000, {"system", body}, version);
   }
-  bool has_many() const { return has_many_unsaved_records(machine.catalog(), machine.counters()); }
 
   StateMachine machine;
   Revision revision;
@@ -43,10 +42,8 @@ TEST_CASE("nodes that number their provisional records differently save equal on
   REQUIRE(leader.machine.catalog().labels().find(LabelId(9))->name !=
           follower.machine.catalog().labels().find(LabelId(9))->name);
   const std::size_t labels = leader.machine.catalog().labels().size();
-  int batches = 0;
-  for (; leader.has_many(); ++batches) {
-    const SaveRecords batch =
-        next_unsaved_records(leader.machine.catalog(), leader.machine.counters());
+  for (int batches = 0; batches < 2; ++batches) {
+    const SaveRecords batch = unit::next_unsaved_records(leader.machine);
     const Applied applied = leader.apply(batch);
     CHECK(applied.changes.size() == SaveRecords::batch_max);
     CHECK(follower.apply(batch) == applied);
@@ -54,7 +51,6 @@ TEST_CASE("nodes that number their provisional records differently save equal on
     CHECK(leader.apply(batch).changes.empty());
     follower.apply(batch);
   }
-  CHECK(batches == 2);
   const Applied rest = leader.apply(ExpireLeases{});
   CHECK(rest.changes.size() < SaveRecords::batch_max);
   CHECK(follower.apply(ExpireLeases{}) == rest);

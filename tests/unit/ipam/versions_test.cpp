@@ -24,7 +24,7 @@ TEST_CASE("version 5 tags the fields of the header") {
                               "\5\1m\0"s);
 }
 
-TEST_CASE("every combination of header fields decodes from both kinds of header") {
+TEST_CASE("every combination of header fields survives encoding") {
   for (unsigned fields = 0; fields < 64; ++fields) {
     CAPTURE(fields);
     Command command{.body = RevokePerson{"n"}};
@@ -35,11 +35,13 @@ TEST_CASE("every combination of header fields decodes from both kinds of header"
     if ((fields & 16) != 0) command.message = "m";
     if ((fields & 32) != 0) command.boot_guard.emplace();
     CHECK(decode_command(encode(command, 5).value()) == VersionedCommand{command, 5});
-    base::Bytes positional = encode(command, 4).value();
-    CHECK(decode_command(positional) == VersionedCommand{command, 4});
-    positional[0] = 5;
-    CHECK(decode_command(positional) == VersionedCommand{command, 5});
   }
+}
+
+TEST_CASE("version 5 also reads a positional header") {
+  const Command command{.actor = "", .body = RevokePerson{"n"}};
+  CHECK(decode_command("\5\x2c\0\0\1n"s) == VersionedCommand{command, 5});
+  CHECK_FALSE(decode_command("\6\x2c\0\0\1n"s));
 }
 
 TEST_CASE("a tagged header is rejected if the encoder could not have written it") {
@@ -54,16 +56,13 @@ TEST_CASE("a tagged header is rejected if the encoder could not have written it"
   for (const char tag : "\1\2\3\4\5"s) CHECK_FALSE(decodes(5, tag + "\0"s));  // empty
 }
 
-TEST_CASE("only a tagged header has room for more than 63 kinds") {
+TEST_CASE("a tagged header has room for more than 63 kinds") {
   Command command;
   base::Encoder tagged(5);
   put_header(tagged, 300, command);
   base::Decoder in(tagged.view(), 5);
   CHECK(get_header(in, command) == 300);
   CHECK(in.at_end());
-  base::Encoder positional(4);
-  put_header(positional, 64, command);
-  CHECK_FALSE(positional.ok());
 }
 
 namespace {

@@ -22,8 +22,10 @@ inline Configuration voters(std::uint64_t count) {
 
 class Node {
  public:
-  Node(std::uint64_t id, DurableState durable, const ProcessInfo& process = {}) {
+  Node(std::uint64_t id, DurableState durable, const ProcessInfo& process = {},
+       std::uint32_t command_version_floor = 0) {
     CoreOptions options;
+    options.command_version_floor = command_version_floor;
     options.process = process;
     options.id = NodeId(id);
     options.seed = 1;

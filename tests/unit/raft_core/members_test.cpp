@@ -30,6 +30,16 @@ TEST_CASE("a leader writes down whose votes count, once it has heard from them")
   CHECK(node.core().configuration().command_version() == 1);
 }
 
+TEST_CASE("a leader records its floor for a member that is absent") {
+  Node node(1, with_log(3, {}), {11, 5}, 4);
+  node.lead();
+  node.sender = {22, 5};
+  node.acknowledge(2, 1);
+  node.tick();
+  CHECK(node.core().configuration().members.at(NodeId(3)).incarnation == 0);
+  CHECK(node.core().configuration().command_version() == 4);
+}
+
 TEST_CASE("a vote of another data directory of a voter does not count (rethinkdb 5289)") {
   DurableState durable = with_log(3, {1});
   durable.applied.configuration.members[NodeId(2)].incarnation = 22;

@@ -32,7 +32,7 @@ struct Chain {
   Histories histories;
   Configuration members = raft::test::voters({1, 2});
   std::uint64_t client_record = 0;
-  bool sends_evidence = true;  // If false, the node acts like a version before protocol 4.
+  bool sends_evidence = true;  // If false, all of its evidence is lost.
 };
 
 // Ticks both nodes and delivers their messages. Some messages are lost, and record lookups are

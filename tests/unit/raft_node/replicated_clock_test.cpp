@@ -47,7 +47,7 @@ TEST_CASE("the first leader of a cluster begins with its wall clock") {
 TEST_CASE("a clock that was set while nobody ran has the time from what was saved") {
   Machine machine{-200'000, 77};
   ReplicatedClock before(std::nullopt);
-  before.on_leader_time(1, start_ms, false, machine.at(0));
+  before.on_leader_time(1, start_ms, machine.at(0));
   const auto saved = before.take_offset_to_save(machine.at(0));
   REQUIRE(saved);
   CHECK_FALSE(before.take_offset_to_save(machine.at(0)));
@@ -65,7 +65,7 @@ TEST_CASE("a clock that is set after the start moves no time, but on a machine t
     CAPTURE(up_ms);
     Machine machine{-200'000, up_ms};
     ReplicatedClock before(std::nullopt);
-    before.on_leader_time(1, start_ms, false, machine.at(0));
+    before.on_leader_time(1, start_ms, machine.at(0));
     ReplicatedClock after(before.take_offset_to_save(machine.at(0)));
     after.start(machine.at(1000));
     machine.wall_offset_ms += 300'000;
@@ -187,29 +187,11 @@ TEST_CASE("time that is far behind is to be moved on by the host") {
   CHECK_FALSE(clock.time_to_advance_to(machine.at(1100)));
 }
 
-TEST_CASE("a follower is never ahead of a leader that runs at half speed") {
+TEST_CASE("after a gap, only the later messages of the leader count") {
   ReplicatedClock clock(std::nullopt);
   const Machine machine;
-  for (std::int64_t now = 0; now <= 60'000; now += 500) {
-    clock.on_leader_time(1, start_ms + now / 2, true, machine.at(now));
-    REQUIRE(clock.now_ms(machine.at(now)) <= start_ms + now / 2);
-  }
-}
-
-TEST_CASE("who follows a leader at half speed is not ahead of it either") {
-  ReplicatedClock clock(std::nullopt);
-  const Machine machine;
-  clock.on_leader_time(1, start_ms, false, machine.at(0));
-  clock.on_leader_time(1, start_ms + 500, true, machine.at(1000));
-  clock.begin_leading(machine.at(3000));
-  CHECK(clock.lead(machine.at(3000)) == start_ms + 1500);
-}
-
-TEST_CASE("a follower that missed a period at half speed is not ahead of the leader afterwards") {
-  ReplicatedClock clock(std::nullopt);
-  const Machine machine;
-  clock.on_leader_time(1, start_ms, false, machine.at(0));
-  clock.on_leader_time(1, start_ms + 1500, false, machine.at(2000));
+  clock.on_leader_time(1, start_ms, machine.at(0));
+  clock.on_leader_time(1, start_ms + 1500, machine.at(2000));
   CHECK(clock.now_ms(machine.at(2000)) == start_ms + 1500);
 }
 
@@ -217,7 +199,7 @@ TEST_CASE("a follower follows a leader whose clock is slower") {
   ReplicatedClock clock(std::nullopt);
   const Machine machine;
   for (std::int64_t now = 0; now <= 3'600'000; now += 500)  // 1 % slow
-    clock.on_leader_time(1, start_ms + now - now / 100, false, machine.at(now));
+    clock.on_leader_time(1, start_ms + now - now / 100, machine.at(now));
   const std::int64_t behind = start_ms + 3'600'000 - clock.now_ms(machine.at(3'600'000));
   CHECK(behind <= 36'000);
   CHECK(behind >= 36'000 - 2 * ReplicatedClock::window_ms / 100);
@@ -256,7 +238,7 @@ TEST_CASE("through any order of leaders, delays, restarts and set clocks, time r
         heard_at[i] = std::max(heard_at[i], now + static_cast<std::int64_t>(random.below(200)));
         const auto then = machines[i].at(heard_at[i]);
         if (random.chance(30)) clocks[i].on_stamp(stamp, then);
-        clocks[i].on_leader_time(term, stamp, false, then);
+        clocks[i].on_leader_time(term, stamp, then);
       }
       for (std::size_t i = 0; i < machines.size(); ++i)
         if (const auto offset = clocks[i].take_offset_to_save(machines[i].at(now)))

@@ -28,7 +28,7 @@ class LinkedTransfer {
       if (now_ms % link_tick_ms == 0) sender.tick();
       send();
       for (; !link_.empty() && link_.front().first <= now_ms; link_.pop_front())
-        if (!is_receiver_old || !is_writing_) deliver(link_.front().second);
+        deliver(link_.front().second);
       if (now_ms % write_ms == 0) finish_write();
       if (receiver_.complete({})) return true;
     }
@@ -38,7 +38,6 @@ class LinkedTransfer {
   SnapshotSender sender{NodeId(1), 40, 1200, snapshot_chunk_bytes};
   std::uint64_t kbit;
   bool is_connected = true;
-  bool is_receiver_old = false;  // It drops the chunks that arrive while it is writing.
   std::uint64_t write_ms = 1;
   std::uint64_t now_ms = 0;
   std::uint64_t sent_bytes = 0;
@@ -124,14 +123,6 @@ TEST_CASE("a window of several chunks keeps the queue of its link short") {
   LinkedTransfer transfer(30'000, 80, 24 * one_mebibyte);
   CHECK(transfer.run(8));
   CHECK(transfer.longest_queue_ms < 600);
-}
-
-TEST_CASE("a receiver that takes one chunk at a time costs a single timeout") {
-  LinkedTransfer transfer(10'000'000, 80, 8 * one_mebibyte);
-  transfer.write_ms = 5;
-  transfer.is_receiver_old = true;
-  CHECK(transfer.run(7));  // 44 round trips and two seconds
-  CHECK(transfer.sent_bytes < 10 * one_mebibyte);
 }
 
 TEST_CASE("the resend timeout grows beyond a round trip that exceeds it") {

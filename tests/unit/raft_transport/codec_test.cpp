@@ -34,17 +34,6 @@ Message chunk(base::SharedBytes data) {
 
 }  // namespace
 
-// Those programs know the first twenty, and end a connection over any other.
-TEST_CASE("messages that programs of protocol 2 do not know are marked") {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    base::Random random(seed);
-    const Message message = random_message(random);
-    const std::size_t index = message.body.index();
-    CHECK(protocol_since(message.body) ==
-          (index < 20 ? 1 : index < 23 ? 3 : index < 25 ? 4 : index < 27 ? 5 : 7));
-  }
-}
-
 TEST_CASE("every message survives encoding") {
   for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
     CAPTURE(seed);

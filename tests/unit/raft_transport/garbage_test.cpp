@@ -336,15 +336,6 @@ TEST_CASE_FIXTURE(GarbageFixture, "no message is read before the proof, and none
   CHECK(log.has("did not authenticate with the cluster secret: closed by the other side"));
 }
 
-TEST_CASE_FIXTURE(GarbageFixture, "a node of version 1 is understood where proof is not required") {
-  TestNode one(io, logger, 1, 0, fast_limits(), 1, {std::string(32, 's'), false});
-  Handshake old = handshake_of(2);
-  old.protocol_max = 1;
-  Raw raw(io, one);
-  raw.write(hello(old) + framed(good));
-  REQUIRE(run_until(io, [&] { return one.received.size() == 1; }));
-}
-
 TEST_CASE_FIXTURE(GarbageFixture,
                   "an exception from a callback ends that connection, and is logged") {
   TestNode one(io, logger, 1);

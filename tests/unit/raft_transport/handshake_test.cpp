@@ -28,14 +28,14 @@ Handshake node(std::uint64_t id) {
 
 TEST_CASE("a handshake survives encoding, and later versions may append to it") {
   Handshake self = node(3);
-  self.protocol_max = 4;
+  self.protocol_max = 8;
   self.process.run = 98;
   self.twin = "10.0.0.1:5001";
   for (const std::string tail : {"", "more"}) {
     const auto again = decode_handshake(encode(self) + tail);
     REQUIRE(again.has_value());
-    CHECK(again->protocol_min == 1);
-    CHECK(again->protocol_max == 4);
+    CHECK(again->protocol_min == 7);
+    CHECK(again->protocol_max == 8);
     CHECK(again->cluster_id == 7);
     CHECK(again->cluster_epoch == 2);
     CHECK(again->node_id == NodeId{3});
@@ -51,7 +51,7 @@ TEST_CASE("a handshake survives encoding, and later versions may append to it") 
   CHECK(encode(self).size() <= handshake_bytes_max);
 }
 
-TEST_CASE("a note follows the fields that older versions read, and a bad one is ignored") {
+TEST_CASE("a note follows the other fields, and a bad one is ignored") {
   Handshake self = node(3);
   const base::Bytes plain = encode(self);
   self.note = "auth=off";
@@ -65,29 +65,46 @@ TEST_CASE("a note follows the fields that older versions read, and a bad one is 
   CHECK(encode(self).size() <= handshake_bytes_max);
 }
 
-TEST_CASE("a handshake of version 1 ends with the address, and offers no proof") {
+TEST_CASE("a node of an older protocol is understood well enough to be refused by name") {
   Handshake old = node(3);
-  old.protocol_max = 1;
+  old.protocol_min = old.protocol_max = 1;
   const base::Bytes bytes = encode(old);
-  CHECK(bytes.ends_with(old.address));
-  const auto again = decode_handshake(bytes);
-  REQUIRE(again.has_value());
-  CHECK(again->proof == Proof::none);
-  // and a node of version 1 reads the same fields of ours: they are followed by what it ignores
-  const base::Bytes ours = encode(node(3));
-  CHECK(ours.substr(12, bytes.size() - 12) == bytes.substr(12));
+  const Handshake read = decode_handshake(bytes.substr(0, bytes.find("5001") + 4)).value();
+  Handshake self = node(1);
+  CHECK(check(self, read).value().reason == RefusalReason::other_protocol);
+  self.command_version_floor = 4;
+  CHECK(check(self, read).value().text.starts_with("node 3 runs a release that is too old"));
+  CHECK(is_below_floor(self, read));
+}
+
+TEST_CASE("a node refuses a peer below its floor, and does not stop that peer's cluster") {
+  Handshake upgraded = node(1);
+  upgraded.process.command_version = 5;
+  upgraded.command_version_floor = 4;
+  Handshake old = node(2);
+  CHECK(check(upgraded, old).value().text.ends_with(
+      "upgrade one release at a time, or stop all nodes and upgrade them together"));
+  CHECK(is_below_floor(upgraded, old));
+  const Handshake heard = decode_handshake(encode(upgraded)).value();
+  CHECK(heard.command_version_in_force == 2);
+  CHECK_FALSE(reports_upgrade(old, heard));
+
+  SUBCASE("the previous release is welcome") {
+    old.process.command_version = 4;
+    CHECK_FALSE(check(upgraded, old));
+  }
+  SUBCASE("once the floor is active, it is the old node that must change") {
+    upgraded.command_version_in_force = 4;
+    CHECK(check(upgraded, old).value().text.ends_with("the release that the other nodes run"));
+  }
+  SUBCASE("a node of another cluster is no reason to go back") { old.cluster_id = 8; }
+  CHECK_FALSE(is_below_floor(upgraded, old));
 }
 
 TEST_CASE("what is no handshake is refused") {
   const base::Bytes good = encode(node(3));
   for (std::size_t size = 0; size < good.size(); ++size)
     CHECK_FALSE(decode_handshake(base::BytesView(good).substr(0, size)).has_value());
-  Handshake before = node(3);
-  before.protocol_max = protocol_with_proof;
-  const base::Bytes old = encode(before);
-  const std::size_t released = old.size() - 4;  // a program that does not say the version in force
-  for (std::size_t size = 0; size < old.size(); ++size)
-    CHECK(decode_handshake(base::BytesView(old).substr(0, size)).has_value() == (size == released));
   base::Bytes bad = good;
   bad[0] ^= 1;  // magic
   CHECK_FALSE(decode_handshake(bad).has_value());
@@ -100,21 +117,9 @@ TEST_CASE("what is no handshake is refused") {
   bad = good;
   bad[good.find("node.")] = '\n';  // would forge a line of the log
   CHECK_FALSE(decode_handshake(bad).has_value());
-  bad = old;
-  bad[old.size() - 37] = 3;  // no such kind of proof
+  bad = good;
+  bad[good.find("5001") + 4] = 3;  // no such kind of proof
   CHECK_FALSE(decode_handshake(bad).has_value());
-}
-
-TEST_CASE("what programs of protocol 1 and 2 know is said to all, and a later message is not") {
-  CHECK(protocol_since(RequestVote()) == 1);
-  CHECK(protocol_since(LeaderTime()) == 1);
-  CHECK(protocol_since(HistoryNews()) == 3);
-  CHECK(protocol_since(ForkEvidence()) == 4);
-  CHECK(protocol_since(CommitStalled()) == 4);
-  CHECK(protocol_since(StorageDelay()) == 5);
-  CHECK(protocol_since(HostMessage()) == 5);
-  CHECK(protocol_since(LogEvidence()) == 7);
-  CHECK(node(1).protocol_min == 1);
 }
 
 TEST_CASE("check names what keeps two nodes apart") {
@@ -136,7 +141,7 @@ TEST_CASE("check names what keeps two nodes apart") {
   other.protocol_min = other.protocol_max = 8;
   CHECK(check(self, other)->text ==
         "the other node supports peer protocol versions 8 to 8, but this node "
-        "supports 1 to 7. Upgrade the older node");
+        "supports 7 to 7. Upgrade the older node");
   CHECK(check(self, other)->reason == other_protocol);
   CHECK(check(self, node(1))->text ==
         "the other node has the same node id as this node (1). Each node needs its own id and its "

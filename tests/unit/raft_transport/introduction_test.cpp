@@ -175,10 +175,10 @@ TEST_CASE("whoever changes a handshake on its way is found out where both prove"
 TEST_CASE("a downgrade is refused where proof is required, and only there") {
   for (const bool required : {true, false}) {
     const Credentials credentials{secret, required};
-    // An attacker takes the proof out of both handshakes, as if each side were of version 1.
+    // An attacker takes the proof out of both handshakes, as if neither side had a secret.
     const auto strip = [](const std::string& payload) {
       Handshake old = *decode_handshake(payload);
-      old.protocol_max = 1;
+      old.proof = Proof::none;
       return encode(old);
     };
     Introduction one = dialer(credentials), two = acceptor(credentials);

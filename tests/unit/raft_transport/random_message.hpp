@@ -120,7 +120,7 @@ struct Fill {
     b.wall_ms = static_cast<std::int64_t>(random.next());
     b.time_ms = static_cast<std::int64_t>(random.next());
     b.is_known = random.chance(50);
-    b.is_slow = random.chance(50);
+    b.unused = random.chance(50);
   }
   void operator()(ChangeMembersResponse& b) {
     b = {random.next(), random.chance(50), static_cast<std::uint8_t>(random.next())};

@@ -70,15 +70,13 @@ struct TestNode {
  public:
   TestNode(asio::io_context& io, base::Logger& logger, std::uint64_t node, std::uint16_t port = 0,
            TransportLimits limits = fast_limits(), std::uint64_t cluster = 1,
-           const Credentials& credentials = {}, std::uint64_t run = 0,
-           std::uint16_t protocol = protocol_latest)
+           const Credentials& credentials = {}, std::uint64_t run = 0)
       : io_(io),
         id(node),
         address("127.0.0.1:" + std::to_string(port == 0 ? free_port(io) : port)) {
     Handshake self = handshake_of(node, cluster);
     self.address = address;
     self.process.run = run;
-    self.protocol_max = protocol;
     TransportEvents events;
     events.on_message = [this](Message message) {
       received.push_back(std::move(message));

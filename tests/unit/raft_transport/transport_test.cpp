@@ -177,17 +177,6 @@ TEST_CASE_FIXTURE(Fixture, "send is false without a connection and for strangers
   CHECK_FALSE(one.send(2, 0));
 }
 
-TEST_CASE_FIXTURE(Fixture, "a message that the other program does not know is not sent") {
-  TestNode now(io, logger, 1);
-  TestNode released(io, logger, 2, 0, fast_limits(), 1, {}, 0, 2);
-  introduce({&now, &released});
-  REQUIRE(connect(io, now, released));
-  REQUIRE(connect(io, released, now));
-  CHECK_FALSE(now.send({now.id, released.id, Term{1}, MemberClock{}}));
-  CHECK(now.send({now.id, released.id, Term{1}, LeaderTime{}}));
-  CHECK(released.send({released.id, now.id, Term{1}, MemberClock{}}));
-}
-
 TEST_CASE_FIXTURE(Fixture, "a node that is made anew is connected to again, both ways") {
   TestNode one(io, logger, 1);
   const std::uint16_t port = free_port(io);

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "ipam/rules/imports/cells.hpp"
-#include "ipam/rules/upkeep/unsaved_records.hpp"
+#include "../unsaved_records.hpp"
 #include "log_file.hpp"
 #include "random_values.hpp"
 
@@ -618,7 +618,7 @@ class RandomCommands : RandomValues {
   void fill(RecordRefusal& it) { it.response = name(); }
   void fill(CutAudit& it) { it.cut = pick(cuts_); }
   void fill(SaveRecords& it) {
-    it = next_unsaved_records(state_.catalog(), state_.counters());
+    it = unit::next_unsaved_records(state_);
     if (chance(50)) it.labels.resize(it.labels.size() / 2);
   }
 

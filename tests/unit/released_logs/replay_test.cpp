@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "../reencoding.hpp"
 #include "log_file.hpp"
 
 using namespace released_logs;
@@ -59,7 +60,7 @@ Replay replay_log(ipam::CommandVersion version, ipam::CommandVersion rules) {
     }
     const std::string place = fmt::format("run {}, revision {}", run, entry.revision.value());
     const auto logged = ipam::decode_command(entry.command);
-    if (!logged || ipam::encode(logged->command, logged->version) != entry.command) {
+    if (!logged || !unit::encodes_back(*logged, entry.command)) {
       replay.difference = fmt::format("{}: the encoding of {:?} has changed", place, entry.command);
       break;
     }

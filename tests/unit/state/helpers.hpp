@@ -158,11 +158,11 @@ class Node {
     command.groups = std::move(groups);
     command.token = token;
     if (position_.index % 7 == 3) command.message = fmt::format("it's Ticket {}", position_.index);
-    // A node that is behind still writes version 2, whose keys have another table.
+    // An old log has commands of version 2, whose keys have another table.
     const bool is_old = position_.index % 2 == 0 && !command.idempotency.key.empty() &&
                         (std::holds_alternative<ipam::Allocate>(body) ||
                          std::holds_alternative<ipam::AdvanceClock>(body)) &&
-                        ipam::encode(command, 2);
+                        command.groups.empty() && command.message.empty();
     elapsed_ += machine_.date_of(now_) - machine_.counters().now;
     ipam::Applied applied = machine_.apply(ipam::Revision(position_.index), now_, command,
                                            is_old ? 2 : ipam::command_version_latest);

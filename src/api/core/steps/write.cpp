@@ -11,7 +11,6 @@
 #include "api/core/route_table.hpp"
 #include "api/core/warnings.hpp"
 #include "base/text.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace api {
@@ -113,15 +112,14 @@ std::optional<http::Response> stored_refusal(const ipam::Outcome& outcome) {
   return response;
 }
 
-// Replaces the command with one that stores the early response. If that is impossible, for example
-// during a rolling upgrade, an empty transaction takes its place. That transaction either replays
-// the outcome of a known key or fails with the error that this function returns.
+// Replaces the command with one that stores the early response. If the response is too large for
+// that, an empty transaction takes its place. That transaction either replays the outcome of a
+// known key or fails with the error that this function returns.
 std::optional<ipam::Error> store_early_response(Write& write, ipam::CommandVersion version) {
   ipam::Command& command = write.command;
   command.precondition.reset();  // Neither command changes an object.
   command.body = ipam::RecordRefusal{pack_refusal(*write.early_response)};
-  if (ipam::rules_of(version).has_record_refusal && !ipam::check_limits(command.body, version))
-    return std::nullopt;
+  if (!ipam::check_limits(command.body, version)) return std::nullopt;
   command.body = ipam::Transaction();
   return ipam::check_limits(command.body, version);
 }

@@ -31,7 +31,7 @@ struct SightingContext {
   std::vector<Departure> departures = {};
   Revision began_at = {};  // The scan began at this revision, which is 0 if it is unknown.
   std::vector<MacNumber> recorded_macs = {};
-  bool follows_devices = false;  // The caller sets this to Rules::discovery_follows_devices.
+  bool follows_devices = true;  // A decision sets this to Rules::discovery_follows_devices.
 };
 
 // Returns the departure of the former holder, if the sighting is only a trace of that host.

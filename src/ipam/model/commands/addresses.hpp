@@ -42,7 +42,7 @@ struct AllocateOptions : AllocationExtras {
     AllocationExtras::fields(it, visit);
     visit(base::since(2, it.expires_at));
     visit(base::since(4, it.overrides), base::since(4, it.reservation), base::since(6, it.reuses));
-    visit(base::hint_since(7, it.adopts));
+    visit(base::since(7, it.adopts));
   }
   friend bool operator==(const AllocateOptions&, const AllocateOptions&) = default;
 };

@@ -61,7 +61,7 @@ struct CutAudit {
   friend bool operator==(const CutAudit&, const CutAudit&) = default;
 };
 
-// Proposed by the leader after an upgrade (rules/upkeep/unsaved_records.hpp).
+// Saves a batch of the provisional records of 1.0.0. It occurs only in stored logs.
 struct SaveRecords {
   static constexpr CommandTraits traits{.since = 4, .permission = Permission::server,
                                         .in_transaction = false, .cost = CommandCost::one_record};

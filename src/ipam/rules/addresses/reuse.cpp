@@ -287,8 +287,7 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
                               name_in_alert(decision, *of_other_size), command.prefix_length,
                               of_other_size->prefix.length));
   // A description that several tenants share, such as "web", is no sign of a renaming.
-  else if (matches.empty() && namesakes.size() == command.count &&
-           decision.rules.orders_warn_of_surprises)
+  else if (matches.empty() && namesakes.size() == command.count)
     decision.warn(fmt::format("{} has this description but another site or tenant, so it was not "
                               "reused. If that was renamed, delete the new /{} and request the new "
                               "name.",

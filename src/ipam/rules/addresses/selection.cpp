@@ -301,9 +301,7 @@ Error no_match(const Decision& decision, const NetworkSelector& selector) {
 }
 
 void warn_of_other_vrf(Decision& decision, const Network& full, const Network& chosen) {
-  if (!decision.rules.orders_warn_of_surprises || full.vrf == chosen.vrf ||
-      rank_of(chosen) < rank_of(full))
-    return;
+  if (full.vrf == chosen.vrf || rank_of(chosen) < rank_of(full)) return;
   const std::string& passed = decision.plan.vrf(full.vrf)->vrf.name;
   decision.warn(fmt::format("{} in VRF {} could not serve the request, so {} in VRF {} was chosen. "
                             "To stay in one VRF, add vrf to the filter.",

@@ -495,7 +495,7 @@ Outcome Decision::decide(const CarveNetworks& command) {
     const Network& added = create(std::move(subnet));
     made.push_back({added, plan.context(added)});
   }
-  if (rules.orders_warn_of_surprises && parent.quarantine_seconds > 0)
+  if (parent.quarantine_seconds > 0)
     warn(fmt::format("The quarantine period of {} does not apply to its subnets. To hold their "
                      "released addresses for {} seconds too, edit each subnet.",
                      name_in_alert(*this, parent), parent.quarantine_seconds));

@@ -1,5 +1,4 @@
-#include "ipam/rules/upkeep/unsaved_records.hpp"
-
+// Decides SaveRecords, which saves provisional VLANs and labels (see implied_records.hpp).
 #include <utility>
 #include <vector>
 
@@ -71,27 +70,6 @@ class RecordSaver {
 };
 
 }  // namespace
-
-bool has_many_unsaved_records(const Catalog& catalog, const Counters& counters) {
-  const Counters with_unsaved = with_provisional_ids(counters, catalog);
-  return with_unsaved.next_label - counters.next_label + with_unsaved.next_vlan -
-             counters.next_vlan >
-         SaveRecords::batch_max;
-}
-
-SaveRecords next_unsaved_records(const Catalog& catalog, const Counters& counters) {
-  SaveRecords batch;
-  catalog.labels().visit(LabelId(counters.next_label), [&batch](const Label& label) {
-    batch.labels.push_back({label.kind, label.name});
-    return batch.labels.size() < SaveRecords::batch_max;
-  });
-  for (auto it = catalog.vlans().lower_bound(VlanId(counters.next_vlan));
-       it != catalog.vlans().end() &&
-       batch.labels.size() + batch.vlans.size() < SaveRecords::batch_max;
-       ++it)
-    batch.vlans.push_back({it->second.group, it->second.vid});
-  return batch;
-}
 
 Outcome Decision::decide(const SaveRecords& command) {
   RecordSaver saver(*this);

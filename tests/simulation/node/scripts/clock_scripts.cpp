@@ -49,9 +49,9 @@ void standalone_drills(ScriptedRun& run) {
 
 void stand_alone(NodeSettings& settings) { settings.is_standalone = true; }
 
-void stand_alone_with_first_version(NodeSettings& settings) {
+void stand_alone_before_upgrade(NodeSettings& settings) {
   settings.is_standalone = true;
-  settings.first_version = 1;
+  settings.first_version = ipam::command_version_floor;
 }
 
 }  // namespace
@@ -59,7 +59,7 @@ void stand_alone_with_first_version(NodeSettings& settings) {
 std::vector<NodeScript> clock_scripts() {
   return {{"first_leader_is_ahead", first_leader_is_ahead},
           {"boot_with_wrong_clock", boot_with_wrong_clock, 2, 1, stand_alone},
-          {"standalone_upgrade", standalone_upgrade, 8, 1, stand_alone_with_first_version},
+          {"standalone_upgrade", standalone_upgrade, 8, 1, stand_alone_before_upgrade},
           {"standalone_drills", standalone_drills, 3, 1, stand_alone}};
 }
 
