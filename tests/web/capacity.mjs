@@ -183,15 +183,6 @@ await flow('three networks are named, and more share a row that leads to all', a
   await listedIn(pane(page), ids);
 }, at(''));
 
-await flow('the overview works if an older node refuses the ranking or an action', async (page) => {
-  await page.route(/stats\/fullest\?|history\?.*action=/,
-      (route) => route.fulfill({status: 400, json: {}}));
-  await goTo(page, '');
-  await region(page, 'Capacity').getByText('Capacity is unknown').waitFor();
-  await region(page, 'Recent changes').getByText('Allocated').first().waitFor();
-  await region(page, 'Needs attention').waitFor();
-}, {...at('vlans'), isAlone: true});
-
 await flow('the search does not call an observed address free', async (page) => {
   await api('observations', {trust: true, hosts: [{ip: '10.8.0.5', hostname: 'camera'}]});
   for (const [ip, text] of [['10.8.0.5', 'camera · seen by discovery · unknown'],

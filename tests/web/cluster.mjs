@@ -78,7 +78,7 @@ await flow('the screen follows each failure and recovery', async (page) => {
   await recovers('self-restarted', () => start(1));
 
   await after(page, 'quorum-lost', () => Promise.all([2, 3].map(kill)), paused, 'Up,Down,Down');
-  await page.goto(`${url}/#/vrf/default/system/cluster`); // Earlier releases used this link.
+  await page.goto(`${url}/#/vrf/default/cluster`);
   await page.reload();
   await heading(page, paused);
   await page.getByText('was elected leader').first().waitFor();

@@ -122,21 +122,6 @@ await flow('one click adopts a host, and Undo reverses it', async (page) => {
   await until('the address is free', async () => await holder(2) === null);
 }, at(office, `?sel=${ip(2)}`));
 
-await flow('a node that refuses the field adopt gets the request without it', async (page) => {
-  const sent = [];
-  await page.route('**/transactions*', (route) => {
-    const {operations: [{adopt}], dry_run: isDryRun} = route.request().postDataJSON();
-    if (!isDryRun) sent.push(adopt);
-    return adopt === undefined ? route.fallback() :
-      route.fulfill({status: 400, json: {reason: 'UNKNOWN_FIELD', detail: 'unknown field'}});
-  });
-  await press(page, 'Adopt this host');
-  await line(page, ip(2)).getByText('Seen today').waitFor();
-  checkEqual(sent.map(String), ['true', 'undefined']);
-  await press(page, 'Undo');
-  await until('the address is free', async () => await holder(2) === null);
-}, at(office, `?sel=${ip(2)}`));
-
 await flow('a selection is adopted in one write, forced only in a DHCP pool', async (page) => {
   await select(page, 1, 3, 10, 50, 60);
   const sent = page.waitForRequest(/transactions/);

@@ -59,10 +59,7 @@ await api(`networks/${reassigned.id}`, undefined, 'DELETE');
 
 const former = await api('allocations', {cidr: users, ip: '10.100.20.77'});
 await api(`allocations/${former.id}/release`, undefined, 'POST');
-await flow('the history of a free address is shown by a node of 1.5.0', async (page) => {
-  await page.route(/enclosing=/, (route) =>
-    route.fulfill({status: 400, json: {reason: 'UNKNOWN_PARAMETER'}}));
-  await page.reload();
+await flow('the history of a free address is shown', async (page) => {
   await sheet(page).getByText('released it').first().waitFor();
 }, at(users, `?sel=${former.ip}`));
 

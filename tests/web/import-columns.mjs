@@ -36,15 +36,6 @@ async function checkHidden(page, secrets) {
   checkEqual(secrets.filter((secret) => markup.includes(secret)), []);
 }
 
-/** Removes the members that a node of 1.7.0 does not send. */
-const imitateOlderNode = (page) => page.route(/\/import\?/, async (route) => {
-  const newer = ['guessed', 'tentative', 'secret', 'secret_keys', 'suggest_ignore', 'column',
-    'remedy', 'masked_detail', 'unused_groups', 'repeated', 'new'];
-  const response = await route.fetch();
-  await route.fulfill({response, body: JSON.stringify(await response.json(),
-      (name, value) => (newer.includes(name) ? undefined : value))});
-});
-
 const servers = 'Hostname,LAN IP,iLO IP\nweb,10.81.0.5,10.81.1.5\ndb,10.81.0.6,10.81.1.6\n';
 
 await flow('task: import both address columns of a list of servers', async (page) => {
@@ -97,31 +88,29 @@ await flow('a field with one value moves to the column that was chosen last', as
 
 const switches = 'IP,Hostname,root pw,SNMP Community\n10.81.0.5,sw-1,hunter2,c0mmunity\n';
 
-for (const [vrf, node] of [['secrets', 'this version'], ['older-secrets', '1.7.0']])
-  await flow(`a secret column is stored only by choice, with a node of ${node}`, async (page) => {
-    if (node === '1.7.0') await imitateOlderNode(page);
-    await open(page, 'switches.csv', switches);
-    checkEqual(await notesOf(page, 'root pw'), ['Secret, not stored']);
-    await choose(page, 'SNMP Community', 'metadata.snmp community');
-    checkEqual(await notesOf(page, 'SNMP Community'), ['Stored, and visible to all readers']);
-    await shown(page, 'snmp community: •••');
-    await checkHidden(page, ['hunter2', 'c0mmunity']);
-    await checkAccessible(page, 'dialog');
-    await submit(page, 'Import');
-    checkEqual((await hostsIn(vrf))[0].metadata, {'snmp community': 'c0mmunity'});
+await flow('a secret column is stored only by choice', async (page) => {
+  await open(page, 'switches.csv', switches);
+  checkEqual(await notesOf(page, 'root pw'), ['Secret, not stored']);
+  await choose(page, 'SNMP Community', 'metadata.snmp community');
+  checkEqual(await notesOf(page, 'SNMP Community'), ['Stored, and visible to all readers']);
+  await shown(page, 'snmp community: •••');
+  await checkHidden(page, ['hunter2', 'c0mmunity']);
+  await checkAccessible(page, 'dialog');
+  await submit(page, 'Import');
+  checkEqual((await hostsIn('secrets'))[0].metadata, {'snmp community': 'c0mmunity'});
 
-    await open(page, 'switches.csv', switches.replace('c0mmunity', 'changed-0ne'));
-    await choose(page, 'SNMP Community', 'metadata.snmp community');
-    for (const mode of ['skip', 'update']) {
-      await choose(page, 'If a record exists', mode);
-      await shown(page, 'snmp community: ••• → •••');
-      await checkHidden(page, ['c0mmunity', 'changed-0ne']);
-    }
-    for (const field of ['mac', 'metadata.site']) {
-      await choose(page, 'root pw', field);
-      await checkHidden(page, ['hunter2']);
-    }
-  }, await inNewVrf(vrf));
+  await open(page, 'switches.csv', switches.replace('c0mmunity', 'changed-0ne'));
+  await choose(page, 'SNMP Community', 'metadata.snmp community');
+  for (const mode of ['skip', 'update']) {
+    await choose(page, 'If a record exists', mode);
+    await shown(page, 'snmp community: ••• → •••');
+    await checkHidden(page, ['c0mmunity', 'changed-0ne']);
+  }
+  for (const field of ['mac', 'metadata.site']) {
+    await choose(page, 'root pw', field);
+    await checkHidden(page, ['hunter2']);
+  }
+}, await inNewVrf('secrets'));
 
 await flow('a secret column is masked in every field', async (page) => {
   const {secrets, cases} = JSON.parse(readFileSync(options.secretColumns, 'utf8'));
@@ -170,15 +159,6 @@ await flow('a named host comes first among hundreds of unused rows', async (page
   await press(page.getByRole('row', {name: 'nas'}), 'Row 182');
   await page.getByLabel('Include row 182').and(page.locator(':focus')).waitFor();
 }, await inNewVrf('free'));
-
-await flow('a node of 1.7.0 lists unused rows and keeps a guessed column', async (page) => {
-  await imitateOlderNode(page);
-  await open(page, 'servers.csv', `${servers}#old,10.81.0.7,\n`);
-  await press(page, '1 row will be skipped');
-  await untilEqual(() => page.locator('.row-result').allTextContents(), ['Skip']);
-  await choose(page, 'iLO IP', 'ip');
-  await shown(page, '4 allocations will be created');
-}, await inNewVrf('older'));
 
 await flow('a table shows only its own offers, and every warning is counted', async (page) => {
   await open(page, 'lab.md', '| IP | Device |\n|---|---|\n| 10.81.0.1 | Till |\n' +

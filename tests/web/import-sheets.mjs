@@ -112,21 +112,3 @@ await flow('the keyboard reaches each of 10,000 rows, and one page is drawn', as
   console.log(`  the longest task took ${taskMs} ms`);
   check(!servers.isTimed || taskMs < 500, 'the preview blocks the page');
 }, await inNewVrf('long'));
-
-await flow('a node of 1.6.0 never imports rows that were left out', async (page) => {
-  await upload(page, 'hosts.csv', hostList(2));
-  await box(page, 2).uncheck();
-  await shown(page, '1 row left out');
-  // From now on, the server does not know the newer parameters.
-  await page.route(/\/import\?/, (route) =>
-    route.continue({url: route.request().url().replace(/&(omit|tables)=/g, '&newer_$1=')}));
-  await importButton(page).click();
-  await shown(page, 'A node runs an older version');
-  await page.getByLabel('If a record exists').selectOption('update');
-  await page.getByRole('button', {name: 'Include all rows'}).waitFor();
-  checkEqual([await importButton(page).isDisabled(), await hostsIn('mixed')], [true, []]);
-  await press(page, 'Include all rows');
-  await page.getByRole('group', {name: 'Columns'}).getByLabel('Hostname').waitFor();
-  await submit(page, 'Import');
-  checkEqual(await hostsIn('mixed'), ['row-2', 'row-3']);
-}, await inNewVrf('mixed'));

@@ -1,4 +1,4 @@
-// The bar, the menus, the layout of pages, the links of earlier releases, and the search box.
+// The bar, the menus, the layout of pages, links to objects, and the search box.
 import {api, check, flow, heading, live, row, url} from './browser.mjs';
 import {boxOf, checkAccessible, checkEqual, pick, press, untilEqual, visit} from './steps.mjs';
 
@@ -45,14 +45,8 @@ await flow('another VRF opens on the same page', async (page) => {
   await row(page, '10.71.0.0/16').waitFor({state: 'detached'});
 }, {hash: `${home}/networks`});
 
-await flow('links of earlier releases open the same objects', async (page) => {
-  await open(page, `${home}?networks.filter=vlan%3D3971`);
-  await currentPage(page, 'Networks');
-  await row(page, phones).waitFor();
-  await visit(page, 'Overview'); // The filter must not lead back to the networks.
+await flow('a link opens its object', async (page) => {
   await heading(page, 'Overview');
-  await open(page, `${home}/vlans/labels`);
-  await currentPage(page, 'Sites');
   for (const [hash, title] of [[`#/find/${inside.id}`, '10.71.12.5'], [`${home}/system`, 'System'],
     [`#/find/${network.id}`, phones], [`${home}?sel=192.0.2.1`, '192.0.2.1'],
     [`${home}/find/10.71.12.7`, '10.71.12.7'], [`${home}/unknown`, 'Overview']]) {

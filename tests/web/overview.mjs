@@ -122,7 +122,7 @@ await flow('renewals, and no other actions, are hidden until Activity is filtere
   const refusal = await fetch(`${way.api}/api/v1/history?action=unknown`,
       {headers: way.token ? {Authorization: `Bearer ${way.token}`} : {}});
   const known = (await refusal.json()).detail.split(': ').at(-1).split(', ');
-  checkEqual([...actions, 'ip_renewed', 'node_change_requested'].sort(), known);
+  checkEqual([...actions, 'ip_renewed'].sort(), known);
   await page.getByText('To see lease renewals').waitFor();
   await changes(page).filter({hasText: 'leased-pod'}).waitFor();
   checkEqual(await changes(page).filter({hasText: 'Renewed'}).count(), 0);

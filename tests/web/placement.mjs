@@ -144,11 +144,11 @@ await flow('a bulk preview says which networks leave their VLAN', async (page) =
   checkEqual(await vlansWith(1950), [['', '10.52.0.0/24', '10.52.1.0/24']]);
 }, at('networks'));
 
-await flow('a form stays silent and saves if the node has no lookup', async (page) => {
+await flow('a form stays silent and saves if the lookup is refused', async (page) => {
   let refused = 0;
   await page.route(isLookup, (route) => {
     refused += Number(route.request().url().includes('vlan=1980'));
-    return route.fulfill({status: 404, json: {reason: 'NOT_FOUND', detail: 'No such route'}});
+    return route.fulfill({status: 403, json: {reason: 'FORBIDDEN', detail: 'No such right'}});
   });
   await press(pane(page), 'Add subnet');
   await enter(dialog(page), {'CIDR or size': '10.50.80.0/24', VLAN: '1980'});

@@ -28,4 +28,4 @@ await flow('renaming a site changes its networks', async (page) => {
   await heading(page, 'Lyon East');
   await page.getByRole('region', {name: 'Details'}).getByText(markup).waitFor();
   await checkAccessible(page, '#network');
-}, {hash: '#/vrf/default/vlans/labels'});
+}, {hash: '#/vrf/default/labels'});

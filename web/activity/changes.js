@@ -20,8 +20,7 @@ const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', '
   'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug', 'key'];
 /**
  * The filter that hides lease renewals, which would bury all other changes. The API cannot exclude
- * an action, so this names all others. A test compares them with those of the server. It also omits
- * `node_change_requested`, which a node with 1.6.0 would refuse during a rolling upgrade.
+ * an action, so this names all others. A test compares them with those of the server.
  */
 export const withoutRenewals = {action: ['allocation_updated', 'allocations_moved', 'audit_cut',
   'clock_advanced', 'clock_set_back', 'conflict_found', 'custom_field_created',
@@ -29,12 +28,12 @@ export const withoutRenewals = {action: ['allocation_updated', 'allocations_move
   'grant_created', 'grant_deleted', 'grant_updated', 'ip_allocated', 'ip_expired', 'ip_released',
   'label_created', 'label_deleted', 'label_updated', 'leader_elected', 'network_created',
   'network_deleted', 'network_merged', 'network_moved', 'network_resized', 'network_split',
-  'network_updated', 'node_added', 'node_demoted', 'node_moved', 'node_promoted', 'node_removed',
-  'observations_forgotten', 'person_resumed', 'person_suspended', 'person_updated', 'pool_low',
-  'reservation_created', 'reservation_deleted', 'reservation_updated', 'restored', 'signed_in',
-  'signed_out', 'threshold_cleared', 'threshold_reached', 'token_created', 'token_revoked',
-  'token_updated', 'unknown_hosts_found', 'vlan_created', 'vlan_deleted', 'vlan_updated',
-  'vrf_created', 'vrf_deleted', 'vrf_updated', 'write_undone'].join()};
+  'network_updated', 'node_added', 'node_change_requested', 'node_demoted', 'node_moved',
+  'node_promoted', 'node_removed', 'observations_forgotten', 'person_resumed', 'person_suspended',
+  'person_updated', 'pool_low', 'reservation_created', 'reservation_deleted', 'reservation_updated',
+  'restored', 'signed_in', 'signed_out', 'threshold_cleared', 'threshold_reached', 'token_created',
+  'token_revoked', 'token_updated', 'unknown_hosts_found', 'vlan_created', 'vlan_deleted',
+  'vlan_updated', 'vrf_created', 'vrf_deleted', 'vrf_updated', 'write_undone'].join()};
 /** The filters that can hide some of a write's history entries. */
 const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
 /**
@@ -360,14 +359,8 @@ export async function showChanges(element, query, {at = '', limit} = {}) {
   const key = JSON.stringify([query, at]);
   element.setAttribute('data-wanted', key);
   const until = at && new Date(Date.parse(at) + 1).toISOString(); // The time `at` is included.
-  const parameters = {until, ...query, limit: limit ?? pageSize, group: 'write'};
   /** @type {import('../core/api.js').Answer<Item[]>} */
-  const answer = await read('history', parameters).catch((error) => {
-    // During an upgrade, an older node refuses the actions that it does not know.
-    if (!(error instanceof Refusal) || error.status !== 400 || !query.action) throw error;
-    query = {...query, action: ''};
-    return read('history', {...parameters, ...query});
-  });
+  const answer = await read('history', {until, ...query, limit: limit ?? pageSize, group: 'write'});
   if (element.getAttribute('data-wanted') !== key) return;
   const draw = (/** @type {Item} */ item) => row(item, query, Boolean(limit));
   const old = element.querySelector('.changes');

@@ -374,11 +374,7 @@ export function withQuery(path, query) {
  */
 export function read(path, query = {}, signal) {
   if (moment && knownAt.test(path)) query = {...query, at: moment, ...unknownThen};
-  return get(withQuery(path, query), signal).catch((error) => {
-    // During an upgrade, the request may reach a node of 1.5.0, which lacks this parameter.
-    if (!query.enclosing || error.reason !== 'UNKNOWN_PARAMETER') throw error;
-    return get(withQuery(path, {...query, enclosing: undefined}), signal);
-  });
+  return get(withQuery(path, query), signal);
 }
 
 /**
@@ -434,7 +430,7 @@ export async function write(method, path, body, {key, etag, again, applied, mess
   if (message) headers['X-Ipam-Message'] = encodeURIComponent(message);
   const isFile = body instanceof Blob;
   if (body) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json';
-  let content = isFile ? body : JSON.stringify(body);
+  const content = isFile ? body : JSON.stringify(body);
   const end = Date.now() + retrySeconds * 1000;
   for (let pause = 200; ; pause = Math.min(2 * pause, 3000)) {
     try {
@@ -442,14 +438,6 @@ export async function write(method, path, body, {key, etag, again, applied, mess
       applied?.(answer);
       return answer;
     } catch (error) {
-      // During a rolling upgrade, a node before 1.5.0 refuses `adopt`.
-      const older = !isFile && error instanceof Refusal && error.reason === 'UNKNOWN_FIELD' &&
-        JSON.stringify(body, (name, value) =>
-          (name === 'adopt' && typeof value === 'boolean' ? undefined : value));
-      if (older && older !== content) {
-        content = older;
-        continue;
-      }
       const isUnknown = error instanceof Refusal && [0, 502, 503, 504].includes(error.status);
       if (!key || !isUnknown || Date.now() > end) throw error;
     }

@@ -73,8 +73,7 @@ export function redraw(element, ...children) {
 }
 
 /**
- * Returns the result of a read, or null if the response is 403 or 404. A 404 can also mean that the
- * node runs an older version that lacks the route.
+ * Returns the result of a read, or null if the response is 403 or 404.
  * @template Result
  * @param {Promise<Result>} reading
  */

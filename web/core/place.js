@@ -25,14 +25,6 @@ export const isNetworkView = (/** @type {string} */ view) =>
 export const listedVrf = ({vrf, vrfs, view, cidr, at} = place()) =>
   (vrfs !== 'all' || at || (cidr && (isNetworkView(view) || view === 'activity')) ? vrf : '');
 
-/** Translates a link from an earlier release, whose screen may have moved. @param {Place} old */
-function renamed(old) {
-  if (old.view === 'vlans' && old.cidr === 'labels') return {...old, view: 'labels', cidr: ''};
-  if (old.view === 'system' && old.cidr === 'cluster') return {...old, view: 'cluster', cidr: ''};
-  const hasTree = old['networks.filter'] || old['networks.sort'];
-  return old.view === 'net' && !old.cidr && hasTree ? {...old, view: 'networks'} : old;
-}
-
 /** @param {string} text */
 function decoded(text) {
   try {
@@ -59,9 +51,9 @@ export function place() {
   const more = Object.fromEntries(new URLSearchParams(query));
   const prefix = !['sites', 'tenants'].includes(view) && parsePrefix(decoded(name));
   const address = parseAddress(more.sel ?? '');
-  return renamed({...viewParts, vrfs: '', ...more, vrf: decoded(vrf), view,
+  return {...viewParts, vrfs: '', ...more, vrf: decoded(vrf), view,
     at: utcOf(more.at ?? ''), cidr: prefix ? formatPrefix(prefix) : decoded(name),
-    sel: address ? formatAddress(address) : ''});
+    sel: address ? formatAddress(address) : ''};
 }
 
 /**

@@ -6,7 +6,7 @@ import {make} from '../core/elements.js';
 /** @typedef {import('./controls.js').Choose} Choose */
 
 /**
- * Returns null if a request is refused, as it is by a node of 1.7.0, or if the input is invalid.
+ * Returns null if a request is refused, for example because the input is invalid.
  * @param {unknown} error
  */
 export function silently(error) {

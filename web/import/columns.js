@@ -28,7 +28,7 @@ const isIpv6Cell = (text = '') => /^\/?(48|56|64)$/.test(text) ||
   (text.includes(':') && Boolean(parseAddress(text.split(/[\s/-]/)[0])));
 
 /** Returns the built-in and the custom fields. */
-export const definedFields = () => [...builtInFields,
+const definedFields = () => [...builtInFields,
   ...definitions.filter(({key}) => !builtInKeys.includes(key)).map(({key}) => `metadata.${key}`)];
 
 /** A mapping applies to a heading regardless of its case and its line breaks. */

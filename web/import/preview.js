@@ -4,8 +4,8 @@ import {Refusal, screenOf, withQuery, write} from '../core/api.js';
 import {counted, fill, icon, make, sentence} from '../core/elements.js';
 
 const [{leaseNotice, markWaitingRows, nameOffers, offersOf, selectionRemedy},
-  {Columns, definedFields}, {keepingFocus, menu}, {Omissions}, {listOf, placeOf},
-  {markMaskedColumns, maskSecrets}, {joinRows}, {Sheets},
+  {Columns}, {keepingFocus, menu}, {Omissions}, {listOf, placeOf},
+  {maskSecrets}, {joinRows}, {Sheets},
   {filtersOf, limitsLine, newRecordsLine, warningList}, {groupList}] =
   await Promise.all([screenOf('import/advice'), screenOf('import/columns'),
     screenOf('import/controls'), screenOf('import/omissions'), screenOf('import/records'),
@@ -37,7 +37,7 @@ async function linesOf(file) {
 }
 
 /**
- * Returns the tables of a report. A node of 1.6.0 reports only the columns of the file.
+ * Returns the tables of a report. A file that is not a table has at most columns.
  * @param {Report} report
  * @returns {import('./sheet-rows.js').Table[]}
  */
@@ -46,13 +46,8 @@ const tablesOf = ({tables, columns = []}) =>
 
 /** Gives the outcome "repeated" to each skipped row whose record an earlier row has. */
 function markRepeatedRows(/** @type {Row[]} */ rows) {
-  // A node of 1.7.0 does not mark them.
-  const seen = new Set();
-  for (const row of rows.filter(({outcome}) => outcome !== 'error')) {
-    if (row.outcome === 'skip' && (row.repeated || seen.has(row.object)))
-      Object.assign(row, {outcome: 'repeated', fields: {}});
-    seen.add(row.object);
-  }
+  for (const row of rows.filter(({outcome, repeated}) => outcome === 'skip' && repeated))
+    Object.assign(row, {outcome: 'repeated', fields: {}});
 }
 
 export class Preview {
@@ -130,11 +125,9 @@ export class Preview {
   }
 
   /**
-   * Sends the file. A node of 1.6.0 knows neither `tables` nor `omit`. The request is repeated
-   * without the first, but never without the second, which would import every row.
+   * Sends the file.
    * @param {Parameters<typeof write>[3]} once
    * @param {import('../core/api.js').Query} more
-   * @returns {ReturnType<typeof write>}
    */
   async send(once, more = {}) {
     const hasOmissions = this.omissions.values().length > 0;
@@ -142,13 +135,10 @@ export class Preview {
       return await write('POST', this.path(more), this.file, once);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      const isOlder = error.reason === 'UNKNOWN_PARAMETER';
-      if (hasOmissions && (isOlder || [414, 431].includes(error.status)))
-        throw new Refusal(error.status, error.reason, isOlder ?
-          'A node runs an older version, which cannot leave out rows. Finish the upgrade, or ' +
-          'include all rows.' :
-          'Too many separate rows are left out. Include them again, or delete them from the file.');
-      if (isOlder && more.tables) return this.send(once, {...more, tables: ''});
+      if (hasOmissions && [414, 431].includes(error.status))
+        throw new Refusal(error.status, error.reason,
+            'Too many separate rows are left out. Include them again, or delete them from the ' +
+            'file.');
       throw error;
     }
   }
@@ -210,12 +200,10 @@ export class Preview {
    * @param {() => boolean} isCurrent returns false when a later edit has replaced this run
    */
   async describe(isCurrent) {
-    const isDefined = (/** @type {string} */ field) => definedFields().includes(field);
     let report;
     do {
       report = await this.read();
       if (!isCurrent()) return report;
-      markMaskedColumns(report, isDefined);
     } while (this.columns.adjust(tablesOf(report)));
     markRepeatedRows(report.rows ?? []);
     markWaitingRows(report);

@@ -6,32 +6,6 @@
 const mask = '•••';
 
 /**
- * Adds what a node of 1.7.0 omits, which masks the cells of a secret column without marking it.
- * @param {Report} report
- * @param {(field: string) => boolean} isDefined whether a field is built in or custom
- */
-export function markMaskedColumns({tables = [], rows = [], warnings = []}, isDefined) {
-  for (const table of tables) {
-    const read = table.rows.filter(({state}) => ['used', 'refused'].includes(state));
-    table.columns.forEach((column, at) => {
-      const {header, field, secret} = column;
-      const values = read.map(({cells}) => cells[at]).filter(Boolean);
-      if (secret || values.length === 0 || values.some((text) => text !== mask)) return;
-      column.secret = true;
-      if (['', 'ignore'].includes(field)) return;
-      column.secret_keys = [field, `metadata.${field}`, `metadata.${header.toLowerCase()}`];
-      column.suggest_ignore =
-        field.startsWith('metadata.') && !header.startsWith('metadata.') && !isDefined(field);
-      const names = [header, field.replace(/^metadata\./, '')];
-      for (const one of [...rows, ...warnings])
-        if (names.some((name) => one.detail?.includes(name)))
-          one.masked_detail = one.detail?.replace(/"((?:[^"\\]|\\.)*)"/g,
-              (quoted, inner) => (names.includes(inner) ? quoted : mask));
-    });
-  }
-}
-
-/**
  * Masks a title such as "vrf blue", "network 10.0.0.0/24 in blue" or "VLAN 5 in Leeds".
  * @param {string} title
  * @param {Set<string>} keys the names of the secret values

@@ -1,6 +1,6 @@
 // Shows the server's judgment of a network's supplies: static addresses, DHCP pools and subnets.
 import {parsePrefix, shortNumber, subnetUnitOf} from '../core/addresses.js';
-import {Refusal, commandLine, read, shellWord} from '../core/api.js';
+import {commandLine, read, shellWord} from '../core/api.js';
 import {counted, icon, make} from '../core/elements.js';
 import {phone} from '../table/table.js';
 import {stateBadge} from '../core/widgets.js';
@@ -19,23 +19,17 @@ export const isMeasured = ({used, state}) => used !== null && state !== 'unknown
 
 /** @typedef {Api.Capacity | null | undefined} Capacity */
 
-/** A node before 1.7.0 sends only `supplies`. @param {Capacity} capacity */
-export const shownSupplies = (capacity) => capacity?.shown ?? capacity?.supplies ?? [];
+export const shownSupplies = (/** @type {Capacity} */ capacity) => capacity?.shown ?? [];
 
 /** Returns the supply that stands for a network in a list. @param {Capacity} capacity */
-export const mainSupply = (capacity) => capacity?.shown?.[0] ??
-  capacity?.supplies.find(({used}) => Number(used) > 0) ?? capacity?.supplies[0];
+export const mainSupply = (capacity) => shownSupplies(capacity).at(0);
 
 /**
- * Reads the networks that run out first. A node before 1.7.0 cannot rank by the shown figures.
+ * Reads the networks that run out first.
  * @param {import('../core/api.js').Query} query
  * @returns {Promise<import('../core/api.js').Answer<Api.FullNetwork[]>>}
  */
-export const readFullest = (query) => read('stats/fullest', {...query, order: 'shown'}).catch(
-    (error) => {
-      if (!(error instanceof Refusal) || error.status !== 400) throw error;
-      return read('stats/fullest', {...query, order: 'capacity'});
-    });
+export const readFullest = (query) => read('stats/fullest', {...query, order: 'shown'});
 
 /** Returns the time at which a supply will be full, or 0 if it is. @param {Api.Supply} supply */
 export const fullAt = ({state, exhaustion_date: date}) =>

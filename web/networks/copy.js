@@ -1,5 +1,5 @@
 // What the form for a new network needs to copy an existing one, which is called the model.
-import {Refusal, screenOf} from '../core/api.js';
+import {screenOf} from '../core/api.js';
 import {customFields, inherits} from '../core/custom-fields.js';
 import {counted, make, networkName} from '../core/elements.js';
 
@@ -45,14 +45,6 @@ export function copyRequest(model, initial, values, requestOf) {
   }
   body.like = model.id;
   return request;
-}
-
-/** @param {unknown} error @returns {never} */
-export function explainOlderServer(error) {
-  if (error instanceof Refusal && error.reason === 'UNKNOWN_FIELD')
-    error.message = 'the server\'s version cannot copy a network, so nothing was changed. ' +
-      'Upgrade all nodes to 1.8.0 or later.';
-  throw error;
 }
 
 const mono = (/** @type {string} */ text) => make('span', {class: 'mono'}, text);

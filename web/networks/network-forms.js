@@ -7,7 +7,7 @@ import {listedVrf} from '../core/place.js';
 
 const [{Objection, ask, reviewedWrite}, {cidrList, resizePreview},
   {placementOf, staysInVlan, vlanField, vlanTitle, withVlan},
-  {copyPreview, copyRequest, explainOlderServer, modelValues}] = await Promise.all(
+  {copyPreview, copyRequest, modelValues}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field'),
       screenOf('networks/copy')]);
 const {bodyOf, fullAddress, halves, inheritedFrom, invalid, labelField, more, patchOf,
@@ -33,18 +33,6 @@ const hasCidr = (/** @type {Values} */ values) => !sizeIn(values);
 const gatewayField = textField('gateway', 'Gateway', {isMono: true,
   suggest: async () => [['first'], ['last']], hint: (values) =>
     (hasCidr(values) ? 'Example: .1, first or last' : 'Enter first or last, or leave empty.')});
-
-/**
- * Returns the address that the gateway field stands for. A server of 1.6.0 accepts `first` and
- * `last` only with a size.
- * @param {string} typed
- * @param {string} cidr
- */
-function gatewayIn(typed, cidr) {
-  const [prefix, word] = [parsePrefix(cidr), typed.toLowerCase()];
-  if (!prefix || (word !== 'first' && word !== 'last')) return fullAddress(typed, cidr);
-  return formatAddress({...prefix, value: usableRange(prefix)[word === 'last' ? 'end' : 'start']});
-}
 
 /** Returns the form values that a subnet of this network starts with. @param {Api.Network} [one] */
 function subnetValues(one) {
@@ -110,12 +98,14 @@ function usualLength(cidr) {
  */
 async function usualGateway(values, parent) {
   if (!parent || values.status === 'container') return '';
-  const length = Number(sizeIn(values) ?? parsePrefix(values.cidr)?.length);
+  const prefix = parsePrefix(values.cidr);
+  const length = Number(sizeIn(values) ?? prefix?.length);
   if (!(parent.cidr.includes(':') ? length === 64 : length >= 23 && length <= 29)) return '';
-  if (!hasCidr(values)) return 'first';
+  if (!prefix) return 'first';
   const [{cidr}, {vrf}] = [values, parent];
+  const ip = formatAddress({...prefix, value: usableRange(prefix).start});
   const [first, subnets] = await Promise.all([
-    readOptional(`addresses/${gatewayIn('first', cidr)}`, {vrf}),
+    readOptional(`addresses/${ip}`, {vrf}),
     readOptional('networks', {vrf, within: cidr, limit: 1})]);
   return first.status === 'allocated' || subnets.length > 0 ? '' : 'first';
 }
@@ -184,8 +174,9 @@ function cidrRequest(values, within) {
     parsePrefix(`${formatAddress(prefix)}/${outer.length}`);
   if (prefix && within && (!around || formatPrefix(around) !== within.cidr))
     throw invalid(`${cidr} is not inside ${within.cidr}. Enter a part of it, or a size.`);
-  return {path: 'networks', cidr,
-    body: bodyOf({...values, parent: '', count: '', gateway: gatewayIn(gateway, cidr)}, 'network')};
+  return {path: 'networks', cidr, body: bodyOf(
+      {...values, parent: '', count: '', gateway: fullAddress(gateway.toLowerCase(), cidr)},
+      'network')};
 }
 
 /**
@@ -319,7 +310,7 @@ export async function copyNetwork(model) {
     const body = await withVlan(request.body);
     if (once) await confirmSharedVlan(request.cidr, body, once);
     return write('POST', request.path, once ? body : {...body, dry_run: true}, once ?? {key: ''})
-        .catch(explainOlderServer).catch((error) => explainLackOfRoom(error, parent));
+        .catch((error) => explainLackOfRoom(error, parent));
   };
   return ask(`New network like ${model.cidr}`, 'Create', fields,
       async (values, once) => [(await send(values, once)).data].flat(),
@@ -350,7 +341,7 @@ export async function editNetwork(version) {
   ], 'network', version.data);
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
     const body = await withVlan(patchOf(values, version.data, fields), version.data);
-    body.gateway &&= gatewayIn(body.gateway, body.cidr ?? version.data.cidr);
+    body.gateway &&= fullAddress(body.gateway.toLowerCase(), body.cidr ?? version.data.cidr);
     await confirmSharedVlan(version.data.cidr, body, once, version.data);
     return (await reviewedWrite('PATCH', path, body, once)).data;
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`,

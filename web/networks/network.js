@@ -53,16 +53,13 @@ const observationsOf = (scope) => (isWide(scope) ?
   {path: 'observations', query: {...observedQuery, vrf: scope.vrf, within: scope.network?.cidr}} :
   {path: `networks/${scope.network?.id}/observations`, query: observedQuery});
 
-/**
- * Reads the first page of observations. Returns null if the network was deleted, or if the node is
- * too old to have the route.
- */
+/** Reads the first page of observations. Returns null if the network was deleted. */
 async function readObservations(/** @type {Scope} */ scope) {
   const {path, query} = observationsOf(scope);
   try {
     return await read(path, {...query, limit: firstObservedMax});
   } catch (error) {
-    if (error instanceof Refusal && [404, 405].includes(error.status)) return null;
+    if (error instanceof Refusal && error.status === 404) return null;
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 // The "Capacity" card of the overview, which lists networks in the server's order of urgency.
-import {Refusal, screenOf} from '../core/api.js';
+import {screenOf} from '../core/api.js';
 import {counted, make, makeSvg, networkName} from '../core/elements.js';
 import {linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink} from '../core/widgets.js';
@@ -13,7 +13,7 @@ const yearWeeks = 53;
 /**
  * The counts include the networks that are not listed.
  * @typedef {{rows: {network: Api.FullNetwork, supply: Api.Supply}[], runningOut: number,
- *   unknown: number, isUnsupported?: boolean}} Ranking
+ *   unknown: number}} Ranking
  */
 
 /** The link target for all networks in a state. @param {'low' | 'unknown'} state */
@@ -22,19 +22,13 @@ export const networksWithCapacity = (state) =>
 
 /** @param {string} vrf empty for all VRFs @returns {Promise<Ranking>} */
 export async function readRanking(vrf) {
-  try {
-    const {data, header} = await readFullest({vrf, limit: rowsMax});
-    const rows = data.flatMap((network) => {
-      const supply = mainSupply(network.capacity);
-      return supply ? [{network, supply}] : [];
-    });
-    return {rows, runningOut: Number(header('X-Ipam-Running-Out')),
-      unknown: Number(header('X-Ipam-Unknown-Capacity'))};
-  } catch (error) {
-    // During an upgrade, a load balancer can choose a node that does not know `order`.
-    if (!(error instanceof Refusal) || error.status !== 400) throw error;
-    return {rows: [], runningOut: 0, unknown: 0, isUnsupported: true};
-  }
+  const {data, header} = await readFullest({vrf, limit: rowsMax});
+  const rows = data.flatMap((network) => {
+    const supply = mainSupply(network.capacity);
+    return supply ? [{network, supply}] : [];
+  });
+  return {rows, runningOut: Number(header('X-Ipam-Running-Out')),
+    unknown: Number(header('X-Ipam-Unknown-Capacity'))};
 }
 
 /** Draws a year from zero to the supply's size. @param {Api.Supply} shown */
@@ -65,11 +59,9 @@ function cellsOf({network, supply}) {
 }
 
 /** @param {Ranking} ranking */
-export const capacityCard = ({rows, unknown, isUnsupported}) => card('Capacity',
+export const capacityCard = ({rows, unknown}) => card('Capacity',
     [cardLink('All networks', {view: 'networks'})],
-    rows.length === 0 ? make('p', {class: 'quiet'}, isUnsupported ?
-      'Capacity is unknown, because the node that responded has an older version.' :
-      'No subnet that can run out is in use.') :
+    rows.length === 0 ? make('p', {class: 'quiet'}, 'No subnet that can run out is in use.') :
       table('Capacity', [['Network', 'key'], ['Name', 'desktop fill'],
         ['Usage', 'bar'], ['Year', 'desktop key'], ['Full in', 'key']], rows.map(cellsOf)),
     unknown > 0 && make('p', {class: 'card-foot quiet'}, 'The DHCP pools of ',

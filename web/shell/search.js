@@ -120,20 +120,11 @@ async function findAll(text, max, {goesOn, filter, signal}) {
     warning ??= warnings[0];
     cursor = data.next_cursor ?? undefined;
   } while (cursor && results.length < max && goesOn?.());
-  // During an upgrade, an older node may respond, whose results do not name their networks.
-  /** @type {Map<string | undefined, Api.Network>} */
-  const networks = new Map();
-  for (const {allocation, reservation, vrf} of results) {
-    const id = (allocation ?? reservation)?.network_id;
-    if (id && !vrf && !networks.has(id))
-      networks.set(id, (await read(`networks/${id}`, {}, signal)).data);
-  }
   /** @type {Result[]} */
   const objects = results.map((result) => {
     /** @type {Found & {type: string, isMention: boolean}} */
     const one = {...result[result.type], type: result.type, isMention: result.mention === true};
-    const network = networks.get(one.network_id) ?? {vrf: result.vrf, cidr: result.network_cidr};
-    return {...one, vrf: one.vrf ?? network.vrf, network: network.cidr,
+    return {...one, vrf: one.vrf ?? result.vrf, network: result.network_cidr,
       text: one.cidr ?? one.ip ?? (one.vid ? `VLAN ${one.vid}` : `${one.start} – ${one.end}`),
       title: one.cidr ? networkName(one) : one.start ? reservationName(one) :
         hostName(one) || one.description || '',
@@ -312,7 +303,7 @@ export class Search {
     if (ip) {
       if (!isPast() && objects.some((one) => isHolder(one) && one.vrf === vrf)) return [];
       const {data: {status, observation}} = await read(`addresses/${ip}`, {vrf}, signal);
-      // The search omits observations if it ends early, or if the node has an older version.
+      // The search omits observations if it ends early.
       const isSeen = observation && !isPast() && !isFormer(observation);
       const more = isSeen ? observedResult(observation).match :
         status === 'free' && canWrite('allocator') ? 'Allocate this free address' :

@@ -101,8 +101,7 @@ function bodyOf(values, stored) {
   if (values.kinds === '') throw invalid('Choose at least one kind of object.');
   /** @type {Record<string, (text: string) => unknown>} */
   const conversions = {kinds: (text) => text.split(', '), required: Boolean, column: Boolean,
-    // A new field omits the flag unless it is set, because older nodes refuse it.
-    inherited: (text) => (stored || text ? Boolean(text) : undefined),
+    inherited: Boolean,
     choices: (text) => ((values.type ?? stored?.type) === 'choice' ? linesOf(text) : undefined)};
   const body = Object.fromEntries(Object.entries(values).map(
       ([name, text]) => [name, (conversions[name] ?? String)(text)]));

@@ -171,15 +171,14 @@ def script_of_page(browser):
 
 @test()
 def web_ui_loads_behind_the_examples_while_versions_differ(env):
-    """Node 2 runs a copy of the binary with another version of the web UI. Node 1 then loses its
-    web UI, so that it returns 401 for the files, like releases before 1.7.0."""
+    """Node 2 runs a copy of the binary with another version of the web UI."""
     cluster, names = one_port(env), Names()
     names.know(cluster.nodes)
 
-    def serve(node, program, *options):
+    def serve(node, program):
         node.process = env.start(f'node{node.id}', [
             program, 'server', '--db', f'data{node.id}', '--host', node.host,
-            '--port', str(node.http_port), '--auth', 'required', *options])
+            '--port', str(node.http_port), '--auth', 'required'])
         node.wait_healthy()
         return node.client(root='/')
     first, second, third = cluster.nodes
@@ -199,8 +198,6 @@ def web_ui_loads_behind_the_examples_while_versions_differ(env):
                 re.findall(r'ipam_web/(node.) .*is UP', balancer.log()))) == 3)
         for _ in range(30):
             Client(port, root='/').get(script_of_page(Client(port, root='/')))
-    first.process.stop()
-    serve(first, './ipam', '--web', 'off').get(script, expect=401)
     for path in [script, other_script] * 20:
         Client(port, root='/').get(path)
 
