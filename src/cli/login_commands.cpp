@@ -82,7 +82,7 @@ base::Result<std::string, CommandError> read_login_token(const std::string& save
 
 struct TokenHolder {
   std::string name;
-  std::string expires_at;  // It is empty if the token is permanent, or the server is too old.
+  std::string expires_at;  // It is empty if the token is permanent.
 };
 using HolderResult = base::Result<TokenHolder, CommandError>;
 

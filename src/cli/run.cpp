@@ -342,7 +342,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   if (target->login_use == LoginUse::urls_and_credentials) client.set_url_source("your login");
   client.name_options_of(*arguments);
   if (arguments->has("stale")) client.read_stale();
-  if (const auto used = use_message(*arguments, client); !used) return fail_with(io, used.error());
+  client.set_message(arguments->get("message").value_or(""));
   Context context{*arguments, client, *format, io, hooks, environment, login};
   context.target = fmt::format("{} (from {})", target->name, target->reason);
   context.hints = std::move(hints);

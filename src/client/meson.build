@@ -1,6 +1,6 @@
 client_sources = files('attempts.cpp', 'channel.cpp', 'connection.cpp', 'endpoint.cpp',
   'event_stream.cpp', 'failover_connection.cpp', 'http_connection.cpp', 'json.cpp', 'lookup.cpp',
-  'problem.cpp', 'proxy.cpp', 'released_text.cpp', 'request.cpp', 'resend.cpp', 'wait_limits.cpp',
+  'problem.cpp', 'proxy.cpp', 'request.cpp', 'resend.cpp', 'wait_limits.cpp',
   'secret_file.cpp', 'secrets.cpp', 'probes.cpp', 'liveness.cpp')
 client_lib = static_library('client', client_sources,
   dependencies: [usual, base, ipam, net, http, api, boost_json])

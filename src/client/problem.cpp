@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "client/json.hpp"
-#include "client/released_text.hpp"
 
 namespace client {
 
@@ -23,7 +22,6 @@ Problem parse_problem(int status, std::string_view text) {
     if (problem.detail.empty()) problem.detail = view_of(member(document, key));
   problem.is_about_item = !member(document, "operation").is_null() ||
                           !member(document, "position").is_null();
-  add_members_from_text(problem);
   return problem;
 }
 

@@ -15,7 +15,7 @@ struct Problem {
   int status = 0;
   std::string reason = {};  // A stable error code for programs, such as NETWORK_FULL.
   std::string detail = {};  // The explanation for people. It may contain control characters.
-  // This is the body field or query parameter that was refused. Older servers do not send it.
+  // This is the body field or query parameter that was refused.
   std::string field = {};
   // True if the error concerns one operation of a transaction or one row of an import.
   bool is_about_item = false;

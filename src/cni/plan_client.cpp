@@ -235,9 +235,6 @@ Result<std::vector<Allocation>> PlanClient::allocations_of(const std::string& ow
 Result<std::vector<Allocation>> PlanClient::allocations_with_prefix(
     const std::string& owner_prefix) {
   auto found = search("owner_prefix", owner_prefix);
-  // Servers before version 1.2.0 lack the filter for an owner prefix, so a text search is the
-  // fallback.
-  if (!found && found.error().reason == "UNKNOWN_PARAMETER") found = search("q", owner_prefix);
   if (found)
     std::erase_if(*found,
                   [&](const Allocation& one) { return !one.owner.starts_with(owner_prefix); });

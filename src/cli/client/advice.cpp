@@ -18,12 +18,11 @@ struct Translation {
 };
 
 // Phrases in the server's advice, and their replacements for the CLI. Longer phrases come first, so
-// that they are replaced before their parts. Servers of earlier releases write "with force: true".
+// that they are replaced before their parts.
 constexpr std::array advice_phrases{
     Translation{"ip and set force: true", "the address and use --force"},
     Translation{"set force: true", "use --force"},
     Translation{"Set force: true", "Use --force"},
-    Translation{"force: true", "--force"},
     Translation{"set dry_run: true", "use --dry-run"},
     Translation{"Set dry_run: true", "Use --dry-run"},
     Translation{"dry_run: true", "--dry-run"},
@@ -38,9 +37,8 @@ constexpr std::array advice_phrases{
 };
 
 // Maps JSON field names to CLI options. These names are replaced wherever they occur in an error
-// detail. This is needed because a detail can mention other fields than the invalid one, and
-// because older servers do not report which field was invalid. Only validation errors are changed,
-// because other errors contain unquoted user data.
+// detail. This is needed because a detail can mention other fields than the invalid one. Only
+// validation errors are changed, because other errors contain unquoted user data.
 constexpr std::array field_options{
     Translation{"contiguous: false", "--scattered"},
     Translation{"contiguous is false", "--scattered is used"},

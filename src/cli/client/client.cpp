@@ -236,8 +236,7 @@ base::Result<http::Response, CommandError> Client::take_result(
   return std::move(*result);
 }
 
-// The header is missing if there is nothing to undo. X-Ipam-Revision is no substitute, because
-// older servers return another client's revision for a write that changed nothing.
+// The header is missing if there is nothing to undo.
 void Client::note_write(const http::Request& request, const http::Response& response) {
   if (client::is_read_only(request)) return;
   if (const std::string* const revision = response.header("X-Ipam-Undo-Revision"))

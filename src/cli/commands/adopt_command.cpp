@@ -97,7 +97,7 @@ CommandResult adopt_one(Context& context) {
   boost::json::object body = adoption_of(seen, network_id, context);
   if (is_in_dhcp_pool(address)) body["override"] = boost::json::array{"reservation"};
   if (arguments.has("dry-run")) body["dry_run"] = true;
-  const auto created = post_allocations(context, "/allocations", body);
+  const auto created = context.client.post("/allocations", body);
   if (created) name_new_records(context, *created);
   if (!created && created.error().can_force) {
     const std::string& message = created.error().message;
@@ -116,7 +116,7 @@ ResponseBody post_adoptions(Context& context, Adoptions operations, bool is_dry_
   boost::json::object body;
   body["operations"] = boost::json::array(operations.begin(), operations.end());
   if (is_dry_run) body["dry_run"] = true;
-  return post_allocations(context, "/transactions", body);
+  return context.client.post("/transactions", body);
 }
 
 // Appends the operations that the server accepts to `accepted`, and reports the others. It finds
@@ -136,7 +136,7 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
     boost::json::object body = operations.front().as_object();
     body.erase("op");
     body["dry_run"] = true;
-    const auto alone = post_allocations(context, "/allocations", body);
+    const auto alone = context.client.post("/allocations", body);
     print_message(context, fmt::format("{} was not adopted: {}", text_of(body, "ip"),
                                        (alone ? tried : alone).error().message));
     return base::Ok{};

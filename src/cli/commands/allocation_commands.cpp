@@ -188,9 +188,8 @@ CommandError with_reservation_advice(Context& context, CommandError error) {
   const auto id = find_network(context, *name);
   if (!id) return error;
   const auto stats = get_object(context, "/networks/" + *id + "/stats");
-  // A server before 1.9.0 counts the vacant reserved addresses in the size.
   const auto has_room = [](const ShownSupply& one) {
-    return one.kind == "static" && (!one.reserved.empty() || one.used != one.size);
+    return one.kind == "static" && !one.reserved.empty();
   };
   if (stats && text_of(*stats, "available_ips") == "0" &&
       std::ranges::any_of(shown_supplies(*stats), has_room))
@@ -328,7 +327,7 @@ base::Result<View, CommandError> new_hosts_view(Context& context, const std::str
 CommandResult allocate(Context& context) {
   auto body = allocation_body(context);
   if (!body) return base::fail(body.error());
-  auto answer = post_allocations(context, "/allocations", with_dry_run(context.arguments, *body));
+  auto answer = context.client.post("/allocations", with_dry_run(context.arguments, *body));
   if (!answer && answer.error().can_force)
     return base::fail(with_better_advice(context, *body, answer.error()));
   if (!answer) return base::fail(with_reservation_advice(context, answer.error()));

@@ -118,11 +118,10 @@ std::optional<Number> number_in_header(const http::Response& head, std::string_v
 // What was received is checked as what lies on the disk, against what the server said of it.
 CommandResult check_received(Context& context, const DraftFile& draft,
                              const http::Response& head, BackupFacts& facts) {
-  // Servers before 1.5.0 send neither header, so their backups are verified again.
   const auto checksum = number_in_header<std::uint32_t>(head, "X-Ipam-Crc32c");
   const auto rows = number_in_header<std::uint64_t>(head, "X-Ipam-Verified-Rows");
-  auto checked = checksum && rows ? context.hooks.check_download(draft.draft(), *checksum, *rows)
-                                  : context.hooks.check_backup(draft.draft());
+  if (!checksum || !rows) return base::fail(context.client.not_ipam());
+  auto checked = context.hooks.check_download(draft.draft(), *checksum, *rows);
   if (!checked) return base::fail(failed("the backup is incomplete or "
                                          "damaged: " + checked.error()));
   facts = std::move(*checked);

@@ -14,28 +14,24 @@
 namespace cli {
 namespace {
 
-// Returns one sentence for each problem of a member. An older server has no view of its members.
+// Returns one sentence for each problem of a member.
 std::vector<std::string> member_alerts(const boost::json::object& status,
-                                       const boost::json::object* view) {
+                                       const boost::json::value& view) {
   std::vector<std::string> alerts;
   const auto add = [&alerts](const std::string& node, const std::string& text) {
     if (!text.empty()) alerts.push_back(fmt::format("Node {}: {}", node, text));
   };
-  if (view != nullptr)
-    for (const boost::json::value& node : client::objects_of(client::member(*view, "nodes")))
-      for (const boost::json::value& problem : client::objects_of(client::member(node, "problems")))
-        add(text_of(node, "id"),
-            joined({text_of(problem, "cause"), text_of(problem, "advice")}, ". "));
-  for (const boost::json::value& member : client::objects_of(client::member(status, "members"))) {
-    const std::string id = text_of(member, "node_id");
-    if (view == nullptr) add(id, text_of(member, "connection_error"));
-    add(id, clock_text(member.as_object()));
-  }
+  for (const boost::json::value& node : client::objects_of(client::member(view, "nodes")))
+    for (const boost::json::value& problem : client::objects_of(client::member(node, "problems")))
+      add(text_of(node, "id"),
+          joined({text_of(problem, "cause"), text_of(problem, "advice")}, ". "));
+  for (const boost::json::value& member : client::objects_of(client::member(status, "members")))
+    add(text_of(member, "node_id"), clock_text(member.as_object()));
   return alerts;
 }
 
 std::vector<std::string> cluster_alerts(const boost::json::object& status,
-                                        const boost::json::object* view) {
+                                        const boost::json::value& view) {
   std::vector<std::string> alerts = member_alerts(status, view);
   // The leader's view repeats most warnings of the responding node.
   const std::string node = fmt::format("Node {}: ", text_of(status, "node_id"));
@@ -49,41 +45,36 @@ std::vector<std::string> cluster_alerts(const boost::json::object& status,
   add_once("Not ready", text_of(status, "not_ready_reason"));
   for (const boost::json::value& warning : client::elements_of(client::member(status, "warnings")))
     add_once("Warning", client::string_of(warning));
-  if (view != nullptr && text_of(*view, "from_leader") == "false")
+  if (text_of(view, "from_leader") == "false")
     alerts.emplace_back("This node has no fresh view from a leader, so it shows its own");
   return alerts;
 }
 
-std::string cluster_verdict(const boost::json::object& status, const boost::json::object* view,
+std::string cluster_verdict(const boost::json::object& status, const boost::json::value& view,
                             bool has_alerts) {
   const std::string cluster = "Cluster " + text_of(status, "cluster_id");
-  if (view == nullptr)
-    return cluster +
-           (leader_of(status).empty() ? " has no leader. Changes are paused." : " has a leader.");
   const auto is_up = [](const boost::json::value& node) { return text_of(node, "state") == "up"; };
   const bool is_healthy =
-      text_of(*view, "accepts_changes") == "true" && text_of(*view, "from_leader") == "true" &&
+      text_of(view, "accepts_changes") == "true" && text_of(view, "from_leader") == "true" &&
       text_of(status, "not_ready_reason").empty() &&
-      std::ranges::all_of(client::objects_of(client::member(*view, "nodes")), is_up);
+      std::ranges::all_of(client::objects_of(client::member(view, "nodes")), is_up);
   const std::string_view state = !is_healthy  ? "needs attention"
                                  : has_alerts ? "is up, but has warnings"
                                               : "is healthy";
-  return fmt::format("{} {}. {}.", cluster, state, text_of(*view, "summary"));
+  return fmt::format("{} {}. {}.", cluster, state, text_of(view, "summary"));
 }
 
-std::vector<Column> node_columns_for_people(bool has_view) {
+std::vector<Column> node_columns_for_people() {
   using Node = const boost::json::object&;
-  const auto last_heard = [has_view](Node node) -> std::string {
-    const std::string text = text_of(node, has_view ? "last_contact_ms" : "last_heard_ms");
-    const auto ms = base::parse_integer<std::uint64_t>(text);
+  const auto last_heard = [](Node node) -> std::string {
+    const auto ms = base::parse_integer<std::uint64_t>(text_of(node, "last_contact_ms"));
     if (!ms || *ms < 1000 || text_of(node, "state") == "up") return "";
     return fmt::format("{} s ago", *ms / 1000);
   };
   const auto voter = [](Node node) {
-    const bool is_learner = text_of(node, "role") == "learner" || text_of(node, "voter") == "false";
-    return std::string(is_learner ? "no" : "yes");
+    return std::string(text_of(node, "role") == "learner" ? "no" : "yes");
   };
-  return {{.title = "Node", .text = field(has_view ? "id" : "node_id")},
+  return {{.title = "Node", .text = field("id")},
           {.title = "Address", .text = field("addr")},
           required({.title = "Role", .text = field("role")}),
           {.title = "Voter", .text = voter},
@@ -94,14 +85,12 @@ std::vector<Column> node_columns_for_people(bool has_view) {
 }
 
 Card cluster_card(const Context& context, const boost::json::object& status) {
-  const boost::json::object* const view = client::member(status, "view").if_object();
+  const boost::json::value& view = client::member(status, "view");
   const std::vector<std::string> alerts = cluster_alerts(status, view);
   Card card({.subject = cluster_verdict(status, view, !alerts.empty())});
   for (const std::string& alert : alerts)
     card.alert(context.io.out_hints().in_message(alert) + (alert.ends_with('.') ? "" : "."));
-  card.table("", node_columns_for_people(view != nullptr),
-             view != nullptr ? client::objects_of(client::member(*view, "nodes"))
-                             : client::objects_of(client::member(status, "members")));
+  card.table("", node_columns_for_people(), client::objects_of(client::member(view, "nodes")));
   const auto named = [&status](std::string_view name, std::string_view key) {
     return prefixed(name, text_of(status, key));
   };
@@ -119,14 +108,11 @@ Card cluster_card(const Context& context, const boost::json::object& status) {
 
 // Returns why no voter may be stopped, or an empty string if one can fail.
 std::string obstacle_to_a_stop(const boost::json::object& status) {
-  const boost::json::object* const view = client::member(status, "view").if_object();
-  if (view == nullptr)
-    return "this server does not report whether a voter can fail. Before you stop a node, check "
-           "that /api/v1/health returns 200 on all others";
-  const auto tolerated = base::parse_integer<std::uint64_t>(text_of(*view, "failures_tolerated"));
+  const boost::json::value& view = client::member(status, "view");
+  const auto tolerated = base::parse_integer<std::uint64_t>(text_of(view, "failures_tolerated"));
   std::uint64_t voters = 0;
   std::uint64_t unreported = 0;
-  for (const boost::json::value& value : client::objects_of(client::member(*view, "nodes"))) {
+  for (const boost::json::value& value : client::objects_of(client::member(view, "nodes"))) {
     const boost::json::object& node = value.as_object();
     if (text_of(node, "role") == "learner") continue;
     ++voters;

@@ -94,10 +94,13 @@ ListLayout history_layout(Context& context, bool with_networks, VrfNames& vrfs) 
   const auto read_names = [&] {
     if (auto names = read_vrf_names(context)) vrfs = *std::move(names);
   };
-  return {.columns = piped::history_columns(with_networks),
-          .if_empty = "No changes found",
-          .for_people = {.columns = history_columns_for_people(with_networks, vrfs),
-                         .before = read_names}};
+  ListLayout layout{.columns = piped::history_columns(/*with_networks=*/false),
+                    .if_empty = "No changes found",
+                    .for_people = {.columns = history_columns_for_people(with_networks, vrfs),
+                                   .named_columns = piped::history_columns(with_networks),
+                                   .before = read_names}};
+  if (with_networks) layout.for_people.query = {{"enclosing", "true"}, {"objects", "true"}};
+  return layout;
 }
 
 CommandResult list_changes(Context& context) {
@@ -114,18 +117,9 @@ CommandResult list_changes(Context& context) {
   if (const auto text = arguments.get("search")) query.emplace_back("q", *text);
   const ListRequest request{"/history", query, limit_or(arguments, history_limit_default)};
   VrfNames vrfs;
-  const ListLayout layout = history_layout(context, /*with_networks=*/false, vrfs);
-  if (query.empty() || query.front().first != "ip") return print_list(context, request, layout);
   // For people, the history of an address includes the networks around it.
-  query.insert(query.end(), {{"enclosing", "true"}, {"objects", "true"}});
-  const RouteForPeople with_networks{
-      .request = {"/history", query, request.paged_limit},
-      .layout = history_layout(context, /*with_networks=*/true, vrfs),
-      .is_refusal = [](const CommandError& error) { return error.reason == "UNKNOWN_PARAMETER"; },
-      .warning_if_refused =
-          "the networks around this address are omitted, because the server is older "
-          "than 1.6.0; `ipam address show IP --at DATE` shows the network of a day"};
-  return print_list(context, request, layout, {with_networks});
+  const bool with_networks = !query.empty() && query.front().first == "ip";
+  return print_list(context, request, history_layout(context, with_networks, vrfs));
 }
 
 CommandResult show_history(Context& context) {

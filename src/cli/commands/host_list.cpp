@@ -80,8 +80,7 @@ std::vector<Column> host_columns_for_people(const Arguments& arguments, bool is_
   return columns;
 }
 
-// GET /addresses has the same rows in address order. It refuses some filters, and an older server
-// lacks it.
+// GET /addresses has the same rows in address order. It refuses some filters.
 RouteForPeople hosts_by_address(const Arguments& arguments, const ListRequest& request,
                                 ListLayout layout) {
   for (Column& column : layout.for_people.columns)
@@ -136,7 +135,7 @@ CommandResult list_allocations(Context& context) {
   if (has_subnets || arguments.has("at") || arguments.has("sort") ||
       may_list_ended_hosts(arguments))
     return print_list(context, request, layout);
-  return print_list(context, request, layout, {hosts_by_address(arguments, request, layout)});
+  return print_list(context, request, layout, hosts_by_address(arguments, request, layout));
 }
 
 }  // namespace

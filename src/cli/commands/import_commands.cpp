@@ -302,7 +302,6 @@ class Importer {
         bytes_max = body.size() / 2;
         continue;
       }
-      if (answer && answer->status == 400 && skip_catalog_rows_if_unknown()) continue;
       if (answer && answer->status == 409 && on_conflict_ == "fail" && is_of_an_earlier_run(body))
         answer = post(body, "skip", is_dry_run_);
       if (auto sent = take_answer(std::move(answer), body); !sent) return sent;
@@ -349,20 +348,6 @@ class Importer {
       begin = end;
     }
     return base::Ok{};
-  }
-
-  // A server of an earlier release rejects VLAN and label rows, which a dry run of one valid row
-  // reveals. Returns true if such rows were removed from the current piece.
-  bool skip_catalog_rows_if_unknown() {
-    const auto is_catalog = [](const ImportSpool::Line& line) {
-      return line.json.starts_with(R"({"type":"vlan")") ||
-             line.json.starts_with(R"({"type":"label")");
-    };
-    if (is_strict_ || std::ranges::none_of(unsent_, is_catalog)) return false;
-    const auto probe = post(R"({"type":"vlan","vid":"1"})", "skip", true);
-    if (!probe || probe->status != 400) return false;
-    add_ignored(api::catalog_rows_skipped, std::erase_if(unsent_, is_catalog));
-    return true;
   }
 
   void add_ignored(std::string_view kind, std::uint64_t count) {

@@ -272,7 +272,7 @@ base::Result<std::optional<std::string>, CommandError> destination_vrf(
   return vrf ? vrf : context.arguments.get("vrf");
 }
 
-// An address of a network in the VRF 'default' needs no --vrf here, as in earlier releases.
+// An address of a network in the VRF 'default' needs no --vrf here.
 FoundId find_moved_host(Context& context, const std::string& typed) {
   TRY(const auto name, plain_address(context, typed));
   if (!ipam::parse_address(name) || context.arguments.has("vrf"))

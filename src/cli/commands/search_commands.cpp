@@ -177,11 +177,7 @@ Query broadened(Query query) {
 
 // A table is for people, so it shows what the web UI finds.
 ResponseBody search_broadly(Context& context, const Query& query) {
-  if (context.arguments.has("exact")) return context.client.get("/search", query);
-  auto answer = context.client.get("/search", broadened(query));
-  // A server of an earlier release refuses the parameter.
-  if (answer || context.arguments.has("broad") || answer.error().status != 400) return answer;
-  return context.client.get("/search", query);
+  return context.client.get("/search", context.arguments.has("exact") ? query : broadened(query));
 }
 
 // JSON and CSV are for programs, which get a broad search only with --broad.

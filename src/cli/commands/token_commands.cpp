@@ -151,7 +151,7 @@ CommandResult token_list(Context& context) {
 CommandResult check_token_revoke(const Arguments& arguments) {
   if (arguments.has("user") != arguments.positionals().empty())
     return base::fail(usage("give either a token's name or id, or --user NAME"));
-  // The server refuses this too, but an older one would store the secret, and a proxy would log it.
+  // The server refuses this too, but a proxy would log the secret.
   if (api::has_secret(arguments.has("user") ? *arguments.get("user") : arguments.positional(0)))
     return base::fail(failed(api::secret_refusal(/*is_revocation=*/true, "`ipam whoami`")));
   return base::Ok{};

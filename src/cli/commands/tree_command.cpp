@@ -46,7 +46,7 @@ TreeRow tree_row_of(const boost::json::object& network, const ipam::Prefix& pref
   TreeRow row{0, ipam::to_string(prefix), use_of(network), text_of(network, "description")};
   if (!is_for_people) return row;
   row.text = description_or_name(network);
-  if (has_capacity(network)) row.use.reset();
+  row.use.reset();
   if (const auto supply = main_supply(network)) {
     const double share = supply->share_of(supply->used);
     row.use = supply->kind == "subnets" ? Use{.delegated = share} : Use{.allocated = share};
@@ -118,7 +118,7 @@ FreeBlocks unpack_free_blocks(std::string_view packed) {
   return free;
 }
 
-// Returns an empty string if the server has not included the free blocks.
+// Returns an empty string for a network without subnets.
 std::string packed_free_blocks(const boost::json::object& row) {
   std::string packed;
   const auto* const cidrs = row.if_contains("free_blocks");
@@ -154,8 +154,7 @@ class SortedPlan {
     if (depth_ == 1) return read_list(client, request);
     ListRequest with_blocks = request;
     with_blocks.query.emplace_back("free_blocks", std::to_string(free_blocks_asked));
-    auto done = read_list(client, with_blocks);
-    return done || done.error().reason != "UNKNOWN_PARAMETER" ? done : read_list(client, request);
+    return read_list(client, with_blocks);
   }
 
   CommandResult read_list(Client& client, const ListRequest& request) {
@@ -231,15 +230,6 @@ class SortedPlan {
   bool has_next_ = false;
 };
 
-// A server up to 1.8.0 needs one request for each parent.
-base::Result<FreeBlocks, CommandError> request_free_blocks(Client& client, const std::string& id) {
-  TRY(auto answer,
-      client.get("/networks/" + id + "/free", {{"limit", std::to_string(free_blocks_asked)}}));
-  TRY(auto cidrs, client.list(answer));
-  for (boost::json::value& block : cidrs) block = text_of(block.as_object(), "cidr");
-  return choose_free_blocks(cidrs);
-}
-
 // Builds the rows of the tree. A pipe gets the free blocks between the networks, and people get
 // only the largest one of each parent. The rows are printed once the width of the names is known.
 class TreePrinter {
@@ -256,7 +246,7 @@ class TreePrinter {
     while (const PlanNetwork* const next = plan_.peek()) {
       if (has_headings && vrf != next->vrf) add_row({0, "VRF " + printable(next->vrf)});
       vrf = next->vrf;
-      TRY_VOID(add_network(has_headings ? 1 : 0));
+      add_network(has_headings ? 1 : 0);
     }
     SpoolReader rows(rows_);
     std::string line;
@@ -283,7 +273,7 @@ class TreePrinter {
     return " (" + count + " /64s)";
   }
 
-  CommandResult add_network(std::size_t depth) {
+  void add_network(std::size_t depth) {
     const PlanNetwork network = plan_.take();
     std::string_view packed = network.output;
     const std::string id(unpack(packed));
@@ -291,13 +281,12 @@ class TreePrinter {
     TreeRow row = unpack_tree_row(packed);
     row.depth = depth;
     add_row(row);
-    if (!has_next_in(network)) return base::Ok{};
-    TRY(auto free,
-        listed.empty() ? request_free_blocks(context_.client, id) : unpack_free_blocks(listed));
+    if (!has_next_in(network)) return;
+    const FreeBlocks free = listed.empty() ? FreeBlocks() : unpack_free_blocks(listed);
     if (is_for_people_) {
-      while (has_next_in(network)) TRY_VOID(add_network(depth + 1));
+      while (has_next_in(network)) add_network(depth + 1);
       add_largest_block(depth + 1, free);
-      return base::Ok{};
+      return;
     }
     auto block = free.shown.begin();
     const auto add_free = [&](auto is_before) {
@@ -306,14 +295,13 @@ class TreePrinter {
     };
     while (has_next_in(network)) {
       add_free([this](const ipam::Prefix& it) { return it < plan_.peek()->prefix; });
-      TRY_VOID(add_network(depth + 1));
+      add_network(depth + 1);
     }
     add_free([](const ipam::Prefix&) { return true; });
-    if (free.others == 0) return base::Ok{};
+    if (free.others == 0) return;
     add_row({depth + 1, "…", std::nullopt,
              fmt::format("{}{} smaller free blocks: ipam network free {}", free.others,
                          free.are_all ? "" : " or more", id)});
-    return base::Ok{};
   }
 
   void add_largest_block(std::size_t depth, const FreeBlocks& free) {

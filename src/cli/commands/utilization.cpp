@@ -71,54 +71,48 @@ std::string usage_sparkline(const boost::json::object& network) {
 }
 
 // The hidden columns remain available to --sort and --columns.
-ListLayout capacity_layout() {
-  return {{{.title = "ID", .text = field("network_id"), .shown = Shown::csv_only},
-           {.title = "CIDR", .text = field("cidr")},
-           unusual_vrf_column(),
-           {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
-           {.title = "Supply", .text = supply_title, .shown = Shown::csv_only},
-           usage_column(),
-           capacity_column(),
-           secondary({.title = "Year",
-                      .text = usage_sparkline,
-                      .right_aligned = true,
-                      .hidden_if_empty = true}),
-           {.title = "State", .text = capacity_state_text, .shown = Shown::csv_only},
-           {.title = "Full by", .text = supply_full_by},
-           {.title = "Available",
-            .text = field("available_ips"),
-            .shown = Shown::csv_only,
-            .right_aligned = true},
-           {.title = "Observed",
-            .text = field("observed_ips"),
-            .shown = Shown::csv_only,
-            .right_aligned = true},
-           {.title = "Growth per day",
-            .text = field("growth_per_day"),
-            .shown = Shown::csv_only,
-            .right_aligned = true},
-           {.title = "Description",
-            .text = description_or_name,
-            .shrinks = true,
-            .hidden_if_empty = true}},
-          "No networks are running out"};
+std::vector<Column> capacity_columns() {
+  return {{.title = "ID", .text = field("network_id"), .shown = Shown::csv_only},
+          {.title = "CIDR", .text = field("cidr")},
+          unusual_vrf_column(),
+          {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
+          {.title = "Supply", .text = supply_title, .shown = Shown::csv_only},
+          usage_column(),
+          capacity_column(),
+          secondary({.title = "Year",
+                     .text = usage_sparkline,
+                     .right_aligned = true,
+                     .hidden_if_empty = true}),
+          {.title = "State", .text = capacity_state_text, .shown = Shown::csv_only},
+          {.title = "Full by", .text = supply_full_by},
+          {.title = "Available",
+           .text = field("available_ips"),
+           .shown = Shown::csv_only,
+           .right_aligned = true},
+          {.title = "Observed",
+           .text = field("observed_ips"),
+           .shown = Shown::csv_only,
+           .right_aligned = true},
+          {.title = "Growth per day",
+           .text = field("growth_per_day"),
+           .shown = Shown::csv_only,
+           .right_aligned = true},
+          {.title = "Description",
+           .text = description_or_name,
+           .shrinks = true,
+           .hidden_if_empty = true}};
 }
 
 CommandResult network_fullest(Context& context) {
   Query query;
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   if (context.arguments.has("host-networks")) query.emplace_back("host_networks", "true");
-  // A server before 1.7.0 refuses the first order, and one before 1.5.0 refuses both.
-  std::vector<RouteForPeople> routes;
-  for (const char* const order : {"shown", "capacity"}) {
-    routes.push_back({{"/stats/fullest", query}, capacity_layout(), [](const CommandError& error) {
-                        return error.status == 400;
-                      }});
-    routes.back().request.query.emplace_back("order", order);
-  }
-  return print_unpaged_list(context, {"/stats/fullest", query}, fullest_limit_default,
-                            {piped::fullest_columns(), "No networks with used addresses found"},
-                            routes);
+  const ListLayout layout{.columns = piped::fullest_columns(),
+                          .if_empty = "No networks with used addresses found",
+                          .for_people = {.named_columns = capacity_columns(),
+                                         .if_empty = "No networks are running out",
+                                         .query = {{"order", "shown"}}}};
+  return print_unpaged_list(context, {"/stats/fullest", query}, fullest_limit_default, layout);
 }
 
 }  // namespace

@@ -111,15 +111,10 @@ const boost::json::value* value_named(const boost::json::object& row, std::strin
 }
 
 std::string used_share(const boost::json::object& row) {
-  // Fall back to utilization_percent, because older servers do not send used_percent. The older
-  // field counts only allocated addresses.
-  for (const char* name : {"used_percent", "utilization_percent"}) {
-    const boost::json::value* share = row.if_contains(name);
-    if (share == nullptr) share = nested_member(row, "stats", name);
-    if (share != nullptr && share->is_number())
-      return fmt::format("{:.1f}%", share->to_number<double>());
-  }
-  return "";
+  const boost::json::value* share = row.if_contains("used_percent");
+  if (share == nullptr) share = nested_member(row, "stats", "used_percent");
+  if (share == nullptr || !share->is_number()) return "";
+  return fmt::format("{:.1f}%", share->to_number<double>());
 }
 
 Column column_named(const std::vector<Column>& columns, const std::string& name) {

@@ -44,12 +44,12 @@ class LayoutChooser {
 
   using PrintList = std::function<CommandResult(const ListRequest&, const ChosenLayout&)>;
   CommandResult print(ListRequest request, const ListLayout& layout,
-                      const std::vector<RouteForPeople>& routes, const PrintList& print_one) const {
+                      const std::optional<RouteForPeople>& route,
+                      const PrintList& print_one) const {
     if (!is_for_people_) return print_one(request, choose(layout));
-    for (const RouteForPeople& route : routes) {
-      auto printed = print_one(route.request, choose(route.layout));
-      if (printed || !route.is_refusal(printed.error())) return printed;
-      if (!route.warning_if_refused.empty()) context_.client.warn(route.warning_if_refused);
+    if (route) {
+      auto printed = print_one(route->request, choose(route->layout));
+      if (printed || !route->is_refusal(printed.error())) return printed;
     }
     const Query& added = layout.for_people.query;
     request.query.insert(request.query.end(), added.begin(), added.end());
@@ -159,14 +159,13 @@ ListRequest limited_list(const Arguments& arguments, std::string path, Query que
 }
 
 CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout,
-                         const std::vector<RouteForPeople>& routes) {
+                         const std::optional<RouteForPeople>& route) {
   return LayoutChooser(context, layout.fields_of)
-      .print(request, layout, routes, std::bind_front(stream_list, std::ref(context)));
+      .print(request, layout, route, std::bind_front(stream_list, std::ref(context)));
 }
 
 CommandResult print_unpaged_list(Context& context, const ListRequest& request,
-                                 std::uint64_t limit_default, const ListLayout& layout,
-                                 const std::vector<RouteForPeople>& routes) {
+                                 std::uint64_t limit_default, const ListLayout& layout) {
   const auto print_one = [&](ListRequest one, const ChosenLayout& chosen) -> CommandResult {
     if (const auto limit = context.arguments.get("limit")) one.query.emplace_back("limit", *limit);
     TRY(const auto body, context.client.get(one.path, one.query));
@@ -177,7 +176,7 @@ CommandResult print_unpaged_list(Context& context, const ListRequest& request,
                  "Note: the list has reached its --limit, so there may be more rows.");
     return base::Ok{};
   };
-  return LayoutChooser(context, layout.fields_of).print(request, layout, routes, print_one);
+  return LayoutChooser(context, layout.fields_of).print(request, layout, std::nullopt, print_one);
 }
 
 CommandResult print_returned_list(Context& context, const std::string& body,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "cli/commands.hpp"
@@ -41,7 +42,6 @@ struct RouteForPeople {
   ListRequest request;
   ListLayout layout;
   bool (*is_refusal)(const CommandError&);
-  std::string warning_if_refused = {};
 };
 
 // Returns the value of --limit, or `fallback` without that option.
@@ -54,12 +54,11 @@ ListRequest limited_list(const Arguments& arguments, std::string path, Query que
 // response unchanged. If a limit leaves out rows, a note on standard error says so, unless a
 // person has given that limit.
 CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout,
-                         const std::vector<RouteForPeople>& routes = {});
+                         const std::optional<RouteForPeople>& route = {});
 // The same for a route that takes a limit but has no pages, and so does not say whether it has more
 // rows. It adds --limit to the request. `limit_default` is the route's default.
 CommandResult print_unpaged_list(Context& context, const ListRequest& request,
-                                 std::uint64_t limit_default, const ListLayout& layout,
-                                 const std::vector<RouteForPeople>& routes = {});
+                                 std::uint64_t limit_default, const ListLayout& layout);
 // Prints a list that has already been received.
 CommandResult print_returned_list(Context& context, const std::string& body,
                                   const ListLayout& layout);

@@ -59,18 +59,9 @@ std::vector<Column> member_columns() {
       {.title = "Address", .text = field("addr")},
       {.title = "Role", .text = field("role")},
       {.title = "Voter", .text = voter_text},
-      {.title = "Match",
-       .text = dashed("match_index"),
-       .shown = Shown::table_only,
-       .right_aligned = true},
-      {.title = "Match", .text = field("match_index"), .shown = Shown::csv_only},
-      {.title = "Lag", .text = dashed("lag"), .shown = Shown::table_only, .right_aligned = true},
-      {.title = "Lag", .text = field("lag"), .shown = Shown::csv_only},
-      {.title = "Last heard",
-       .text = dashed("last_heard_ms", " ms ago"),
-       .shown = Shown::table_only,
-       .right_aligned = true},
-      {.title = "Last heard ms", .text = field("last_heard_ms"), .shown = Shown::csv_only},
+      {.title = "Match", .text = field("match_index")},
+      {.title = "Lag", .text = field("lag")},
+      {.title = "Last heard ms", .text = field("last_heard_ms")},
   };
 }
 
@@ -94,15 +85,10 @@ std::string cluster_status(const boost::json::object& status) {
   std::string out;
   for (const auto& [title, value] : lines)
     if (!value.empty()) out += fmt::format("{:<16}{}\n", title + ":", printable(value));
-  const boost::json::array members = client::objects_of(client::member(status, "members"));
-  const boost::json::value& view = client::member(status, "view");  // An older server sends none.
-  out += '\n' + (view.is_object() ? cluster_view(view) : render_table(member_columns(), members));
-  for (const boost::json::value& member : members) {
-    const std::string error = view.is_object() ? "" : text_of(member, "connection_error");
-    for (const std::string& text : {error, clock_text(member.get_object())})
-      if (!text.empty())
-        out += fmt::format("Node {}: {}\n", text_of(member, "node_id"), printable(text));
-  }
+  out += '\n' + cluster_view(client::member(status, "view"));
+  for (const boost::json::value& member : client::objects_of(client::member(status, "members")))
+    if (const std::string text = clock_text(member.get_object()); !text.empty())
+      out += fmt::format("Node {}: {}\n", text_of(member, "node_id"), printable(text));
   for (const boost::json::value& warning : client::elements_of(client::member(status, "warnings")))
     if (warning.is_string()) out += "Warning: " + printable(client::view_of(warning)) + '\n';
   if (const std::string reason = text_of(status, "not_ready_reason"); !reason.empty())

@@ -29,15 +29,6 @@ void put_host(Client& client, const std::string& text, boost::json::object& body
                           text));
 }
 
-ResponseBody post_allocations(Context& context, const std::string& path, boost::json::object body) {
-  ResponseBody response = context.client.post(path, body);
-  if (response || response.error().reason != "UNKNOWN_FIELD") return response;
-  std::size_t erased = body.erase("adopt");
-  if (boost::json::value* const operations = body.if_contains("operations"))
-    for (boost::json::value& one : operations->as_array()) erased += one.as_object().erase("adopt");
-  return erased > 0 ? context.client.post(path, body) : response;
-}
-
 std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
                                                std::string_view prefix) {
   for (const ipam::Attribute& one : ipam::attributes)

@@ -21,9 +21,6 @@ std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
                                                std::string_view prefix = "");
 // Copies these options into the body. Returns true if that adds a field.
 bool put_attributes(const Arguments& arguments, boost::json::object& body);
-// Sends an allocation, or a transaction of allocations. A server before 1.5.0 refuses `adopt`, so
-// it gets the request again without that field.
-ResponseBody post_allocations(Context& context, const std::string& path, boost::json::object body);
 
 // That --network-id is not empty where it is given.
 CommandResult check_network_option(const Arguments& arguments);

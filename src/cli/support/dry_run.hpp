@@ -15,8 +15,7 @@ namespace cli {
 std::vector<OptionSpec> with_dry_run_option(std::vector<OptionSpec> options);
 
 // These add `dry_run` to the request if --dry-run is given. with_dry_run() is for the body of a
-// POST or PATCH, and dry_run_query() is for the query of a DELETE. An older server without dry runs
-// refuses the request and changes nothing.
+// POST or PATCH, and dry_run_query() is for the query of a DELETE.
 boost::json::object with_dry_run(const Arguments& arguments, boost::json::object body);
 Query dry_run_query(const Arguments& arguments);
 

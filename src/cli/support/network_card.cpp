@@ -62,7 +62,6 @@ Card network_card(Context& context, const boost::json::object& network) {
 
   card.gap();
   for (const ShownSupply& supply : shown_supplies(network)) add_supply(card, supply);
-  if (!has_capacity(network)) card.fact("Utilization", used_share(network));
   add_network_settings(card, network);
   if (network.contains("stats") || context.arguments.has("at"))
     card.fact("Changed", joined({shown_time(text_of(network, "updated_at")),

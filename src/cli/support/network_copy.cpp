@@ -162,13 +162,7 @@ ResponseBody post_networks(Context& context, const std::string& path, boost::jso
   if (model) {
     body["like"] = *model;
   }
-  ResponseBody response = context.client.post(path, with_dry_run(context.arguments, body));
-  if (response || !model || response.error().reason != "UNKNOWN_FIELD") {
-    return response;
-  }
-  return base::fail(
-      failed("the server's version cannot copy a network, so nothing was changed. "
-             "Upgrade the server to 1.8.0 or later, or omit --like"));
+  return context.client.post(path, with_dry_run(context.arguments, body));
 }
 
 std::string draw_copies(const std::string& response, const Canvas& canvas) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <span>
 #include <utility>
 
@@ -18,24 +17,11 @@ namespace {
 constexpr std::size_t report_hosts_max = 65'536;  // in one request
 constexpr std::size_t report_bytes_max = 7u << 20;  // The server accepts 8 MiB by default.
 constexpr std::size_t report_hostname_bytes_max = 254;  // A longer name is invalid anyway.
-// The server never treats fewer replies than this as false.
-constexpr std::size_t report_suspect_addresses_min = 4;
 
-using SeenEvidence = transfer::SeenHost::Evidence;
 using SeenHosts = std::span<const transfer::SeenHost>;
-
-// Servers before 1.5.0 refuse these members of a report, and the evidence of its hosts.
-struct ReportHints {
-  bool are_accepted = true;
-  bool is_split = false;
-  std::optional<std::uint64_t> began_at_revision = {};
-  bool is_damaged = false;  // 1.5.0 refuses this too, and frees nothing after a partial report.
-};
 
 struct ReportTotals {
   std::uint64_t recorded = 0, unchanged = 0, outside = 0;
-  std::uint64_t withheld = 0;  // The server could not accept these partial sightings.
-  std::string refusal = {};
   boost::json::array suspects = {};
 };
 
@@ -43,7 +29,7 @@ std::uint64_t reported_count(const boost::json::object& response, std::string_vi
   return client::whole_number_of(client::member(response, key)).value_or(0);
 }
 
-boost::json::object report_entry(const transfer::SeenHost& host, bool has_hints) {
+boost::json::object report_entry(const transfer::SeenHost& host) {
   boost::json::object entry;
   entry["ip"] = ipam::to_string(host.ip);
   if (!host.mac.empty()) entry["mac"] = host.mac;
@@ -52,7 +38,7 @@ boost::json::object report_entry(const transfer::SeenHost& host, bool has_hints)
   if (host.seen_at) entry["seen_at"] = ipam::to_rfc3339(*host.seen_at);
   if (host.is_partial) entry["partial"] = true;
   constexpr const char* evidence_names[] = {"reply", "cache", "lease"};
-  if (has_hints) entry["evidence"] = evidence_names[static_cast<std::size_t>(host.evidence)];
+  entry["evidence"] = evidence_names[static_cast<std::size_t>(host.evidence)];
   return entry;
 }
 
@@ -95,71 +81,27 @@ bool is_confirmed_reply(SeenHosts hosts, std::size_t at) {
          (host.mac.empty() || host.mac == next.mac);
 }
 
-// A server before 1.5.0 counts a confirmed reply as a second host, and mistakes the echo replies of
-// a full network for a firewall's. It therefore gets such an echo reply only if it may drop the
-// entry as proxy ARP, or if unconfirmed replies in the same /24 suggest a firewall.
-std::vector<transfer::SeenHost> hosts_for_older_server(SeenHosts hosts) {
-  std::map<std::string_view, std::size_t> by_mac;
-  std::map<ipam::U128, std::size_t> unconfirmed;
-  for (std::size_t at = 0; at < hosts.size(); ++at) {
-    ++by_mac[hosts[at].mac];
-    if (hosts[at].mac.empty() && !is_confirmed_reply(hosts, at))
-      ++unconfirmed[hosts[at].ip.value >> 8];
-  }
-  const auto is_needed_echo = [&](std::size_t at) {
-    return hosts[at].mac.empty() &&
-           std::max(by_mac[hosts[at + 1].mac], unconfirmed[hosts[at].ip.value >> 8]) >=
-               report_suspect_addresses_min;
-  };
-  std::vector<transfer::SeenHost> kept;
-  for (std::size_t at = 0; at < hosts.size(); ++at)
-    if (!is_confirmed_reply(hosts, at) || is_needed_echo(at)) kept.push_back(hosts[at]);
-  return kept;
-}
-
-boost::json::object report_body(const Arguments& arguments, SeenHosts hosts,
-                                const ReportHints& hints) {
+// `hosts` is the part of the report that goes into this request.
+boost::json::object report_body(const Arguments& arguments, const HostReport& report,
+                                SeenHosts hosts) {
   boost::json::array entries;
-  for (const transfer::SeenHost& host : hosts)
-    entries.emplace_back(report_entry(host, hints.are_accepted));
+  for (const transfer::SeenHost& host : hosts) entries.emplace_back(report_entry(host));
   boost::json::object body;
   if (const auto vrf = arguments.get("vrf")) body["vrf"] = *vrf;
   if (arguments.has("trust")) body["trust"] = true;
   if (arguments.has("dry-run")) body["dry_run"] = true;
-  if (hints.is_split) body["split"] = true;
-  if (hints.is_damaged) body["damaged"] = true;
-  if (hints.began_at_revision) body["began_at_revision"] = *hints.began_at_revision;
+  if (hosts.size() < report.hosts.size()) body["split"] = true;
+  if (report.is_damaged) body["damaged"] = true;
+  if (report.began_at_revision) body["began_at_revision"] = *report.began_at_revision;
   body["hosts"] = std::move(entries);
   return body;
 }
 
-CommandResult send_report(Context& context, SeenHosts hosts, const ReportHints& hints,
+CommandResult send_report(Context& context, const HostReport& report, SeenHosts hosts,
                           ReportTotals& totals) {
-  const auto body =
-      context.client.post("/observations", report_body(context.arguments, hosts, hints));
-  if (!body && body.error().reason == "UNKNOWN_FIELD" && hints.is_damaged) {
-    ReportHints older = hints;
-    older.is_damaged = false;
-    return send_report(context, hosts, older, totals);
-  }
-  if (!body && body.error().reason == "UNKNOWN_FIELD" && hints.are_accepted)
-    return send_report(context, hosts_for_older_server(hosts), {.are_accepted = false}, totals);
-  // An older server refuses `partial` with 400, and a mixed cluster with NOT_READY. Without
-  // that mark, the hosts would make others silent, so they are left out. A plain IPv4 scan is still
-  // recorded, because the clients of those versions recorded it too.
-  if (!body && (body.error().status == 400 || body.error().reason == "NOT_READY") &&
-      std::ranges::any_of(hosts, &transfer::SeenHost::is_partial)) {
-    const bool is_plain = !context.arguments.has("router") && !context.arguments.has("partial");
-    std::vector<transfer::SeenHost> others(hosts.begin(), hosts.end());
-    for (transfer::SeenHost& host : others)
-      if (is_plain && host.evidence == SeenEvidence::reply && host.ip.family == ipam::Family::ipv4)
-        host.is_partial = false;
-    totals.withheld += std::erase_if(others, [](const auto& host) { return host.is_partial; });
-    totals.refusal = body.error().message;
-    return send_report(context, others, hints, totals);
-  }
-  if (!body) return base::fail(body.error());
-  TRY(const auto response, context.client.object(*body));
+  TRY(const auto body,
+      context.client.post("/observations", report_body(context.arguments, report, hosts)));
+  TRY(const auto response, context.client.object(body));
   totals.recorded += reported_count(response, "recorded");
   totals.unchanged += reported_count(response, "unchanged");
   totals.outside += reported_count(response, "outside");
@@ -219,10 +161,7 @@ base::Result<ReportTotals, CommandError> send_reports(Context& context, const Ho
   SeenHosts rest = report.hosts;
   do {  // An empty report is sent too, so that a wrong VRF or token is noticed.
     const std::size_t size = next_report_size(rest);
-    const ReportHints hints{.is_split = size < report.hosts.size(),
-                            .began_at_revision = report.began_at_revision,
-                            .is_damaged = report.is_damaged};
-    if (auto sent = send_report(context, rest.first(size), hints, totals); !sent) {
+    if (auto sent = send_report(context, report, rest.first(size), totals); !sent) {
       CommandError error = sent.error();
       if (totals.recorded > 0 && !context.arguments.has("dry-run"))
         error.message += fmt::format(" ({} hosts were already recorded)", totals.recorded);
@@ -263,15 +202,6 @@ ReportedHosts report_hosts(Context& context, HostReport report) {
   reported.result = print(context, report_view(context, reported.count, *totals, report.more_json));
   if (reported.result)
     reported.result = judge_suspects(context.arguments, totals->suspects, reported.warnings);
-  if (totals->withheld > 0) {
-    const std::string message = fmt::format(
-        "{} of the hosts could not be recorded. They come from a partial scan, which needs ipam "
-        "1.4.0 on all nodes. The server's error was: {}", totals->withheld, totals->refusal);
-    if (context.arguments.has("partial"))
-      reported.result = base::fail(failed(message));
-    else
-      reported.warnings.push_back(message);
-  }
   for (const std::string& warning : reported.warnings) context.io.print_note("Warning: " + warning);
   return reported;
 }

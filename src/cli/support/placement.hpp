@@ -1,6 +1,6 @@
 // Tells the user which sites, tenants and VLANs a write creates by naming them, and when a network
 // is not in the VLAN that the user may expect. The facts come from GET /placement. If that request
-// fails, as it does with an older server, these functions say nothing.
+// fails, these functions say nothing.
 #pragma once
 
 #include <string>

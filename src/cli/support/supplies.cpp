@@ -6,7 +6,6 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "base/stable_sort.hpp"
 #include "cli/common/table.hpp"
 #include "ipam/model/address.hpp"
 
@@ -35,19 +34,18 @@ std::vector<ShownSupply> supplies_in(const boost::json::object& network, std::st
 }
 
 std::string usage_cell(const boost::json::object& network) {
-  if (const auto supply = main_supply(network)) return supply->figure();
-  return has_capacity(network) ? "" : used_share(network);
+  const auto supply = main_supply(network);
+  return supply ? supply->figure() : "";
 }
 
 std::string narrow_usage_cell(const boost::json::object& network) {
   const auto supply = main_supply(network);
-  return supply ? supply->narrow_figure() : usage_cell(network);
+  return supply ? supply->narrow_figure() : "";
 }
 
 std::string usage_sort_text(const boost::json::object& network) {
   const auto supply = main_supply(network);
-  if (!supply) return usage_cell(network);
-  if (supply->used.empty()) return "";
+  if (!supply || supply->used.empty()) return "";
   return fmt::format("{:E}", supply->share_of(supply->used) + (supply->is_running_out() ? 1 : 0));
 }
 
@@ -83,17 +81,8 @@ std::string ShownSupply::narrow_figure() const {
   return narrow.figure();
 }
 
-bool has_capacity(const boost::json::object& network) { return !capacity_in(network).is_null(); }
-
 std::vector<ShownSupply> shown_supplies(const boost::json::object& network) {
-  // A server before 1.7.0 has only `supplies`, in which an unknown pool can come first.
-  const bool is_older = client::member(capacity_in(network), "shown").is_null();
-  std::vector<ShownSupply> supplies = supplies_in(network, is_older ? "supplies" : "shown");
-  if (is_older)
-    base::stable_sort(supplies, [](const ShownSupply& a, const ShownSupply& b) {
-      return approximate_count(a.used) > 0 && approximate_count(b.used) == 0;
-    });
-  return supplies;
+  return supplies_in(network, "shown");
 }
 
 std::optional<ShownSupply> main_supply(const boost::json::object& network) {

@@ -33,8 +33,6 @@ struct ShownSupply {
 };
 
 // In these functions, `network` has the member `cidr`, and either `capacity` or `stats`.
-// A server before 1.5.0 reports no capacity, and so no supplies.
-bool has_capacity(const boost::json::object& network);
 std::vector<ShownSupply> shown_supplies(const boost::json::object& network);
 // Returns the supply that stands for the network.
 std::optional<ShownSupply> main_supply(const boost::json::object& network);

@@ -54,8 +54,7 @@ struct BulkWords {
   std::string_view verb;
 };
 
-// Returns a table of the first objects that a bulk change affects. The table is empty with older
-// servers, which do not list the objects.
+// Returns a table of the first objects that a bulk change affects.
 std::string bulk_objects_table(const Context& context, const BulkWords& words,
                                const boost::json::object& report, bool has_id_last,
                                std::size_t count_max = SIZE_MAX) {
@@ -93,7 +92,7 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
                 .json = answer,
                 .csv = fmt::format("Count,Revision\r\n{},{}\r\n", count, revision),
                 .piped = [&] { return ids + table(false); },
-                .for_people = [&] { return report.contains("objects") ? table(true) : ids; }});
+                .for_people = [&] { return table(true); }});
 }
 
 // `preview` is the response to a dry run of the change, if there was one.
@@ -165,7 +164,7 @@ OptionSpec choosing_where_option(std::string_view network, std::string_view need
 
 CommandResult add_where(Context& context, Query& query) {
   const Arguments& arguments = context.arguments;
-  // A failure counts as no field. Older servers have none, and the next request reports an outage.
+  // A failure counts as no field, and the next request reports an outage.
   const api::IsField is_field = [&context](std::string_view key) {
     const auto fields = context.client.get("/custom-fields", {{"key", std::string(key)}});
     if (!fields) return false;

@@ -17,7 +17,7 @@ namespace ipam {
 namespace {
 
 // The phrases to replace in error details. Write advice about a request field in the form "set
-// force: true", because the CLI translates that form to a flag, and released clients look for it.
+// force: true", because the CLI translates that form to a flag, and facts_of() looks for it.
 constexpr std::array rewordings{
     Rewording{ErrorCode::address_not_usable,
               "; with force: true it is recorded all the same",

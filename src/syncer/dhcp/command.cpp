@@ -244,15 +244,13 @@ class Synchronizer {
     return !waiting || waiting->reason != postponement_;
   }
 
-  // The export for dhcpd has boot settings if the ipam server offers them and the proposal allows
-  // them. Every round tries again, because the nodes of a cluster can run different releases.
+  // The export for dhcpd has boot settings if the proposal allows them.
   base::Result<Proposal, cli::CommandError> propose() {
     if (server_.format != transfer::ExportFormat::dhcpd) return propose_from_export(false);
     auto complete = propose_from_export(true);
-    if (complete ? complete->allows_boot_settings : complete.error().reason != "UNKNOWN_PARAMETER")
-      return complete;
+    if (!complete || complete->allows_boot_settings) return complete;
     auto plain = propose_from_export(false);
-    if (plain && complete)
+    if (plain)
       plain->warnings.insert(
           plain->warnings.begin(),
           "allocations have dhcp.next-server or dhcp.boot-file, which dhcpd does not get yet. "

@@ -11,7 +11,6 @@
 #include "syncer/dhcp/comparison/oversights.hpp"
 #include "syncer/dhcp/comparison/own_file.hpp"
 #include "syncer/dhcp/config_text.hpp"
-#include "syncer/dhcp/guard.hpp"
 #include "syncer/dhcp/kea_placement.hpp"
 #include "syncer/dhcp/kea_requirements.hpp"
 #include "syncer/dhcp/sync_state.hpp"
@@ -44,8 +43,7 @@ class Proposer {
     place(proposal);
     if (options_.base_file && proposal.text != present_) check_new_subnets(proposal, exported);
     if (!around_.dhcpd.empty()) check_declared_hosts(proposal);
-    if (server_.format == transfer::ExportFormat::dhcpd)
-      TRY_VOID(decide_boot_settings(proposal, state));
+    proposal.allows_boot_settings = options_.has_boot_settings && may_boot(proposal, state);
     // A person who gives --force for another reason must learn that hosts boot differently.
     const bool begins_booting = options_.is_forced && !state.has_boot_settings &&
                                 options_.has_boot_settings && has_boot_statements(proposal.text);
@@ -184,24 +182,11 @@ class Proposer {
     proposal.text = std::move(kept);
   }
 
-  // An upgrade must not begin to send boot settings that dhcpd has never served, and an older ipam
-  // server must not take them away. The file counts besides the state, which can be lost.
-  Step decide_boot_settings(Proposal& proposal, const SyncState& state) const {
-    const bool is_confirmed = proposal.is_takeover || options_.is_forced;
-    if (options_.has_boot_settings) {
-      proposal.allows_boot_settings = is_confirmed || state.has_boot_settings ||
-                                      has_boot_statements(present_) ||
-                                      !has_boot_statements(proposal.text);
-      return base::Ok{};
-    }
-    proposal.allows_boot_settings = state.has_boot_settings && !is_confirmed;
-    if (!has_boot_statements(present_)) return base::Ok{};
-    const std::string problem =
-        "the file has boot settings, which ipam servers before 1.8.0 do not export. Upgrade all "
-        "ipam servers";
-    if (!is_confirmed) return base::fail(with_force_advice(problem));
-    proposal.warnings.push_back(problem);
-    return base::Ok{};
+  // An upgrade must not begin to send boot settings that dhcpd has never served. The file counts
+  // besides the state, which can be lost.
+  bool may_boot(const Proposal& proposal, const SyncState& state) const {
+    return proposal.is_takeover || options_.is_forced || state.has_boot_settings ||
+           has_boot_statements(present_) || !has_boot_statements(proposal.text);
   }
 
   // Global reservations stop only a takeover, so that a running process keeps applying changes.

@@ -15,6 +15,7 @@ SyncState read_sync_state(const std::string& file) {
   if (!text) return {};
   const boost::json::value json = client::parse_or_null(base::trim(*text, "# \n"));
   SyncState state{.reloaded_ms = client::whole_number_of(client::member(json, "reloaded_ms"))};
+  // Releases up to 1.9.0 wrote a space after the ID.
   const std::string_view newest = client::view_of(client::member(json, "newest_allocation"));
   if (const auto revision = client::whole_number_of(client::member(json, "revision")))
     state.bookmark = {*revision, std::string(base::trim(newest, " ")),
@@ -32,9 +33,7 @@ base::Result<base::Ok, std::string> write_sync_state(const std::string& file,
   boost::json::object json;
   if (state.bookmark) {
     json["revision"] = state.bookmark->revision;
-    // Older versions expect a space after the ID, and would stop at the guard after a downgrade.
-    const std::string& newest = state.bookmark->newest_allocation;
-    json["newest_allocation"] = newest.empty() ? newest : newest + ' ';
+    json["newest_allocation"] = state.bookmark->newest_allocation;
     json["cursor"] = state.bookmark->cursor;
   }
   if (state.reloaded_ms) json["reloaded_ms"] = *state.reloaded_ms;

@@ -15,7 +15,6 @@ http::Request history_request(const std::string& parameter, const std::string& v
 
 base::Result<std::string, cli::CommandError> newest_cursor(cli::Client& client) {
   TRY(const auto response, client.perform(history_request("since", "now")));
-  if (classify_refusal(response) == Refusal::server_too_old) return std::string();
   if (response.status != 200) return base::fail(client.refused(response));
   std::string cursor = client::next_cursor(response);
   if (cursor.empty()) return base::fail(client.not_ipam());
@@ -34,7 +33,7 @@ base::Result<bool, cli::CommandError> accepts_cursor(cli::Client& client,
   if (refusal == Refusal::temporary || refusal == Refusal::permanent)
     return base::fail(client.refused(response));
   // The server reports expired history only after it has accepted the cursor.
-  return refusal == Refusal::history_expired || refusal == Refusal::server_too_old;
+  return refusal == Refusal::history_expired;
 }
 
 }  // namespace syncer

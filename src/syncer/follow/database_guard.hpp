@@ -9,11 +9,11 @@
 
 namespace syncer {
 
-// Returns the cursor of the newest event, or an empty string if the server is too old for cursors.
+// Returns the cursor of the newest event.
 base::Result<std::string, cli::CommandError> newest_cursor(cli::Client& client);
 
 // Returns false if the cursor belongs to another database, or is too old to be verified. It returns
-// true if either side has no cursors, and for a cursor in the gap that a restore has left.
+// true for an empty cursor, and for a cursor in the gap that a restore has left.
 base::Result<bool, cli::CommandError> accepts_cursor(cli::Client& client,
                                                      const std::string& cursor);
 

@@ -18,8 +18,6 @@ Refusal classify_refusal(const http::Response& response) {
   if (problem.reason.empty() || problem.detail.empty() ||
       !std::ranges::all_of(problem.reason, is_of_code))
     return Refusal::temporary;
-  if (problem.reason == "NOT_FOUND" || problem.reason == "UNKNOWN_PARAMETER")
-    return Refusal::server_too_old;
   if (problem.reason == "CURSOR_MISMATCH" || problem.field == "cursor")
     return Refusal::other_database;
   if (problem.reason == "EVENTS_LOST") return Refusal::events_lost;

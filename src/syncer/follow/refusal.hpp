@@ -11,7 +11,6 @@ enum class Refusal : std::uint8_t {
   // A retry may succeed. This includes every response that is not one of ipam's problem documents,
   // because a proxy can return any status while ipam restarts.
   temporary,
-  server_too_old,   // The server lacks the route or one of its parameters.
   other_database,   // The cursor names no event of this database.
   events_lost,      // --audit-retention has deleted events after the cursor.
   history_expired,  // --history-retention has deleted data that the request needs.

@@ -154,10 +154,9 @@ class ServiceReporter::Sender {
       return Outcome::unavailable;
     }
     if (response->status < 300) return Outcome::stored;
-    const Refusal refusal = classify_refusal(*response);
-    warn(refusal == Refusal::server_too_old ? "the server is too old to accept reports. Upgrade it"
-                                            : client.refused(*response).message);
-    return refusal == Refusal::temporary ? Outcome::unavailable : Outcome::refused;
+    warn(client.refused(*response).message);
+    return classify_refusal(*response) == Refusal::temporary ? Outcome::unavailable
+                                                             : Outcome::refused;
   }
 
   // Prints the warning with a single `<<`, so that the line cannot be interleaved with the

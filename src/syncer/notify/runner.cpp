@@ -54,10 +54,6 @@ cli::CommandError history_error(const cli::Context& context, const http::Respons
   const Refusal refusal = classify_refusal(response);
   const client::Problem problem = client::read_problem(response);
   const std::string detail = as_one_line(problem.detail);
-  if (refusal == Refusal::server_too_old)
-    return cli::usage(
-        "the server is too old for ipam notify, because its history cannot be read in order. "
-        "Upgrade every node of the server");
   if (refusal == Refusal::events_lost)
     return cli::usage(fmt::format(
         "events were lost, because --audit-retention deleted them before they were delivered. To "

@@ -38,7 +38,7 @@ bool is_exported_row(const std::vector<Field>& fields) {
          type == "label";
 }
 
-// Returns Row::column_values, and takes those out of `metadata` that are there for older servers.
+// Returns Row::column_values, and takes those out of `metadata` that are listed as null.
 std::vector<Field> take_column_values(json::value& row) {
   std::vector<Field> values;
   if (!row.get_object().contains("display")) return values;

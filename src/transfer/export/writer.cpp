@@ -187,18 +187,6 @@ void mark_field_texts(std::vector<std::string>& cells, const ExportColumns& tabl
   }
 }
 
-// Row describes this member.
-void write_column_values(std::string& out, ipam::Metadata& metadata,
-                         const ipam::Metadata& column_values) {
-  if (column_values.empty()) return;
-  boost::json::object values;
-  for (const auto& [key, value] : column_values) {
-    boost::json::value& entry = values[key];
-    if (!metadata.emplace(key, value).second) entry = value;
-  }
-  out += R"(,"display":[{"columns":)" + boost::json::serialize(values) + "}]";
-}
-
 // Of a field that a row resets: what a reader takes for that.
 std::string_view reset_text(std::string_view name) {
   if (name == "pool") return "false";
@@ -236,7 +224,8 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
     else if (name != "metadata")
       out += fmt::format(",\"{}\":\"{}\"", name, reset_text(name));
   }
-  write_column_values(out, texts.metadata, column_values);
+  if (!column_values.empty())  // Row describes this member.
+    out += R"(,"display":[{"columns":)" + metadata_json(column_values) + "}]";
   if (has_metadata) out += ",\"metadata\":" + metadata_json(texts.metadata);
   if (texts.is_implied) out += ",\"implied\":true";
   write_json_list(out, "derived", ipam::encode_hints(hints));

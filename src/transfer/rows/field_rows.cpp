@@ -12,7 +12,6 @@
 namespace transfer {
 namespace {
 
-// A row has no member `name`, because release 1.3.0 could take it for a VRF.
 void visit_definition(auto& field, const auto& visit) {
   visit("key", field.key);
   visit("kinds", field.kinds);
@@ -78,12 +77,6 @@ std::string field_row_text(const ipam::CustomField& field) {
   boost::json::object row = {
       {"type", "field"}, {"key", field.key}, {"field_type", ipam::to_string(field.type)}};
   visit_definition(field, DefinitionWriter{row});
-  // Release 1.3.0 refuses a file with an unknown row, and its imports from a running system read an
-  // export too. The first member lets it detect the format, and the others make it skip the row as
-  // an unused VLAN.
-  row["start"] = nullptr;
-  row["vlan"] = "skip";
-  row["status"] = "available";
   return boost::json::serialize(row);
 }
 

@@ -1,10 +1,10 @@
-"""Clients decide the same without the words of errors, and with the errors of older servers."""
+"""Clients decide the same without the words of errors."""
 import concurrent.futures
 
 from harness import check, check_equal, test
 from harness.clusters import Cluster
 from harness.cni_runtime import Runtime
-from harness.rewriting_proxy import REPLACED, start_proxy, without_members
+from harness.rewriting_proxy import REPLACED, start_proxy
 from harness.servers import start_server
 
 CIDR = '10.5.0.0/24'
@@ -25,9 +25,8 @@ REFUSED = (
 )
 
 
-def three_ways(env, port):
-    return {'direct': port, 'without words': start_proxy(env, port),
-            'without members': start_proxy(env, port, without_members)}
+def both_ways(env, port):
+    return {'direct': port, 'without words': start_proxy(env, port)}
 
 
 def start_with_obstacles(env):
@@ -54,16 +53,12 @@ def reasons_decide_the_advice_of_the_cli(env):
                        ('hosts', 'ip,hostname\n10.5.0.9,late\n')):
         with open(env.path(f'{name}.csv'), 'w', encoding='ascii') as file:
             file.write(text)
-    ways = three_ways(env, client.port)
+    ways = both_ways(env, client.port)
     for line, advice in REFUSED:
         errors = {way: ipam_at(env, port, line) for way, port in ways.items()}
         for way, error in errors.items():
             check_equal([one for one in ADVICE if one in error], [advice] if advice else [],
                         f'the advice of {line}, {way}: {error}')
-        # A suggested command names the server that was asked.
-        check_equal(errors['without members'],
-                    errors['direct'].replace(f':{client.port}', f':{ways["without members"]}'),
-                    line)
         check(REPLACED in errors['without words'] or line == 'import networks.csv', f'{errors}')
     warning = ipam_at(env, ways['without words'], 'label add site YORK', expect=0)
     check(REPLACED in warning, f'the warning is missing: {warning}')
@@ -71,7 +66,7 @@ def reasons_decide_the_advice_of_the_cli(env):
 
 @test()
 def reasons_tell_the_cli_of_a_wrong_token(env):
-    for way, port in three_ways(env, start_server(env, '--auth', 'required')[1].port).items():
+    for way, port in both_ways(env, start_server(env, '--auth', 'required')[1].port).items():
         error = ipam_at(env, port, 'list --token ipam_wrong')
         check('revoked, mistyped' in error, f'{way}: {error}')
 
@@ -83,7 +78,7 @@ def reasons_tell_the_cli_of_a_missing_leader(env):
     for node in cluster.nodes:
         if node is not survivor:
             node.kill()
-    ports = three_ways(env, survivor.http_port).values()
+    ports = both_ways(env, survivor.http_port).values()
     with concurrent.futures.ThreadPoolExecutor() as threads:
         write = threads.submit(ipam_at, env, survivor.http_port, f'allocate {CIDR}')
         for error in threads.map(lambda port: ipam_at(env, port, 'network list'), ports):
@@ -97,7 +92,7 @@ def reasons_decide_the_results_of_the_cni_plugin(env):
     client.post('/networks', {'cidr': '10.9.0.0/32'})
     client.post('/allocations', {'cidr': '10.9.0.0/32'})
     errors = {}
-    for way, port in three_ways(env, client.port).items():
+    for way, port in both_ways(env, client.port).items():
         runtime = Runtime(env, [port], [CIDR])
         result = runtime.call('ADD', 'a')
         check_equal(runtime.call('ADD', 'a'), result, f'a second ADD, {way}')
@@ -112,7 +107,6 @@ def reasons_decide_the_results_of_the_cni_plugin(env):
             *(runtime.call('ADD', 'b', code=102, variables={'CNI_ARGS': f'IP={ip}'})
               for ip in ('10.5.0.1', '10.5.0.9'))]
         check_equal(len(client.get('/allocations').json()), 2, f'the allocations, {way}')
-    check_equal(errors['without members'], errors['direct'], 'the errors of an older server')
     for direct, wordless in zip(errors['direct'], errors['without words']):
         check(REPLACED in wordless['msg'] and 'force' not in direct['msg'], f'{direct} {wordless}')
         check_equal(wordless['details'], direct['details'], 'the advice')

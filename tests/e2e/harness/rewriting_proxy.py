@@ -1,4 +1,4 @@
-"""A proxy that removes either the words or the newer members from errors and warnings."""
+"""A proxy that removes the words from errors and warnings."""
 import contextlib
 import http.client
 import http.server
@@ -7,7 +7,6 @@ import threading
 
 REPLACED = 'Lorem ipsum'
 TEXTS = ('title', 'detail', 'error', 'summary', 'warning', 'warnings', 'conflicts')
-NEWER_MEMBERS = ('summary', 'cause', 'holder', 'can_force', 'last_expired_event')
 OF_CONNECTION = ('connection', 'content-length', 'transfer-encoding')
 
 
@@ -17,13 +16,6 @@ def without_words(value, key=''):
     if isinstance(value, list):
         return [without_words(one, key) for one in value]
     return REPLACED if key in TEXTS and isinstance(value, str) and value else value
-
-
-def without_members(value):
-    """Makes an error look like one of release 1.3.0."""
-    if not isinstance(value, dict) or 'reason' not in value:
-        return value
-    return {name: one for name, one in value.items() if name not in NEWER_MEMBERS}
 
 
 def start_proxy(env, port, rewrite=without_words, missing_paths=()):

@@ -38,7 +38,7 @@ def with_network(env, **fields):
     return client
 
 
-def later_proxy(env, port, rewrite=lambda path: path):
+def later_proxy(env, port):
     """Starts a proxy whose Date header is an hour ahead. The proxy calls its `before_release`
     attribute before it forwards a release request."""
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -47,8 +47,7 @@ def later_proxy(env, port, rewrite=lambda path: path):
             if self.path.endswith('/release'):
                 proxy.before_release()
             headers = {name: self.headers[name] for name in ('If-Match',) if name in self.headers}
-            response = Client(port, root='').request(self.command, rewrite(self.path),
-                                                     body or None, headers)
+            response = Client(port, root='').request(self.command, self.path, body or None, headers)
             self.send_response_only(response.status)
             self.send_header('Date', self.date_time_string(time.time() + HOUR_SECONDS))
             self.send_header('Content-Length', str(len(response.body)))
@@ -279,19 +278,17 @@ def cni_gc_leaves_a_node_of_the_same_name_in_another_vrf_alone(env):
 
 
 @test()
-def cni_gc_reads_all_pages_even_from_a_server_without_the_prefix_filter(env):
+def cni_gc_reads_all_pages(env):
     client = start_server(env)[1]
     client.post('/networks', {'cidr': '10.88.0.0/16'})
     client.post('/allocations', {'network_id': 'net-1', 'count': 1000, 'contiguous': False,
                                  'owner': 'cni/worker-1/pods/leaked/eth0'})
     client.post('/allocations', {'network_id': 'net-1', 'owner': 'not cni/worker-1/pods/a/eth0'})
-    older = later_proxy(env, client.port, lambda path: path.replace('owner_prefix', 'unknown'))
-    for port in (client.port, older.server_port):
-        host = Host(env, port, ['10.88.0.0/16'])
-        address = host.start('last')
-        os.remove(os.path.join(host.cache, 'pods-last-eth0'))
-        actions = host.gc('--dry-run', '--force')
-        check_equal((len(actions), address in actions), (1001, True), f'through port {port}')
+    host = Host(env, client.port, ['10.88.0.0/16'])
+    address = host.start('last')
+    os.remove(os.path.join(host.cache, 'pods-last-eth0'))
+    actions = host.gc('--dry-run', '--force')
+    check_equal((len(actions), address in actions), (1001, True), 'the actions')
 
 
 @test()

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "cli/client/advice.hpp"
-#include "client/released_text.hpp"
 
 namespace {
 
@@ -12,8 +11,7 @@ namespace {
 // is the JSON field that the server refused.
 std::string advised(std::string reason, std::string detail, const std::string& given = "",
                     std::string field = "") {
-  client::Problem problem{400, std::move(reason), std::move(detail), std::move(field)};
-  client::add_members_from_text(problem);
+  const client::Problem problem{400, std::move(reason), std::move(detail), std::move(field)};
   return cli::in_cli_terms(problem,
                            [&given](const std::string& option) { return option == given; });
 }
@@ -23,8 +21,6 @@ std::string advised(std::string reason, std::string detail, const std::string& g
 TEST_CASE("the CLI advises options instead of JSON fields") {
   CHECK(advised("ADDRESS_RESERVED", "it is reserved; set force: true to allocate it") ==
         "it is reserved; use --force to allocate it");
-  CHECK(advised("ADDRESS_RESERVED", "with force: true it is allocated") ==
-        "with --force it is allocated");
   CHECK(advised("INVALID_ARGUMENT", "range_end is before range_start") ==
         "--range-end is before --range-start");
   CHECK(advised("UNAUTHENTICATED", "no token: send it as Authorization: Bearer TOKEN") ==
@@ -33,14 +29,20 @@ TEST_CASE("the CLI advises options instead of JSON fields") {
 }
 
 TEST_CASE("the CLI advises commands instead of routes") {
-  CHECK(advised("STALE_FENCE", "the fence is 3, not 2; look with GET") ==
-        "the fence is 3, not 2; check the allocation with `ipam allocation show` first");
+  const auto summarized = [](std::string reason, std::string cause = "") {
+    const client::Problem problem{.reason = std::move(reason),
+                                  .detail = "it failed; send GET",
+                                  .summary = "it failed",
+                                  .cause = std::move(cause)};
+    return cli::in_cli_terms(problem, [](const std::string&) { return false; });
+  };
+  CHECK(summarized("STALE_FENCE") ==
+        "it failed; check the allocation with `ipam allocation show` first");
   CHECK(advised("OUTCOME_UNKNOWN", "unknown; check GET /api/v1/cluster/status") ==
         "unknown; check `ipam cluster status`");
-  CHECK(advised("OUTCOME_UNKNOWN", "unknown. Send the same Idempotency-Key")
-            .starts_with("unknown; check `ipam audit`"));
-  CHECK(advised("READ_TIMEOUT", "no leader; read with ?consistency=stale") ==
-        "no leader; try again, or check `ipam cluster status`");
+  CHECK(summarized("OUTCOME_UNKNOWN").starts_with("it failed; check `ipam audit`"));
+  CHECK(summarized("READ_TIMEOUT", "NO_LEADER") ==
+        "it failed; try again, or check `ipam cluster status`");
 }
 
 TEST_CASE("the CLI names a network by its CIDR") {
@@ -51,7 +53,7 @@ TEST_CASE("the CLI names a network by its CIDR") {
 }
 
 TEST_CASE("the CLI never changes quoted input") {
-  for (const std::string input : {"range_end", "force: true", "net-1", R"(a" expires_at "b)",
+  for (const std::string input : {"range_end", "set force: true", "net-1", R"(a" expires_at "b)",
                                   "it's range_start", "a' range_end 'b"}) {
     for (const char quote : {'"', '\''}) {
       const std::string detail = "invalid name: " + (quote + input + quote) + " is too odd";
@@ -64,7 +66,7 @@ TEST_CASE("the CLI never changes quoted input") {
 }
 
 TEST_CASE("the CLI names the option that the user gave for a refused field") {
-  // Test with and without `field`, because an older server does not report the refused field.
+  // Test with and without `field`, because not every error names the refused field.
   for (const std::string field : {"range_end", ""}) {
     const std::string detail = R"("range_end" must be an address, not "range_end")";
     CHECK(advised("INVALID_FIELD", detail, "range-end", field) ==

@@ -26,7 +26,10 @@ std::string content(const std::string& file) {
 void answer_backup(World& world, const std::string& digest = "0000000000000abc") {
   http::Response response;
   response.content_type = "application/vnd.sqlite3";
-  response.headers = {{"X-Ipam-Revision", "7"}, {"X-Ipam-Digest", digest}};
+  response.headers = {{"X-Ipam-Revision", "7"},
+                      {"X-Ipam-Digest", digest},
+                      {"X-Ipam-Crc32c", "1"},
+                      {"X-Ipam-Verified-Rows", "10"}};
   response.body = "SQLite";
   world.answers.push_back(response);
 }
@@ -94,6 +97,9 @@ TEST_CASE("a backup that does not come, or is not what was promised, leaves no f
   World another;
   answer_backup(another, "1111111111111111");
   fails(another, "reported revision 7 and digest 1111111111111111");
+  World foreign;
+  foreign.answer(200, "SQLite");
+  fails(foreign, "does not look like an ipam response");
   World nowhere;
   CHECK(nowhere.run({"backup", folder / "none/ipam.db", "--server", "h:1"}) == 1);
   CHECK(nowhere.err.find("cannot be written") != std::string::npos);

@@ -14,7 +14,11 @@ TEST_CASE("cluster status") {
       R"("snapshot_index":0,"command_version":1,"members":[)"
       R"({"node_id":1,"addr":"n1:5001","role":"leader","voter":true,"match_index":42,"lag":0,)"
       R"("last_heard_ms":0},{"node_id":2,"addr":"n2:5002","role":"follower","voter":false,)"
-      R"("match_index":null,"lag":null,"last_heard_ms":null,"connection_error":"it is old"}],)"
+      R"("match_index":null,"lag":null,"last_heard_ms":null}],)"
+      R"("view":{"summary":"One more failure pauses changes","from_leader":true,)"
+      R"("accepts_changes":true,"nodes":[{"id":1,"addr":"n1:5001","role":"leader","state":"up",)"
+      R"("lag":0,"last_contact_ms":0},{"id":2,"addr":"n2:5002","role":"learner","state":"down",)"
+      R"("problems":[{"cause":"it is off","advice":"Start it"}]}]},)"
       R"("warnings":["make room"]})";
   const std::vector<std::string> args = {"cluster", "status", "--server", "h:1"};
   const std::vector<std::string> requests = {"GET /api/v1/cluster/status"};
@@ -31,18 +35,18 @@ TEST_CASE("cluster status") {
          "Commit index:   42\nApplied index:  42\n"
          "Digest:         0123456789abcdef\nLast log index: 42\nSnapshot index: 0\n"
          "Commands:       version 1\n\n"
-         "Node  Address  Role      Voter  Match  Lag  Last heard\n"
-         "1     n1:5001  leader    yes       42    0    0 ms ago\n"
-         "2     n2:5002  follower  no         -    -           -\n"
-         "Node 2: it is old\nWarning: make room\n"});
-  // This status has no view, like that of an older server.
+         "Node  Address  Role     Voter  State  Version  Lag  Last heard\n"
+         "1     n1:5001  leader   yes    up     -          0    0 ms ago\n"
+         "2     n2:5002  learner  no     down   -          -           -\n\n"
+         "One more failure pauses changes.\nNode 2: it is off. Start it\nWarning: make room\n"});
   check({with("wide"),
          {{200, body}},
          requests,
-         "Cluster 100 has a leader.\nNode 2: it is old.\nWarning: make room.\n\n"
-         "Node  Address  Role      Voter  Lag\n"
-         "1     n1:5001  leader    yes      0\n"
-         "2     n2:5002  follower  no\n\n"
+         "Cluster 100 needs attention. One more failure pauses changes.\n"
+         "Node 2: it is off. Start it.\nWarning: make room.\n\n"
+         "Node  Address  Role     Voter  State  Lag\n"
+         "1     n1:5001  leader   yes    up       0\n"
+         "2     n2:5002  learner  no     down\n\n"
          "Reported by  node 1 (leader), term 1\n"
          "Data         commit index 42, applied index 42, digest 0123456789abcdef\n"
          "Log          last log index 42, snapshot index 0, command version 1\n"});
@@ -71,8 +75,7 @@ TEST_CASE("cluster status --check passes only if a voter can fail") {
       {view(R"("failures_tolerated":0,)", "learner"), "fewer than three"},
       {view(R"("failures_tolerated":1,)", R"(follower","state":"up)"), "has not reported"},
       {view(R"("failures_tolerated":2,)", R"(follower","state":"up)"), ""},
-      {view("", "follower"), "no fresh view"},
-      {"{}", "does not report"}};
+      {view("", "follower"), "no fresh view"}};
   for (const auto& [body, error] : errors_of_bodies)
     for (const char* format : {"table", "wide", "json", "csv"}) {
       World plain;

@@ -204,7 +204,8 @@ TEST_CASE("import says which line of the file was refused") {
                      "Error: 1 row cannot be imported: nothing was imported. To skip or update "
                      "existing objects, use --on-conflict skip or update\n");
   CHECK(world.raw_requests.back().query == "format=json&on_conflict=skip&dry_run=true");
-  world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2})");
+  world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2,
+                        "summary":"it exists"})");
   world.answer_problem(503, "no leader");
   for (int i = 0; i < 40; ++i) world.answer_problem(503, "no leader");
   CHECK(world.run(import_prefixes) == 1);
@@ -215,9 +216,9 @@ TEST_CASE("a dry run shows what would change, and looks at no more than one comm
   World world;
   world.in = "10.0.0.0/8\n11.0.0.0/8\n";
   world.answer(200, R"({"created":1,"updated":1,"unchanged":0,"skipped":0,"refused":[],"ignored":[],
-      "changes":[{"position":1,"object":"network 10.0.0.0/8","action":"update",
-                  "fields":{"description":["Old","New"]}},
-                 {"position":2,"object":"network 11.0.0.0/8","action":"create","fields":{}}]})");
+      "rows":[{"position":1,"object":"network 10.0.0.0/8","outcome":"update",
+               "fields":{"description":["Old","New"]}},
+              {"position":2,"object":"network 11.0.0.0/8","outcome":"create"}]})");
   CHECK(world.run({"import", "--dry-run", "--on-conflict", "update", "-"}) == 0);
   CHECK(world.out.find("update  network 10.0.0.0/8  description: Old → New") != std::string::npos);
   CHECK(world.out.ends_with("1 would be created, 1 updated, 0 unchanged, 0 refused\n"

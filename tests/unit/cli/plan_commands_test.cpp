@@ -16,6 +16,11 @@ const std::string plan = "[" + planned("net-1", "10.0.0.0/16") + "," +
                          planned("net-2", "10.0.2.0/24") + "," + planned("net-3", "10.0.0.0/24") +
                          "]";
 
+// Returns that plan with the free blocks of its first network.
+std::string plan_with_free(const std::string& cidrs) {
+  return R"([{"free_blocks":[)" + cidrs + "]," + plan.substr(2);
+}
+
 const std::string half = "██████████··········  50%\n";
 const std::string legend = "\n█ allocated  ▒ in networks within  x reserved  · free\n";
 
@@ -23,13 +28,11 @@ const std::string legend = "\n█ allocated  ▒ in networks within  x reserved 
 
 TEST_CASE("ipam tree nests networks, with free blocks between them") {
   World world;
-  world.answer(200, plan);
-  world.answer(200, R"([{"cidr":"10.0.1.0/24"},{"cidr":"10.0.3.0/24"}])");
+  world.answer(200, plan_with_free(R"("10.0.1.0/24","10.0.3.0/24")"));
   CHECK(world.run({"tree", "10.0.0.0/8", "--vrf", "default"}) == 0);
   CHECK(world.requests ==
         std::vector<std::string>{
-            "GET /api/v1/networks?stats=true&within=10.0.0.0%2F8&vrf=default&free_blocks=1000",
-            "GET /api/v1/networks/net-1/free?limit=1000"});
+            "GET /api/v1/networks?stats=true&within=10.0.0.0%2F8&vrf=default&free_blocks=1000"});
   CHECK(world.out == "10.0.0.0/16     " + half +      //
                          "├─ 10.0.0.0/24  " + half +  //
                          "├─ 10.0.1.0/24  free\n"     //
@@ -59,12 +62,11 @@ TEST_CASE("ipam tree shows so many levels, and the VRFs where there are several"
 
 TEST_CASE("ipam tree names the largest free blocks, and how many there are besides") {
   World world;
-  world.answer(200, plan);
   std::string free;
   for (int i = 0; i < 20; ++i)
-    free += (i > 0 ? "," : "") + std::string(R"({"cidr":"10.0.)") + std::to_string(100 + i) +
-            (i < 4 ? ".0/25\"}" : ".0/24\"}");
-  world.answer(200, "[" + free + "]");
+    free += (i > 0 ? ",\"10.0." : "\"10.0.") + std::to_string(100 + i) +
+            (i < 4 ? ".0/25\"" : ".0/24\"");
+  world.answer(200, plan_with_free(free));
   CHECK(world.run({"tree"}) == 0);
   CHECK(world.out.find("10.0.103.0/25") == std::string::npos);
   CHECK(world.out.find("10.0.104.0/24") != std::string::npos);

@@ -224,11 +224,3 @@ TEST_CASE("a command that needs a server never opens the database") {
   CHECK(target.error().code == cli::ExitCode::not_reachable);
   CHECK(target.error().message.find("start one with `ipam server`") != std::string::npos);
 }
-
-TEST_CASE("allocate repeats its request without adopt for an older server") {
-  const std::string request = R"(POST /api/v1/allocations {"network_id":"net-1","ip":"10.0.0.5")";
-  command_rows::check({{"allocate", "-n", "net-1", "--ip", "10.0.0.5", "--output", "json"},
-                       {{400, R"({"error":"adopt","reason":"UNKNOWN_FIELD"})"}, {201, "{}"}},
-                       {request + R"(,"adopt":false})", request + "}"},
-                       "{}\n"});
-}

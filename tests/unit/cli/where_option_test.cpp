@@ -51,15 +51,6 @@ TEST_CASE("a warning before the question of a bulk change is not repeated after 
   CHECK(world.err == "Warning: Look first.\nThis will release 1 allocation. Continue? [y/N] ");
 }
 
-TEST_CASE("a search is repeated without broad for a server of an earlier release") {
-  World world;
-  world.answer(400, R"({"detail":"unknown parameter"})");
-  world.answer(200, R"({"results":[]})");
-  CHECK(world.run({"search", "x"}) == 0);
-  CHECK(world.requests == std::vector<std::string>{"GET /api/v1/search?q=x&limit=100&broad=true",
-                                                   "GET /api/v1/search?q=x&limit=100"});
-}
-
 TEST_CASE("the options of a bulk change are not ignored for one object") {
   World world;
   CHECK(world.run({"release", "10.0.0.1", "--yes"}) == 2);

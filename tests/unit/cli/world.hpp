@@ -141,6 +141,10 @@ struct World {
       checked.push_back(file);
       return backup;
     };
+    hooks.check_download = [this](const std::string& file, std::uint32_t, std::uint64_t) {
+      checked.push_back(file);
+      return backup;
+    };
     hooks.read_cluster_config =
         [this](const std::string& file) -> base::Result<cli::ClusterEndpoint, std::string> {
       const auto found = configs.find(file);

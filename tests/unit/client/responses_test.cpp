@@ -21,8 +21,7 @@ TEST_CASE("a problem document gives its reason, detail and field") {
   CHECK(problem.detail == "d");
   CHECK(problem.field == "ttl");
   CHECK_FALSE(problem.is_about_item);
-  for (const char* body :
-       {R"({"operation":0})", R"({"position":7})", R"({"detail":"operations[2]: no"})"})
+  for (const char* body : {R"({"operation":0})", R"({"position":7})"})
     CHECK(problem_in(body).is_about_item);
 }
 

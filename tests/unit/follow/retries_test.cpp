@@ -51,13 +51,13 @@ TEST_CASE("no response of a proxy is permanent") {
 }
 
 TEST_CASE("ipam's problems are classified by their reason") {
-  const auto of = [](int status, const std::string& reason, const std::string& detail = "text") {
-    return refusal_for(status, R"({"reason":")" + reason + R"(","detail":")" + detail + "\"}");
+  const auto of = [](int status, const std::string& reason) {
+    return refusal_for(status, R"({"reason":")" + reason + R"(","detail":"text"})");
   };
   CHECK(of(404, "VRF_NOT_FOUND") == Refusal::permanent);
-  CHECK(of(404, "NOT_FOUND") == Refusal::server_too_old);
-  CHECK(of(400, "UNKNOWN_PARAMETER") == Refusal::server_too_old);
-  CHECK(of(400, "INVALID_PARAMETER", "cursor is invalid") == Refusal::other_database);
+  CHECK(of(400, "UNKNOWN_PARAMETER") == Refusal::permanent);
+  CHECK(refusal_for(400, R"({"reason":"INVALID_PARAMETER","detail":"text","field":"cursor"})") ==
+        Refusal::other_database);
   CHECK(of(410, "CURSOR_MISMATCH") == Refusal::other_database);
   CHECK(of(410, "EVENTS_LOST") == Refusal::events_lost);
   CHECK(of(410, "HISTORY_EXPIRED") == Refusal::history_expired);

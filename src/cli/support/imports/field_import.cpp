@@ -40,11 +40,8 @@ const std::pair<std::string, ipam::CustomField>* arrived_field(const StoredField
 }  // namespace
 
 base::Result<StoredFields, CommandError> read_stored_fields(Client& client) {
-  TRY(const auto response,
-      client.perform(client::api_request(http::Method::get, "/custom-fields", {})));
-  if (response.status == 404) return StoredFields{.is_supported = false};
-  if (response.status != 200) return base::fail(client.refused(response));
-  TRY(const auto list, client.list(response.body));
+  TRY(const auto body, client.get("/custom-fields"));
+  TRY(const auto list, client.list(body));
   StoredFields stored;
   for (const boost::json::value& one : list)
     if (auto field = transfer::read_definition(one.as_object()))
@@ -73,8 +70,8 @@ base::Result<std::vector<transfer::Row>, CommandError> FieldImport::choose_rows(
     row.field.is_required = false;
     rows.push_back({rows.size() + 1, std::move(row), {}, field_list_name});
   }
-  has_rows_ = stored.is_supported && (context_.arguments.has("custom-fields") ||
-                                      client::parse_or_null(networks) == boost::json::array());
+  has_rows_ = context_.arguments.has("custom-fields") ||
+              client::parse_or_null(networks) == boost::json::array();
   for (const transfer::SourceField& source : fields_) {
     if (!source.is_status || source.field.key != "status") continue;
     ipam::CustomField least = source.field;
@@ -87,13 +84,10 @@ base::Result<std::vector<transfer::Row>, CommandError> FieldImport::choose_rows(
     return rows;
   }
   if (!missing.empty())
-    warn(fmt::format("the source's definitions of the fields {:?} are not imported, because {} "
-                     "run the command again with --custom-fields",
-                     fmt::join(missing, ", "),
-                     stored.is_supported
-                         ? "ipam already has networks, and its clients may write other values. To "
-                           "import them,"
-                         : "the server cannot store them. Upgrade it, and"));
+    warn(fmt::format("the source's definitions of the fields {:?} are not imported, because ipam "
+                     "already has networks, and its clients may write other values. To import "
+                     "them, run the command again with --custom-fields",
+                     fmt::join(missing, ", ")));
   return std::vector<transfer::Row>();
 }
 

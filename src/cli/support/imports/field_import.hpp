@@ -13,7 +13,6 @@
 namespace cli {
 
 struct StoredFields {
-  bool is_supported = true;
   std::vector<std::pair<std::string, ipam::CustomField>> by_id = {};
 };
 base::Result<StoredFields, CommandError> read_stored_fields(Client& client);

@@ -11,7 +11,6 @@
 #include "api/import/account_json.hpp"
 #include "base/shell_quoting.hpp"
 #include "cli/lists/list.hpp"
-#include "client/released_text.hpp"
 #include "transfer/tables/secret_columns.hpp"
 
 namespace cli {
@@ -47,11 +46,10 @@ std::string changed_fields_text(const boost::json::object& change) {
 // Returns the rows of a dry run, each with its action and a description. The description lists the
 // changed fields of an updated object, or the values of a new object.
 boost::json::array described_changes(const ImportTotals& totals) {
-  // The first release reports only the changes.
-  boost::json::array rows = totals.outcomes.empty() ? totals.changes : totals.outcomes;
+  boost::json::array rows = totals.outcomes;
   for (boost::json::value& value : rows) {
     boost::json::object& row = value.as_object();
-    std::string action = text_of(row, totals.outcomes.empty() ? "action" : "outcome");
+    std::string action = text_of(row, "outcome");
     if (action == "unchanged") action = "keep";
     if (action == "error") action = "refuse";
     std::string text = action == "update" ? changed_fields_text(row) : "";
@@ -359,7 +357,7 @@ void advise_on_columns(Context& context, const ImportTotals& totals,
 }
 
 Content changes_table(Context& context, const ImportTotals& totals, bool is_below) {
-  if (totals.changes.empty() && totals.outcomes.empty()) return {};
+  if (totals.outcomes.empty()) return {};
   const auto changes = [](const auto& row) { return printable(text_of(row, "text")); };
   const std::vector<Column> columns = {
       {.title = "Source", .text = field("source"), .hidden_if_empty = true},
@@ -402,9 +400,7 @@ std::string import_summary(const Context& context, const ImportTotals& totals,
 }  // namespace
 
 ipam::WarningKind kind_of_import_warning(const boost::json::value& warning) {
-  const std::string_view name = client::view_of(client::member(warning, "kind"));
-  if (!name.empty()) return ipam::warning_kind_named(name);
-  return client::warning_kind_in_text(client::view_of(client::member(warning, "detail")));
+  return ipam::warning_kind_named(client::view_of(client::member(warning, "kind")));
 }
 
 void ImportTotals::add_advice(const boost::json::object& response) {

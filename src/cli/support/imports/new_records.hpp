@@ -11,7 +11,7 @@ namespace cli {
 
 class NewRecordTotals {
  public:
-  // Adds the member `new` of a server's report. Servers before 1.8.0 do not send it.
+  // Adds the member `new` of a server's report.
   void add(const boost::json::object& report);
   // Sets the member `new` as the server does.
   void write_to(boost::json::object& report) const;
