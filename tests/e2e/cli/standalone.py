@@ -3,6 +3,7 @@ import csv
 import io
 import json
 import os
+import re
 import signal
 
 from harness import ROOT, check, check_equal, check_has, free_port, test, wait_until
@@ -174,7 +175,7 @@ def many_command_lines_at_once(env):
 
 @test()
 def version_shows_the_commit(env):
-    check('1.' in env.ipam('--version').stdout, 'no version')
+    check(re.search(r'\d+\.\d+\.\d+', env.ipam('--version').stdout), 'no version')
     has_commit = ' (commit ' in env.ipam('version').stdout
     check_equal(has_commit, os.path.exists(os.path.join(ROOT, '.git')), 'the commit is shown')
 
