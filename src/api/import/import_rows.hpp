@@ -13,11 +13,6 @@
 
 namespace api {
 
-// The text that an import report lists under `ignored` if a rolling upgrade is not finished yet.
-inline constexpr std::string_view catalog_rows_skipped =
-    "VLAN and label rows, which were skipped because the cluster cannot store them yet; upgrade "
-    "all nodes, then import the file again and skip existing objects";
-
 // Returns one sentence for each invalid field. The result is empty if the row is valid.
 std::vector<std::string> complaints_of(const transfer::Row& row);
 

@@ -18,13 +18,11 @@ def without_words(value, key=''):
     return REPLACED if key in TEXTS and isinstance(value, str) and value else value
 
 
-def start_proxy(env, port, rewrite=without_words, missing_paths=()):
+def start_proxy(env, port, rewrite=without_words):
     """Starts a proxy for the server on `port`, and returns the proxy's port."""
     class Handler(http.server.BaseHTTPRequestHandler):
         def forward(self):
             body = self.rfile.read(int(self.headers.get('Content-Length', 0)))
-            if self.path in missing_paths:  # An older release lacks these routes.
-                return self.send_error(404)
             del self.headers['Accept-Encoding']
             with contextlib.closing(http.client.HTTPConnection('127.0.0.1', port)) as upstream, \
                     contextlib.suppress(ConnectionError, http.client.IncompleteRead):
