@@ -61,6 +61,8 @@ base::Bytes Introduction::receive_handshake(base::BytesView payload) {
   }
   const bool proves = !refusal_ && is_proved(self_, other_);
   if (!refusal_) state_ = proves ? State::proof : State::done;
+  // A dialer below the floor would accept the answer, and then reconnect without a pause.
+  if (is_below_floor(self_, other_)) return {};
   // An acceptor answers also where it refuses, so that the other side can say why as well.
   if (role_ == Role::acceptor) return framed(own_bytes_);
   return proves ? framed(view_of(proof(Role::dialer))) : base::Bytes();
