@@ -21,9 +21,8 @@ x-environment: &environment
   #   echo "IPAM_CLUSTER_SECRET=$(openssl rand -hex 32)" >> .env
   IPAM_CLUSTER_SECRET: "${IPAM_CLUSTER_SECRET:-this-one-is-for-trying-it-and-everybody-knows-it}"
   IPAM_PEER_AUTH: required
-  # The ports below are open on all addresses of this machine, and anyone who reaches them can change
-  # all data. Uncomment the setting to require tokens (docs/run/security.md), or publish the ports only
-  # on loopback, as in "127.0.0.1:8081:8080".
+  # The ports below are published only on this machine. Require tokens (docs/run/security.md) before
+  # you remove 127.0.0.1 from one of them.
   # IPAM_AUTH: required
 
 services:
@@ -37,7 +36,7 @@ services:
       <<: *environment
       IPAM_NODE_ID: "1"
       IPAM_RAFT_ADDR: node1:5000
-    ports: ["8081:8080"]
+    ports: ["127.0.0.1:8081:8080"]
     volumes: ["node1-data:/data"]
 
   node2:
@@ -47,7 +46,7 @@ services:
       <<: *environment
       IPAM_NODE_ID: "2"
       IPAM_RAFT_ADDR: node2:5000
-    ports: ["8082:8080"]
+    ports: ["127.0.0.1:8082:8080"]
     volumes: ["node2-data:/data"]
 
   node3:
@@ -57,13 +56,13 @@ services:
       <<: *environment
       IPAM_NODE_ID: "3"
       IPAM_RAFT_ADDR: node3:5000
-    ports: ["8083:8080"]
+    ports: ["127.0.0.1:8083:8080"]
     volumes: ["node3-data:/data"]
 
   nginx:
     image: nginx:stable
     restart: unless-stopped
-    ports: ["8080:80"]
+    ports: ["127.0.0.1:8080:80"]
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
     healthcheck:
       test: ["CMD", "curl", "-fs", "-o", "/dev/null", "http://localhost/api/v1/health"]

@@ -47,7 +47,7 @@ spec:
               env:
                 - name: IPAM_TOKEN
                   valueFrom:
-                    secretKeyRef: {name: ipam-backup, key: token, optional: true}
+                    secretKeyRef: {name: ipam-backup, key: token}
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true

@@ -1,9 +1,6 @@
 # A three-node ipam cluster on Kubernetes. docs/run/kubernetes.md explains how to deploy, scale, back
 # up and recover it.
 #
-# Token authentication is off, so anyone who can reach the service can change all data. To require
-# tokens, uncomment IPAM_AUTH below.
-#
 # For external clients, either terminate TLS at an Ingress, or mount a certificate from a Secret and
 # set IPAM_TLS_CERT and IPAM_TLS_KEY. If ipam serves TLS, add `scheme: HTTPS` to the probes below. If
 # you also set IPAM_TLS_CLIENT_CA, replace their httpGet with tcpSocket.
@@ -117,7 +114,7 @@ spec:
             - name: IPAM_CLUSTER_SECRET
               valueFrom:
                 secretKeyRef: {name: ipam-cluster, key: secret}
-            # - {name: IPAM_AUTH, value: required}
+            - {name: IPAM_AUTH, value: required}
             - name: IPAM_INITIAL_MEMBERS
               value: "1:ipam-0.$(RAFT_DOMAIN):5000,2:ipam-1.$(RAFT_DOMAIN):5000,3:ipam-2.$(RAFT_DOMAIN):5000"
           ports:

@@ -105,14 +105,16 @@ std::string_view DateCache::now() {
   return text_;
 }
 
+// A socket of "::" gives IPv4 addresses as ::ffff:192.0.2.7.
+asio::ip::address unmapped(const asio::ip::address& address) {
+  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
+  return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+}
+
 asio::ip::address client_of(const asio::ip::tcp::socket& socket) {
   std::error_code ec;
   const auto client = socket.remote_endpoint(ec);
-  if (ec) return {};
-  const asio::ip::address address = client.address();
-  // A socket of "::" gives IPv4 clients as ::ffff:192.0.2.7.
-  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
-  return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+  return ec ? asio::ip::address() : unmapped(client.address());
 }
 
 std::string source_of(const asio::ip::address& client) {
@@ -128,7 +130,10 @@ Session::Session(std::shared_ptr<SessionContext> context, asio::ip::tcp::socket 
   place_ = context_->connections.add(this, source_of(client));
   account_ = context_->scheduler.account(place_->source);
   parser_.set_client(Client(account_, has_abandoned_read_));
-  if (!client.is_unspecified()) parser_.set_client_address(client.to_string());
+  std::error_code ec;
+  const asio::ip::address own = unmapped(stream_.socket().local_endpoint(ec).address());
+  if (!client.is_unspecified())
+    parser_.set_client_address(client.to_string(), client.is_loopback() || client == own);
   parser_.set_over_tls(stream_.has_tls());
 }
 

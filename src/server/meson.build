@@ -12,7 +12,7 @@ server_sources = files(
   'status/conditions.cpp', 'status/diagnosis.cpp', 'status/peer_problems.cpp',
   'status/problem_watch.cpp', 'status/readiness.cpp', 'status/status_reporter.cpp',
   'status/cluster_judge.cpp', 'datadir/provenance_keeper.cpp', 'requests/directory_round.cpp',
-  'requests/provider_keeper.cpp')
+  'requests/provider_keeper.cpp', 'requests/open_access.cpp')
 server_lib = static_library('server', server_sources,
   dependencies: [usual_api, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
     boost_json, asio], cpp_args: not_fuzzed)

@@ -168,6 +168,7 @@ class Process {
     instance_options_.gate.is_netbox_strict = options_.is_netbox_strict;
     instance_options_.gate.sign_in.proxy = options_.sign_in;
     instance_options_.gate.sign_in.origins = options_.cors_origins;
+    instance_options_.gate.open_access = OpenAccess(options_);
     instance_options_.gate.provider = options_.oidc;
     instance_options_.gate.directory = options_.ldap;
     instance_options_.gate.sign_in.sessions = session_rules(options_);
@@ -177,7 +178,7 @@ class Process {
       if (is_required)
         offer_local_token(secret);
       else
-        warn_of_open_api();
+        describe_open_access();
     };
     auto instance = Instance::open(io_, logger_, instance_options_, std::move(*lock),
                                    std::move(events));
@@ -226,13 +227,18 @@ class Process {
                       written.error());
   }
 
-  void warn_of_open_api() {
-    if (net::is_loopback(options_.host)) return;
-    logger_.warning("server",
-                    "authentication is off, so whoever can reach {} can read and change all data. "
-                    "Start the server with --auth required (docs/run/security.md), or listen only "
-                    "on 127.0.0.1",
-                    client::to_string(client::Endpoint{options_.host, http_->port()}));
+  void describe_open_access() {
+    const bool is_on_loopback = net::is_loopback(options_.host);
+    if (!OpenAccess(options_).serves_other_machines()) {
+      if (!is_on_loopback)
+        logger_.info("server", "no tokens are required, so only this machine is served. For other "
+                               "machines, use --auth required (docs/run/security.md)");
+    } else if (!is_on_loopback || !options_.origins.contains("auth")) {
+      logger_.warning("server",
+                      "this server is open, so whoever can reach {} can read and change all data. "
+                      "Start it with --auth required (docs/run/security.md)",
+                      client::to_string(client::Endpoint{options_.host, http_->port()}));
+    }
   }
 
   void close_databases() {
@@ -298,16 +304,15 @@ class Process {
 
   // One warning, where others than this machine reach a raft port that lets anybody in.
   void warn_of_strangers() {
-    if (!options_.cluster || options_.peer_auth_required || options_.has_peer_tls()) return;
-    const std::string& address =
-        options_.raft_listen.empty() ? options_.cluster->raft_addr : options_.raft_listen;
-    const auto endpoint = client::parse_endpoint(address);
-    if (!endpoint.ok() || net::is_loopback(endpoint->host)) return;
+    if (options_.is_peer_auth_implied)
+      logger_.info("server", "--auth required implies peer authentication. Until all nodes run with "
+                             "the same cluster.secret, add --peer-auth off (docs/run/tls.md)");
+    if (options_.peer_auth_required || !options_.has_exposed_raft_port()) return;
     const bool has_secret = !options_.cluster_secret.empty();
     logger_.warning("server",
                     "whoever can reach {} can act as a node of the cluster and change all data. To "
                     "prevent that, {}start all nodes with --peer-auth required (docs/run/tls.md)",
-                    address,
+                    options_.raft_listen_address(),
                     has_secret ? "" : "give each node the same cluster.secret file, and then ");
   }
 
@@ -331,7 +336,8 @@ class Process {
   void remember_peer_auth() {
     const auto marker = std::filesystem::path(options_.data_dir) / peer_auth_marker_name;
     std::error_code ec;
-    if (!options_.cluster || !options_.peer_auth_required || std::filesystem::exists(marker, ec))
+    if (!options_.cluster || !options_.peer_auth_required || options_.is_peer_auth_implied ||
+        std::filesystem::exists(marker, ec))
       return;
     if (const auto written = write_new_file(marker, ""); !written)
       logger_.warning("server", "{}. The next start needs --peer-auth required again",

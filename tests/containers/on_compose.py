@@ -33,7 +33,7 @@ class Compose(Reader):
         self.token = None
         self.ports = [free_port() for _ in range(4)]
         for number, port in enumerate(self.ports):
-            self.edit(FILE, f'["808{number}:', f'["127.0.0.1:{port}:')
+            self.edit(FILE, f'["127.0.0.1:808{number}:', f'["127.0.0.1:{port}:')
         self.edit(FILE, 'image: ipam', f'image: {os.environ.get("IPAM_TEST_IMAGE", self.name)}')
         self.edit(FILE, 'context: ../..', f'context: {ROOT}')
         self.edit(FILE, '# IPAM_AUTH:', 'IPAM_AUTH:')

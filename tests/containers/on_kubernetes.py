@@ -26,7 +26,6 @@ class Kubernetes(Reader):
                         f'--namespace {self.name} "$@"; }}\n')
         for name in (FILE, 'backup.yaml', 'rescue.yaml'):
             self.edit(name, 'image: ipam:latest', f'image: {image}')
-        self.edit(FILE, '# - {name: IPAM_AUTH', '- {name: IPAM_AUTH')
 
     def ipam(self, node, arguments):
         return self.run(f'kubectl exec ipam-{node - 1} -- ipam {arguments}')

@@ -4,7 +4,7 @@ import {checkEqual, dialog, enter, press, submit} from './steps.mjs';
 
 await flow('task: create a token', async (page) => {
   await page.getByText('Authentication is off').waitFor();
-  await page.locator('#bar').getByText('Open to everyone').waitFor();
+  await page.locator('#bar').getByText('No sign-in').waitFor();
   await press(page, 'New token');
   await enter(dialog(page), {Name: 'monitoring'});
   await press(dialog(page), 'Create');
@@ -17,4 +17,13 @@ await flow('the overview reports a health problem', async (page) => {
   await page.reload();
   await page.getByRole('listitem').filter({hasText: 'The server needs attention.'})
       .getByText('the disk is full').waitFor();
+}, {isAlone: true});
+
+await flow('a request that is not local shows why it was refused', async (page, noise) => {
+  await page.setExtraHTTPHeaders({'X-Forwarded-For': '192.0.2.1'});
+  await page.reload();
+  await page.getByRole('alert').getByText(/came through a proxy.*--auth required.*--auth off/)
+      .waitFor();
+  await page.close();
+  noise.length = 0; // The browser logs each 403.
 }, {isAlone: true});

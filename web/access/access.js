@@ -215,8 +215,9 @@ export async function tokensCard(vrfsOf, again, isOpen) {
   };
   return card('Tokens', [note('Of programs and people, with sessions'),
     actionButton({text: 'New token', needs: 'admin', act: create}, 'do push')],
-  isOpen && make('div', {class: 'notice warn'}, 'Authentication is off, so every client has full ' +
-    'access. To require tokens, start the server with ', make('code', {}, '--auth required'), '.'),
+  isOpen && make('div', {class: 'notice warn'}, 'Authentication is off, so whoever can open ' +
+    'this page has full access. To require tokens, start the server with ',
+  make('code', {}, '--auth required'), '.'),
   tokens.length === 0 ? !isOpen && make('p', {class: 'quiet'}, 'There are no tokens yet.') :
     table('Tokens', ['Name', ['Role', 'key'], ['VRFs', 'desktop'], ['Groups', 'desktop'],
       ['Created by', 'desktop'], ['Last used', 'desktop key'], ['Expires', 'key'], ['', 'last'],

@@ -119,14 +119,14 @@ const account = menuButton(() => [
     {text: 'Sign out', icon: 'leave', act: signOut}], 'Account');
 
 const openBadge = make('span', {class: 'open-server',
-  title: 'Authentication is off, so every client has full access'});
+  title: 'Authentication is off, so whoever can open this page has full access'});
 
 /** Reads the user's name and roles, which change with a new token or a new grant. */
 export async function readWho() {
   caller = await identify();
   const name = caller.user === 'system' ? '' : caller.user;
   fill(who, name || null);
-  fill(openBadge, !name && 'Open', !name && make('span', {class: 'desktop'}, ' to everyone'));
+  fill(openBadge, !name && 'No sign-in');
   account.ariaLabel = `Account ${name}`.trim();
   who.title = caller.grants?.length > 0 ? 'The System screen lists your grants' :
     `Your role is ${caller.role}`;

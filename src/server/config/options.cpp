@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "client/endpoint.hpp"
+#include "net/loopback.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/ignored_variables.hpp"
 #include "server/config/ldap_settings.hpp"
@@ -176,21 +177,29 @@ Step read_cluster_secret(const cli::Environment& environment, ServerOptions& opt
   if (!kept) return base::fail(usage(kept.error()));
   options.cluster_secret = kept->value_or("");
   std::error_code ec;
+  const bool is_set = options.origins.contains("peer-auth");
   const bool is_remembered =
-      !options.origins.contains("peer-auth") &&
+      !is_set &&
       std::filesystem::exists(std::filesystem::path(options.data_dir) / peer_auth_marker_name, ec);
-  if (is_remembered) options.peer_auth_required = true;
+  // Tokens would be useless if a stranger could write through the Raft port.
+  options.is_peer_auth_implied =
+      !is_set && !is_remembered && options.auth_required && options.has_exposed_raft_port();
+  if (is_remembered || options.is_peer_auth_implied) options.peer_auth_required = true;
   const bool proves = !options.cluster_secret.empty() || !options.peer_tls_cert.empty();
   if (!options.peer_auth_required || proves) return base::Ok{};
   const auto place = std::filesystem::path(options.data_dir) / cluster_secret_name;
+  std::string_view way_out;
+  if (is_remembered)
+    way_out = ". The directory has required peer authentication before, so only --peer-auth off "
+              "starts the node without it";
+  if (options.is_peer_auth_implied)
+    way_out = ". Until all nodes run with that secret, add --peer-auth off (see docs/run/tls.md)";
   return base::fail(usage(fmt::format(
-      "--peer-auth required needs the cluster's secret, but this node has none. Copy {} from "
-      "another node to {}, pass the file with --cluster-secret-file, or use node certificates "
-      "(--peer-tls-cert){}",
-      cluster_secret_name, place.string(),
-      is_remembered ? ". The directory has required peer authentication before, so only "
-                      "--peer-auth off starts the node without it"
-                    : "")));
+      "{} needs the cluster's secret, but this node has none. Copy {} from another node to {}, "
+      "pass the file with --cluster-secret-file, or use node certificates (--peer-tls-cert){}",
+      options.is_peer_auth_implied ? "--auth required implies peer authentication, which"
+                                   : "--peer-auth required",
+      cluster_secret_name, place.string(), way_out)));
 }
 
 // A node with the CA's key uses its own certificate on each port for which none is given.
@@ -287,6 +296,12 @@ std::vector<cli::OptionSpec> in_groups(std::vector<cli::OptionSpec> options) {
 }
 
 }  // namespace
+
+bool ServerOptions::has_exposed_raft_port() const {
+  if (!cluster || has_peer_tls()) return false;
+  const auto endpoint = client::parse_endpoint(raft_listen_address());
+  return !endpoint.ok() || !net::is_loopback(endpoint->host);
+}
 
 cli::CommandSpec server_spec() {
   cli::CommandSpec spec{"server", "Run a standalone server or a cluster node."};

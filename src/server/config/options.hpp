@@ -58,6 +58,7 @@ struct ServerOptions {
   bool has_page = true;        // the web page is served
   bool is_netbox_strict = false;
   bool peer_auth_required = false;  // nodes need to prove the cluster's secret
+  bool is_peer_auth_implied = false;  // by --auth required, and so only for this start
   std::string cluster_secret_file;
   std::string cluster_secret;  // empty: none
   // PEM files. HTTP speaks TLS where there is a certificate; the key is there exactly then.
@@ -93,6 +94,12 @@ struct ServerOptions {
   std::map<std::string, Origin, std::less<>> origins;
 
   bool has_peer_tls() const { return cluster && !peer_tls_cert.empty(); }
+  // REQUIRES: cluster mode.
+  const std::string& raft_listen_address() const {
+    return raft_listen.empty() ? cluster->raft_addr : raft_listen;
+  }
+  // True if other machines can reach the Raft port, and need no certificate there.
+  bool has_exposed_raft_port() const;
 };
 
 // `args` is what follows `server`. Reads cluster.json in cluster mode. An error names the flag

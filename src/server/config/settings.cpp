@@ -208,7 +208,8 @@ std::vector<Setting> make_settings() {
        .kind = auth_kind(),
        .help = "API authentication: 'required' accepts only requests with a valid token; 'off' "
                "gives every client full access. The default is 'required' if the data has ever "
-               "been served that way, and otherwise 'off'",
+               "been served that way. Otherwise, no token is needed, but only this machine is "
+               "served, unless --host or the Raft address is set to something other than loopback",
        .must_match = true,
        .is_remembered = true},
       {.option = "proxy-sign-in", .variable = "IPAM_PROXY_SIGN_IN", .file_key = "proxy_sign_in",
@@ -363,7 +364,7 @@ std::vector<Setting> make_settings() {
        .help = "authentication between cluster nodes: 'required' accepts only nodes that know the "
                "shared secret (see --cluster-secret-file); 'off' also accepts nodes without the "
                "secret. The default is 'required' if the data directory has ever been served that "
-               "way, and otherwise 'off'",
+               "way, or if --auth is 'required' and Raft uses neither loopback nor TLS",
        .must_match = true,
        .is_remembered = true},
       {.option = "cluster-secret-file", .value_name = "FILE",

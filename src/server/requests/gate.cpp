@@ -51,12 +51,6 @@ bool may_change_cluster(const http::Request& request, const api::Body& body) {
   return api::proposes_command(body) || std::holds_alternative<api::ChangeMembers>(body);
 }
 
-bool creates_token_or_grant(const api::Route* route) {
-  if (route == nullptr || route->method != http::Method::post) return false;
-  const std::string_view pattern = route->pattern;
-  return pattern == "/tokens" || pattern == "/grants";
-}
-
 const ipam::CreateGrant* new_grant_in(const api::Action& action) {
   const auto* const write = std::get_if<api::Write>(&action.body);
   return write != nullptr ? std::get_if<ipam::CreateGrant>(&write->command.body) : nullptr;
@@ -174,7 +168,7 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
     sign_in_log_.note_response(api::problem_sign_in_off(), source, steady_ms());
   }
   if (auth_.mode() != AuthMode::required && !visit.authentication.is_open())
-    return perform_anonymously(visit, std::move(action), std::move(done));
+    return perform_anonymously(visit, identity, std::move(action), std::move(done));
   // The use of a token is recorded by a log entry, which the reports of services must not cause.
   const auto* const caller = std::get_if<api::Caller>(&identity);
   if (caller != nullptr && !is_service_report(action)) note_use(*caller);
@@ -197,12 +191,15 @@ api::Action Gate::route(const Visit& visit, const api::Identity& identity) {
   }
 }
 
-// While the node is undecided, a change waits for the decision. A read proceeds, but its response
-// is withheld if the data has turned out to require authentication by then.
-void Gate::perform_anonymously(const Visit& visit, api::Action&& action, Executor::Done&& done) {
+// While the node is undecided, a change waits for the decision, and so does the refusal of a client
+// that may have a valid token. A read proceeds, but its response is withheld if the data has turned
+// out to require authentication by then.
+void Gate::perform_anonymously(const Visit& visit, const api::Identity& identity,
+                               api::Action&& action, Executor::Done&& done) {
   const http::Request& request = visit.request;
   if (auth_.mode() == AuthMode::undecided) {
-    if (may_change_cluster(request, action.body))
+    if (may_change_cluster(request, action.body) ||
+        (std::holds_alternative<api::Forbidden>(identity) && request.header("Authorization")))
       return auth_.decide([this, &visit, done = std::move(done)]() mutable {
         if (auth_.mode() != AuthMode::undecided) return perform(visit, std::move(done));
         respond(executor_.problem_without_leader(), std::move(done));
@@ -249,8 +246,13 @@ bool Gate::is_too_fast(const Visit& visit, const api::Identity& identity) {
 
 api::Identity Gate::identify(const Visit& visit) const {
   if (visit.is_netbox_open) return api::Caller{"nobody", ipam::Role::viewer};
-  if (!options_.sign_in.is_required) return visit.authentication.anybody();  // It needs no clock.
-  return visit.authentication.identify(replica_.state_machine(), replica_.expiry_clock());
+  const api::Authentication& authentication = visit.authentication;
+  if (options_.sign_in.is_required)
+    return authentication.identify(replica_.state_machine(), replica_.expiry_clock());
+  if (!authentication.is_open())
+    if (auto why = options_.open_access.refuse(visit.request, authentication.match().route))
+      return api::Forbidden{*std::move(why)};
+  return authentication.anybody();
 }
 
 void Gate::note_use(const api::Caller& caller) {

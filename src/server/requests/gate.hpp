@@ -18,6 +18,7 @@
 #include "netbox/core/bookmarks.hpp"
 #include "server/requests/auth_requirement.hpp"
 #include "server/requests/executor.hpp"
+#include "server/requests/open_access.hpp"
 #include "server/requests/sign_in_performer.hpp"
 
 namespace server {
@@ -25,6 +26,7 @@ namespace server {
 struct GateOptions {
   bool has_page = true;  // --web on: browsers get it from here
   api::SignInRules sign_in = {};
+  OpenAccess open_access = {};
   // Of each token and person, or of each address where nobody needs a token; 0: as many as they
   // like. Who has the secret of the data directory is not held up.
   std::uint32_t requests_per_second = 0;
@@ -64,7 +66,8 @@ class Gate {
   // If the grants may be outdated, the response is 503 instead of 403.
   void perform_as(const Visit& visit, const api::Identity& identity, Executor::Done&& done,
                   bool are_grants_current = true);
-  void perform_anonymously(const Visit& visit, api::Action&& action, Executor::Done&& done);
+  void perform_anonymously(const Visit& visit, const api::Identity& identity, api::Action&& action,
+                           Executor::Done&& done);
   api::Action route(const Visit& visit, const api::Identity& identity);
   void respond(http::Response response, Executor::Done&& done);
   bool is_too_fast(const Visit& visit, const api::Identity& identity);

@@ -1,4 +1,5 @@
 """Who may speak on the raft port: the cluster's secret, and what strangers can do there."""
+import itertools
 import os
 import random
 import re
@@ -134,6 +135,46 @@ def peer_auth_without_interruption(env):
         check_equal(refusals_of_all(cluster, reason), 0, f'refusals for {reason}')
     env.notes.append(f'{load.count()} acknowledged, {len(load.unknown)} unknown, '
                      f'refused {dict(load.refused)}')
+
+
+@test(120)
+def required_tokens_imply_peer_auth(env):
+    """Follows the upgrade step for a cluster that requires tokens, but has no shared secret."""
+    cluster = Cluster(env).form()
+
+    def configure(node, **variables):
+        node.variables = {**env.variables, **variables,
+                          'IPAM_RAFT_LISTEN': f'0.0.0.0:{node.address.rpartition(":")[2]}'}
+
+    def restart_each(**variables):
+        for node in cluster.nodes:
+            node.process.stop()
+            other = cluster.node(node.id % 3 + 1)
+            env.ipam('vrf', 'add', f'v{next(numbers)}', '--cluster', '--db', other.directory)
+            configure(node, **variables)
+            node.start().wait_healthy()
+
+    numbers = itertools.count()
+    for node in cluster.nodes:
+        configure(node, IPAM_AUTH='required')
+    two = cluster.node(2)
+    refused = env.run(['./ipam', 'server', '--cluster', '--config', two.config], expect=2,
+                      env=two.variables)
+    check('add --peer-auth off' in refused.stderr, refused.stderr)
+    for node in cluster.nodes:
+        configure(node, IPAM_AUTH='required', **OFF)
+    cluster.start()
+    share_secret(cluster)
+    restart_each(IPAM_AUTH='required', **OFF)
+    restart_each(IPAM_AUTH='required')
+    none = start_stranger(env, stranger(env, cluster, 4, 'none'), 'none')
+    expect_in_log(none.process, 'requires authentication with the cluster secret')
+
+    # Neither the record in the data nor a marker keeps the requirement.
+    two.process.stop()
+    configure(two)
+    two.start()
+    expect_in_log(two.process, 'can act as a node of the cluster')
 
 
 @test()
