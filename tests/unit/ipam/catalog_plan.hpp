@@ -19,8 +19,8 @@ struct CatalogPlan {
   // Applies a command after encoding and decoding it, as a real node does.
   ipam::Outcome apply(ipam::CommandBody body) {
     const ipam::Command command{.body = std::move(body), .token = token};
-    const auto decoded = ipam::decode_command(
-        ipam::encode(command, ipam::command_version_latest).value());
+    const auto decoded =
+        ipam::decode_command(ipam::encode(command, ipam::command_version_latest).value());
     REQUIRE(decoded.value().command == command);
     ipam::Applied applied = machine.apply(ipam::Revision(++revision), now, command, version);
     changes = std::move(applied.changes);

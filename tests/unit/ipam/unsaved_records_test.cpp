@@ -4,8 +4,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "ipam/state_machine.hpp"
 #include "../unsaved_records.hpp"
+#include "ipam/state_machine.hpp"
 
 namespace unsaved_records_test {
 
