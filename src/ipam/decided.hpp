@@ -15,7 +15,7 @@ struct Decided {
   Revision revision = {};        // This is the revision of the command's log entry.
   Revision first_revision = {};  // In a replay, this is the revision of the first request.
   std::string last_action = {};  // See last_audit_action().
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
 };
 
 // Returns the action of the last audit entry among the changes, or an empty string.

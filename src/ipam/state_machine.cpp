@@ -193,7 +193,7 @@ const std::shared_ptr<RecentChanges>& StateMachine::recent_changes() const {
 }
 
 Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command& command,
-                              CommandVersion version, std::vector<std::string>* warnings,
+                              CommandVersion version, std::vector<Warning>* warnings,
                               const std::function<void()>& on_progress) {
   if (auto error = check_limits(command, version)) return std::move(*error);
   AddressPlan& plan = implementation_->plan;

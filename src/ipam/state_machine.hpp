@@ -45,7 +45,7 @@ class StateMachine {
   // What apply() would give as the outcome; everything is as before then, the clock too.
   Outcome preview(Revision revision, TimeMs timestamp, const Command& command,
                   CommandVersion version = command_version_latest,
-                  std::vector<std::string>* warnings = nullptr,
+                  std::vector<Warning>* warnings = nullptr,
                   const std::function<void()>& on_progress = {});
 
   // ---- queries; O(log n) where not said otherwise ----

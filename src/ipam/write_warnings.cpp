@@ -47,8 +47,6 @@ constexpr std::string_view pool_lease_reason = "MAC_IN_POOL";
 constexpr std::string_view pool_host_reason = "HOST_IN_POOL";
 constexpr std::string_view enclosure_reason = "ENCLOSES_NETWORK";
 constexpr std::string_view left_vlan_reason = "LEAVES_VLAN";
-constexpr std::array warning_reasons = {gateway_reason,   duplicate_mac_reason, pool_lease_reason,
-                                        pool_host_reason, enclosure_reason,     left_vlan_reason};
 
 // A warning is not counted against the cost of a command, so its searches need limits of their own.
 constexpr std::size_t warning_records_max = 65'536;
@@ -230,15 +228,15 @@ class WriteReview {
   }
 
   // More than a few warnings with one reason become one that lists the other subjects.
-  void add_to(std::vector<std::string>& warnings) const {
+  void add_to(std::vector<Warning>& warnings) const {
     for (const auto& [reason, found] : found_) {
       if (found.later_subjects.count < separate_warnings_max) {
-        for (const std::string& text : found.texts)
-          warnings.push_back(fmt::format("{}\t{}", reason, text));
+        for (const std::string& text : found.texts) warnings.emplace_back(text, reason);
         continue;
       }
-      warnings.push_back(fmt::format("{}\t{} Similar warnings apply to {}.", reason,
-                                     found.texts.front(), found.later_subjects.listed()));
+      warnings.emplace_back(fmt::format("{} Similar warnings apply to {}.", found.texts.front(),
+                                        found.later_subjects.listed()),
+                            reason);
     }
   }
 
@@ -526,17 +524,10 @@ std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
 
 void add_write_warnings(const BeforeWrite& before, const StateMachine& state,
                         const Outcome& outcome, const std::vector<Change>& changes,
-                        std::vector<std::string>& warnings) {
+                        std::vector<Warning>& warnings) {
   WriteReview review(before, state, outcome);
   review.judge(changes);
   review.add_to(warnings);
-}
-
-std::string_view take_warning_reason(std::string_view& warning) {
-  const std::string_view reason = warning.substr(0, warning.find('\t'));
-  if (reason == warning || std::ranges::count(warning_reasons, reason) == 0) return {};
-  warning.remove_prefix(reason.size() + 1);
-  return reason;
 }
 
 }  // namespace ipam

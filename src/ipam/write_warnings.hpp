@@ -5,8 +5,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "ipam/state_machine.hpp"
@@ -23,10 +21,6 @@ std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
 // Adds the warnings of a successful command that is no replay. `state` is as the command left it.
 void add_write_warnings(const BeforeWrite& before, const StateMachine& state,
                         const Outcome& outcome, const std::vector<Change>& changes,
-                        std::vector<std::string>& warnings);
-
-// These warnings travel among those of the decision, which have no reasons. Each therefore begins
-// with its reason and a tab. This removes both from `warning` and returns the reason, if any.
-std::string_view take_warning_reason(std::string_view& warning);
+                        std::vector<Warning>& warnings);
 
 }  // namespace ipam

@@ -75,8 +75,8 @@ std::string why_no_session(const VerifiedPerson& person, const ipam::GrantTable&
 
 // Returns a warning if a session would have less access than the person may expect. Having no group
 // is no surprise if all grants are for everybody.
-std::vector<std::string> session_warnings(const VerifiedPerson& person,
-                                          const ipam::GrantTable& grants) {
+std::vector<ipam::Warning> session_warnings(const VerifiedPerson& person,
+                                            const ipam::GrantTable& grants) {
   const auto is_granted = [&grants](const std::string& group) {
     return group != ipam::everybody_group && grants.of_group(group) != nullptr;
   };

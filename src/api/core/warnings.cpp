@@ -11,7 +11,6 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/address.hpp"
-#include "ipam/write_warnings.hpp"
 
 namespace api {
 namespace {
@@ -80,17 +79,24 @@ std::string without_addresses(const std::string& text) {
   return rest;
 }
 
-std::vector<std::string> with_repeats_counted(const std::vector<std::string>& all) {
+std::vector<std::string> texts_of(std::span<const ipam::Warning> warnings) {
   std::vector<std::string> texts;
+  for (const ipam::Warning& warning : warnings) texts.push_back(warning.text);
+  return texts;
+}
+
+std::vector<ipam::Warning> with_repeats_counted(const std::vector<ipam::Warning>& warnings) {
+  const std::vector<std::string> all = texts_of(warnings);
+  std::vector<ipam::Warning> counted;
   for (const std::vector<std::size_t>& group : group_warnings(all)) {
-    texts.push_back(all[group.front()]);
+    counted.push_back(warnings[group.front()]);
     std::vector<std::string> others;
     for (const std::size_t index : std::span(group).subspan(1)) others.push_back(all[index]);
     if (!others.empty())
-      texts.back() += fmt::format(" There are {} more such warnings.{}", others.size(),
-                                  summary_of_addresses(others));
+      counted.back().text += fmt::format(" There are {} more such warnings.{}", others.size(),
+                                         summary_of_addresses(others));
   }
-  return texts;
+  return counted;
 }
 
 }  // namespace
@@ -110,13 +116,12 @@ std::vector<std::vector<std::size_t>> group_warnings(const std::vector<std::stri
   return groups;
 }
 
-void add_warnings(http::Response& response, const std::vector<std::string>& warnings) {
+void add_warnings(http::Response& response, const std::vector<ipam::Warning>& warnings) {
   if (warnings.empty()) return;
-  const std::vector<std::string> texts = with_repeats_counted(warnings);
+  const std::vector<ipam::Warning> texts = with_repeats_counted(warnings);
   std::size_t omitted = texts.size();
-  for (std::string_view text : texts) {
+  for (const auto& [text, reason] : texts) {
     const std::size_t header_count = response.headers.size();
-    const std::string_view reason = ipam::take_warning_reason(text);
     if (reason.empty()) append_header(response, text);
     else add_warning(response, reason, text);
     if (warning_bytes(response) > warning_bytes_max) {
@@ -128,7 +133,7 @@ void add_warnings(http::Response& response, const std::vector<std::string>& warn
   if (omitted > 0)
     append_header(response, fmt::format(
         "{} of {} warnings did not fit.{} To see all of them, change fewer objects at once.",
-        omitted, texts.size(), summary_of_addresses(std::span(texts).last(omitted))));
+        omitted, texts.size(), summary_of_addresses(texts_of(std::span(texts).last(omitted)))));
 }
 
 void add_warning(http::Response& response, std::string_view reason, std::string_view text) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "http/message.hpp"
+#include "ipam/model/warning.hpp"
 
 namespace api {
 
@@ -16,7 +17,7 @@ void add_warning(http::Response& response, std::string_view reason, std::string_
 // Adds a Warning header (RFC 7234 §5.5) for each text, as a JSON string in ASCII. Control
 // characters and invisible characters become question marks.
 // A last header counts the texts that do not fit.
-void add_warnings(http::Response& response, const std::vector<std::string>& warnings);
+void add_warnings(http::Response& response, const std::vector<ipam::Warning>& warnings);
 
 // Groups the indexes of the warnings, in their order. Warnings that differ only in their addresses
 // share a group if there are more than three of them.

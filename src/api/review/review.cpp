@@ -325,7 +325,7 @@ Task<> review_response(Steps& steps, FilterReview review, const std::string& sea
   // A search also tries `site survey` as two words, so its text needs no warning if that worked.
   if (!search.empty() && (!review.has_matches || search.find('!') != std::string::npos))
     review.pairs.emplace_back(filter_parameter, search);
-  const std::vector<std::string> warnings = co_await filter_warnings(steps, review);
+  const std::vector<ipam::Warning> warnings = co_await filter_warnings(steps, review);
   add_warnings(response, warnings);
 }
 
@@ -372,8 +372,8 @@ bool includes_history(const Route& route, const Call& call) {
 
 }  // namespace
 
-Task<std::vector<std::string>> filter_warnings(Steps& steps, const FilterReview& review) {
-  std::vector<std::string> warnings;
+Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterReview& review) {
+  std::vector<ipam::Warning> warnings;
   const std::vector<FilterDoubt> doubts =
       doubts_about(review.pairs, field_names_in(scope_in_step(review.scope, steps)));
   std::size_t step_visits = 0;

@@ -20,7 +20,7 @@ struct FilterReview {
   bool has_matches = false;
 };
 
-Task<std::vector<std::string>> filter_warnings(Steps& steps, const FilterReview& review);
+Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterReview& review);
 
 // Makes the first page of a filtered list carry these warnings. Other reads stay unchanged.
 void add_filter_review(const Route& route, const Call& call, Run& run);

@@ -76,7 +76,7 @@ struct BulkChange {
   std::optional<std::uint64_t> expected_count;
   std::optional<HostMove> move;
   std::vector<BulkObject> matched;  // the objects in the transaction
-  std::vector<std::string> warnings;
+  std::vector<ipam::Warning> warnings;
   NewVlans new_vlans;
 
   ipam::Revision revision;  // For a retry, this is the revision of the first request.

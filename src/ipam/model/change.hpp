@@ -18,6 +18,7 @@
 #include "ipam/model/errors.hpp"
 #include "ipam/model/imports/warning_kind.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/warning.hpp"
 #include "ipam/model/plan_object.hpp"
 
 namespace ipam {
@@ -360,7 +361,7 @@ struct Applied {
   // reads it.
   bool needs_stored_outcome = false;
   // Complete sentences for the client. They are not stored, so a retry has none.
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
   friend bool operator==(const Applied&, const Applied&) = default;
 };
 

@@ -88,7 +88,7 @@ struct Decision {
   void finish_operation();
 
   // Adds a warning to the response and to the dry run. It may be reworded in any command version.
-  void warn(std::string text) { notes.warnings.push_back(std::move(text)); }
+  void warn(Warning warning) { notes.warnings.push_back(std::move(warning)); }
 
   // Before one more operation of the command: whether those before it were too much already.
   std::optional<Error> check_cost();

@@ -362,7 +362,7 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   store_->append(state_machine_.counters(), std::move(position), std::move(shared));
 }
 
-ipam::Outcome Replica::preview(ipam::Command command, std::vector<std::string>& warnings) {
+ipam::Outcome Replica::preview(ipam::Command command, std::vector<ipam::Warning>& warnings) {
   command.boot_guard = boot_guard();
   ipam::Outcome outcome =
       state_machine_.preview(ipam::Revision(applied_.index.value() + 1), node_->time_ms(), command,

@@ -59,7 +59,7 @@ class Replica : public raft::Host {
 
   void write(const ipam::Command& command, Written done);
   // What the command would give as the next entry, on what is applied here; nothing is changed.
-  ipam::Outcome preview(ipam::Command command, std::vector<std::string>& warnings);
+  ipam::Outcome preview(ipam::Command command, std::vector<ipam::Warning>& warnings);
   // In which this node writes, and decides: all members know it.
   ipam::CommandVersion command_version() const;
   // The version by which a client's write would be decided. A write upgrades a kept version first.

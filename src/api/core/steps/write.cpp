@@ -26,7 +26,7 @@ class WriteSteps {
     return steps.end_step(effect::Ask{ipam::AuditQuery{.limit = 1, .revision = revision}, true});
   }
   static void warn(Steps& steps, const std::vector<std::string>& texts) {
-    std::vector<std::string>& warnings = steps.decided_.value().warnings;
+    std::vector<ipam::Warning>& warnings = steps.decided_.value().warnings;
     warnings.insert(warnings.end(), texts.begin(), texts.end());
   }
   static std::optional<ipam::HistoryAnswer> take_answer(Steps& steps) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "ipam/model/model.hpp"
+#include "ipam/model/warning.hpp"
 
 namespace ipam {
 
@@ -34,12 +35,12 @@ struct ProtectionNotes {
   void roll_back(const Mark& to) {
     ranges.resize(std::min(ranges.size(), to[0]));
     pools.resize(to[1]);
-    warnings.resize(to[2]);
+    warnings.erase(warnings.begin() + static_cast<std::ptrdiff_t>(to[2]), warnings.end());
   }
 
   std::vector<ChangedRange> ranges = {};  // Decision::finish_operation() empties it.
   std::vector<Pool> pools = {};
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
 };
 
 }  // namespace ipam

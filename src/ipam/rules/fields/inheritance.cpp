@@ -195,7 +195,8 @@ void warn_of_contradicting_defaults(Decision& decision, ObjectKind kind, const M
         "field inherited.",
         to_string(kind), field->key, field->default_value, to_string(outer->network.prefix), value);
     // The operations of a transaction often share a network.
-    if (std::ranges::count(decision.notes.warnings, text) == 0) decision.warn(std::move(text));
+    if (std::ranges::count(decision.notes.warnings, text, &Warning::text) == 0)
+      decision.warn(std::move(text));
   }
 }
 

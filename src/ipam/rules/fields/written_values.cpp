@@ -135,7 +135,8 @@ ValueReview review_values(const Catalog& catalog, const GivenValues& given,
 }
 
 void warn_once(Decision& decision, std::string text) {
-  if (std::ranges::count(decision.notes.warnings, text) == 0) decision.warn(std::move(text));
+  if (std::ranges::count(decision.notes.warnings, text, &Warning::text) == 0)
+    decision.warn(std::move(text));
 }
 
 // A host's own value hides an inherited one, even if the field does not check that kind of host.

@@ -1,0 +1,21 @@
+// A warning for the client of a request. It is never stored. This code does no I/O.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace ipam {
+
+struct Warning {
+  Warning(std::string sentences, std::string_view constant = {})
+      : text(std::move(sentences)), reason(constant) {}
+  Warning(const char* sentences) : text(sentences) {}
+
+  std::string text;
+  std::string_view reason;  // If it is set, programs recognize the warning by it.
+
+  friend bool operator==(const Warning&, const Warning&) = default;
+};
+
+}  // namespace ipam
