@@ -39,8 +39,6 @@ def every_node_evicts_keys_by_the_limit_of_the_receiving_node(env):
     limited = cluster.nodes[0]
     limited.variables = {**env.variables, 'IPAM_IDEMPOTENCY_KEYS': '1000'}
     cluster.start().wait_healthy()
-    wait_until('command version 3 is active',
-               lambda: all(node.status()['command_version'] >= 3 for node in cluster.nodes))
     limited.post('/networks', {'cidr': '10.0.0.0/16'})
     client = limited.client()
     first = [allocate(client, f'key-{number}').body for number in range(1005)]

@@ -60,7 +60,6 @@ def secured_data_stays_secured_after_a_crash_and_a_restore(env):
 def secured_data_reaches_each_node_at_its_next_start(env):
     cluster = Cluster(env).form().start()
     one, two, three = cluster.nodes
-    wait_until('version 5 is active', lambda: one.status()['command_version'] >= 5)
     two.post('/networks', {'cidr': '10.1.0.0/16'})
     three.process.stop()
     restart(one, IPAM_AUTH='required')

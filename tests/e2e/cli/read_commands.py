@@ -87,7 +87,7 @@ def read_everything(env):
         check(done.returncode == 0 or READS[command][0] and command != 'backup', done.stderr)
     with open(env.path('vlans.csv'), 'w', encoding='ascii') as file:
         file.write('type,vid,name\nvlan,3999,spare\n')
-    # A real import would upgrade the data, because command version 2 cannot create a VLAN.
+    # A real import would upgrade the data.
     env.ipam('import', 'vlans.csv', '--dry-run')
     env.ipam('token', 'list', '--stale')
 
@@ -102,7 +102,6 @@ def reads_keep_the_format_of_a_directory(env, release):
     read_everything(env)
     check_equal(format_of(state), before, 'format of the directory')
     check_equal(format_of(env.path('saved.db')), before, 'format of the backup')
-    # This write needs the latest command version, so it upgrades the data directory.
     env.ipam('token', 'create', 'nightly', '--role', 'backup')
     check(format_of(state) >= 11, 'a write did not upgrade the directory')
 

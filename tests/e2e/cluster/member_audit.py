@@ -9,6 +9,7 @@ from harness import Environment, check, check_equal, free_port, test, wait_until
 from harness.clusters import Cluster, Node, audited, member
 from harness.data_directories import empty_data_directory
 from harness.disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
+from harness.releases import wait_for_the_new_version
 
 REQUESTED = 'node_change_requested'
 
@@ -74,7 +75,7 @@ def member_audit_has_the_user_and_the_time(env: Environment) -> None:
 def member_audit_blocks_no_change_while_writes_cannot_commit(env: Environment) -> None:
     cluster = start_with_slow_syncs(env)
     leader = cluster.leader()
-    wait_until('all versions are recorded', lambda: leader.status()['command_version'] > 1)
+    wait_for_the_new_version([leader])
     leader.post('/networks', {'cidr': '10.1.0.0/24'})
     followers = [node for node in cluster.nodes if node is not leader]
     for node in followers:

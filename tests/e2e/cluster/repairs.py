@@ -177,7 +177,6 @@ def edit(path, sql, values=()):
 def repair_of_a_node_with_a_missing_row_never_involves_the_others(env):
     cluster = Cluster(env).form().start()
     first, second, damaged = cluster.nodes
-    wait_until('rows are counted', lambda: damaged.status()['command_version'] >= 6)
     names = fill(damaged)
     backup, state = env.path('ipam.db'), os.path.join(damaged.directory, 'state.db')
     env.ipam('backup', backup, '--server', f'http://{damaged.host}:{damaged.http_port}')

@@ -48,8 +48,6 @@ def cluster_on_slow_disks_keeps_its_leader_and_elects_another(env):
 def requests_that_wait_for_a_hung_state_database_get_an_error(env):
     cluster = start_with_slow_syncs(env)
     stalled = cluster.follower()
-    # Earlier command versions keep the response in memory, where a retry needs no disk.
-    wait_until('version 3 is active', lambda: stalled.status()['command_version'] >= 3)
     keyed = ('POST', '/networks', {'cidr': '10.1.0.0/24'}, {'Idempotency-Key': 'first'})
     with stalled.connected() as client:
         check_equal(client.request(*keyed).status, 201, 'the first attempt')

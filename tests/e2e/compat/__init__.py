@@ -1,1 +1,1 @@
-"""Tests that clients of earlier releases keep working and that their stored data opens."""
+"""Tests that clients of the previous release keep working and that all stored data opens."""

@@ -11,10 +11,12 @@ from typing import Any, Dict, Iterator, List
 from compat import replay, stored
 from compat.api_document import document_breaks
 from compat.differences import DATA_PARTS, PARTS, Difference, differences, judge
+from compat.secured_recordings import start_all
 from harness import check, check_equal, test
 from harness.clusters import one_state
 from harness.files import read_json
-from harness.releases import PREVIOUS, RELEASES, for_each_release
+from harness.releases import (COMMAND_VERSIONS, PREVIOUS, RELEASED_COMMANDS, RELEASES,
+                              for_each_release, wait_for_the_new_version)
 from harness.stored_data import (Alone, Answers, answers_of, cluster_of,
                                  continue_after_the_recording, unpacked)
 
@@ -153,6 +155,27 @@ def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
 def released_data_of_a_cluster_opens_whole(env: Any, release: str) -> None:
     facts = unpacked(env, release)
     check_promises(release, 'cluster', cluster_breaks(env, facts))
+
+
+@for_each_release()
+def released_data_of_two_nodes_opens_whole_and_accepts_writes(env: Any, release: str) -> None:
+    """An absent member must not hold the cluster at its old command version. The releases take
+    turns in which member is absent, because the recorded logs are compacted on only some nodes."""
+    facts = unpacked(env, release)
+    continue_after_the_recording(env, facts['time'])
+    nodes = cluster_of(env).nodes
+    absent = nodes.pop(COMMAND_VERSIONS[os.path.basename(release)] % len(nodes))
+    start_all(nodes)
+    found = (one for node in nodes
+             for one in server_breaks(node, facts['cluster'], f'node {node.id}'))
+    check_promises(release, 'cluster', found, unchecked=(f'node {absent.id}:',))
+    for node in nodes:
+        node.post('/custom-fields', {'key': f'floor{node.id}', 'kinds': ['network']})
+        node.post('/networks', {'cidr': f'10.99.{node.id}.0/24', 'like': '10.77.0.0/24'})
+        check_equal(node.status()['command_version'], RELEASED_COMMANDS, 'the command version')
+    absent.start().wait_healthy()
+    wait_for_the_new_version([*nodes, absent])
+    one_state([*nodes, absent])
 
 
 @for_each_release()

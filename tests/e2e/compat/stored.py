@@ -24,6 +24,12 @@ def time_before(span: datetime.timedelta) -> str:
 
 
 # ---- answers ----
+def without_padding(row: Dict[str, Any]) -> Dict[str, Any]:
+    """Up to 1.9.0, an exported field had three constant members that made 1.3.0 skip its row."""
+    padding = [('start', None), ('vlan', 'skip'), ('status', 'available')]
+    return dict(item for item in row.items() if row['type'] != 'field' or item not in padding)
+
+
 def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference]:
     """Yields the differences between recorded and current responses. New fields are allowed, but
     every recorded field must be unchanged."""
@@ -34,7 +40,8 @@ def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference
             continue
         if path.startswith('/export'):
             kind = 'csv' if 'format=csv' in path else 'ndjson'
-            yield from differences(value_of(text, kind), value_of(text_now, kind), place)
+            rows = list(map(without_padding, value_of(text, kind)))
+            yield from differences(rows, value_of(text_now, kind), place)
             continue
         try:
             before = json.loads(text)

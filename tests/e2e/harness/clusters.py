@@ -126,7 +126,7 @@ def member(node, node_id):
 
 
 def is_voter(entry):
-    return entry.get('voter', entry['role'] != 'learner')
+    return entry['voter']
 
 
 def audited(node, action, resource):
