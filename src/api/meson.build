@@ -6,6 +6,7 @@ api_sources = files(
   'core/forwarded.cpp',
   'core/json.cpp',
   'core/json_writer.cpp',
+  'core/new_secrets.cpp',
   'core/problems.cpp',
   'core/query.cpp',
   'core/refusal.cpp',

@@ -54,7 +54,7 @@ int run_server(const std::vector<std::string>& args, const cli::Environment& env
   auto options =
       server::parse_server_options(args, server::server_environment(args, environment, std::cerr));
   if (!options.ok()) {
-    std::cerr << "Error: " << io.err_hints().in_message(options.error().message) << '\n';
+    io.print_note("Error: " + io.err_hints().in_message(options.error().message));
     return static_cast<int>(options.error().code);
   }
   if (options->help) {

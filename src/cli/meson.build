@@ -32,6 +32,7 @@ cli_sources = files(
   'support/imports/netbox_download.cpp', 'support/imports/field_import.cpp',
   'support/imports/source_comparison.cpp', 'support/imports/earlier_rows.cpp',
   'login_commands.cpp', 'saved_login.cpp', 'support/secret_input.cpp', 'common/hints.cpp',
+  'common/masking.cpp',
   'view.cpp', 'piped/columns.cpp', 'piped/records.cpp', 'piped/cluster_status.cpp',
   'common/object_text.cpp', 'commands/host_list.cpp', 'support/confirmation.cpp',
   'support/metadata_option.cpp', 'support/subnets_option.cpp',

@@ -19,6 +19,7 @@
 #include "cli/common/arguments.hpp"
 #include "cli/common/canvas.hpp"
 #include "cli/common/hints.hpp"
+#include "cli/common/masking.hpp"
 #include "cli/common/running_server.hpp"
 #include "client/connection.hpp"
 #include "client/endpoint.hpp"
@@ -53,15 +54,18 @@ struct Io {
   // Hints repeat the invocation only on a terminal, because scripts may search a pipe for "ipam".
   Hints out_hints() const { return is_terminal ? invocation : Hints(); }
   Hints err_hints() const { return is_err_terminal ? invocation : Hints(); }
-  // Prints an error, a warning or a note on `err`. On a terminal, its lines are wrapped.
+  // Prints an error, a warning or a note on `err`, without the credentials that it may repeat. On a
+  // terminal, its lines are wrapped.
   void print_note(std::string_view text) const {
-    if (is_err_terminal) err << wrapped("", with_escaped_directions(text), 0, canvas());
-    else err << text << '\n';
+    const std::string shown = without_credentials(text);
+    if (is_err_terminal) err << wrapped("", with_escaped_directions(shown), 0, canvas());
+    else err << shown << '\n';
   }
-  // Prints complete lines on `err`. On a terminal, each is wrapped and continues with an indent.
+  // Does the same for complete lines. On a terminal, each continues with an indent.
   void print_notes(std::string_view lines) const {
-    if (is_err_terminal) err << wrapped_report(with_escaped_directions(lines), canvas());
-    else err << lines;
+    const std::string shown = without_credentials(lines);
+    if (is_err_terminal) err << wrapped_report(with_escaped_directions(shown), canvas());
+    else err << shown;
   }
   // Prints text that suggests commands which already name their target.
   void print_steps(std::string_view text) const {

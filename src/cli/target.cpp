@@ -250,6 +250,10 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
 
 base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
     std::string_view source, const std::string& text) {
+  if (text.find('@') != std::string::npos)
+    return base::fail(usage(fmt::format(
+        "{} must not contain a user or a password: give a token with --token or IPAM_TOKEN",
+        source)));
   const bool is_list = text.find(',') != std::string::npos;
   std::vector<client::ServerUrl> urls;
   for (const std::string& item : is_list ? split_list(text) : std::vector<std::string>{text}) {

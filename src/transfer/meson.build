@@ -15,6 +15,8 @@ transfer_sources = files(
   'rows/range_set.cpp',
   'rows/repeated_rows.cpp',
   'rows/row_values.cpp',
+  'rows/secret_headings.cpp',
+  'rows/secret_values.cpp',
   'rows/skipped_addresses.cpp',
   'rows/source_texts.cpp',
   'rows/tag_lists.cpp',

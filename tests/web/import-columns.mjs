@@ -131,7 +131,7 @@ await flow('a secret column with the heading metadata.KEY starts as stored', asy
   await open(page, 'switches.csv', 'ip,metadata.password\n10.81.0.5,hunter2\n');
   checkEqual(await notesOf(page, 'metadata.password'), ['Stored, and visible to all readers']);
   await checkHidden(page, ['hunter2']);
-  await press(page, 'Ignore "metadata.password"');
+  await choose(page, 'metadata.password', 'ignore');
   await shown(page, 'Secret, not stored');
   await submit(page, 'Import');
   checkEqual((await hostsIn('keyed')).map(({metadata}) => metadata ?? {}), [{}]);
@@ -191,10 +191,17 @@ await flow('one click puts the hosts of a container into subnets', async (page) 
   checkEqual(await dialog(page).getByText('go directly into').count(), 0);
 }, await inNewVrf('blocks'));
 
-await flow('the result says that the history keeps a stored secret', async (page) => {
-  await open(page, 'hosts.csv', 'IP,Hostname,metadata.token\n10.81.0.5,one,abc\n');
+await flow('the result names the secret columns that were left out', async (page) => {
+  await open(page, 'hosts.csv', 'IP,Hostname,AdminPW\n10.81.0.5,one,abc\n');
   await submit(page, 'Import');
-  await page.locator('.toast').getByText('The history keeps the values').waitFor();
+  await page.locator('.toast').getByText('"AdminPW" was left out').waitFor();
+  const address = {address: '10.81.0.6/16', vrf: {name: 'kept'}, custom_fields: {psk: 'hunter2'}};
+  await open(page, 'netbox.json', JSON.stringify({count: 1, results: [address]}));
+  await shown(page, 'Secret, not stored');
+  await checkHidden(page, ['hunter2']);
+  await submit(page, 'Import');
+  checkEqual((await hostsIn('kept')).map(({metadata}) => metadata?.adminpw ?? metadata?.psk),
+      [undefined, undefined]);
 }, await inNewVrf('kept'));
 
 await flow('a repeated address is not compared with existing values', async (page) => {

@@ -17,10 +17,8 @@ function resultOf(report) {
     `${updated.toLocaleString('en')} updated` +
     `${skipped > 0 ? `, ${skipped.toLocaleString('en')} skipped` : ''}` +
     `${refused.length > 0 ? `, ${counted(refused.length, 'row')} not imported` : ''}.`;
-  const secrets = (report.warnings ?? []).filter(
-      ({remedy}) => remedy?.values[0]?.endsWith('=ignore')).map(({column}) =>
-    `The history keeps the values of "${column}" even after an undo. ` +
-      'If they are secrets, change them.');
+  const secrets = (report.columns ?? []).filter(({secret, field}) => secret && field === 'ignore')
+      .map(({header}) => `The secret column "${header}" was left out.`);
   return [totals, ...newRecordsOf(report).flat(), ...secrets].join(' ');
 }
 

@@ -68,7 +68,8 @@ struct Write {
   // The request is safe to repeat. It has no idempotency key and may propose several commands.
   bool is_repeatable = false;
 
-  bool is_plain() const { return !run && !early_response && !is_dry_run; }
+  // A plain write is proposed at once, because nothing about it depends on the state.
+  bool is_plain() const;
 };
 // A Write of a new token or session, for which the shell makes a secret. The command gets only its
 // hash, and no other response than this one ever has the secret.

@@ -28,8 +28,7 @@ Complaint check_utf8_and_size(std::string_view field, std::string_view text,
 }  // namespace
 
 std::string Quoted::operator()(std::string_view text) const {
-  if (const std::string_view secret = find_secret(text); !secret.empty())
-    return (*this)(fmt::format("{}…", text.substr(0, text.find(secret))));
+  if (has_secret(text)) return (*this)(without_secrets(text));
   if (text.size() <= quoted_bytes_max) return fmt::format("\"{}\"", text);
   std::size_t size = quoted_bytes_max;
   while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;

@@ -1,5 +1,5 @@
-// Recognizes a token's secret in text that should name a token, so that the server and the CLI can
-// refuse it before it is stored or repeated. This code does no I/O.
+// Recognizes a token's secret in any text, so that the server and the CLI can refuse it before it
+// is stored or repeated. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -27,6 +27,16 @@ inline std::string_view find_secret(std::string_view text) {
 }
 
 inline bool has_secret(std::string_view text) { return !find_secret(text).empty(); }
+
+// Replaces the digits of each secret with an ellipsis.
+inline std::string without_secrets(std::string_view text) {
+  std::string masked;
+  for (std::string_view digits; !(digits = find_secret(text)).empty();) {
+    masked.append(text.data(), digits.data()).append("…");
+    text = {digits.data() + digits.size(), text.data() + text.size()};
+  }
+  return masked.append(text);
+}
 
 // `whoami` is the request or the command that shows the caller.
 inline std::string secret_refusal(bool is_revocation, std::string_view whoami) {

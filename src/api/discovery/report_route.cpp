@@ -9,6 +9,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
+#include "api/core/token_secret.hpp"
 #include "api/discovery/report_comparison.hpp"
 #include "ipam/model/addresses/mac.hpp"
 
@@ -43,7 +44,8 @@ std::optional<std::string_view> read_host_field(std::string_view name, std::stri
     else if (text == "cache") sighting.evidence = ipam::Evidence::cache;
     else if (text == "lease") sighting.evidence = ipam::Evidence::lease;
     else return "reply, cache or lease";
-  } else if (name == "hostname" && !check_hostname(name, text)) {
+  } else if (name == "hostname" && !check_hostname(name, text) && !has_secret(text)) {
+    // A device chooses its own name, so a bad one is dropped and must not block the report.
     sighting.hostname = without_root(text);
   }
   return std::nullopt;

@@ -87,7 +87,7 @@ void write_import_columns(JsonWriter& json, const std::vector<transfer::ColumnUs
     if (column.is_secret) json.boolean("secret", true);
     if (const auto keys = transfer::secret_keys_of(column); !keys.empty())
       write_import_strings(json, "secret_keys", keys);
-    if (column.suggests_ignore) json.boolean("suggest_ignore", true);
+    if (column.is_left_out) json.boolean("suggest_ignore", true);
     json.end_object();
   }
   json.end_array();

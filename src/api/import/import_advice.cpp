@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/secret_headings.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/secret_columns.hpp"
@@ -51,7 +52,7 @@ NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t row
 // Returns whether the key has a purpose that another mapping would end, or must not be displayed.
 bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
   return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group"}) ||
-         key.substr(0, key.find('/')).ends_with("interface") || transfer::has_secret_word(key) ||
+         key.substr(0, key.find('/')).ends_with("interface") || transfer::is_secret_heading(key) ||
          (options.custom_fields &&
           std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0);
 }

@@ -7,7 +7,9 @@
 #include <set>
 
 #include "api/core/field_parsers.hpp"
+#include "api/core/new_secrets.hpp"
 #include "api/core/text.hpp"
+#include "api/core/token_secret.hpp"
 #include "api/import/import_rows.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
@@ -418,7 +420,8 @@ void warn_if_unserved(ImportPlan& plan, const transfer::Row& row, const ipam::Ne
 }  // namespace
 
 ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail) {
-  return {row.position, problem, std::move(detail), row.source, object_title(row.object)};
+  return {row.position, problem, std::move(detail), row.source,
+          without_secrets(object_title(row.object))};
 }
 
 bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
@@ -441,6 +444,28 @@ bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::Sta
   // further networks.
   transfer::arrange(plan.rows);
   return true;
+}
+
+void withhold_rows_with_secrets(ImportPlan& plan, const ipam::StateMachine& state) {
+  const auto complaint_of = [&state](const transfer::Row& row) -> std::optional<std::string> {
+    // The import would create a VRF that does not exist.
+    if (const std::string vrf = vrf_named_by(row.object);
+        has_secret(vrf) && state.vrf(vrf) == nullptr)
+      return secret_complaint("vrf");
+    auto complaint = find_new_secret(import_command_of(row.object), state);
+    if (complaint || row.column_values.empty()) return complaint;
+    transfer::Object with_columns = row.object;
+    const auto replace = [&row]([[maybe_unused]] auto& object) {
+      if constexpr (requires { object.metadata; }) object.metadata = row.column_values;
+    };
+    std::visit(replace, with_columns);
+    return find_new_secret(import_command_of(with_columns), state);
+  };
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    const auto complaint = complaint_of(row);
+    if (complaint) plan.not_allowed.push_back(refused_row(row, Problem::invalid_field, *complaint));
+    return complaint.has_value();
+  });
 }
 
 void withhold_catalog_rows(ImportPlan& plan, const Caller& caller, ipam::OnConflict on_conflict) {

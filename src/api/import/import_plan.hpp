@@ -51,6 +51,8 @@ ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::
 // is neither in the file nor among the VRFs that the caller may see.
 bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
                        const Caller& caller);
+// Removes the rows that would store a token's secret.
+void withhold_rows_with_secrets(ImportPlan& plan, const ipam::StateMachine& state);
 // Removes the VLAN and label rows that the caller may not write. Importing a network still creates
 // its VLAN and labels as implicit records.
 void withhold_catalog_rows(ImportPlan& plan, const Caller& caller, ipam::OnConflict on_conflict);

@@ -28,6 +28,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   const ipam::OnConflict on_conflict = file.on_conflict;
   if (!file.vrf.empty() && !apply_default_vrf(file.plan, file.vrf, state, caller))
     return vrf_not_found(parse_vrf(file.vrf));
+  withhold_rows_with_secrets(file.plan, state);
   warn_of_shared_aggregates(file.plan, state, caller);
   withhold_netbox_ids(file.plan, caller);
   withhold_catalog_rows(file.plan, caller, on_conflict);

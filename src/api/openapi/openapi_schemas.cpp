@@ -296,7 +296,7 @@ const SchemaText schemas[] = {
 "secret":{"description":"True if the heading suggests secrets","type":"boolean"},
 "secret_keys":{"description":"The names of its values in a dry run's rows and changes",
 "type":"array","items":{"type":"string"}},
-"suggest_ignore":{"description":"True if it is secret and nobody has chosen a field for it",
+"suggest_ignore":{"description":"True if it is secret and left out, because nobody has mapped it",
 "type":"boolean"}}})"},
     {"AddressInfo", R"({"type":"object",
 "required":["ip","status","network","allocation","quarantine_ends_at","reservation","observation",

@@ -10,6 +10,7 @@
 
 #include "api/core/conditions.hpp"
 #include "api/core/metadata_warnings.hpp"
+#include "api/core/new_secrets.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
@@ -155,6 +156,10 @@ void finish_action(const Route& route, const Conditions& conditions, const http:
                    const Caller& caller, Body& body) {
   set_caller(caller, body);
   set_write_message(request, body);
+  // Service reports and members are stored without a command, so propose() does not see them.
+  if ((std::holds_alternative<UseServices>(body) || std::holds_alternative<ChangeMembers>(body)) &&
+      !request.body.empty() && (has_secret(request.body) || has_secret(request.path)))
+    body = Answer{problem(Problem::invalid_field, secret_complaint("the request"))};
   if (conditions.are_given())
     body = route.method == http::Method::get ? with_conditions(route, conditions, std::move(body))
                                              : with_precondition(conditions, std::move(body));

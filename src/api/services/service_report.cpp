@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/core/token_secret.hpp"
 #include "base/assert.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -41,6 +42,8 @@ bool is_service_word(std::string_view text) {
 }
 
 std::string as_service_text(std::string_view text) {
+  const std::string masked = without_secrets(text);
+  text = masked;
   constexpr std::string_view ellipsis = "...";
   std::string line;
   std::size_t size_before_ellipsis = 0;

@@ -104,15 +104,16 @@ class Importer {
     auto download = program.download(source, reader_.findings());
     if (!download) return base::fail(failed("nothing was imported: " + download.error()));
     reader_.findings().warn_about_skipped();
+    FieldImport fields(context_, std::move(download->fields), reader_.findings());
+    fields.leave_out_secrets();
     boost::json::array duplicates = combine_downloaded_rows();
     if (auto checked = report_errors(); !checked) return checked;
     repeated_.warn_of_lost_ids(reader_.findings());
     std::vector<transfer::Row> rows = repeated_.take();
-    FieldImport fields(context_, std::move(download->fields), reader_.findings());
     const auto definitions = fields.choose_rows();
     if (!definitions) return fail_before_sending(definitions.error());
     fields.mark_active_addresses(rows);
-    auto differences = compare_with_source(context_, rows);
+    auto differences = compare_with_source(context_, rows, reader_.findings());
     if (!differences) return fail_before_sending(differences.error());
     if (auto spooled = spool_rows(*definitions); !spooled) return spooled;
     if (auto spooled = spool_rows(std::exchange(rows, {})); !spooled) return spooled;
@@ -633,8 +634,7 @@ CommandResult check_source_options(const Arguments& arguments) {
             usage(fmt::format("--{} requires --from-netbox or --from-phpipam", option)));
     return base::Ok{};
   }
-  for (const std::string option :
-       {"from-phpipam", "format", "encoding", "column", "omit", "clear-empty"})
+  for (const std::string option : {"from-phpipam", "format", "encoding", "omit", "clear-empty"})
     if (option != program->option && arguments.has(option))
       return base::fail(
           usage(fmt::format("--{} cannot be combined with --{}", option, program->option)));
@@ -768,7 +768,7 @@ std::vector<Command> import_commands() {
           "--on-conflict update"},
          {"strict", 0, "",
           "import nothing and fail if a row is refused, an edit is invalid or not applied, an "
-          "address is left unprotected or a holder is replaced"},
+          "address is left unprotected, a holder is replaced or a secret column is not mapped"},
          {"dry-run", 0, "",
           "show what would be imported without changing anything. A dry run checks at most 10,000 "
           "rows, and then fails if the file has more"}},

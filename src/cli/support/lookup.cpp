@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "api/core/token_secret.hpp"
 #include "base/shell_quoting.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -110,7 +109,7 @@ std::string search_advice(const std::string& name) {
   const bool is_numeric = name.find_first_not_of("0123456789.-") == name.npos;
   const bool is_mistyped_address =
       name.find('/') != name.npos || (is_numeric && !ipam::parse_mac(name));
-  if (api::has_secret(name) || is_mistyped_address) return "";
+  if (is_mistyped_address) return "";
   // Unlike `ipam search`, this command also finds a released host.
   return fmt::format("; to find the address of a host, run `ipam list --all --query {}`",
                      base::shell_quoted(printable(name)));

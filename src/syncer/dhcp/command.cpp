@@ -388,7 +388,7 @@ class Synchronizer {
     const bool is_new = std::exchange(problem_, problem) != problem;
     const bool is_applied = result && !result->is_pending() && result->kind != Kind::unchanged;
     if (is_new && !result)
-      context_.io.err << "Error: " << context_.hints.in_message(problem) << '\n';
+      context_.io.print_note("Error: " + context_.hints.in_message(problem));
     if (result && (is_new || is_applied)) report(*result);
     postponement_ = result && result->is_postponed() ? std::optional(result->reason) : std::nullopt;
     if (!revision_) return Schedule::Round::no_export;

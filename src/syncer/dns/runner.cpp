@@ -153,7 +153,7 @@ class Runner {
     // Errors during shutdown are ignored, because the stop signal interrupts the requests to ipam.
     if (follower_.is_stopping()) return;
     const std::string line = follows_ ? message : std::exchange(last_error_, message);
-    if (!line.empty()) io_.err << "Error: " << hints_.in_message(line) << '\n' << std::flush;
+    if (!line.empty()) io_.print_note("Error: " + hints_.in_message(line));
     has_new_error_ = has_unreported_error_ = true;
     std::erase(recent_errors_, message);
     recent_errors_.push_front(message);

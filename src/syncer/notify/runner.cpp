@@ -252,7 +252,7 @@ class Notifier {
 
   void note_failure(const std::string& problem, const std::string& consequence) {
     if (std::exchange(logged_problem_, problem) != problem)
-      context_.io.err << fmt::format("Error: {}{}\n", problem, consequence) << std::flush;
+      context_.io.print_note(fmt::format("Error: {}{}", problem, consequence));
     report(ServiceState::failing, problem);
   }
 

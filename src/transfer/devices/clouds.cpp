@@ -14,6 +14,7 @@
 #include "transfer/devices/readers.hpp"
 #include "transfer/documents/document_reader.hpp"
 #include "transfer/rows/row_values.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
 namespace transfer::devices {
@@ -121,7 +122,8 @@ class CloudReader : public DocumentReader {
 
   static void add_cloud_tag(Resource& resource, std::string_view key, std::string_view value,
                             Findings& findings) {
-    put_metadata(resource.metadata, fmt::format("tag_{}", key), value, findings);
+    if (const auto stored = key_unless_secret(key, fmt::format("tag_{}", key), findings))
+      put_metadata(resource.metadata, *stored, value, findings);
   }
 
  private:

@@ -15,6 +15,7 @@
 #include "transfer/dhcp/statements.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/rows/fields.hpp"
+#include "transfer/rows/secret_headings.hpp"
 #include "transfer/text/limits.hpp"
 
 namespace transfer::dhcp {
@@ -23,7 +24,7 @@ namespace {
 // Returns whether the node or a descendant has a key that suggests a secret. The recursion is
 // bounded because the parser limits the nesting.
 bool has_secret(const KeaNode& node) {
-  return is_secret_name(node.key) ||
+  return is_secret_name(node.key) || is_secret_heading(node.key) ||
          std::ranges::any_of(node.children, [](const KeaNode* one) { return has_secret(*one); });
 }
 

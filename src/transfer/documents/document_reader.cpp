@@ -11,6 +11,8 @@
 #include "base/unicode.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/field_rows.hpp"
+#include "transfer/rows/secret_headings.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/text/invisible.hpp"
 
@@ -36,6 +38,15 @@ bool is_exported_row(const std::vector<Field>& fields) {
   if (type == "allocation") return std::ranges::count(fields, "cidr", &Field::label) > 0;
   return type == "vrf" || type == "network" || type == "reservation" || type == "vlan" ||
          type == "label";
+}
+
+// A member that is no field becomes metadata, like a column of a table.
+void settle_unknown_member(Field& field, Findings& findings) {
+  if (!is_secret_heading(field.label)) return;
+  const auto key =
+      key_unless_secret(field.label, metadata_key(field.label), findings, !field.value.empty());
+  field.name = key ? "" : shown_field;
+  if (key) field.label = "metadata." + *key;
 }
 
 // Returns Row::column_values, and takes those out of `metadata` that are listed as null.
@@ -211,6 +222,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
     fields[i].label = keys_[i];
     if (keys_[i] != fields_of_keys_[i] && keys_[i] != "revision")
       fields[i].name = fields_of_keys_[i];
+    if (fields_of_keys_[i].empty()) settle_unknown_member(fields[i], findings);
   }
   if (is_exported_row(fields)) {
     mark_verbatim(fields);

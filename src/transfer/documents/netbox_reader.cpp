@@ -11,6 +11,7 @@
 #include "transfer/documents/netbox_records.hpp"
 #include "transfer/documents/netbox_values.hpp"
 #include "transfer/rows/row_values.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/rows/used_blocks.hpp"
@@ -386,7 +387,8 @@ class Converter {
     for (const auto& field : fields_)
       if (!is_passed_over(field.key()) && is_set(field.value()) &&
           !(is_catalog && is_catalog_field(field.key())))
-        keep(field.key(), records_.name_of(field.value(), model_of(field.key())), metadata);
+        if (const auto key = key_unless_secret(field.key(), field.key(), findings_))
+          keep(*key, records_.name_of(field.value(), model_of(field.key())), metadata);
     add_vlan(metadata);
     add_scope(metadata);
     add_interface(metadata);
@@ -401,22 +403,23 @@ class Converter {
     for (const auto& field : custom_values_of(record_)) {
       const std::string_view name = field.key();
       const json::value& given = field.value();
-      if (!says_something(given)) continue;
+      const std::string own_key = key_of_netbox_field(record_.model, name);
+      const auto key = key_unless_secret(name, own_key, findings_, says_something(given));
+      if (!key || !says_something(given)) continue;
       const bool is_json =
           given.is_structured() && (records_.is_json_field(name) || is_free_json(given));
       const std::string value = is_json ? readable_json(given) : records_.name_of(given);
       // Our own NetBox API repeats the labels of an object among its custom fields.
       const std::string* const held = ipam::find_value(metadata, name);
       if (held != nullptr && *held == value && name != "status") continue;
-      const std::string key = key_of_netbox_field(record_.model, name);
-      if (key != name)
-        warn(name, fmt::format("becomes {:?}, because a built-in field has its name", key));
+      if (own_key != name)
+        warn(name, fmt::format("becomes {:?}, because a built-in field has its name", own_key));
       else if (held != nullptr)
         warn(name, "goes into the comments if the built-in field of that name has a value");
       if (!is_json && given.is_array() && given.get_array().size() > 1)
         warn(name, "has several values, which are stored as one string. The NetBox API separates "
                    "them only in a field that is defined as a multiple selection");
-      keep(key, value, metadata);
+      keep(*key, value, metadata);
     }
   }
 

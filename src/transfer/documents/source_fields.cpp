@@ -58,7 +58,7 @@ SourceField netbox_field_of(const boost::json::object& record) {
   SourceField source;
   ipam::CustomField& field = source.field;
   const std::string name = text_in_definition(record, "name");
-  field.key = name;
+  source.name = field.key = name;
   const boost::json::value* models = find(record, "object_types");
   if (models == nullptr) models = find(record, "content_types");  // before NetBox 4.0
   bool is_served = false;
@@ -111,6 +111,7 @@ SourceField phpipam_field_of(const boost::json::object& column, std::string key,
   field.label = text_in_definition(column, "name");
   constexpr std::string_view prefix = "custom_";
   if (field.label.starts_with(prefix)) field.label.erase(0, prefix.size());
+  source.name = field.label;
   field.description = text_in_definition(column, "Comment");
   return source;
 }

@@ -12,9 +12,11 @@ namespace transfer {
 
 struct SourceField {
   ipam::CustomField field = {};
+  std::string name = {};        // the name by which --column refers to it
   std::string other_type = {};  // the type in the source, if ipam lacks it
   std::string obstacle = {};    // why the field cannot be defined
   bool is_status = false;       // It stands for the source's built-in status of an address.
+  bool is_left_out = false;     // It may hold secrets.
 };
 
 // Reads a record of extras/custom-fields/. The caller adds the choices.

@@ -140,6 +140,25 @@ std::string on_one_line(std::string_view column) {
   return line;
 }
 
+std::string folded_word(std::string_view text) {
+  std::string word = word_of(text);
+  for (std::size_t i = 0; i + 1 < word.size(); ++i) {
+    const auto next = static_cast<unsigned char>(word[i + 1]);
+    const bool is_latin = word[i] == '\xc3' && next >= 0x80 && next <= 0x9e && next != 0x97;
+    if (is_latin || (word[i] == '\xd0' && next >= 0x90 && next <= 0x9f)) {
+      word[i + 1] = static_cast<char>(next + 0x20);
+    } else if (word[i] == '\xd0' && next >= 0xa0 && next <= 0xaf) {
+      word[i] = '\xd1';
+      word[i + 1] = static_cast<char>(next - 0x20);
+    }
+  }
+  return word;
+}
+
+bool is_same_heading(std::string_view a, std::string_view b) {
+  return folded_word(on_one_line(a)) == folded_word(on_one_line(b));
+}
+
 std::string metadata_key(std::string_view column) {
   constexpr std::string_view prefix = "metadata.";
   if (column.starts_with(prefix)) return std::string(column.substr(prefix.size()));

@@ -35,6 +35,11 @@ bool is_export_header(const std::vector<std::string>& header);
 // Replaces each line break or tab in a heading, together with the spaces around it, by one space.
 std::string on_one_line(std::string_view column);
 
+// Like word_of(), but also converts accented Latin letters and Cyrillic letters to lower case.
+std::string folded_word(std::string_view text);
+// Compares two headings, ignoring their letter case and line breaks.
+bool is_same_heading(std::string_view a, std::string_view b);
+
 // Returns the metadata key for a column that is not a known field.
 std::string metadata_key(std::string_view column);
 

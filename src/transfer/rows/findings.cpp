@@ -130,7 +130,7 @@ void Findings::warn_about_column(std::uint64_t position, std::string text, std::
   if (concern != ColumnConcern::secret)
     warn(position, text);
   else if (secret_warnings_.size() < columns_max && secret_warnings_.insert(text).second)
-    warnings_.push_back({position, text, source_});
+    warnings_.push_back({position, text, source_, "SECRET_COLUMN"});
   if (warnings_.size() == count || warnings_.back().text != text) return;
   warnings_.back().column = std::move(header);
   warnings_.back().concern = concern;
@@ -214,7 +214,7 @@ void Findings::note_column(ColumnUse use) {
   known->is_tentative = known->is_tentative || use.is_tentative;
   known->may_list_hosts = known->may_list_hosts && use.may_list_hosts;
   known->is_secret = known->is_secret || use.is_secret;
-  known->suggests_ignore = known->suggests_ignore || use.suggests_ignore;
+  known->is_left_out = known->is_left_out || use.is_left_out;
 }
 
 void Findings::note_neighbor(ColumnUse use) {

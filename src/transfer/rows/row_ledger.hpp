@@ -26,7 +26,7 @@ struct ColumnUse {
   bool is_tentative = false;    // A mapping of another column could take the field away.
   bool may_list_hosts = false;  // The sampled values suit the field `ip`.
   bool is_secret = false;
-  bool suggests_ignore = false;  // The column is secret, and nobody has chosen a field for it.
+  bool is_left_out = false;  // The column is secret, and nobody has chosen a field for it.
 
   friend bool operator==(const ColumnUse& a, const ColumnUse& b) {
     return a.header == b.header && a.field == b.field;

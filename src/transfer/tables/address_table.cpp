@@ -8,10 +8,10 @@
 #include "ipam/model/imports/export_stamp.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/incomplete_exports.hpp"
-#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -158,7 +158,7 @@ void AddressTable::report(const TableSample& sample, Findings& findings) {
   if (!is_skipped_) {
     table.columns = report_columns(columns_, sample, findings);
     for (std::size_t i = 0; i < table.columns.size(); ++i)
-      if (table.columns[i].is_secret) unannounced_secrets_.emplace(i, table.columns[i]);
+      if (table.columns[i].is_left_out) unannounced_secrets_.emplace(i, table.columns[i]);
     table.has_known_headings = match_header(header_.cells, findings.options()).is_clear;
     warn_if_incomplete(setting_.sheet_name, header_, findings);
   } else {
@@ -390,7 +390,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   }
   std::erase_if(unannounced_secrets_, [&](const auto& secret) {
     const bool is_filled = secret.first < row.cells.size() && !row.cells[secret.first].empty();
-    if (is_filled) announce_secret(secret.second, findings);
+    if (is_filled) report_if_left_out(secret.second, findings);
     return is_filled;
   });
   interpreter_.add(std::move(fields), row.line, findings);

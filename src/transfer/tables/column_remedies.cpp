@@ -27,7 +27,7 @@ std::optional<ColumnRemedy> ColumnRemedies::remedy_for(const ReadError& warning)
   if (warning.concern == ColumnConcern::none) return std::nullopt;
   const std::string name = on_one_line(warning.column);
   if (warning.concern == ColumnConcern::secret)
-    return ColumnRemedy{"To leave it out", {name + "=ignore"}};
+    return ColumnRemedy{"To store it where all readers can see it", {name + "=metadata"}};
   const bool is_guess = warning.concern == ColumnConcern::guess;
   if (is_guess && ambiguous_.size() + tentative_.size() < 2) return std::nullopt;
   if (!ambiguous_.empty())

@@ -8,8 +8,9 @@
 
 #include "base/text.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/secret_headings.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/values.hpp"
-#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 
 namespace transfer {
@@ -62,18 +63,6 @@ std::string_view field_of_column(std::string_view column) {
 bool is_administration(std::string_view column) {
   return column.starts_with("ADMGRP-") || column.starts_with("EAInherited-") ||
          column.starts_with("_new_");
-}
-
-// Returns false if the user has mapped the secret column to `ignore`, and otherwise announces it.
-bool keeps_secret(const std::string& column, Findings& findings) {
-  const bool is_ignored = std::ranges::any_of(findings.options().columns, [&](const auto& use) {
-    return use.field == "ignore" && is_same_heading(use.header, column);
-  });
-  ColumnUse use{column, is_ignored ? "ignore" : "metadata." + metadata_key(column)};
-  judge_secrecy(use, findings.options());
-  announce_secret(use, findings);
-  findings.note_column(std::move(use));
-  return !is_ignored;
 }
 
 std::string infoblox_value(const std::vector<Field>& fields, std::string_view name) {
@@ -135,7 +124,11 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
     std::string field(field_of_column(base::lower_case(column)));
     if (field == "address") field = type == "network" ? "cidr" : "ip";
     if (column.starts_with(attribute_mark)) column.erase(0, attribute_mark.size());
-    if (field.empty() && has_secret_word(column) && !keeps_secret(column, findings)) continue;
+    if (field.empty() && is_secret_heading(column)) {
+      const auto key = key_unless_secret(column, metadata_key(column), findings);
+      if (!key) continue;
+      column = "metadata." + *key;
+    }
     if (field == "gateway")
       add_routers(value, fields);
     else if (field != "setting")
@@ -175,7 +168,7 @@ void InfobloxTable::skip(const CsvRecord& record, const std::string& kind, Findi
       vrf = record.cells[i] == ipam::vrf_default_name ? std::string_view() : record.cells[i];
   const std::string place = fmt::format("an Infoblox record of the type {:?}", kind);
   for (std::size_t i = 1; i < count; ++i)
-    if (!has_secret_word(columns[i]))
+    if (!is_secret_heading(columns[i]))
       findings.note_skipped(record.line, place, record.cells[i], vrf);
 }
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "transfer/rows/secret_headings.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
-#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 
 namespace transfer {
@@ -71,7 +71,7 @@ RowMentions::RowMentions(const TableColumns& columns) {
 RowMentions::Role RowMentions::role_of(const TableColumn& column) {
   if (is_address_field(column.field) || is_one_of(column.field, {"gateway", "mask", "mac"}))
     return Role::value;
-  if (has_secret_word(column.header) || !bound_field_of(column.header).empty())
+  if (is_secret_heading(column.header) || !bound_field_of(column.header).empty())
     return Role::unchecked;
   for (const std::string_view word : base::split(column.header, " _"))
     if (says_free(word) || says_broadcast(word)) return Role::unchecked;

@@ -6,6 +6,7 @@
 
 #include "base/stable_sort.hpp"
 #include "base/text.hpp"
+#include "transfer/rows/secret_headings.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_columns.hpp"
@@ -157,12 +158,12 @@ class SheetAccount {
     for (std::size_t i = 0; i < cells.size(); ++i) {
       const ColumnUse* const use = use_at(i, row);
       if (use != nullptr && row.position == table_at(i).heading) {
-        secrets_[i] = use->is_secret || has_secret_word(use->header) ||
+        secrets_[i] = use->is_secret || is_secret_heading(use->header) ||
                       (secrets_[i] && previous_.state == RowState::heading);
         continue;
       }
       if (cells[i].empty()) continue;
-      const bool is_label = (may_have_labels || use == nullptr) && has_secret_word(cells[i]);
+      const bool is_label = (may_have_labels || use == nullptr) && is_secret_heading(cells[i]);
       if (is_label && may_have_labels && may_be_heading) secrets_.set(i);
       const bool is_place = use != nullptr && is_address_field(use->field) && !may_have_labels;
       const bool is_secret = secrets_[i] && !is_place && !row.is_prose;

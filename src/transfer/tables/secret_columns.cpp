@@ -4,10 +4,7 @@
 
 #include <algorithm>
 
-#include "base/text.hpp"
 #include "transfer/rows/columns.hpp"
-#include "transfer/tables/table_columns.hpp"
-#include "transfer/tables/table_words.hpp"
 
 namespace transfer {
 namespace {
@@ -35,43 +32,6 @@ std::size_t end_of_quotation(std::string_view text, std::size_t begin) {
 }
 
 }  // namespace
-
-// Most cells of a preview pass through this test on the I/O thread, so it does not examine each
-// word.
-bool has_secret_word(std::string_view text) {
-  if (text.size() < 2) return false;
-  if (is_secret_name(text)) return true;
-  const std::string_view label =
-      base::trim(text.substr(0, std::min({text.find(':'), text.find('='), text.find('(')})));
-  const std::string_view word = label.substr(std::max(label.rfind(' ') + 1, label.rfind('_') + 1));
-  return word.size() < text.size() && is_secret_name(word);
-}
-
-void judge_secrecy(ColumnUse& column, const ReadOptions& options, std::string_view group) {
-  const bool names_key = column.header.starts_with(secret_key_prefix);
-  const std::string_view name =
-      std::string_view(column.header).substr(names_key ? secret_key_prefix.size() : 0);
-  column.is_secret =
-      !is_address_field(column.field) && (has_secret_word(name) || has_secret_word(group));
-  if (!column.is_secret || names_key || !column.field.starts_with(secret_key_prefix)) return;
-  const bool is_mapped = std::ranges::any_of(options.columns, [&column](const ColumnUse& use) {
-    return is_same_heading(use.header, column.header);
-  });
-  const bool is_custom = options.custom_fields &&
-                         std::ranges::count(options.custom_fields(), metadata_key(column.field),
-                                            &ipam::CustomField::key) > 0;
-  column.suggests_ignore = !is_mapped && !is_custom;
-}
-
-void announce_secret(const ColumnUse& column, Findings& findings) {
-  if (!column.is_secret || column.field == "ignore") return;
-  findings.warn_about_column(
-      0,
-      fmt::format("the column {:?} is stored as {}, which all readers can see: if it holds "
-                  "secrets, map it to ignore",
-                  column.header, column.field.substr(0, column.field.find('.'))),
-      column.header, ColumnConcern::secret);
-}
 
 std::vector<std::string> secret_keys_of(const ColumnUse& column) {
   if (!column.is_secret || column.field.empty() || column.field == "ignore") return {};

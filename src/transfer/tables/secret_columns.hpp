@@ -1,5 +1,4 @@
-// Decides which columns of a table hold secrets. A preview masks their values, and an import warns
-// if it stores them. This code does no I/O.
+// Masks the values of the secret columns that the user has chosen to store. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -14,13 +13,6 @@ namespace transfer {
 
 inline constexpr std::string_view masked_value = "•••";
 
-// Returns whether a heading or a label, such as "SNMP community" or "Key: abc", suggests a secret.
-bool has_secret_word(std::string_view text);
-
-// Sets `is_secret` and `suggests_ignore`. `group` is the cell above the heading, if there is one.
-void judge_secrecy(ColumnUse& column, const ReadOptions& options, std::string_view group = {});
-// Warns once about a secret column. Call it when a row has a value there.
-void announce_secret(const ColumnUse& column, Findings& findings);
 // Returns the names under which a dry run can report the values of a secret column.
 std::vector<std::string> secret_keys_of(const ColumnUse& column);
 

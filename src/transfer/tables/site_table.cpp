@@ -6,9 +6,10 @@
 
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/fields.hpp"
+#include "transfer/rows/secret_headings.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
-#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
@@ -19,11 +20,10 @@ namespace {
 // have such a column.
 std::optional<std::string> site_field_of(const std::string& header, const ReadOptions& options) {
   const std::string as_metadata = "metadata." + metadata_key(header);
-  for (const ColumnUse& use : options.columns) {
-    if (!is_same_heading(use.header, header)) continue;
-    if (use.field == "metadata") return as_metadata;
-    if (use.field.starts_with("metadata.") || is_one_of(use.field, {"description", "ignore"}))
-      return use.field;
+  if (const ColumnUse* const use = mapping_for(header, options)) {
+    if (use->field == "metadata") return as_metadata;
+    if (use->field.starts_with("metadata.") || is_one_of(use->field, {"description", "ignore"}))
+      return use->field;
     return std::nullopt;
   }
   const std::string word = squeezed(header);
@@ -52,7 +52,8 @@ std::optional<SiteTable> SiteTable::with_header(const CsvRecord& header,
       field = "metadata." + metadata_key(name);
     if (*field == "name") table.name_column_ = table.columns_.size();
     table.columns_.push_back({name, *std::move(field)});
-    judge_secrecy(table.columns_.back(), options);
+    if (is_secret_heading(name.starts_with("metadata.") ? metadata_key(name) : name))
+      settle_secret_column(table.columns_.back(), metadata_key(name), options);
   }
   return fields.contains("name") ? std::optional(std::move(table)) : std::nullopt;
 }
@@ -86,9 +87,10 @@ void SiteTable::take(const CsvRecord& row, bool is_implied, Findings& findings) 
     if (row.cells[i].empty()) continue;
     if (i >= columns_.size() || columns_[i].header.empty()) {
       findings.ignore("value without a column name");
-    } else if (columns_[i].field != "ignore") {
+    } else if (columns_[i].field == "ignore") {
+      if (!findings.omits(row.line)) report_if_left_out(columns_[i], findings);
+    } else {
       findings.count_column_name(row.line, columns_[i].header.size());
-      if (!findings.omits(row.line)) announce_secret(columns_[i], findings);
       fields.push_back(
           {columns_[i].field, std::string(without_text_mark(row.cells[i])), columns_[i].header});
     }

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/secret_headings.hpp"
 #include "transfer/rows/values.hpp"
-#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 
 namespace transfer {
@@ -92,7 +92,7 @@ bool StrayAddresses::is_imported(const ipam::Address& address) const {
 
 void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_t line,
                            Findings& findings) {
-  if (has_secret_word(cell.label) || says_broadcast(cell.label)) return;
+  if (is_secret_heading(cell.label) || says_broadcast(cell.label)) return;
   const std::optional<ipam::Prefix> network = network_of_object(object);
   const bool may_warn = cell.name != shown_field && !std::holds_alternative<NetworkRow>(object);
   const std::string place = fmt::format("the column {:?}", cell.label);

@@ -14,9 +14,10 @@
 #include "ipam/model/model.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/secret_headings.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
-#include "transfer/tables/secret_columns.hpp"
 #include "transfer/tables/table_dialects.hpp"
 #include "transfer/tables/table_words.hpp"
 
@@ -30,10 +31,9 @@ constexpr auto correctable_fields = std::to_array<std::string_view>(
      "tags", "status", "expires_at", "vrf", "rd", "vlan", "vid", "type", "strategy", "pool",
      "quarantine_seconds", "threshold_percent", "implied", "revision", "metadata", "ignore"});
 
-const ColumnUse* correction_for(std::string_view header, const ReadOptions& options) {
-  for (const ColumnUse& use : options.columns)
-    if (is_same_heading(use.header, header)) return &use;
-  return nullptr;
+std::string_view metadata_name(std::string_view header) {
+  return header.starts_with(metadata_column_prefix) ? header.substr(metadata_column_prefix.size())
+                                                    : header;
 }
 
 std::string_view sampled_cell(const CsvRecord& row, std::size_t column) {
@@ -127,11 +127,31 @@ class ColumnJudge {
     for (std::size_t i = 0; i < columns_.size(); ++i)
       if (is_loose(i) && columns_[i].field == "comments" && !has({"description"}))
         columns_[i].field = "description";
+    leave_out_secrets();
     report_guesses();
     return std::move(columns_);
   }
 
  private:
+  void leave_out_secrets() {
+    std::string_view group;  // In CSV, a merged cell has its text only above its first column.
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      TableColumn& column = columns_[i];
+      if (i < sample_.groups.size() && !sample_.groups[i].empty()) group = sample_.groups[i];
+      // The upper row may be a title, so it does not overrule a heading that names a field.
+      const bool is_in_group = field_of(column.header).empty() && is_secret_heading(group);
+      if (group == column.header) group = {};
+      column.is_secret = !is_address_field(column.field) &&
+                         (is_in_group || is_secret_heading(metadata_name(column.header)));
+      // A fixed key comes from a mapping, a custom field or one of ipam's own exports.
+      if (!column.is_secret || !column.field.empty()) continue;
+      ColumnUse use{column.header, {}};
+      settle_secret_column(use, metadata_key(column.label), findings_.options());
+      column.is_left_out = use.is_left_out;
+      if (use.is_left_out) column.field = shown_field;
+    }
+  }
+
   void report_guesses() {
     std::erase_if(guessed_, [this](std::size_t i) { return columns_[i].field.empty(); });
     if (guessed_.empty()) return;
@@ -185,7 +205,7 @@ class ColumnJudge {
     }
     name_dialect_columns(sample_.dialect, columns_);
     for (TableColumn& column : columns_) {
-      const ColumnUse* const use = correction_for(column.header, findings_.options());
+      const ColumnUse* const use = mapping_for(column.header, findings_.options());
       if (use == nullptr) continue;
       const bool is_json = column.field == "metadata";
       column.field = use->field == "ignore" ? std::string(shown_field) : use->field;
@@ -481,7 +501,8 @@ std::vector<ColumnUse> report_columns(const TableColumns& columns, const TableSa
     use.is_tentative = use.is_guessed ||
                        (use.field == "ip" && !columns[i].is_fixed && field_of(use.header).empty());
     use.may_list_hosts = has_hosts && may_list_hosts(columns, sample, i);
-    judge_secrecy(use, findings.options(), i < sample.groups.size() ? sample.groups[i] : "");
+    use.is_secret = columns[i].is_secret;
+    use.is_left_out = columns[i].is_left_out;
     findings.note_column(use);
     for (const char* const name : {"name", "description", "reason"})
       if (has_column_for(columns, {name})) findings.note_neighbor({columns[i].header, name});
@@ -513,7 +534,7 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
   bool has_name_detail = false;
   for (std::size_t i = 0; i < cells.size(); ++i) {
     if (cells[i].empty()) continue;
-    const ColumnUse* const use = correction_for(cells[i], options);
+    const ColumnUse* const use = mapping_for(cells[i], options);
     const std::string name = squeezed(cells[i]);
     std::string_view field = use != nullptr ? use->field : table_field_of(cells[i]);
     if (field.empty() && name == "scopeid") field = "cidr";
@@ -533,7 +554,7 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
   // example is "red", which is Spanish for network.
   const bool has_key = match.key != SIZE_MAX &&
                        (match.known > 1 || !field_of(cells[match.key]).empty() ||
-                        correction_for(cells[match.key], options) != nullptr ||
+                        mapping_for(cells[match.key], options) != nullptr ||
                         squeezed(cells[match.key]).starts_with("dhcp"));
   match.is_clear = has_key || (vids != SIZE_MAX && has_vlan_detail) ||
                    (match.has_name && has_name_detail);

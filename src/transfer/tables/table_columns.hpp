@@ -32,6 +32,8 @@ struct TableColumn {
   std::string field;
   bool is_fixed = false;  // True if the user or the dialect has chosen the field.
   bool is_guessed = false;  // True if the field was chosen by the column's values.
+  bool is_secret = false;   // These two are the same as in ColumnUse.
+  bool is_left_out = false;
 };
 using TableColumns = std::vector<TableColumn>;
 

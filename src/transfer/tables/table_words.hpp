@@ -7,11 +7,6 @@
 
 namespace transfer {
 
-// Like word_of(), but also converts accented Latin letters and Cyrillic letters to lower case.
-std::string folded_word(std::string_view text);
-// Compares two headings, ignoring their letter case and line breaks.
-bool is_same_heading(std::string_view a, std::string_view b);
-
 // Returns whether the text is a placeholder for a missing value, such as "-" or "TBD".
 bool is_placeholder(std::string_view text);
 // Returns whether the text means that a host has no fixed address. An example is "DHCP".

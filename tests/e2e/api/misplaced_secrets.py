@@ -1,8 +1,9 @@
-"""Tests that a token's secret is neither stored nor repeated if it is given in place of a name."""
+"""Tests that a token's secret is neither stored nor repeated if it is given in the wrong place."""
 import json
 from pathlib import Path
 
-from harness import check, check_equal, test
+from harness import Environment, check, check_equal, check_has, test
+from harness.commands import ipam_json
 from harness.servers import start_server
 
 
@@ -60,3 +61,39 @@ def secret_in_place_of_a_name_is_neither_stored_nor_repeated(env):
     for similar in ('ipam_' + 'a1' * 20, 'a1' * 32):
         run(admin, 'token', 'create', similar, '--role', 'viewer')
         run(admin, 'token', 'revoke', similar)
+
+
+@test()
+def secret_in_a_new_value_reaches_no_file(env: Environment) -> None:
+    secret = ipam_json(env, 'token', 'create', 'leaked', '--role', 'admin')['secret']
+    server, _ = start_server(env, '--log-level', 'debug')
+    env.ipam('network', 'add', '10.1.0.0/24')
+    for words in (('vrf', 'add'), ('site', 'add'), ('allocate', '10.1.0.5', '--hostname'),
+                  ('grant', 'add', '--role', 'viewer'), ('allocate', '10.1.0.5', '--message'),
+                  ('network', 'edit', '10.1.0.0/24', '--dry-run', '--description')):
+        error = env.ipam(*words, secret, expect=1).stderr
+        check("must not contain a token's secret" in error and secret not in error, error)
+    Path(env.path('hosts.csv')).write_text(f'IP,Notes\n10.1.0.5,a\n10.1.0.6,see {secret}\n')
+    env.ipam('import', 'hosts.csv', '--strict', expect=1)
+    check_equal(ipam_json(env, 'list'), [], 'the hosts after a strict import')
+    done = env.ipam('import', 'hosts.csv', expect=1)
+    check_has(done.stdout, '1 created', 'row 3: description must not contain')
+    check(secret not in done.stdout + done.stderr + server.log(), 'the secret is repeated')
+    for file in Path(env.path('ipam-data')).glob('*.db*'):
+        check(secret.encode() not in file.read_bytes(), f'{file.name} holds the secret')
+
+
+@test()
+def errors_repeat_no_credentials(env: Environment) -> None:
+    secret = 'ipam_' + '5e' * 32
+    invitation = 'ipam_invitation_1.' + '5e' * 32
+    url = 'https://bob:5e5e@/, x@ipam.example.com'
+    for words in (('list', f'--tokn={secret}'), ('whoami', secret), ('login', secret), (secret,),
+                  ('server', f'--tokn={secret}'), ('list', '--output', f'{secret},{secret}'),
+                  ('address', 'show', secret), ('import', secret), ('list', invitation),
+                  ('list', '--server', url), ('list', f'--servr={url}'), ('login', url),
+                  ('whoami', 'bob:5e5e@ipam.example.com:8080')):
+        done = env.ipam(*words, expect=None)
+        check(done.returncode != 0 and '5e5e' not in done.stdout + done.stderr, f'{done}')
+    for harmless in ('owner:bob@example.com', 'https://example.com:8443/?user=bob@example.com'):
+        check_has(env.ipam('whoami', harmless, expect=2).stderr, harmless)

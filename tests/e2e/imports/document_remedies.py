@@ -162,7 +162,7 @@ def document_names_the_subnets_of_a_matrix(env: Environment) -> None:
 @test()
 def document_keeps_its_passwords_out_of_the_plan(env: Environment) -> None:
     document = Document(env, table('Name,IP,Password,Rack', 'till,10.0.0.1,invented,4'))
-    mapping, = document.remedies(r'column "(.*)" is stored .* secrets, map it to (\w+)')
+    mapping, = document.remedies(r'column "(.*)" is left out.* secrets: .* map it to (\w+)')
     document.options += ['--column', '='.join(mapping)]
     check('secrets' not in document.load(), 'the warning remains')
     check_equal(document.imported('allocation', 'metadata'), [{'rack': '4'}], 'the metadata')

@@ -47,16 +47,6 @@ def sites_from_a_location_come_with_the_option_that_prevents_them(env: Environme
 
 
 @test()
-def the_advice_about_a_stored_secret_names_the_history(env: Environment) -> None:
-    plan = Plan(env)
-    rows = 'Hostname,IP,Password\nsw-01,10.0.0.2,n0tPublic\n'
-    check(not re.search('history|undo', plan.load(rows, '--dry-run')), 'advice in a preview')
-    words = 'the history keeps the values of the column "Password"', 'change them'
-    check_has(plan.load(rows), *words)
-    check_has(plan.load(rows.replace('n0t', 'not'), *UPDATE), *words)
-
-
-@test()
 def each_cause_gets_one_warning(env: Environment) -> None:
     plan = Plan(env)
     servers = 'Hostname,IP Address,iLO IP\n' + ''.join(

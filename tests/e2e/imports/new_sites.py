@@ -124,7 +124,7 @@ def columns_of_a_finished_import_can_be_chosen_again(env: Environment) -> None:
     check('undo' not in import_text(env, sheet, '--dry-run').stderr, 'a dry run stores nothing')
     result = import_text(env, sheet)
     env.ipam(*result.stderr.split('`')[1].split()[1:])
-    options = re.findall(r"--column '([^']+)'", result.stdout + result.stderr)
+    options = re.findall(r"--column '([^']+=ip)'", result.stdout + result.stderr)
     import_text(env, sheet, *(f'--column={one}' for one in dict.fromkeys(options)))
     hosts = env.ipam('list', '--output', 'json').stdout
     check('"ip":"10.1.0.105"' in hosts and 'hunter2' not in hosts, hosts)

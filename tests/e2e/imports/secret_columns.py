@@ -1,39 +1,117 @@
-"""Tests that a preview masks secret columns, and that an import never stores them unannounced."""
+"""Tests that an import stores a secret column only by choice, and masks it in its report."""
 import json
 from pathlib import Path
 
 from harness import ROOT, Environment, check, check_equal, check_has, test
+from harness.mock_netbox import TOKEN, NetboxWithFields, defined_fields
+from harness.workbook_files import ods, xlsx
+from imports.mock_phpipam import CODE, Phpipam, success
 from imports.results import options_for
-from imports.steps import UPDATE, Plan, preview
+from imports.steps import UPDATE, Plan, import_bytes, preview, upload
 
 FORMS = [('--output', form) for form in ('table', 'json', 'csv')]
+KEEP = '--column', 'Password=metadata'
+LATE = ''.join(f'10.7.{n // 200}.{n % 200 + 1},h{n},\n' for n in range(310))
+FILES = {
+    'SNMP Community': 'Hostname,IP Address,SNMP Community\nsw,10.0.0.2,hunter2\n',
+    'root pw': 'Hostname;Where;root pw\nsw;10.0.0.3;hunter2\n',
+    'MOT DE PASSE': 'Adresse IP\tMOT DE PASSE\n10.0.0.4\thunter2\n',
+    'Admin pass': f'IP,Hostname,Admin pass\n{LATE}10.0.0.5,last,hunter2\n',
+    'iLO': 'IP,Hostname,Password,,Rack\n,,Linux,iLO,\n10.0.0.6,a,,hunter2,R1\n',
+    'User/Pass': '| IP | User/Pass |\n|---|---|\n| 10.0.0.7 | hunter2 |\n',
+    'Door PIN': 'Site,Door PIN\nLeeds,hunter2\n',
+    'Root password': 'header-network,address*,netmask*,EA-Root password\n'
+                     'network,10.8.0.0,255.255.255.0,hunter2\n',
+    'apiKey': '{"ip":"10.0.0.8","apiKey":"hunter2"}\n',
+    'AdminPW': json.dumps({'count': 1, 'results': [
+        {'address': '10.0.0.9/24', 'custom_fields': {'AdminPW': 'hunter2'}}]}),
+    'db-password': json.dumps({'Vpcs': [{'VpcId': 'a', 'CidrBlock': '10.26.0.0/21', 'Tags': [
+        {'Key': 'db-password', 'Value': 'hunter2'}]}]})}
 
 
 @test()
-def a_masked_column_is_announced_with_the_option_that_leaves_it_out(env: Environment) -> None:
+def a_secret_column_is_left_out_until_it_is_mapped(env: Environment) -> None:
     plan = Plan(env)
-    late = ''.join(f'10.7.{n // 200}.{n % 200 + 1},h{n},\n' for n in range(310))
-    for heading, rows in (
-            ('SNMP Community', 'Hostname,IP Address,{}\nsw,10.0.0.2,hunter2\n'),
-            ('root pw', 'Hostname,Where,{}\nsw,10.0.0.3,hunter2\n'),
-            ('metadata.psk', 'ip,{}\n10.0.0.4,hunter2\n'),
-            ('Admin pass', 'IP,Hostname,{}\n' + late + '10.0.0.5,last,hunter2\n'),
-            ('iLO', 'IP,Hostname,Password,\n,,{},Rack\n10.0.0.6,a,hunter2,R1\n'),
-            ('Door PIN', 'Site,{}\nLeeds,hunter2\n'),
-            ('Root password',
-             'header-network,address*,netmask*,EA-{}\nnetwork,10.8.0.0,255.255.255.0,hunter2\n')):
-        rows = rows.format(heading)
+    common = '--create-subnets', '24', *UPDATE
+    for heading, rows in FILES.items():
+        stored = plan.export().count('hunter2')
         for form in FORMS:
-            output = plan.load(rows, '--create-subnets', '24', '--dry-run', '--strict', *form)
-            check('hunter2' not in output and f'{heading}=ignore' in output, output)
-        output = plan.load(rows, '--create-subnets', '24', '--dry-run')
-        output = plan.load(rows, '--create-subnets', '24', *options_for(output, 'holds secrets'))
-        check('holds secrets' not in output and 'hunter2' not in plan.export(), output)
-    output = plan.load('IP,SNMP Community\n10.0.0.9,hunter2\n', '--strict')
-    check_has(output, '"SNMP Community" is stored as metadata',
-              "import again with --column 'SNMP Community=ignore'")
-    check('To leave it out' not in output, output)
-    check_has(plan.export(), '"snmp community":"hunter2"')
+            output = plan.load(rows, *common, '--strict', *form, code=1)
+            check('hunter2' not in output and f'{heading}=metadata' in output, output)
+        report = upload(plan.client, 'format=auto&on_conflict=update&create_subnets=24', rows)
+        check_equal([(one['column'], one['remedy']['values']) for one in report['warnings']
+                     if one.get('reason') == 'SECRET_COLUMN'],
+                    [(heading, [f'{heading}=metadata'])], 'the warning')
+        upload(plan.client, 'format=auto&on_conflict=update&strict=true', rows, 409)
+        options = options_for(plan.load(rows, *common), 'is left out')
+        output = plan.load(rows, *common, '--strict', '--column', f'{heading}=ignore')
+        check('left out' not in output, output)
+        check_equal(plan.export().count('hunter2'), stored, f'the secrets after {heading}')
+        for dry_run in (('--dry-run',), ()):
+            output = plan.load(rows, *common, '--strict', *options, *dry_run)
+            check('hunter2' not in output and 'left out' not in output, output)
+        plan.load(rows, *common, '--clear-empty')
+        check_equal(plan.export().count('hunter2'), stored + 1, f'the stored {heading}')
+
+
+@test()
+def workbooks_lose_only_their_secret_columns(env: Environment) -> None:
+    harmless = ['Turkey', 'Token Ring', 'Key contact', 'Pass/Fail', 'BGP Community']
+    secret = ['Pwd.', 'root-pw', 'Community string', 'WLAN-Kennwort', 'Пароль', 'SSH\nkey']
+    rows = [['Subnet', *harmless, *secret],
+            ['10.1.0.0/24', *['kept'] * len(harmless), *['hunter2'] * len(secret)]]
+    for book in (xlsx, ods):
+        done, export = import_bytes(env, book({'Networks': rows}))
+        check_equal((export.count('kept'), export.count('hunter2')), (len(harmless), 0), export)
+        check_equal(done.stdout.count('is left out'), len(secret), done.stdout)
+
+
+@test()
+def custom_fields_and_own_exports_keep_their_secrets(env: Environment) -> None:
+    plan = Plan(env)
+    plan.run('field', 'add', 'root_pw', '--for', 'allocation')
+    plan.load('IP,Root PW,metadata.psk\n10.0.0.2,hunter1,hunter2\n', '--strict')
+    web_export = 'cidr,ip,ipam_type,psk,root_pw\n10.0.0.0/24,,network,hunter1,hunter2\n'
+    for export in (plan.export('json'), plan.export('csv'), web_export):
+        check_has(import_bytes(env, export.encode())[1], 'hunter1', 'hunter2')
+    header, *rows = plan.export('csv').splitlines()
+    added = '\n'.join([f'{header},Password', *(f'{row},hunter3' for row in rows)])
+    check('hunter3' not in import_bytes(env, added.encode())[1], 'an added column is stored')
+
+
+@test()
+def secret_fields_of_netbox_and_phpipam_are_left_out_with_their_definitions(
+        env: Environment) -> None:
+    netbox = NetboxWithFields(env)
+    text_field = next(one for one in netbox.fields.values() if one['type']['value'] == 'text')
+    netbox.copy('extras/custom-fields', text_field['id'], 99, name='admin_password',
+                object_types=['ipam.prefix'], default='hunter2')
+    netbox.values['admin_password'] = 'hunter2'
+    phpipam = Phpipam(env)
+    phpipam.lists['subnets'][0]['custom_admin_password'] = 'hunter2'
+    phpipam.definitions['subnets/custom_fields'] = success({'custom_admin_password': {
+        'name': 'custom_admin_password', 'type': 'varchar(32)', 'Default': 'hunter2'}})
+    for name, source, secret in (('netbox', netbox, TOKEN), ('phpipam', phpipam, CODE)):
+        env.variables.update(IPAM_DB_PATH=env.path(name), IPAM_SOURCE_SECRET=secret)
+
+        def run(*options: str, expect: int | None = None) -> str:
+            done = source.run('--custom-fields', *options, expect=expect)
+            check('hunter2' not in done.stdout + done.stderr, f'{name} prints the secret')
+            return str(done.stdout + done.stderr)
+
+        check_has(run('--strict', expect=1), '"admin_password" is left out')
+        check_has(run('--column', 'rack=ignore', expect=1), 'no secret field "rack"')
+        check_has(run('--column', 'admin_password=hostname', expect=1), 'metadata.KEY or ignore')
+        for options in (('--dry-run',), (), ()):
+            output = run(*options)
+        check('admin_password' not in json.dumps(defined_fields(env)), 'the field is defined')
+        check('hunter2' not in env.ipam('export').stdout, 'the value is stored')
+        check('is left out, because it may' not in run('--column', 'admin_password=ignore'), name)
+        run(*options_for(output, '"admin_password" is left out'))
+        check('admin_password' not in run(), 'a defined field is still reported')
+        env.ipam('field', 'delete', 'admin_password')
+        check('metadata.admin_password' not in run(), 'the source is said to lack the value')
+        check_has(env.ipam('export').stdout, 'hunter2')
 
 
 @test()
@@ -57,31 +135,31 @@ def a_secret_column_is_masked_in_every_field(env: Environment) -> None:
 @test()
 def other_warnings_and_errors_do_not_displace_the_announcement(env: Environment) -> None:
     plan = Plan(env)
-    check_has(plan.load('IP,PW\n10.5.0.1,hunter2\n', '--dry-run', code=1), 'PW=ignore')
+    check_has(plan.load('IP,PW\n10.5.0.1,hunter2\n', '--dry-run', code=1), 'PW=metadata')
     noisy = ''.join(f'10.0.0.{n},a,\n10.0.0.{n},b,\n' for n in range(1, 120))
     output = plan.load(f'IP,Hostname,PW\n{noisy}10.0.0.200,c,hunter2\n', '--on-conflict', 'skip')
-    check_has(output, 'more than 100 warnings', 'PW=ignore')
+    check_has(output, 'more than 100 warnings', 'PW=metadata')
 
 
 @test()
 def old_and_new_secrets_stay_out_of_changes_warnings_and_errors(env: Environment) -> None:
     plan = Plan(env)
     plan.run('field', 'add', 'pin', '--for', 'allocation', '--type', 'integer')
-    plan.load('IP,Hostname,Password\n10.0.0.2,sw,hunter1\n')
+    plan.load('IP,Hostname,Password\n10.0.0.2,sw,hunter1\n', *KEEP)
     rows = 'IP,Hostname,Password,PIN\n10.0.0.2,sw,hunter2,\n10.0.0.3,ap,,"hunter""3"\n'
     for mode in ('update', 'skip'):
         for form in FORMS:
             for strict in ((), ('--strict',)):
                 output = plan.load(rows, '--dry-run', '--on-conflict', mode, *form, *strict,
-                                   code=len(strict))
+                                   *KEEP, code=len(strict))
                 check('hunter' not in output, output)
                 check_has(output, 'must be a whole number, not •••')
-    check_has(plan.load(rows, '--dry-run', *UPDATE), 'metadata.password: ••• → •••')
+    check_has(plan.load(rows, '--dry-run', *UPDATE, *KEEP), 'metadata.password: ••• → •••')
 
-    report = preview(plan.client, rows, 'on_conflict=update')
+    report = preview(plan.client, rows, 'on_conflict=update&column=Password=metadata')
     check_equal(report['rows'][0]['fields'], {'metadata.password': ['hunter1', 'hunter2']}, 'API')
     check_equal([(one['secret_keys'], one.get('suggest_ignore'))
                  for one in report['tables'][0]['columns'] if one.get('secret')],
-                [(['metadata.password'], True), (['metadata.pin'], None)], 'the secret columns')
+                [(['metadata.password'], None), (['metadata.pin'], None)], 'the secret columns')
     warning, = (one for one in report['warnings'] if 'hunter' in one['detail'])
     check('hunter' not in warning['masked_detail'] + json.dumps(report['tables']), f'{report}')

@@ -115,6 +115,9 @@ class World {
 
   api::View view() { return {state, revision_, plan_changed_, past_plans_, {}, version}; }
 
+  // Applies a command without the checks of the API.
+  ipam::Applied apply(const ipam::Command& command);
+
   // What the node would do when a lease is due.
   void expire_leases() { apply(ipam::Command{.body = ipam::ExpireLeases{}}); }
 
@@ -165,7 +168,6 @@ class World {
   http::Response run(const api::MakeBackup& make);
   http::Response run(const api::UseServices& use);
   http::Response run(const api::CutLog& cut);
-  ipam::Applied apply(const ipam::Command& command);
   ipam::HistoryAnswer ask(const ipam::OutcomeQuery&);
   ipam::HistoryAnswer ask(const ipam::AuditQuery& query);
   ipam::HistoryAnswer ask(const ipam::SupersededQuery& query);

@@ -12,4 +12,5 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'workbook_test.cpp',
   'sightings_test.cpp',
   'field_cells_test.cpp',
+  'secret_headings_test.cpp',
   dependencies: [usual, unit, transfer]))

@@ -6,6 +6,7 @@
 
 #include "api/core/audit_actions.hpp"
 #include "api/core/metadata_warnings.hpp"
+#include "api/core/new_secrets.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
@@ -149,12 +150,23 @@ Task<http::Response> serve_write(Steps& steps, Write& write) {
 
 }  // namespace
 
+bool Write::is_plain() const {
+  return !run && !early_response && !is_dry_run && !may_store_secret(command);
+}
+
 Task<const Decided*> propose(Steps& steps, Write& write) {
   const bool has_key = !write.command.idempotency.key.empty();
   // An idempotency key covers exactly one command.
   ASSERT(!has_key || !(write.is_dry_run || write.is_repeatable));
   ASSERT(steps.decided() == nullptr || write.is_repeatable);
 
+  if (auto refusal = refuse_new_secret(write.command, steps.state())) {
+    // Only a retry goes on, to get the outcome of its first request.
+    if (!has_key || !steps.state().has_key(write.command, steps.view().version))
+      co_await steps.refuse(*refusal);
+    write.command.message.clear();
+    write.early_response = std::move(refusal);
+  }
   std::optional<ipam::Error> if_key_is_unknown;
   if (write.early_response) {
     // A 5xx response is not stored, because the client is expected to retry.

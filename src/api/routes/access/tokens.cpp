@@ -112,8 +112,6 @@ std::string read_token_name(Fields& fields, bool is_personal) {
   std::string name = fields.unchecked_text("name").value_or("");
   if (const auto complaint = check_tag("name", name))
     fields.complain(Problem::invalid_field, *complaint);
-  else if (has_secret(name))
-    fields.complain(Problem::invalid_field, "name must not contain a token's secret");
   else if (name.size() > ipam::token_name_bytes_max)
     fields.complain(Problem::invalid_field, "name must have at most 128 bytes");
   else if (name.find('/') != std::string::npos)

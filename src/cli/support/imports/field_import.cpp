@@ -12,6 +12,7 @@
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/rows/field_rows.hpp"
+#include "transfer/rows/secret_values.hpp"
 
 namespace cli {
 namespace {
@@ -49,6 +50,20 @@ base::Result<StoredFields, CommandError> read_stored_fields(Client& client) {
   return stored;
 }
 
+void FieldImport::leave_out_secrets() {
+  findings_.set_source(field_list_name);
+  for (transfer::SourceField& source : fields_) {
+    if (source.field.kinds.empty()) continue;
+    auto key = transfer::key_unless_secret(source.name, source.field.key, findings_);
+    source.is_left_out = !key;
+    if (key) source.field.key = *std::move(key);
+  }
+  for (const transfer::ColumnUse& mapping : findings_.unused_corrections())
+    findings_.refuse(0, fmt::format("the source has no secret field {:?}, and --column applies "
+                                    "only to those",
+                                    mapping.header));
+}
+
 base::Result<std::vector<transfer::Row>, CommandError> FieldImport::choose_rows() {
   TRY(const auto stored, read_stored_fields(context_.client));
   TRY(const auto networks, context_.client.get_first("/networks", {}, 1));
@@ -59,6 +74,7 @@ base::Result<std::vector<transfer::Row>, CommandError> FieldImport::choose_rows(
     return counts[kind] == ipam::custom_fields_per_kind_max;
   };
   for (transfer::SourceField& source : fields_) {
+    if (source.is_left_out) continue;
     transfer::settle_definition(source);
     if (source.obstacle.empty() && std::ranges::any_of(source.field.kinds, is_full))
       source.obstacle = fmt::format("a kind of object can have at most {} fields",
@@ -104,6 +120,7 @@ void FieldImport::warn_of_losses() {
   std::map<std::string, std::vector<std::string>> keys_by_obstacle;
   std::vector<std::string> as_text;
   for (const transfer::SourceField& source : fields_) {
+    if (source.is_left_out) continue;
     if (!source.obstacle.empty())
       keys_by_obstacle[source.obstacle].push_back(source.field.key);
     else if (!source.other_type.empty())
@@ -144,6 +161,10 @@ SourceList FieldImport::report() {
       warn_of_misfits(held->first, source.field.key);
     if (source.is_status) continue;
     ++list.count;
+    if (source.is_left_out) {
+      ++list.left_out;
+      continue;
+    }
     const bool is_coming = held == nullptr && would_arrive && source.obstacle.empty();
     const bool has_flag = held != nullptr && (held->second.is_loose || held->second.is_multiple);
     if ((source.field.is_loose || source.field.is_multiple) && !is_coming && !has_flag)

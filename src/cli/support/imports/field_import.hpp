@@ -24,6 +24,8 @@ class FieldImport {
               transfer::Findings& findings)
       : context_(context), fields_(std::move(fields)), findings_(findings) {}
 
+  // Call this first. The definition of a secret field would make the next run store its values.
+  void leave_out_secrets();
   // Returns the rows that must precede all others.
   base::Result<std::vector<transfer::Row>, CommandError> choose_rows();
   // The reader omits NetBox's status "active", which is a value once the status is a field.

@@ -65,7 +65,7 @@ boost::json::array described_changes(const ImportTotals& totals) {
 
 bool needs_own_line(const transfer::ReadError& message) {
   return message.reason == "ADDRESS_UNPROTECTED" || message.reason == "HOLDER_REPLACED" ||
-         message.kind == ipam::WarningKind::lost_value;
+         message.reason == "SECRET_COLUMN" || message.kind == ipam::WarningKind::lost_value;
 }
 
 // Returns a text such as "3-7, 9".
@@ -83,21 +83,15 @@ std::string row_ranges_text(const std::set<std::uint64_t>& rows) {
   return text;
 }
 
-bool has_stored_rows(const ImportTotals& totals, bool is_dry_run) {
-  return totals.created + totals.updated > 0 && !is_dry_run;
-}
-
-// Returns the reader's warnings without their secrets, and with the options that they propose. No
-// option removes a secret that is already stored.
-std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings& findings,
-                                                       bool is_stored) {
+// Returns the reader's warnings without their secrets, and with the options that they propose.
+std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings& findings) {
   const transfer::SecretMask secrets(findings);
   const transfer::ColumnRemedies remedies(findings.columns());
   std::vector<transfer::ReadError> warnings = findings.warnings();
   for (transfer::ReadError& warning : warnings) {
     warning.text = secrets.masked(warning.text);
     const auto remedy = remedies.remedy_for(warning);
-    if (!remedy || (is_stored && warning.concern == transfer::ColumnConcern::secret)) continue;
+    if (!remedy) continue;
     warning.text += ". " + remedy->detail + (remedy->values.empty() ? "" : ":");
     for (const std::string& value : remedy->values)
       warning.text += " --column " + base::shell_quoted(value);
@@ -124,17 +118,6 @@ std::string import_warnings_text(const Hints& hints,
     out += "warning: " + hints.in_message(import_message(first));
   }
   return out;
-}
-
-std::string reading_text(const Hints& hints, const transfer::Reader& reader, bool is_stored) {
-  std::string out;
-  if (reader.format() != transfer::Format::automatic)
-    out += fmt::format("format: {}\n", transfer::to_string(reader.format()));
-  std::string columns;
-  for (const transfer::ColumnUse& column : reader.findings().columns())
-    columns += fmt::format("{}{}={}", columns.empty() ? "" : ", ", column.header, column.field);
-  if (!columns.empty()) out += "columns: " + printable(columns) + "\n";
-  return out + import_warnings_text(hints, shown_import_warnings(reader.findings(), is_stored));
 }
 
 // An object has arrived unless the download left it out or one of its rows was refused.
@@ -209,8 +192,7 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
   for (const transfer::ColumnUse& column : reader.findings().columns())
     columns.push_back({{"header", column.header}, {"field", column.field}});
   boost::json::array warnings;
-  const bool is_stored = has_stored_rows(totals, is_dry_run);
-  for (const transfer::ReadError& warning : shown_import_warnings(reader.findings(), is_stored)) {
+  for (const transfer::ReadError& warning : shown_import_warnings(reader.findings())) {
     boost::json::object entry = {{"position", warning.position}, {"detail", warning.text}};
     if (!warning.source.empty()) entry["source"] = warning.source;
     if (!warning.reason.empty()) entry["reason"] = warning.reason;
@@ -327,32 +309,23 @@ bool is_only_allocator(Context& context) {
 // Another import would keep what this one has stored for such columns, so they need an undo.
 void advise_on_columns(Context& context, const ImportTotals& totals,
                        const transfer::Reader& reader) {
-  const bool is_stored = has_stored_rows(totals, context.arguments.has("dry-run"));
   const std::string mapping = mapping_against_sites(totals, reader);
-  const transfer::ColumnRemedies remedies(reader.findings().columns());
-  bool needs_choice = !mapping.empty();
+  const bool needs_choice =
+      !mapping.empty() || std::ranges::count(reader.findings().warnings(),
+                                             transfer::ColumnConcern::addresses,
+                                             &transfer::ReadError::concern) > 0;
   std::string out;
-  std::string options;
-  for (const transfer::ReadError& warning : reader.findings().warnings()) {
-    const bool is_secret = warning.concern == transfer::ColumnConcern::secret;
-    needs_choice |= is_secret || warning.concern == transfer::ColumnConcern::addresses;
-    if (!is_secret || !is_stored) continue;
-    out += fmt::format("advice: the history keeps the values of the column {:?} even after an "
-                       "undo. If they are secrets, change them.\n", warning.column);
-    if (const auto remedy = remedies.remedy_for(warning))
-      for (const std::string& value : remedy->values)
-        options += " --column " + printable(base::shell_quoted(value));
-  }
   if (!mapping.empty())
     out += fmt::format("advice: new sites come from the column {:?}. To store it without making "
                        "sites, import the file with --column {}\n",
                        mapping.substr(0, mapping.rfind('=')),
                        printable(base::shell_quoted(mapping)));
   const std::vector<std::string>& revisions = context.client.written_revisions();
-  if (is_stored && totals.created > 0 && needs_choice && revisions.size() == 1)
+  if (!context.arguments.has("dry-run") && totals.created > 0 && needs_choice &&
+      revisions.size() == 1)
     out += context.hints.in_message(fmt::format(
-        "advice: the rows are stored. To change a column, run `ipam undo {}` and import again{}\n",
-        revisions.front(), options.empty() ? "." : " with" + options));
+        "advice: the rows are stored. To change a column, run `ipam undo {}` and import again.\n",
+        revisions.front()));
   context.io.print_notes(out);
 }
 
@@ -393,8 +366,7 @@ std::string import_summary(const Context& context, const ImportTotals& totals,
   for (const boost::json::value& kind : totals.ignored)
     out += fmt::format("ignored: {} (count: {})\n", printable(text_of(kind.as_object(), "kind")),
                        text_of(kind.as_object(), "count"));
-  return out + reading_text(context.hints, reader, has_stored_rows(totals, is_dry_run)) +
-         unused_rows_text(totals, reader, is_dry_run);
+  return out + how_read_text(context.hints, reader) + unused_rows_text(totals, reader, is_dry_run);
 }
 
 }  // namespace
@@ -432,6 +404,17 @@ std::string import_message(const transfer::ReadError& message) {
                      with_import_advice(message.text));
 }
 
+std::string how_read_text(const Hints& hints, const transfer::Reader& reader) {
+  std::string out;
+  if (reader.format() != transfer::Format::automatic)
+    out += fmt::format("format: {}\n", transfer::to_string(reader.format()));
+  std::string columns;
+  for (const transfer::ColumnUse& column : reader.findings().columns())
+    columns += fmt::format("{}{}={}", columns.empty() ? "" : ", ", column.header, column.field);
+  if (!columns.empty()) out += "columns: " + printable(columns) + "\n";
+  return out + import_warnings_text(hints, shown_import_warnings(reader.findings()));
+}
+
 std::string import_errors_text(const Hints& hints, const transfer::Reader& reader,
                                std::vector<transfer::ReadError> errors, std::size_t lines_max) {
   std::string out;
@@ -464,13 +447,10 @@ void print_import_failure(Context& context, const ImportTotals& totals,
                           const transfer::Reader& reader) {
   const bool is_dry_run = context.arguments.has("dry-run");
   if (totals.rows > 0) {  // This concerns the batches that were imported.
-    context.io.print_notes(
-        totals.new_records.text() +
-        reading_text(context.hints, reader, has_stored_rows(totals, is_dry_run)));
+    context.io.print_notes(totals.new_records.text() + how_read_text(context.hints, reader));
   } else if (!totals.has_printed_warnings) {
     // The next attempt may store the columns as they were read.
-    std::vector<transfer::ReadError> warnings =
-        shown_import_warnings(reader.findings(), /*is_stored=*/false);
+    std::vector<transfer::ReadError> warnings = shown_import_warnings(reader.findings());
     std::erase_if(warnings, [](const transfer::ReadError& one) { return one.column.empty(); });
     context.io.print_notes(import_warnings_text(context.hints, warnings));
   }
@@ -506,10 +486,6 @@ void print_import_advice(Context& context, const ImportTotals& totals,
     context.io.print_notes("To import only the other rows, add" + printable(options) + "\n");
 }
 
-std::string how_read_text(const Hints& hints, const transfer::Reader& reader) {
-  return reading_text(hints, reader, /*is_stored=*/false);
-}
-
 CommandResult print_import_report(Context& context, const ImportTotals& totals,
                                   const transfer::Reader& reader,
                                   const std::function<void()>& advise) {
@@ -519,7 +495,7 @@ CommandResult print_import_report(Context& context, const ImportTotals& totals,
   };
   const auto as_csv = [&] {
     context.io.err << totals.new_records.text() << source_report_text(totals, is_dry_run)
-                   << reading_text(context.hints, reader, has_stored_rows(totals, is_dry_run))
+                   << how_read_text(context.hints, reader)
                    << unused_rows_text(totals, reader, is_dry_run);
     advise();
     return refused_rows_table(context, totals.refused);

@@ -10,7 +10,10 @@
 #include "client/json.hpp"
 #include "transfer/export/writer.hpp"
 #include "transfer/reader.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/secret_headings.hpp"
 #include "transfer/rows/skipped_addresses.hpp"
+#include "transfer/tables/secret_columns.hpp"
 
 namespace cli {
 namespace {
@@ -18,7 +21,9 @@ namespace {
 class SourceComparison {
  public:
   // `target_vrf` receives the rows that name no VRF.
-  SourceComparison(std::vector<transfer::Row>& rows, const std::string& target_vrf) {
+  SourceComparison(std::vector<transfer::Row>& rows, const std::string& target_vrf,
+                   const std::vector<transfer::ColumnUse>& columns)
+      : columns_(columns) {
     for (transfer::Row& row : rows) {
       const Name name = std::visit(NameOf{target_vrf}, row.object);
       objects_[name] = &row.object;
@@ -42,8 +47,12 @@ class SourceComparison {
       network->status.clear();
     const boost::json::object given = values_of(*found->second);
     boost::json::object kept;
-    for (const auto& value : values_of(held))
-      if (!given.contains(value.key())) kept[value.key()] = value.value();
+    for (const auto& value : values_of(held)) {
+      if (given.contains(value.key()) || is_ignored(value.key())) continue;
+      const std::string_view key = value.key().substr(value.key().find('.') + 1);
+      kept[value.key()] = value.value();
+      if (transfer::is_secret_heading(key)) kept[value.key()] = std::string(transfer::masked_value);
+    }
     if (kept.empty()) return;
     entry["fields"] = std::move(kept);
     differences_.push_back(std::move(entry));
@@ -81,6 +90,14 @@ class SourceComparison {
     Name operator()(const transfer::FieldRow& row) const { return {"field", "", row.field.key}; }
   };
 
+  // The source may still have the value of a secret field that the import has left out.
+  bool is_ignored(std::string_view name) const {
+    return std::ranges::any_of(columns_, [name](const transfer::ColumnUse& column) {
+      return column.field == "ignore" &&
+             transfer::is_same_heading(name, "metadata." + column.header);
+    });
+  }
+
   // Other rows can imply a label or a VLAN, and an import splits a range that spans networks.
   bool needs_no_row(const transfer::Object& held, const std::string& vrf) {
     if (const auto* part = std::get_if<transfer::ReservationRow>(&held))
@@ -107,6 +124,7 @@ class SourceComparison {
     return values;
   }
 
+  const std::vector<transfer::ColumnUse>& columns_;
   std::map<Name, transfer::Object*> objects_;  // A VRF that has no row of its own has nullptr.
   std::map<std::string, std::vector<const transfer::ReservationRow*>> ranges_;  // by VRF
   boost::json::array differences_;
@@ -115,14 +133,14 @@ class SourceComparison {
 }  // namespace
 
 base::Result<boost::json::array, CommandError> compare_with_source(
-    Context& context, std::vector<transfer::Row>& rows) {
+    Context& context, std::vector<transfer::Row>& rows, const transfer::Findings& findings) {
   std::string target_vrf = context.arguments.get("vrf").value_or("");
   if (ipam::parse_vrf_id(target_vrf)) {
     TRY(const auto vrf, context.client.get("/vrfs/" + target_vrf));
     target_vrf = client::string_of(client::member(client::parse_or_null(vrf), "name"));
   }
   if (target_vrf.empty()) target_vrf = ipam::vrf_default_name;
-  SourceComparison comparison(rows, target_vrf);
+  SourceComparison comparison(rows, target_vrf, findings.columns());
   transfer::Reader reader(transfer::Format::json);
   const auto compare = [&] {
     for (const transfer::Row& held : reader.take_rows()) comparison.compare(held.object);

@@ -7,16 +7,18 @@
 
 #include "base/text.hpp"
 #include "client/json.hpp"
+#include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/text/json_text.hpp"
 
 namespace cli::phpipam {
 
+constexpr std::string_view custom_prefix = "custom_";
+
 std::string key_of_field(std::string_view field) {
-  constexpr std::string_view prefix = "custom_";
   std::string key = base::lower_case(field);
-  if (!key.starts_with(prefix)) return key;
-  const std::string name = key.substr(prefix.size());
+  if (!key.starts_with(custom_prefix)) return key;
+  const std::string name = key.substr(custom_prefix.size());
   const bool is_taken = transfer::is_one_of(
       name, {"", ipam::site_key, ipam::tenant_key, ipam::vlan_key, ipam::vlan_group_key,
              ipam::vlan_name_key, ipam::mac_key, "section", "folder", "tag", "device", "port",
@@ -78,7 +80,14 @@ void Record::keep(std::string_view key, const std::string& value) {
 
 ipam::Metadata Record::take_metadata(std::string* comments) {
   // Custom fields from early versions of phpIPAM have no prefix, so every unknown field is kept.
-  for (const auto& [field, value] : std::exchange(fields_, {})) keep(key_of_field(field), value);
+  findings_.set_source(std::string(kind_));
+  for (const auto& [field, value] : std::exchange(fields_, {})) {
+    const std::string_view name =
+        field.substr(field.starts_with(custom_prefix) ? custom_prefix.size() : 0);
+    if (const auto key =
+            transfer::key_unless_secret(name, key_of_field(field), findings_, !value.empty()))
+      keep(*key, value);
+  }
   const std::vector<std::string> incomplete = overflow_.move_into(comments);
   for (const std::string& field : incomplete) ignore("the complete " + field);
   if (!incomplete.empty())
