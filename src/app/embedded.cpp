@@ -47,6 +47,10 @@ class EmbeddedConnection : public client::Connection {
     InstanceOptions options;
     options.node = spec;
     options.node.keeps_stored_version = use != cli::DataUse::write;
+    std::error_code ignored;
+    options.node.follows_server =
+        use == cli::DataUse::write &&
+        std::filesystem::exists(spec.data_dir / server_marker_name, ignored);
     options.simulated_clocks = clocks;
     ReplicaEvents events;
     events.on_stop_wanted = [self = connection.get()](const std::string& reason, bool) {

@@ -19,9 +19,11 @@
 
 namespace ipam {
 
-// The default number of ids and revisions to skip. It covers a day of 100 writes per second, and
-// keeps ids below 2^31 for 200 restores.
+// The default number of ids and revisions to skip. It covers a day of 100 writes per second.
 inline constexpr std::uint64_t gap_default = 10'000'000;
+// The default grows by one for each such span of the data's age, because an earlier restore of the
+// same data has skipped to the same ids. That covers ten writes per second since that restore.
+inline constexpr TimeMs gap_growth_interval_ms = 100;
 // The maximum number of ids and revisions to skip. Even with this gap, ids stay below 2^53 for
 // 9,000 restores, so JavaScript can represent them exactly.
 inline constexpr std::uint64_t gap_max = 1'000'000'000'000;

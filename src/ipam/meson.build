@@ -22,6 +22,7 @@ ipam_sources = files(
   'rules/addresses/freeing.cpp', 'rules/addresses/moved_observations.cpp',
   'rules/addresses/earlier_moves.cpp', 'rules/addresses/host_moves.cpp',
   'rules/addresses/gateways.cpp', 'rules/addresses/pool_warnings.cpp',
+  'rules/addresses/full_networks.cpp',
   'rules/addresses/taking.cpp', 'rules/addresses/allocation_decisions.cpp',
   'rules/catalog/vlan_naming.cpp',
   'rules/networks/holdings.cpp', 'rules/catalog/implied_records.cpp',

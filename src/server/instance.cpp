@@ -207,7 +207,7 @@ void Instance::check_watches() {
 
 bool Instance::expire_due_leases() {
   replica_->expire_leases();
-  return replica_->has_due_leases();
+  return replica_->has_due_leases() || replica_->may_owe_grace();
 }
 
 // The settings of a voter that is not connected are unknown, so nothing is deleted meanwhile.

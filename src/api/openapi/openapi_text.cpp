@@ -36,7 +36,8 @@ constexpr FieldText fields[] = {
      "The fencing token of the allocation. The request fails if it does not match", "1"},
     {"force", flag_schema,
      "Allocate the address in ip even if it is quarantined, reserved, the network or broadcast "
-     "address, or in a network that is not active", "false"},
+     "address, or in a network that is not active. For a reservation, let the addresses that "
+     "leave a DHCP pool wait only for the network's own quarantine period", "false"},
     {"Network gateway", address_schema,
      "The gateway address of the network, which is excluded from automatic allocation. A request "
      "may give first or last for that usable address",
@@ -370,6 +371,8 @@ const FieldText parameters[] = {
      "UTC. The response is 410 if that history is no longer kept", R"("17")"},
     {"all", R"({"type":"boolean","default":false})", "Include released and expired allocations",
      "true"},
+    {"force", R"({"type":"boolean"})",
+     "Let the addresses of a DHCP pool wait only for the network's own quarantine period", "false"},
     {"allocations", R"({"type":"string","enum":["to_parent"]})",
      "Set this to to_parent to move the network's allocations to its parent network",
      R"("to_parent")"},

@@ -148,6 +148,13 @@ class TermReview {
     co_return std::string();
   }
 
+  // An implicit tag disappears with its last user, so a missing one need not be a mistake.
+  // REQUIRES: warning() has returned a text.
+  bool excludes_unknown_label() const {
+    return term_.is_exclusion() && unknown_label_ && unknown_label_ != ipam::LabelKind::vlan_group &&
+           (unknown_label_ != ipam::LabelKind::tag || has_similar_label_);
+  }
+
  private:
   FilterScope scope() const { return scope_in_step(review_.scope, steps_); }
 
@@ -248,6 +255,7 @@ class TermReview {
     if (is_same && !doubt_.is_exact) {
       unknown_label_.reset();
     } else if (!similar.empty()) {
+      has_similar_label_ = true;
       const FilterTerm respelled{term_.key, term_.operation, similar};
       corrections_.insert(is_same ? corrections_.begin() : corrections_.end(),
                           FilterCorrection{FilterTerms(1, respelled), "", true});
@@ -310,6 +318,7 @@ class TermReview {
   std::size_t& step_visits_;  // All terms share this count of the work in the current step.
   const FilterKey* key_ = find_filter_key(term_.key);
   std::optional<ipam::LabelKind> unknown_label_;
+  bool has_similar_label_ = false;
   std::vector<FilterCorrection> corrections_;
 };
 
@@ -380,8 +389,9 @@ Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterRevie
   for (const FilterDoubt& doubt : doubts) {
     TermReview term(steps, review, doubt, step_visits);
     std::string warning = co_await term.warning();
-    if (!warning.empty() && std::ranges::count(warnings, warning) == 0)
-      warnings.push_back(std::move(warning));
+    if (warning.empty() || std::ranges::count(warnings, warning, &ipam::Warning::text) > 0) continue;
+    warnings.emplace_back(std::move(warning),
+                          term.excludes_unknown_label() ? unknown_exclusion_reason : "");
   }
   co_return warnings;
 }

@@ -20,6 +20,10 @@ struct FilterReview {
   bool has_matches = false;
 };
 
+// The reason of a warning about an exclusion that names a site, tenant or role that does not exist,
+// or that misspells a tag. A bulk write with such a filter is refused.
+inline constexpr std::string_view unknown_exclusion_reason = "UNKNOWN_EXCLUSION";
+
 Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterReview& review);
 
 // Makes the first page of a filtered list carry these warnings. Other reads stay unchanged.

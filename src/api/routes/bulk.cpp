@@ -389,6 +389,9 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
 std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
                                            const ipam::StateMachine& state,
                                            ipam::Command& command) {
+  for (const ipam::Warning& warning : change.warnings)
+    if (warning.reason == unknown_exclusion_reason)
+      return problem(Problem::invalid_parameter, "nothing was changed. " + warning.text);
   const std::size_t count_max =
       std::min(ipam::operations_max / change.operations_per_object(),
                bulk_copies_bytes_max / change.operation_bytes);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <boost/json.hpp>
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -21,7 +22,7 @@ inline cli::OptionSpec gap_option() {
   return {"gap", 0, "N",
           fmt::format("number of object ids and change numbers (revisions) to skip, so that ipam "
                       "does not reuse numbers that it gave out in the changes that were lost "
-                      "(default {})",
+                      "(default {}, plus 10 for each second of the data's age)",
                       ipam::gap_default)};
 }
 
@@ -47,6 +48,13 @@ inline base::Result<state::GapOptions, cli::CommandError> read_gap(
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   return state::GapOptions{*size, static_cast<std::uint32_t>(*seconds), now.count()};
+}
+
+// Completes the default gap for data whose last entry has this time.
+inline void widen_gap(state::GapOptions& gap, const cli::Arguments& arguments, ipam::TimeMs time) {
+  if (arguments.has("gap") || time <= 0 || gap.wall_now <= time) return;
+  gap.size += static_cast<std::uint64_t>((gap.wall_now - time) / ipam::gap_growth_interval_ms);
+  gap.size = std::min(gap.size, ipam::gap_max);
 }
 
 // Returns the output line that says how many IDs and revisions are skipped.

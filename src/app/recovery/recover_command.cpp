@@ -205,11 +205,12 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
                                              const cli::Environment& environment) {
   const auto file = arguments.get("config");
   if (!file) return base::fail(usage("'ipam cluster recover' needs --config"));
-  const auto gap = read_gap(arguments);
+  auto gap = read_gap(arguments);
   if (!gap) return base::fail(gap.error());
   sqlite::PosixFileSystem files;
   auto node = open(*file, files);
   if (!node) return base::fail(node.error());
+  widen_gap(*gap, arguments, node->files.state_machine.counters().now);
   const std::uint64_t epochs =
       raft::epochs_for_recovery(raft::latest_configuration(node->files.durable).epoch) +
       random_epochs();

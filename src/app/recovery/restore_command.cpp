@@ -164,7 +164,7 @@ struct FilledDirectory {
 // REQUIRES: the directory holds no data, and is locked.
 base::Result<FilledDirectory, std::string> fill_directory(
     sqlite::FileSystem& files, const std::string& source, const NodeSpec& spec,
-    ClusterConfig* cluster, const state::GapOptions& gap, PersonalTokens personal, cli::Io& io) {
+    ClusterConfig* cluster, state::GapOptions& gap, const cli::Arguments& arguments, cli::Io& io) {
   const std::filesystem::path draft = restoration_draft(spec.data_dir);
   try {
     if (!spec.cluster_mode && is_cluster_directory(files, spec.data_dir))
@@ -182,6 +182,9 @@ base::Result<FilledDirectory, std::string> fill_directory(
   // This comes first, so that an interruption leaves no data without its retention.
   TRY(auto note, inherit_retention(provenance, cluster, spec.data_dir));
   note += describe_missing_writes(source, checked->loaded.position.index);
+  widen_gap(gap, arguments, checked->loaded.state_machine.counters().now);
+  const PersonalTokens personal =
+      arguments.has("revoke-personal-tokens") ? PersonalTokens::revoke : PersonalTokens::keep;
   const std::uint64_t incarnation = base::fresh_id();
   TRY(auto restoration, restore_directory(files, std::move(*checked), spec, incarnation,
                                           random_epochs(), gap, personal));
@@ -215,7 +218,7 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
 cli::CommandResult restore_backup(const std::string& file, std::optional<Invitation> node,
                                   const std::string& directory, const cli::Arguments& arguments,
                                   cli::Io& io) {
-  const auto gap = read_gap(arguments);
+  auto gap = read_gap(arguments);
   if (!gap) return base::fail(gap.error());
   const bool is_invited = node && node->config.join;
   std::optional<ClusterConfig> cluster;
@@ -239,10 +242,8 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
   auto lock = DirectoryLock::try_acquire(directory);
   if (!lock) return base::fail(failed(lock.error()));
   if (!*lock) return base::fail(failed(directory + " is in use by another ipam process"));
-  const PersonalTokens personal =
-      arguments.has("revoke-personal-tokens") ? PersonalTokens::revoke : PersonalTokens::keep;
   const auto done = fill_directory(files, file, spec_of(cluster, directory),
-                                   node ? &node->config : nullptr, *gap, personal, io);
+                                   node ? &node->config : nullptr, *gap, arguments, io);
   if (!done) {
     discard_attempt(directory, is_new);
     return base::fail(failed(cli::about_source(done.error(), restoration_draft(directory), file)));

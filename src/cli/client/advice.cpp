@@ -29,6 +29,7 @@ constexpr std::array advice_phrases{
     Translation{"set vlan:", "edit the network with --vlan"},
     Translation{"set the metadata dhcp.sync=off", "use --metadata dhcp.sync=off"},
     Translation{"force requires ip", "--force requires --ip"},
+    Translation{"add vrf to the filter", "choose one with --vrf"},
     Translation{"named by ip", "named by --ip"},
     Translation{"send it as Authorization: Bearer TOKEN", "use --token or set IPAM_TOKEN"},
     Translation{"GET /api/v1/cluster/status", "`ipam cluster status`"},

@@ -174,6 +174,9 @@ base::Result<std::string, CommandError> Client::send(http::Request request) {
 void Client::note_warning(const http::Response& response) {
   // The header has a code, an agent and the text (RFC 7234 §5.5), which is a JSON string.
   for (const http::Header& header : response.headers) {
+    if (base::equal_ignoring_case(header.name, "X-Ipam-Warning-Reason"))
+      for (const std::string_view item : base::split_list(header.value))
+        warning_reasons_.emplace(item.substr(item.find('=') + 1));
     if (!base::equal_ignoring_case(header.name, "Warning")) continue;
     const std::size_t begin = std::min(header.value.find('"'), header.value.size());
     std::string text = client::string_of(client::parse_or_null(header.value.substr(begin)));

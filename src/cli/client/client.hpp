@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -101,6 +102,7 @@ class Client {
   // Returns the texts of the Warning headers of all successful responses so far, but each text
   // only once. After a success, the warnings of warn() precede them.
   std::vector<std::string> take_warnings(bool has_succeeded);
+  bool was_warned_of(std::string_view reason) const { return warning_reasons_.contains(reason); }
 
   // The revisions of the successful writes to the address plan, oldest first.
   const std::vector<std::string>& written_revisions() const { return written_revisions_; }
@@ -138,6 +140,7 @@ class Client {
   bool has_more_rows_ = false;
   std::vector<std::string> warnings_;
   std::vector<std::string> server_warnings_;
+  std::set<std::string, std::less<>> warning_reasons_;
   std::size_t taken_warnings_ = 0;
   std::vector<std::string> written_revisions_;
   std::vector<std::pair<std::string, std::string>> networks_;  // Each pair is an id and its CIDR.

@@ -169,12 +169,14 @@ CommandResult check_allocation_edit(const Arguments& arguments) {
   boost::json::object attributes;
   if (!put_attributes(arguments, attributes) && !arguments.has("hostname") &&
       !arguments.has("description") && !arguments.has("tags") && !arguments.has("metadata") &&
-      !changes_tags(arguments) && !arguments.has("permanent"))
+      !changes_tags(arguments) && !arguments.has("permanent") && !arguments.has("ttl"))
     return base::fail(usage("'ipam allocation edit' needs something to change, such as "
                             "--hostname, --description or --tags"));
   if (const auto pairs = arguments.get("metadata"))
     if (auto read = read_metadata(*pairs, true); !read) return base::fail(read.error());
-  return base::Ok{};
+  if (arguments.has("permanent") && arguments.has("ttl"))
+    return base::fail(usage("--ttl cannot be combined with --permanent"));
+  return check_numbers(arguments, {"ttl"});
 }
 
 CommandResult edit(Context& context) {
@@ -190,6 +192,7 @@ CommandResult edit(Context& context) {
     body["metadata"] = *std::move(metadata);
   }
   if (arguments.has("permanent")) body["expires_at"] = nullptr;
+  if (const auto ttl = arguments.get("ttl")) body["ttl"] = *parse_number("--ttl", *ttl, 1, number_max);
   if (arguments.has("unique-hostname")) body["unique_hostname"] = true;
   if (arguments.has("where")) return change_matching(context, "allocation.update", body);
   auto id = find_allocation_id(context, context.arguments.positional(0));
@@ -375,7 +378,9 @@ CommandResult renew(Context& context) {
   body["ttl"] = *parse_number("--ttl", context.arguments.get("ttl").value_or(""), 1, number_max);
   auto answer =
       context.client.post("/allocations/" + *id + "/renew", with_dry_run(context.arguments, body));
-  return print_record(context, answer, host_layout(), "Lease renewed successfully");
+  const bool is_lease = !answer || answer->body.find(R"("expires_at":null)") == std::string::npos;
+  return print_record(context, answer, host_layout(),
+                      is_lease ? "Lease renewed successfully" : "The allocation stays permanent");
 }
 
 }  // namespace
@@ -419,6 +424,7 @@ std::vector<Command> lease_commands() {
          {"description", 'd', "TEXT", "new description"},
          {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
          metadata_option("metadata to change; a KEY without a value is removed"),
+         {"ttl", 'T', "SECONDS", "make it a lease that expires after this time, such as 90 or 2h"},
          {"permanent", 0, "", "remove the expiry time of a lease"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,

@@ -43,6 +43,18 @@ std::vector<OptionSpec> text_options() {
   return options;
 }
 
+OptionSpec force_option() {
+  return {"force", 0, "",
+          "do not wait for the DHCP leases of the addresses that leave a DHCP pool. Use it only if "
+          "no client has one"};
+}
+
+// Adds --force to the fields of a request.
+boost::json::object with_force(const Arguments& arguments, boost::json::object fields) {
+  if (arguments.has("force")) fields["force"] = true;
+  return fields;
+}
+
 std::vector<OptionSpec> reservation_edit_options() {
   std::vector<OptionSpec> options = text_options();
   options.push_back({"start", 0, "IP", "new first address of the reservation"});
@@ -127,11 +139,10 @@ CommandResult check_reservation_edit(const Arguments& arguments) {
 
 CommandResult reservation_edit(Context& context) {
   const Arguments& arguments = context.arguments;
-  if (arguments.has("where"))
-    return change_matching(context, "reservation.update", texts_of(arguments, true));
+  boost::json::object body = with_force(arguments, texts_of(arguments, true));
+  if (arguments.has("where")) return change_matching(context, "reservation.update", body);
   const auto path = path_of_reservation(context);
   if (!path) return base::fail(path.error());
-  boost::json::object body = texts_of(arguments, true);
   for (const char* field : {"start", "end"})
     TRY_VOID(make_address_plain(context, body, field, {arguments.positional(0)}));
   if (changes_tags(arguments)) {
@@ -143,8 +154,12 @@ CommandResult reservation_edit(Context& context) {
 }
 
 CommandResult reservation_delete(Context& context) {
-  if (context.arguments.has("where")) return change_matching(context, "reservation.delete", {});
-  return delete_record(context, reservation_layout(), path_of_reservation(context));
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("where"))
+    return change_matching(context, "reservation.delete", with_force(arguments, {}));
+  Query query;
+  if (arguments.has("force")) query.emplace_back("force", "true");
+  return delete_record(context, reservation_layout(), path_of_reservation(context), query);
 }
 
 }  // namespace
@@ -152,6 +167,8 @@ CommandResult reservation_delete(Context& context) {
 std::vector<Command> reservation_commands() {
   const PositionalSpec network{"NETWORK", "the network, given as a CIDR or as an id such as net-1"};
   const PositionalSpec id{"RESERVATION", "the reservation's reason, or its id such as res-1"};
+  std::vector<OptionSpec> edit_options = reservation_edit_options();
+  edit_options.push_back(force_option());
   return {
       {{"reservation add",
         "Exclude addresses from automatic allocation. If you omit NETWORK, ipam uses the smallest "
@@ -175,16 +192,16 @@ std::vector<Command> reservation_commands() {
       {{"reservation edit",
         "Edit a reservation. To clear a field, give an empty value, as in --reason ''.",
         {network, id},
-        with_bulk_edit_options(reservation_edit_options(),
+        with_bulk_edit_options(edit_options,
                                "instead of one reservation, edit all reservations"),
         {"ipam reservation edit net-1 res-1 -r \"old DHCP pool\"",
          "ipam reservation edit 192.168.1.0/24 res-1 --start 192.168.1.210"}},
        check_reservation_edit,
        reservation_edit},
       {{"reservation delete",
-        "Delete a reservation. Its addresses can then be allocated again.",
+        "Delete a reservation.",
         {network, id},
-        with_bulk_options({}, "instead of one reservation, delete all reservations"),
+        with_bulk_options({force_option()}, "instead of one reservation, delete all reservations"),
         {"ipam reservation delete net-1 res-1"}},
        nullptr,
        reservation_delete},

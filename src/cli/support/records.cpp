@@ -64,9 +64,11 @@ CommandResult edit_record(Context& context, const RecordLayout& layout, const Re
   return print_record(context, response, layout, success_message(layout, "updated"));
 }
 
-CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path) {
+CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path,
+                            Query query) {
   if (!path) return base::fail(path.error());
-  TRY_VOID(context.client.remove(*path, dry_run_query(context.arguments)));
+  for (auto& parameter : dry_run_query(context.arguments)) query.push_back(std::move(parameter));
+  TRY_VOID(context.client.remove(*path, query));
   const std::string preview =
       "Nothing was changed; the " + std::string(layout.noun) + " would be deleted";
   const bool is_dry_run = context.arguments.has("dry-run");

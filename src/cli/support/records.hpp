@@ -37,6 +37,7 @@ CommandResult add_record(Context& context, const RecordLayout& layout, const Rec
 CommandResult show_record(Context& context, const RecordLayout& layout, const RecordPath& path);
 CommandResult edit_record(Context& context, const RecordLayout& layout, const RecordPath& path,
                           boost::json::object body);
-CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path);
+CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path,
+                            Query query = {});
 
 }  // namespace cli

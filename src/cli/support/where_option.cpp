@@ -249,6 +249,9 @@ CommandResult change_matching_vlans(Context& context, boost::json::object fields
   const auto take = [&ids](boost::json::object& vlan) { ids.emplace_back(text_of(vlan, "id")); };
   const ListRequest request{"/vlans", std::move(filters)};
   TRY_VOID(read_rows(context.client, request, take, [&ids] { ids.clear(); }));
+  if (context.client.was_warned_of("UNKNOWN_EXCLUSION"))
+    return base::fail(failed("nothing was changed, because the filter excludes a name that does "
+                             "not exist. Correct or remove that term"));
   const bool is_confirmed = needs_no_confirmation(context.arguments);
   if (ids.empty())  // The server refuses an empty list of ids.
     return print_bulk_report(context, BulkWords(op),

@@ -171,6 +171,17 @@ struct Rules {
   bool copies_keep_inner_overrides = version >= 11;
   // Reservations that adjoin a part at the end of a resized copy move with that part.
   bool copies_move_end_groups = version >= 11;
+
+  // Version 12.
+  // Earlier versions give addresses that leave a DHCP pool only the network's quarantine.
+  bool former_pools_outlast_leases = version >= 12;
+  bool full_networks_name_quarantines = version >= 12;
+  bool subnets_inherit_quarantine = version >= 12;
+  bool selection_needs_one_vrf = version >= 12;
+  // Earlier versions divide a LAN or a network with hosts as a last resort, and by a move.
+  bool lans_are_never_divided = version >= 12;
+  // Earlier versions let a renewal, a reuse or a past date make a host expire unasked.
+  bool hosts_expire_only_on_request = version >= 12;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

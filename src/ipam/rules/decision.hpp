@@ -112,7 +112,7 @@ struct Decision {
   std::size_t delete_observations(VrfId vrf, const Address& first, const Address& last);
 
   // As a command of its own would: also told and audited.
-  void delete_reservation(ReservationId id);
+  void delete_reservation(ReservationId id, PoolExit exit = PoolExit::after_leases);
   // Adds the network under a new id, as of now, and tells. REQUIRES: as AddressPlan::add_network.
   const Network& create(Network&& network);
   // Deletes it, and tells. REQUIRES: as AddressPlan::remove_network.

@@ -507,6 +507,8 @@ struct BodyCheck {
       if (auto error = check_text(one.name, of(command.attributes[one.member]), one.bytes_max))
         return error;
     if (auto error = check_expiry(command.expires_at.value_or(std::nullopt))) return error;
+    if (auto error = command.ttl_seconds ? check_ttl(*command.ttl_seconds) : std::nullopt)
+      return error;
     if (command.unique_hostname && of(command.hostname).empty())
       return invalid("unique_hostname needs a hostname");
     if (command.metadata)

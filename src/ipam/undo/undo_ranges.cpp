@@ -139,11 +139,11 @@ void Undoing::take_out_ranges() {
       const bool leaves_vrf =
           steps_of(ObjectKind::network).empty() && are_in_different_vrfs(decision_, *now, *earlier);
       if (leaves_vrf) decision_.changes.emplace_back(ReservationDeleted{now->id, now->network_id});
-      leave_dhcp_pool(decision_, *now, leaves_vrf ? nullptr : earlier);
+      leave_dhcp_pool(decision_, *now, leaves_vrf ? nullptr : earlier, PoolExit::undo);
       continue;
     }
     if (!steps_of(ObjectKind::network).empty()) note_undone_gateway(decision_, *now);
-    decision_.delete_reservation(now->id);
+    decision_.delete_reservation(now->id, PoolExit::undo);
     record(step, *now);
   }
 }

@@ -34,8 +34,10 @@ struct NodeSpec {
   // For a process that only reads. Instance::open() lowers `command_version` to the version of the
   // directory, but not below the floor. See Instance::would_upgrade.
   bool keeps_stored_version = false;
-  // False for a command that runs without a server. The time between such commands is no outage.
   bool is_server = false;
+  // True for the first command that writes after a server. The time between later commands is no
+  // outage, so leases get no grace period for it.
+  bool follows_server = false;
 };
 
 struct NodeFiles {

@@ -305,6 +305,12 @@ bool Replica::has_due_leases() const {
   return state_machine_.is_anything_due(expiry_clock());
 }
 
+bool Replica::may_owe_grace() const {
+  const raft::RaftCore& core = node_->core();
+  return spec_.follows_server &&
+         (!core.is_leader() || expiring_ || applied_.index < core.log().last_index());
+}
+
 void Replica::expire_leases() {
   if (boot_ && boot_->is_replaying()) return;
   if (expiring_ || !node_->core().is_leader()) return;
@@ -315,7 +321,7 @@ void Replica::expire_leases() {
     return write({"system", ipam::AdvanceClock{*late}}, done);
   }
   std::optional<ipam::ExpireLeases> expiry;
-  if (spec_.is_server)
+  if (spec_.is_server || spec_.follows_server)
     expiry = lease_expiry_.next(state_machine_, expiry_clock());
   else if (has_due_leases())
     expiry.emplace();

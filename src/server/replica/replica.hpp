@@ -90,6 +90,8 @@ class Replica : public raft::Host {
   // Until a snapshot has been installed, only tokens and grants may be read from the state machine.
   bool is_replacing_state() const { return is_replacing_state_; }
   bool has_due_leases() const;
+  // After expire_leases(), returns true while the grace period after a server may still be missing.
+  bool may_owe_grace() const;
   ipam::ExpiryClock expiry_clock() const { return {node_->time_ms(), boot_guard()}; }
   // Answers whoever waits for an outcome or an index: there will be none here.
   void fail_waiting();

@@ -36,6 +36,9 @@ Body update_allocation(const Call& call) {
     if (fields.given(one.name))
       command.attributes[one.member] = fields.text(one.name, one.bytes_max);
   if (fields.given("expires_at")) command.expires_at = read_expires_at(fields);
+  command.ttl_seconds = fields.whole_number("ttl", ipam::ttl_seconds_max);
+  if (command.ttl_seconds && command.expires_at)
+    fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
   command.unique_hostname = fields.boolean("unique_hostname").value_or(false);
   command.fence = fields.whole_number("fence", UINT64_MAX);
   if (fields.problem()) return Answer{*fields.problem()};
@@ -77,13 +80,13 @@ Routes allocation_change_routes() {
        .access = for_allocators,
        .traits = Trait::plan_write | Trait::if_match,
        .body = with_attribute_fields({in_example("hostname"), "description", "tags", "metadata",
-                                      "mac", "expires_at", "unique_hostname", "fence"}),
+                                      "mac", "ttl", "expires_at", "unique_hostname", "fence"}),
        .operation = {"allocation.update", "alloc-1"},
        .group = "allocations",
        .summary = "Update an allocation (JSON merge patch)",
        .returns = "Allocation",
-       .problems = {invalid_field, allocation_not_found, already_released, hostname_in_use,
-                    stale_fence}},
+       .problems = {invalid_field, invalid_argument, allocation_not_found, already_released,
+                    hostname_in_use, stale_fence}},
       {.method = http::Method::post,
        .pattern = "/allocations/{id}/renew",
        .handler = renew_allocation,

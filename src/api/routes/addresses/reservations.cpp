@@ -155,6 +155,7 @@ Body update_reservation(const Call& call) {
     command.reason = fields.text("reason", ipam::description_bytes_max);
   if (fields.given("tags")) command.tags = fields.tags("tags");
   if (fields.given("metadata")) command.metadata = fields.metadata_patch("metadata");
+  command.ignores_leases = fields.boolean("force").value_or(false);
   if (fields.problem()) return Answer{*fields.problem()};
   return Write{{.body = std::move(command)}, render_updated_reservation};
 }
@@ -162,7 +163,13 @@ Body update_reservation(const Call& call) {
 Body delete_reservation(const Call& call) {
   const auto named = read_name(call);
   if (!named) return Answer{named.error()};
-  return Write{{.body = ipam::DeleteReservation{named->id, named->network}},
+  auto force = call.query.boolean("force");
+  if (!force) return Answer{force.error()};
+  if (call.object) {  // An operation of a transaction has fields in place of a query.
+    force = call.fields().boolean("force").value_or(false);
+    if (call.fields().problem()) return Answer{*call.fields().problem()};
+  }
+  return Write{{.body = ipam::DeleteReservation{named->id, named->network, *force}},
                render_deleted_reservation};
 }
 
@@ -210,7 +217,7 @@ Routes reservation_routes() {
        .handler = update_reservation,
        .access = for_editors,
        .traits = Trait::plan_write | Trait::if_match,
-       .body = {"start", "end", in_example("reason"), "tags", "metadata"},
+       .body = {"start", "end", in_example("reason"), "tags", "metadata", "force"},
        .operation = {"reservation.update", "res-1"},
        .group = "reservations",
        .summary = "Update a reservation (JSON merge patch)",
@@ -222,11 +229,12 @@ Routes reservation_routes() {
        .handler = delete_reservation,
        .access = for_editors,
        .traits = Trait::plan_write | Trait::if_match,
+       .parameters = {"force"},
        .operation = {"reservation.delete", "res-1"},
        .group = "reservations",
        .summary = "Delete a reservation",
        .status = 204,
-       .problems = {network_not_found, reservation_not_found}},
+       .problems = {invalid_parameter, network_not_found, reservation_not_found}},
   };
 }
 

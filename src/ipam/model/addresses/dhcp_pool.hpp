@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <string_view>
 
 #include "ipam/model/model.hpp"
@@ -10,6 +11,15 @@
 namespace ipam {
 
 inline constexpr std::string_view dhcp_pool_tag = "dhcp";
+// A shorter `dhcp.lease` is invalid, and does not reach a DHCP server.
+inline constexpr std::uint32_t dhcp_lease_seconds_min = 60;
+
+// What the addresses that leave a pool wait for, besides the quarantine period of their network.
+enum class PoolExit : std::uint8_t {
+  after_leases,
+  forced,  // The caller knows that no client has a lease, or no network remains to hold them.
+  undo,
+};
 
 inline bool is_dhcp_pool(const Reservation& reservation) {
   return std::ranges::find(reservation.tags, dhcp_pool_tag) != reservation.tags.end();

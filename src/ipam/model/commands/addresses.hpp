@@ -102,13 +102,14 @@ struct UpdateAllocation {
   std::optional<MetadataPatch> metadata = {};
   AttributePatch attributes = {};
   std::optional<std::optional<TimeMs>> expires_at = {};  // An empty inner value removes it.
+  std::optional<std::uint64_t> ttl_seconds = {};         // sets it relative to the entry
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.fence, it.hostname, it.unique_hostname, it.description, it.tags,
           it.attributes[&AllocationExtras::owner], it.metadata);
     for (const Attribute& one : attributes_after_owner)
       visit(base::since(one.since, it.attributes[one.member]));
-    visit(base::since(2, it.expires_at));
+    visit(base::since(2, it.expires_at), base::since(12, it.ttl_seconds));
   }
   friend bool operator==(const UpdateAllocation&, const UpdateAllocation&) = default;
 };
@@ -157,10 +158,12 @@ struct UpdateReservation {
   std::optional<Address> first = {};
   std::optional<Address> last = {};
   NetworkId destination = {};  // If it is set, the reservation moves to this network.
+  bool ignores_leases = false;  // Addresses that leave a pool do not wait for DHCP leases.
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.network_id, it.reason, it.tags, it.metadata);
     visit(base::since(4, it.first), base::since(4, it.last), base::since(5, it.destination));
+    visit(base::since(12, it.ignores_leases));
   }
   friend bool operator==(const UpdateReservation&, const UpdateReservation&) = default;
 };
@@ -171,8 +174,11 @@ struct DeleteReservation {
   using Record = Reservation;
   ReservationId id;
   NetworkId network_id = {};  // must be 0 or the reservation's network
+  bool ignores_leases = false;  // Addresses that leave a pool do not wait for DHCP leases.
 
-  static void fields(auto& it, auto visit) { visit(it.id, it.network_id); }
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.network_id, base::since(12, it.ignores_leases));
+  }
   friend bool operator==(const DeleteReservation&, const DeleteReservation&) = default;
 };
 

@@ -7,6 +7,7 @@
 #include "ipam/model/digest.hpp"
 #include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/addresses/full_networks.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/placement.hpp"
 #include "ipam/rules/addresses/reuse.hpp"
@@ -360,10 +361,12 @@ Outcome Decision::decide(const Allocate& command) {
   const NetworkState* state = nullptr;
   if (command.where) {
     U128 skipped = 0;
+    std::vector<const NetworkState*> full;
     const auto has_room = [&](const NetworkState& one) {
       if (!hands_out_addresses(one.network.status())) return false;
       if (has_room_for(command, one, choosable(*this, one))) return true;
       skipped += skipped_count(plan, one, command);
+      if (one.quarantined > 0) full.push_back(&one);
       return false;
     };
     const auto chosen = select_network(
@@ -372,7 +375,7 @@ Outcome Decision::decide(const Allocate& command) {
         has_room);
     if (!chosen && chosen.error().code == ErrorCode::forbidden && !purpose.empty())
       return grant_refusal(*this, "the role editor is required " + purpose);
-    if (!chosen) return with_skipped(chosen.error(), skipped);
+    if (!chosen) return with_quarantines(*this, with_skipped(chosen.error(), skipped), full);
     state = chosen.value();
     if (command.options) warn_of_other_tenant(*this, state->network, command.options->metadata);
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
@@ -393,10 +396,14 @@ Outcome Decision::decide(const Allocate& command) {
   if (!hands_out_addresses(network.status()) &&
       !(command.options && overrides_of(*command.options, network, version).status))
     return not_active_for_addresses(network);
-  if (command.options || (network.extras && network.extras->strategy != Strategy::first))
-    return allocate_with_options(*this, *state, command);
+  if (command.options || (network.extras && network.extras->strategy != Strategy::first)) {
+    Outcome outcome = allocate_with_options(*this, *state, command);
+    if (auto* const error = std::get_if<Error>(&outcome))
+      *error = with_quarantines(*this, std::move(*error), state);
+    return outcome;
+  }
   const auto first = choosable(*this, *state).first_fit(command.count);
-  if (!first) return network_full(plan, *state, command);
+  if (!first) return with_quarantines(*this, network_full(plan, *state, command), state);
   return hand_out(*this, *state, command, *first, command.count);
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "base/text.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/earlier_moves.hpp"
@@ -17,12 +18,15 @@
 namespace ipam {
 namespace {
 
-// Puts the addresses into quarantine if the network has a quarantine period. `former` is the
-// allocation that held them, or 0 if they were in a DHCP pool.
+// A DHCP server's own default is unknown, and this covers the usual ones.
+constexpr std::uint32_t assumed_lease_seconds = 86'400;
+
+// Puts the addresses into quarantine, unless `seconds` is 0. `former` is the allocation that held
+// them, or 0 if they were in a DHCP pool.
 void free_addresses(Decision& decision, const Network& network, const AddressRange& range,
-                    AllocationId former) {
-  if (network.quarantine_seconds == 0) return;
-  const TimeMs ends_at = decision.counters.now + TimeMs{1000} * network.quarantine_seconds;
+                    AllocationId former, std::uint32_t seconds) {
+  if (seconds == 0) return;
+  const TimeMs ends_at = decision.counters.now + TimeMs{1000} * seconds;
   decision.put_quarantine({network.id, range.first, range.last, ends_at, former});
 }
 
@@ -115,14 +119,15 @@ void append_runs(const AddressSet& set, const FreeRun& within, std::vector<FreeR
 
 // Frees the addresses in `part` that a DHCP server may have leased. The gateway, allocated
 // addresses and quarantined addresses are skipped.
-void free_leasable(Decision& decision, const NetworkState& state, const FreeRun& part) {
+void free_leasable(Decision& decision, const NetworkState& state, const FreeRun& part,
+                   std::uint32_t seconds) {
   std::vector<FreeRun> runs;
   append_runs(state.free, part, runs);
   if (state.withheld) append_runs(state.withheld->nobodys, part, runs);
   decision.plan.note_steps(runs.size());
   const Family family = state.network.prefix.base.family;
   const auto free_run = [&](U128 first, U128 last) {
-    free_addresses(decision, state.network, {{family, first}, {family, last}}, AllocationId());
+    free_addresses(decision, state.network, {{family, first}, {family, last}}, {}, seconds);
   };
   const auto gateway = state.network.gateway();
   for (const auto& [first, last] : runs) {
@@ -133,6 +138,24 @@ void free_leasable(Decision& decision, const NetworkState& state, const FreeRun&
     if (first < gateway->value) free_run(first, gateway->value - 1);
     if (gateway->value < last) free_run(gateway->value + 1, last);
   }
+}
+
+// Returns how long a DHCP client may keep an address that leaves a pool of the network now.
+std::uint32_t lease_seconds_of(const AddressPlan& plan, const Network& network) {
+  std::uint32_t seconds = assumed_lease_seconds;
+  plan.vrf(network.vrf)->tree.for_each_containing(network.prefix, [&](const NetworkState& around) {
+    if (const std::string* const text = find_value(metadata_of(around.network), "dhcp.lease"))
+      seconds = base::parse_integer<std::uint32_t>(*text).value_or(0);
+  });
+  return seconds < dhcp_lease_seconds_min ? assumed_lease_seconds
+                                          : std::min(seconds, quarantine_seconds_max);
+}
+
+std::uint32_t seconds_after_pool(const Decision& decision, const Network& network, PoolExit exit) {
+  if (!decision.rules.pools_follow_quarantine) return 0;
+  if (!decision.rules.former_pools_outlast_leases || exit != PoolExit::after_leases)
+    return network.quarantine_seconds;
+  return std::max(network.quarantine_seconds, lease_seconds_of(decision.plan, network));
 }
 
 }  // namespace
@@ -155,34 +178,38 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending) {
     decision.vacated->add(state.network.vrf, range, move == ProtectedFrom::release);
   forget_ended_host(decision, state.network.vrf, ended, ending, move);
   decision.changes.emplace_back(AllocationPut{std::move(ended)});
-  if (ending != Ending::undo_into_pool) free_addresses(decision, state.network, range, id);
+  if (ending != Ending::undo_into_pool)
+    free_addresses(decision, state.network, range, id, state.network.quarantine_seconds);
   decision.audit(expires ? "ip_expired" : "ip_released", to_string(id), std::move(details));
   decision.note_threshold(state, was_reached);
 }
 
-void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after) {
+void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after,
+                     PoolExit exit) {
   if (after == nullptr || after->first != before.first || after->last != before.last ||
       is_dhcp_pool(*after) != is_dhcp_pool(before) || stands_for_gateway(decision, before))
     note_place(decision, before, after);
   if (!is_dhcp_pool(before)) return;
   note_former_clients(decision, before, after != nullptr && is_dhcp_pool(*after) ? after : nullptr);
   const NetworkState& state = *decision.plan.network(before.network_id);
-  const std::uint32_t seconds =
-      !decision.rules.pools_follow_quarantine ? 0 : state.network.quarantine_seconds;
-  if (after == nullptr || !is_dhcp_pool(*after) || before.first < after->first ||
-      after->last < before.last)
-    note_former_pool(decision, before, seconds);
+  const std::uint32_t seconds = seconds_after_pool(decision, state.network, exit);
+  const bool may_be_leased =
+      exit != PoolExit::forced && seconds < lease_seconds_of(decision.plan, state.network);
+  if ((seconds > 0 || may_be_leased) && (after == nullptr || !is_dhcp_pool(*after) ||
+                                         before.first < after->first || after->last < before.last))
+    decision.notes.pools.push_back(
+        {state.network.vrf, before.first, before.last, seconds, may_be_leased});
   if (seconds == 0) return;
   const U128 first = before.first.value;
   const U128 last = before.last.value;
   if (after == nullptr || !is_dhcp_pool(*after)) {
-    free_leasable(decision, state, {first, last});
+    free_leasable(decision, state, {first, last}, seconds);
     return;
   }
   if (before.first < after->first)
-    free_leasable(decision, state, {first, std::min(last, after->first.value - 1)});
+    free_leasable(decision, state, {first, std::min(last, after->first.value - 1)}, seconds);
   if (after->last < before.last)
-    free_leasable(decision, state, {std::max(first, after->last.value + 1), last});
+    free_leasable(decision, state, {std::max(first, after->last.value + 1), last}, seconds);
 }
 
 void enter_dhcp_pool(Decision& decision, const Reservation& reservation,
@@ -191,13 +218,14 @@ void enter_dhcp_pool(Decision& decision, const Reservation& reservation,
   warn_of_hosts_in_pool(decision, reservation, before);
   const NetworkState& state = *decision.plan.network(reservation.network_id);
   const U128 last = reservation.last.value;
+  const std::uint32_t seconds = seconds_after_pool(decision, state.network, PoolExit::after_leases);
   U128 from = reservation.first.value;
   while (const Quarantine* const found =
              decision.plan.first_quarantine_in(reservation.network_id, from, last)) {
     const U128 to = std::min(found->last.value, last);
     decision.plan.note_steps(1);
     if (follows_dhcp_pool(*found)) {
-      if (found->ends_at > decision.counters.now + TimeMs{1000} * state.network.quarantine_seconds)
+      if (found->ends_at > decision.counters.now + TimeMs{1000} * seconds)
         decision.warn(fmt::format(
             "The DHCP pool ends the quarantine of {}. If the addresses leave it again, they may "
             "become free before {}.",

@@ -19,7 +19,8 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending);
 
 // Puts the addresses that have left a DHCP pool into quarantine. Call it after removing or changing
 // a reservation. `before` is the old reservation, and `after` is the new reservation or nullptr.
-void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after);
+void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after,
+                     PoolExit exit);
 // Ends the quarantine of addresses that left a DHCP pool earlier and are now in a pool again. That
 // is safe because the DHCP server knows which of them are leased. Call it after creating or
 // changing a reservation. `before` is the old reservation or nullptr.

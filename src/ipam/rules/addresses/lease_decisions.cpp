@@ -112,6 +112,14 @@ Outcome Decision::decide(const UpdateAllocation& command) {
     if (const auto& value = command.attributes[one.member]) extras.*one.member = *value;
   after.extras.set(std::move(extras));
   if (command.expires_at) after.expires_at = *command.expires_at;
+  if (command.ttl_seconds)
+    after.expires_at = counters.now + static_cast<TimeMs>(*command.ttl_seconds) * 1000;
+  if (rules.hosts_expire_only_on_request && !is_importing && after.expires_at &&
+      after.expires_at != before.expires_at && *after.expires_at <= counters.now)
+    return Error{ErrorCode::invalid_argument,
+                 fmt::format("expires_at {} is in the past, so nothing was changed. To free {} "
+                             "now, release it",
+                             to_rfc3339(*after.expires_at), held_range(after.first, after.last))};
   const std::string fields = changed_fields(before, after);
   if (fields.empty()) return before;
   note_change(after, before, counters.now, version);
@@ -125,10 +133,13 @@ Outcome Decision::decide(const UpdateAllocation& command) {
 Outcome Decision::decide(const RenewLease& command) {
   if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
   Allocation renewed = plan.allocation(command.id).unpacked();
-  if (!renewed.expires_at)
-    warn(fmt::format("{} was permanent, and the renewal makes it expire. To make it permanent "
-                     "again, run `ipam allocation edit {} --permanent`.",
-                     held_range(renewed.first, renewed.last), to_string(renewed.id)));
+  if (!renewed.expires_at && rules.hosts_expire_only_on_request) {
+    warn(fmt::format("{} is permanent, so nothing was changed. To make it a lease, run `ipam "
+                     "allocation edit {} --ttl {}`.",
+                     held_range(renewed.first, renewed.last), to_string(renewed.id),
+                     command.ttl_seconds));
+    return renewed;
+  }
   renewed.expires_at = counters.now + static_cast<TimeMs>(command.ttl_seconds) * 1000;
   put_allocation(renewed);
   audit("ip_renewed", to_string(renewed.id),

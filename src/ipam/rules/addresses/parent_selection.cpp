@@ -11,7 +11,6 @@
 #include "ipam/rules/networks/tenants.hpp"
 
 namespace ipam {
-namespace {
 
 bool is_lan(const NetworkState& state) {
   const Network& network = state.network;
@@ -20,6 +19,13 @@ bool is_lan(const NetworkState& state) {
   return network.status() != NetworkStatus::container &&
          (network.gateway() || (vlan != nullptr && !vlan->empty()) ||
           (state.withheld && std::ranges::any_of(state.withheld->reservations, is_pool)));
+}
+
+namespace {
+
+bool is_in_use(const NetworkState& state) {
+  return is_lan(state) ||
+         (state.network.status() != NetworkStatus::container && !state.allocations.empty());
 }
 
 // Tells the blocks that a filter matches from LANs, and from the subnets that were created in them.
@@ -34,6 +40,7 @@ class ParentRanking {
     const bool is_leaf =
         match.network.status() != NetworkStatus::container && match.children_count == 0;
     if (is_nested && (is_leaf || has_other_tenant(match.network, outer))) return ParentRank::never;
+    if (decision_.rules.lans_are_never_divided && is_in_use(match)) return ParentRank::never;
     if (decision_.rules.choices_spare_lans) {
       if (is_lan(match)) return is_leaf ? ParentRank::never : ParentRank::last_resort;
       const bool spares_hosts =
@@ -135,14 +142,14 @@ struct PassedParents {
   void explain(const Decision& decision, std::string& detail) const {
     const bool spares_lans = decision.rules.choices_spare_lans;
     if (spares_lans && are_all_lans && lan != nullptr)
-      detail = fmt::format("only LANs match the filter, such as {}, and a network with a gateway, "
-                           "a VLAN or a DHCP pool is not divided automatically: add a container "
-                           "that matches, or name the parent instead of a filter",
+      detail = fmt::format("only LANs match the filter, such as {}, and a network with hosts, a "
+                           "gateway, a VLAN or a DHCP pool is not divided automatically: add a "
+                           "container that matches, or name the parent instead of a filter",
                            name_in_alert(decision, lan->network));
     else if (with_room != nullptr)
       detail += fmt::format(", except {} such as {}: add a network that matches, or name the "
                             "parent instead of a filter",
-                            spares_lans && is_lan(*with_room) ? "LANs" : "assigned subnets",
+                            spares_lans && is_in_use(*with_room) ? "LANs" : "assigned subnets",
                             name_in_alert(decision, with_room->network));
     else if (!is_any_larger)
       detail += ", because a subnet must be smaller than its parent: request a longer prefix, or "
@@ -168,7 +175,7 @@ base::Result<const NetworkState*, Error> select_parent(
     const bool may_divide = ranking.rank(match) <= room.rank;
     if (room.rank == worst) {
       passed.is_any_larger |= match.network.prefix.length < command.prefix_length;
-      passed.are_all_lans = passed.are_all_lans && !may_divide && is_lan(match);
+      passed.are_all_lans = passed.are_all_lans && !may_divide && is_in_use(match);
       if (passed.are_all_lans && passed.lan == nullptr) passed.lan = &match;
       if (!may_divide && passed.with_room == nullptr && has_room(match)) passed.with_room = &match;
     }

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "base/text.hpp"
 #include "ipam/index/usage/shortage.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/records/audit_actions.hpp"
@@ -32,33 +31,19 @@ const NetworkState* network_outside_pools(const AddressPlan& plan,
 
 }  // namespace
 
-void note_former_pool(Decision& decision, const Reservation& pool,
-                      std::uint32_t quarantine_seconds) {
-  const Network& network = decision.plan.network(pool.network_id)->network;
-  const std::string* const lease = find_value(metadata_of(network), "dhcp.lease");
-  const std::uint32_t lease_seconds =
-      lease != nullptr ? base::parse_integer<std::uint32_t>(*lease).value_or(0) : 0;
-  if (quarantine_seconds == 0 || quarantine_seconds < lease_seconds)
-    decision.notes.pools.push_back(
-        {network.vrf, pool.first, pool.last, quarantine_seconds, lease_seconds});
-}
-
 void warn_of_former_pools(Decision& decision) {
   for (const ProtectionNotes::Pool& pool : decision.notes.pools) {
-    const NetworkState* const home = network_outside_pools(decision.plan, pool);
-    if (home == nullptr) continue;
-    std::string text = fmt::format(
-        "Addresses left the DHCP pool {}-{} {}. A DHCP client may still lease them, so wait for "
-        "the lease time before you allocate them.",
-        to_string(pool.first), to_string(pool.last),
-        pool.quarantine_seconds == 0
-            ? "without a quarantine"
-            : fmt::format("with a quarantine of {} seconds, but dhcp.lease is {} seconds",
-                          pool.quarantine_seconds, pool.lease_seconds));
-    if (home->network.quarantine_seconds == 0)
-      text += fmt::format(" To make ipam wait in future, give {} a quarantine.",
-                          to_string(home->network.prefix));
-    decision.warn(std::move(text));
+    if (network_outside_pools(decision.plan, pool) == nullptr) continue;
+    const std::string event = "Addresses left the DHCP pool " + held_range(pool.first, pool.last);
+    const std::string until =
+        to_rfc3339(decision.counters.now + TimeMs{1000} * pool.quarantine_seconds);
+    if (!pool.may_be_leased)
+      decision.warn({fmt::format("{}, and are in quarantine until {}, because clients may still "
+                                 "lease them.", event, until),
+                     "POOL_QUARANTINE"});
+    else
+      decision.warn(fmt::format("{}, and are free {}. A DHCP client may still lease them.",
+                                event, pool.quarantine_seconds > 0 ? "from " + until : "now"));
   }
 }
 

@@ -6,11 +6,8 @@
 
 namespace ipam {
 
-// Notes that addresses may have left the pool with this quarantine.
-void note_former_pool(Decision& decision, const Reservation& pool,
-                      std::uint32_t quarantine_seconds);
-// Warns of the addresses that have left the noted pools and may be allocated before their DHCP
-// leases end. It runs after the command, because a later operation may put them into a pool again.
+// Says how long the addresses that have left the noted pools are protected. It runs after the
+// command, because a later operation may put them into a pool again.
 void warn_of_former_pools(Decision& decision);
 
 // Warns of recently seen hosts without an allocation whose addresses the pool has gained. `before`

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/model.hpp"
 #include "ipam/model/warning.hpp"
 
@@ -27,7 +28,7 @@ struct ProtectionNotes {
     Address first = {};
     Address last = {};
     std::uint32_t quarantine_seconds = 0;
-    std::uint32_t lease_seconds = 0;
+    bool may_be_leased = false;  // after that quarantine, although nobody has ruled that out
   };
 
   using Mark = std::array<std::size_t, 3>;

@@ -68,6 +68,10 @@ Error reservation_not_found(const AddressPlan& plan, ReservationId id, NetworkId
                       to_string(id))};
 }
 
+PoolExit exit_of(const auto& command) {
+  return command.ignores_leases ? PoolExit::forced : PoolExit::after_leases;
+}
+
 }  // namespace
 
 Error in_reservation(const Reservation& reservation, std::string_view advice) {
@@ -128,24 +132,24 @@ Outcome Decision::decide(const UpdateReservation& command) {
   audit("reservation_updated", to_string(changed.id),
         fmt::format("Updated the reservation of {}: {}",
                     held_range(changed.first, changed.last), fields));
-  leave_dhcp_pool(*this, former, is_moved ? nullptr : &changed);
+  leave_dhcp_pool(*this, former, is_moved ? nullptr : &changed, exit_of(command));
   enter_dhcp_pool(*this, changed, is_moved ? nullptr : &former);
   return changed;
 }
 
-void Decision::delete_reservation(ReservationId id) {
+void Decision::delete_reservation(ReservationId id, PoolExit exit) {
   const Reservation reservation = *plan.reservation(id);
   changes.push_back(ReservationDeleted{id, reservation.network_id});
   audit("reservation_deleted", to_string(id),
         "Deleted the reservation of " + described(reservation, plan));
   plan.remove_reservation(id);
-  leave_dhcp_pool(*this, reservation, nullptr);
+  leave_dhcp_pool(*this, reservation, nullptr, exit);
 }
 
 Outcome Decision::decide(const DeleteReservation& command) {
   if (find(plan, command.id, command.network_id) == nullptr)
     return reservation_not_found(plan, command.id, command.network_id);
-  delete_reservation(command.id);
+  delete_reservation(command.id, exit_of(command));
   return std::monostate();
 }
 

@@ -108,9 +108,13 @@ Outcome with_extended_lease(Decision& decision, const Allocation& held, const Al
   if (const auto ttl = command.ttl_seconds;
       ttl && decision.counters.now + static_cast<TimeMs>(*ttl) * 1000 > *held.expires_at)
     return decision.decide(RenewLease{held.id, *ttl});
-  if (command.options->expires_at <= held.expires_at) return held;
+  const std::optional<TimeMs> wanted = command.options->expires_at;
+  const bool is_strict = decision.rules.hosts_expire_only_on_request;
+  const bool becomes_permanent = is_strict && !command.ttl_seconds && !wanted;
+  const bool is_extended = wanted > held.expires_at && !(is_strict && wanted <= decision.counters.now);
+  if (!becomes_permanent && !is_extended) return held;
   UpdateAllocation update{.id = held.id};
-  update.expires_at.emplace(command.options->expires_at);
+  update.expires_at.emplace(wanted);
   return decision.decide(update);
 }
 
@@ -143,12 +147,7 @@ void warn_of_reused_host(Decision& decision, PackedAllocation match, const Alloc
     if (!(options.*one.member).empty() && options.*one.member != extras.*one.member)
       names.emplace_back(one.name);
   warn_of_differences(decision, held_range(match), names);
-  const bool wants_lease = command.ttl_seconds || options.expires_at;
-  if (held.expires_at && !wants_lease)
-    decision.warn(fmt::format("The request has no TTL, but {} is a lease that expires at {}. Renew "
-                              "it in time, or make it permanent.",
-                              held_range(match), to_rfc3339(*held.expires_at)));
-  if (!held.expires_at && wants_lease)
+  if (!held.expires_at && (command.ttl_seconds || options.expires_at))
     decision.warn(fmt::format("The request asks for a lease, but {} stays permanent. Release it "
                               "when its host is gone.", held_range(match)));
 }

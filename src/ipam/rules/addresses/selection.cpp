@@ -300,13 +300,35 @@ Error no_match(const Decision& decision, const NetworkSelector& selector) {
   return {ErrorCode::network_not_found, std::move(detail)};
 }
 
-void warn_of_other_vrf(Decision& decision, const Network& full, const Network& chosen) {
-  if (full.vrf == chosen.vrf || rank_of(chosen) < rank_of(full)) return;
-  const std::string& passed = decision.plan.vrf(full.vrf)->vrf.name;
-  decision.warn(fmt::format("{} in VRF {} could not serve the request, so {} in VRF {} was chosen. "
-                            "To stay in one VRF, add vrf to the filter.",
-                            to_string(full.prefix), passed, to_string(chosen.prefix),
-                            decision.plan.vrf(chosen.vrf)->vrf.name));
+// Returns an error if the matches in which the caller has the role lie in several VRFs.
+std::optional<Error> check_one_vrf(Decision& decision, const NetworkSelector& selector, Role role) {
+  const auto& vrfs = decision.plan.vrfs();
+  const auto was_checked = [&](const EarlierChoice& one) {
+    return one.role == role && one.selector == selector;
+  };
+  if (!decision.rules.selection_needs_one_vrf || selector.vrf || vrfs.size() == 1 ||
+      (decision.earlier_choices && std::ranges::any_of(*decision.earlier_choices, was_checked)))
+    return std::nullopt;
+  std::vector<const Network*> found;
+  const bool searches_each = vrfs.size() <= searched_vrfs_max;
+  const std::function<bool(const NetworkState&)> note = [&](const NetworkState& match) {
+    if (found.empty() || found.front()->vrf != match.network.vrf) found.push_back(&match.network);
+    return searches_each || found.size() > 1;
+  };
+  const auto search_in = [&](VrfId vrf) {
+    NetworkChoice(decision, selector, vrf, role, note).search(first_rank, std::nullopt);
+  };
+  if (!searches_each) search_in(VrfId());
+  for (auto it = vrfs.begin(); searches_each && it != vrfs.end() && found.size() < 2; ++it)
+    search_in(it->first);
+  if (found.size() < 2) return std::nullopt;
+  const auto named = [&](const Network* network) {
+    return fmt::format("{} in {}", to_string(network->prefix), vrfs.at(network->vrf).vrf.name);
+  };
+  return Error{ErrorCode::invalid_argument,
+               fmt::format("nothing was changed, because the filter matches networks of several "
+                           "VRFs, such as {} and {}: add vrf to the filter",
+                           named(found[0]), named(found[1]))};
 }
 
 }  // namespace
@@ -331,21 +353,11 @@ bool is_selected(const NetworkSelector& selector, const Network& network, Comman
 base::Result<const NetworkState*, Error> select_network(
     Decision& decision, const NetworkSelector& selector, Role role, const WantedRoom& room,
     std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room) {
-  const AddressPlan& plan = decision.plan;
-  const VrfState* const named = selector.vrf ? plan.vrf(*selector.vrf) : nullptr;
+  const VrfState* const named = selector.vrf ? decision.plan.vrf(*selector.vrf) : nullptr;
   if (selector.vrf && named == nullptr) return base::fail(vrf_not_found(*selector.vrf));
-  const Network* first_full = nullptr;
-  const std::function<bool(const NetworkState&)> fits = [&](const NetworkState& state) {
-    if (has_room(state)) return true;
-    const bool is_candidate = room.prefix_length == 0
-                                  ? hands_out_addresses(state.network.status())
-                                  : state.network.prefix.length < room.prefix_length &&
-                                        (state.children_count > 0 || !state.allocations.empty());
-    if (is_candidate && (first_full == nullptr || rank_of(state.network) < rank_of(*first_full)))
-      first_full = &state.network;
-    return false;
-  };
-  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role, fits);
+  if (auto error = check_one_vrf(decision, selector, role)) return base::fail(*std::move(error));
+  NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role,
+                       has_room);
   if (!decision.rules.selection_runs_in_order)
     choice.search_by_rarest_term();
   else if (decision.earlier_choices == nullptr)
@@ -353,10 +365,7 @@ base::Result<const NetworkState*, Error> select_network(
   else
     search_after_earlier_choice(choice, *decision.earlier_choices,
                                 {selector, role, room, first_rank});
-  if (choice.best() != nullptr) {
-    if (first_full != nullptr) warn_of_other_vrf(decision, *first_full, choice.best()->network);
-    return choice.best();
-  }
+  if (choice.best() != nullptr) return choice.best();
   if (choice.matches() == 0 && choice.uncovered() != nullptr)
     return base::fail(no_covered_match(decision, selector, role, *choice.uncovered()));
   if (choice.matches() == 0) return base::fail(no_match(decision, selector));

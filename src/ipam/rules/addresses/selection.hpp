@@ -10,6 +10,9 @@
 
 namespace ipam {
 
+// A LAN is no container, and has its own gateway, VLAN or DHCP pool.
+bool is_lan(const NetworkState& state);
+
 bool is_selected(const NetworkSelector& selector, const Network& network, CommandVersion version);
 
 // Returns the first matching network in which the caller has `role` and for which `has_room`
@@ -22,7 +25,7 @@ base::Result<const NetworkState*, Error> select_network(
 
 // Chooses the parent for a command with a filter. Subnets copy the values of their parent and thus
 // match its filter, so the outermost matches come first. Nested matches follow, unless they are
-// assigned to somebody else, and then networks that may be LANs. A LAN without subnets is spared.
+// assigned to somebody else, and then networks that may be LANs. A network in use is spared.
 base::Result<const NetworkState*, Error> select_parent(
     Decision& decision, const CarveNetworks& command,
     const std::function<bool(const NetworkState&)>& has_room);

@@ -5,6 +5,7 @@
 #include "ipam/index/free_blocks.hpp"
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
+#include "ipam/rules/addresses/full_networks.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
@@ -260,7 +261,8 @@ void drop_reservations(Decision& decision, const NetworkState& state, bool was_t
       }
       names.back() = held_range(first, one->last);
     }
-    decision.delete_reservation(one->id);
+    const bool has_parent = decision.plan.parent_of(network.vrf, network.prefix) != nullptr;
+    decision.delete_reservation(one->id, has_parent ? PoolExit::after_leases : PoolExit::forced);
   }
   if (!names.empty())
     decision.warn(fmt::format("The reservations at {} end with {}.", fmt::join(names, ", "),
@@ -467,14 +469,14 @@ base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveN
                     ? best_free_blocks(plan, *parent, room, command.prefix_length, command.count)
                     : free_blocks(plan, *parent, room, command.prefix_length, command.count);
   if (blocks.size() >= command.count) return ChosenBlocks{&parent->network, std::move(blocks)};
-  return base::fail(
-      Error{ErrorCode::network_full,
+  Error full{ErrorCode::network_full,
             fmt::format("no free /{} in {}: {} wanted, {} left{}", command.prefix_length,
                         to_string(whole), command.count, blocks.size(),
                         room.free_count() == parent->free.free_count()
                             ? ""
                             : "; a block with a recently seen host is not free, but can be added "
-                              "by its CIDR")});
+                              "by its CIDR")};
+  return base::fail(with_quarantines(decision, std::move(full), parent));
 }
 
 Outcome Decision::decide(const CarveNetworks& command) {
@@ -492,13 +494,10 @@ Outcome Decision::decide(const CarveNetworks& command) {
     if (command.gateway) extras.gateway = gateway_at(*command.gateway, block);
     Network subnet = network_of({block, command.description, command.tags}, parent.vrf);
     subnet.extras.set(extras);
+    if (rules.subnets_inherit_quarantine) subnet.quarantine_seconds = parent.quarantine_seconds;
     const Network& added = create(std::move(subnet));
     made.push_back({added, plan.context(added)});
   }
-  if (parent.quarantine_seconds > 0)
-    warn(fmt::format("The quarantine period of {} does not apply to its subnets. To hold their "
-                     "released addresses for {} seconds too, edit each subnet.",
-                     name_in_alert(*this, parent), parent.quarantine_seconds));
   return made;
 }
 

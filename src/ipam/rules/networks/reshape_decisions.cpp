@@ -16,6 +16,7 @@
 #include "base/assert.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/holdings.hpp"
 #include "ipam/rules/records/change_times.hpp"
@@ -269,8 +270,16 @@ std::optional<Error> check_vrf_change(Decision& decision, const NetworkState& st
     return Error{ErrorCode::network_in_the_way,
                  fmt::format("{} of VRF {} would come to lie in {}", name_of(there->network),
                              to.vrf.name, to_string(network.prefix))};
-  if (const NetworkState* const parent = plan.parent_of(vrf, network.prefix))
+  if (const NetworkState* const parent = plan.parent_of(vrf, network.prefix)) {
     if (auto error = check_empty(plan, *parent, network.prefix)) return error;
+    if (decision.rules.lans_are_never_divided && is_lan(*parent))
+      return Error{ErrorCode::network_in_the_way,
+                   fmt::format("{} was not moved, because its range is part of the LAN {} in VRF "
+                               "{}. Renumber one of them, or give {} the status container if it "
+                               "is meant to be divided",
+                               to_string(network.prefix), to_string(parent->network.prefix),
+                               to.vrf.name, to_string(parent->network.prefix))};
+  }
   plan.vrf(network.vrf)->tree.visit_within(network.prefix, [&](const NetworkState&) {
     return ++decision.moves <= moves_max;
   });
