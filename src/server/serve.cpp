@@ -305,8 +305,8 @@ class Process {
   // One warning, where others than this machine reach a raft port that lets anybody in.
   void warn_of_strangers() {
     if (options_.is_peer_auth_implied)
-      logger_.info("server", "--auth required implies peer authentication. Until all nodes run with "
-                             "the same cluster.secret, add --peer-auth off (docs/run/tls.md)");
+      logger_.info("server", "--auth required implies peer authentication. Until all nodes run "
+                             "with the same cluster.secret, add --peer-auth off (docs/run/tls.md)");
     if (options_.peer_auth_required || !options_.has_exposed_raft_port()) return;
     const bool has_secret = !options_.cluster_secret.empty();
     logger_.warning("server",

@@ -351,6 +351,28 @@ export const reserve = (network, first) =>
     subtitle: networkLine(network)});
 
 /**
+ * Saves a reservation. If addresses leave a DHCP pool, the question also offers to free them
+ * without waiting for their leases.
+ * @param {string} path @param {object} body @param {Once} once
+ */
+function saveReservation(path, body, once) {
+  if (once.accepted.has('force')) return reviewedWrite('PATCH', path, {...body, force: true}, once);
+  const remedy = make('button', {type: 'button', class: 'do', onclick: () => {
+    once.accepted.add('force');
+    remedy.closest('form')?.requestSubmit();
+  }}, 'Save without waiting');
+  return reviewedWrite('PATCH', path, body, {...once, review: (trial) => {
+    try {
+      once.review(trial);
+    } catch (error) {
+      if (!Object.values(trial.warningReasons).includes('POOL_QUARANTINE')) throw error;
+      const {reason, message} = /** @type {Refusal} */ (error);
+      throw new Objection(reason, message, 'Save with the quarantine', remedy);
+    }
+  }});
+}
+
+/**
  * @param {{id: string, cidr: string}} network
  * @param {{id: string}} reservation
  */
@@ -366,11 +388,10 @@ export async function editReservation(network, {id}) {
         if (dhcp !== undefined || 'tags' in patch)
           patch.tags = reservationTags('tags' in patch ? patch.tags : shown.tags,
               dhcp ?? old.tags.includes(poolTag));
-        if (start === undefined && end === undefined)
-          return reviewedWrite('PATCH', path, patch, once);
+        if (start === undefined && end === undefined) return saveReservation(path, patch, once);
         const range = rangeOf(start ?? old.start, end ?? (/[-–/]/.test(start) ? '' : old.end),
             network.cidr);
-        return reviewedWrite('PATCH', path, {...patch, ...range}, once);
+        return saveReservation(path, {...patch, ...range}, once);
       }, {version, current: () => read(path), said: () => 'Saved the reservation.'});
 }
 
@@ -379,9 +400,10 @@ export async function editReservation(network, {id}) {
  * @param {Api.Reservation} reservation
  */
 export const deleteReservation = (network, {id, start, end, reason, tags}) =>
-  ask(`Delete the reservation of ${start}`, 'Delete', [],
-      (_, once) => write('DELETE', `networks/${network.id}/reservations/${id}`, undefined, once),
-      {text: `${rangeText(start, end)}${reason && ` (${reason})`} will become available for ` +
-        `automatic allocation${network.quarantine_seconds && tags.includes(poolTag) ?
-          ' after the quarantine' : ''}.`, isDanger: true,
-      said: () => `Deleted the reservation of ${rangeText(start, end)}.`});
+  ask(`Delete the reservation of ${start}`, 'Delete', tags.includes(poolTag) ?
+    [{name: 'force', label: 'No client has a lease, so do not wait', type: 'checkbox'}] : [],
+  ({force}, once) => write('DELETE',
+      `networks/${network.id}/reservations/${id}${force ? '?force=true' : ''}`, undefined, once),
+  {text: `${rangeText(start, end)}${reason && ` (${reason})`} will become available for ` +
+    `automatic allocation${tags.includes(poolTag) ? ' when its DHCP leases have ended' : ''}.`,
+  isDanger: true, said: () => `Deleted the reservation of ${rangeText(start, end)}.`});

@@ -151,7 +151,8 @@ class TermReview {
   // An implicit tag disappears with its last user, so a missing one need not be a mistake.
   // REQUIRES: warning() has returned a text.
   bool excludes_unknown_label() const {
-    return term_.is_exclusion() && unknown_label_ && unknown_label_ != ipam::LabelKind::vlan_group &&
+    return term_.is_exclusion() && unknown_label_ &&
+           unknown_label_ != ipam::LabelKind::vlan_group &&
            (unknown_label_ != ipam::LabelKind::tag || has_similar_label_);
   }
 
@@ -389,7 +390,8 @@ Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterRevie
   for (const FilterDoubt& doubt : doubts) {
     TermReview term(steps, review, doubt, step_visits);
     std::string warning = co_await term.warning();
-    if (warning.empty() || std::ranges::count(warnings, warning, &ipam::Warning::text) > 0) continue;
+    if (warning.empty() || std::ranges::count(warnings, warning, &ipam::Warning::text) > 0)
+      continue;
     warnings.emplace_back(std::move(warning),
                           term.excludes_unknown_label() ? unknown_exclusion_reason : "");
   }

@@ -192,7 +192,8 @@ CommandResult edit(Context& context) {
     body["metadata"] = *std::move(metadata);
   }
   if (arguments.has("permanent")) body["expires_at"] = nullptr;
-  if (const auto ttl = arguments.get("ttl")) body["ttl"] = *parse_number("--ttl", *ttl, 1, number_max);
+  if (const auto ttl = arguments.get("ttl"))
+    body["ttl"] = *parse_number("--ttl", *ttl, 1, number_max);
   if (arguments.has("unique-hostname")) body["unique_hostname"] = true;
   if (arguments.has("where")) return change_matching(context, "allocation.update", body);
   auto id = find_allocation_id(context, context.arguments.positional(0));
@@ -378,7 +379,7 @@ CommandResult renew(Context& context) {
   body["ttl"] = *parse_number("--ttl", context.arguments.get("ttl").value_or(""), 1, number_max);
   auto answer =
       context.client.post("/allocations/" + *id + "/renew", with_dry_run(context.arguments, body));
-  const bool is_lease = !answer || answer->body.find(R"("expires_at":null)") == std::string::npos;
+  const bool is_lease = !answer || answer->find(R"("expires_at":null)") == std::string::npos;
   return print_record(context, answer, host_layout(),
                       is_lease ? "Lease renewed successfully" : "The allocation stays permanent");
 }

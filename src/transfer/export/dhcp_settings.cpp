@@ -6,13 +6,13 @@
 #include "base/ascii.hpp"
 #include "base/switch_word.hpp"
 #include "base/text.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "transfer/export/zone.hpp"
 
 namespace transfer::dhcp {
 namespace {
 
 constexpr std::string_view setting_key_prefix = "dhcp.";
-constexpr std::uint32_t dhcp_lease_seconds_min = 60;
 // The maximum length of a boot file name. The `file` field of the DHCP header has 128 bytes,
 // including the terminating zero (RFC 2131 §2).
 constexpr std::size_t boot_file_bytes_max = 127;
@@ -71,7 +71,7 @@ std::optional<std::string> parse_setting(Setting setting, std::string_view text)
       return base::lower_case(base::trim(text, "."));
     case Setting::lease: {
       const auto seconds = base::parse_integer<std::uint32_t>(text);
-      if (!seconds || *seconds < dhcp_lease_seconds_min) break;
+      if (!seconds || *seconds < ipam::dhcp_lease_seconds_min) break;
       return std::to_string(*seconds);
     }
     case Setting::next_server: return parse_next_server(text);

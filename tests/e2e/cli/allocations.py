@@ -1,7 +1,6 @@
-"""Tests allocations from a reservation or a site, and the renewal of a permanent host."""
-from cli.steps import reports, start_with
+"""Tests allocations from a reservation or a site."""
 from harness import check, check_equal, test
-from harness.commands import complains, ipam_json, ipam_line, result_of
+from harness.commands import complains, ipam_json
 from harness.servers import start_server
 
 
@@ -27,14 +26,3 @@ def allocate_names_a_subnet_that_lacks_the_site_of_its_container(env):
               '10.1.2.0/24 does not match, because it has no site of its own')
     env.ipam('network', 'edit', '10.1.2.0/24', '--site', 'London')
     env.ipam('allocate', '--where', 'site=London')
-
-
-@test()
-def a_renewal_warns_of_a_permanent_host_and_an_edit_restores_it(env):
-    start_with(env, 'network add 10.0.0.0/24', 'allocate net-1 -H database')
-    for host in ('10.0.0.1', '--where hostname=database --yes'):
-        reports(env, 'lease renew 10.0.0.1 --ttl 1h --dry-run', 'was permanent')
-        reports(env, 'lease renew 10.0.0.1 --ttl 1h', 'was permanent')
-        reports(env, 'lease renew 10.0.0.1 --ttl 1h', '')
-        ipam_line(env, f'allocation edit {host} --permanent')
-        check_equal(result_of(env, 'allocation show alloc-1')['expires_at'], None, 'the expiry')

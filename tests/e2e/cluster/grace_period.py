@@ -155,16 +155,16 @@ def reads_expire_leases_without_a_grace_period_once_a_command_has_written(env):
 
 
 @test()
-def command_without_a_server_grants_no_grace_period(env):
+def only_the_first_write_after_a_server_grants_the_grace_period(env):
     machine = Machine(env)
     machine.boot(uptime=10 * HOUR, clock=0)
     short = fill(machine.client)[0]
     machine.process.stop()
     machine.set_clock(HOUR)
-    run_without_server(env, 'network', 'add', '10.1.0.0/24')
-    machine.boot(uptime=10 * HOUR, clock=HOUR)
-    found = machine.current(short)
-    check_equal((found['status'], found['expires_at']), ('expired', short['expires_at']), 'lease')
+    take = ('allocate', 'net-1', '--ip', short['ip'], '--force')
+    run_without_server(env, *take, expect=1)
+    machine.set_clock(3 * HOUR)
+    run_without_server(env, *take)
 
 
 @test()

@@ -224,7 +224,7 @@ def dhcp_pools_can_be_resized_and_leave_a_quarantine(env):
 
 
 @test()
-def dhcp_pools_warn_if_addresses_leave_without_a_quarantine(env):
+def dhcp_pools_say_how_long_leaving_addresses_are_protected(env):
     _, client = start_plan(env)
     with open(env.path('untagged.json'), 'w', encoding='ascii') as file:
         json.dump([{'type': 'reservation', 'ip': '10.77.0.100', 'end_ip': '10.77.0.101',
@@ -236,12 +236,11 @@ def dhcp_pools_warn_if_addresses_leave_without_a_quarantine(env):
     for arguments in ([*edit, '--end', '10.77.0.100'], [*edit, '--remove-tag', 'dhcp'],
                       [*edit, '--tags', ''], ['import', 'untagged.json', '--on-conflict', 'update'],
                       ['reservation', 'delete', '--where', 'tag=dhcp', '--yes']):
-        complains(env.ipam(*arguments), 0, 'pool 10.77.0.100-10.77.0.101 without a quarantine')
+        complains(env.ipam(*arguments), 0, '10.77.0.100-10.77.0.101, and are in quarantine until')
         check_equal(env.ipam('undo', latest()).stderr, '', f'warnings of the undo of {arguments}')
     check_equal(env.ipam('reservation', 'edit', NETWORK, 'res-2', '--end', '10.77.0.120').stderr,
                 '', 'warnings of a larger pool')
-    complains(env.ipam('undo', latest()), 0, 'without a quarantine')
-    complains(env.ipam('reservation', 'delete', NETWORK, 'res-2'), 0, f'give {NETWORK} a')
+    complains(env.ipam('undo', latest()), 0, 'and are free now')
 
 
 @test()

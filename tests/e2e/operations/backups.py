@@ -110,8 +110,9 @@ def restore_skips_the_ids_and_revisions_of_lost_writes(env):
     lost = create_one_of_each(client, 2)
     lost_revision = revision_of(client)
     server.kill()
-    for gap, options in ((GAP, []), (10 ** 12, ['--gap', str(10 ** 12)])):
-        restored = ipam_json(env, 'restore', 'night.db', '--data-dir', f'new{gap}', *options)
+    for gap in (GAP, 10 ** 12):
+        restored = ipam_json(env, 'restore', 'night.db', '--data-dir', f'new{gap}',
+                             '--gap', str(gap))
         check_equal((restored['revision'], restored['digest'], restored['gap']),
                     (backup['revision'], backup['digest'], gap), 'what restore reports')
         server, client = start_server(env, '--db', f'new{gap}')
@@ -139,13 +140,23 @@ def restore_skips_the_ids_and_revisions_of_lost_writes(env):
 
 
 @test()
+def a_later_restore_of_the_same_backup_skips_further(env):
+    make_database(env)
+    env.ipam('backup', 'night.db')
+    gaps = [json.loads(env.run(['faketime', '-f', f'+{days}d', './ipam', 'restore', 'night.db',
+                                '--data-dir', f'after{days}', '--output', 'json']).stdout)['gap']
+            for days in (1, 3)]
+    check_equal([round((gap - GAP) / 86400) for gap in gaps], [10, 30], 'IDs for each second')
+
+
+@test()
 def nodes_restored_from_one_backup_get_the_same_gap(env):
     make_database(env)
     backup = ipam_json(env, 'backup', 'night.db')
     cluster = Cluster(env, 2)
     epochs = {ipam_json(env, 'restore', 'night.db', '--data-dir', node.directory, '--node-id',
                         str(node.id), '--cluster-id', str(cluster.id), '--raft-addr',
-                        node.address)['epoch'] for node in cluster.nodes}
+                        node.address, '--gap', str(GAP))['epoch'] for node in cluster.nodes}
     check_equal(len(epochs), 2, 'epochs, which keep the two clusters apart')
     first, second = cluster.start().nodes
     joined = add_empty_node(env, cluster, first)
@@ -171,11 +182,12 @@ def forced_recovery_skips_the_ids_and_revisions_of_lost_writes(env):
     complains(env.ipam('server', '--cluster', '--config', survivor.config, '--host', '127.0.0.1',
                        '--port', str(survivor.http_port), expect=None), 1, 'was interrupted')
     done = ipam_json(env, 'cluster', 'recover', '--config', survivor.config, '--yes')
-    check_equal(done['gap'], GAP, 'the gap')
+    gap = done['gap']
+    check(GAP < gap < GAP + 6000, f'the gap {gap} does not grow with the age of the data')
     survivor.start().wait_healthy()
     check_equal(len(survivor.get('/allocations').json()), 1, 'allocations that were kept')
     joined = add_empty_node(env, cluster, survivor)
-    check_equal(create_one_of_each(joined, 3), [number + GAP for number in lost], 'new ids')
+    check_equal(create_one_of_each(joined, 3), [number + gap for number in lost], 'new ids')
     for node in survivor, joined:
         check_lost(node, lost_revision)
         check(node.get('/audit/verify').json()['intact'], f'node {node.id} is not intact')

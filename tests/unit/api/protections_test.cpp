@@ -203,7 +203,7 @@ TEST_CASE("undoing a release respects a later gateway and a later host") {
   }
 }
 
-TEST_CASE("a DHCP pool warns of seen hosts and short quarantines, and keeps its tag") {
+TEST_CASE("a DHCP pool warns of seen hosts and quarantines, and keeps its tag") {
   ProtectedWorld world;
   world.add("10.0.0.0/24",
             R"(,"quarantine_seconds":60,"tags":["DHCP"],"metadata":{"dhcp.lease":"3600"})");
@@ -214,9 +214,21 @@ TEST_CASE("a DHCP pool warns of seen hosts and short quarantines, and keeps its 
   const std::string pool = "networks/net-1/reservations/res-1";
   world.warns(patch(pool, R"({"end":"10.0.0.29"})"), "seen at 10.0.0.25.");
   CHECK(world.write(patch(pool, R"({"reason":"guests"})")).empty());
-  world.warns(patch(pool, R"({"end":"10.0.0.19"})"), "dhcp.lease is 3600");
+  world.warns(patch(pool, R"({"end":"10.0.0.19"})"), "in quarantine until 2024-01-15T11:30:05Z");
   CHECK(world.perform(world.merge("dhcp", "DHCP")).status == 400);
   world.write(world.merge("DHCP", "dhcp"));
+}
+
+TEST_CASE("a pool keeps the rules of the previous release until all nodes are upgraded") {
+  ProtectedWorld world;
+  world.version = world.rules = 11;
+  world.add("10.0.0.0/24");
+  world.write(post("networks/net-1/reservations",
+                   R"({"start":"10.0.0.10","end":"10.0.0.19","tags":["dhcp"]})"));
+  const std::string pool = "networks/net-1/reservations/res-1";
+  CHECK(text_at(world.perform(del(pool + "?force=true")), "reason") == "NOT_READY");
+  world.warns(del(pool), "are free now");
+  CHECK(world.status_of("10.0.0.10") == "free");
 }
 
 TEST_CASE("merging sites does not fuse VLANs with different names") {

@@ -24,7 +24,8 @@ Error with_quarantines(const Decision& decision, Error error,
     count += state->quarantined;
     const U128 last = state->network.prefix.last().value;
     for (U128 from = state->network.prefix.base.value; read < quarantines_read_max; ++read) {
-      const Quarantine* const one = decision.plan.first_quarantine_in(state->network.id, from, last);
+      const Quarantine* const one =
+          decision.plan.first_quarantine_in(state->network.id, from, last);
       if (one == nullptr) break;
       if (one->ends_at < earliest) earliest_count = 0;
       earliest = std::min(earliest, one->ends_at);

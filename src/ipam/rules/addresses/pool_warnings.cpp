@@ -39,11 +39,12 @@ void warn_of_former_pools(Decision& decision) {
         to_rfc3339(decision.counters.now + TimeMs{1000} * pool.quarantine_seconds);
     if (!pool.may_be_leased)
       decision.warn({fmt::format("{}, and are in quarantine until {}, because clients may still "
-                                 "lease them.", event, until),
+                                 "lease them.",
+                                 event, until),
                      "POOL_QUARANTINE"});
     else
-      decision.warn(fmt::format("{}, and are free {}. A DHCP client may still lease them.",
-                                event, pool.quarantine_seconds > 0 ? "from " + until : "now"));
+      decision.warn(fmt::format("{}, and are free {}. A DHCP client may still lease them.", event,
+                                pool.quarantine_seconds > 0 ? "from " + until : "now"));
   }
 }
 

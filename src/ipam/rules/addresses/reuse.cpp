@@ -111,7 +111,8 @@ Outcome with_extended_lease(Decision& decision, const Allocation& held, const Al
   const std::optional<TimeMs> wanted = command.options->expires_at;
   const bool is_strict = decision.rules.hosts_expire_only_on_request;
   const bool becomes_permanent = is_strict && !command.ttl_seconds && !wanted;
-  const bool is_extended = wanted > held.expires_at && !(is_strict && wanted <= decision.counters.now);
+  const bool is_extended =
+      wanted > held.expires_at && !(is_strict && wanted <= decision.counters.now);
   if (!becomes_permanent && !is_extended) return held;
   UpdateAllocation update{.id = held.id};
   update.expires_at.emplace(wanted);

@@ -1,0 +1,141 @@
+"""Tests that a write with default options protects an address, or is refused."""
+import datetime
+
+from cli.steps import reports, start_with
+from harness import check, check_equal, test
+from harness.commands import hints_in, ipam_line, result_of, shell
+
+HOUR, DAY = 3600, 86400
+POOL = 'reservation add 10.1.0.0/24 10.1.0.1 10.1.0.200 --tags dhcp --reason DHCP'
+POOL_EXITS = ('reservation edit 10.1.0.0/24 DHCP --start 10.1.0.100',
+              'reservation edit 10.1.0.0/24 DHCP --remove-tag dhcp',
+              'reservation edit --where tag=dhcp --remove-tag dhcp --yes',
+              'reservation delete 10.1.0.0/24 DHCP', 'reservation delete --where tag=dhcp --yes')
+
+
+def hours_until(time):
+    """Returns the whole hours until a time of the API, or 0 for null."""
+    if time is None:
+        return 0
+    left = datetime.datetime.fromisoformat(time) - datetime.datetime.now(datetime.timezone.utc)
+    return round(left.total_seconds() / HOUR)
+
+
+def quarantine_hours(client, address='10.1.0.1'):
+    return hours_until(client.get(f'/addresses/{address}').json()['quarantine_ends_at'])
+
+
+def undo(env, client):
+    return env.ipam('undo', client.get('/networks').headers['x-ipam-revision'])
+
+
+@test()
+def addresses_that_leave_a_pool_wait_for_their_leases(env):
+    client = start_with(env, 'network add 10.1.0.0/16', 'network add 10.1.0.0/24', POOL)
+    for network, change, hours, forced_hours in (
+            ('10.1.0.0/24', '--description plain', 24, 0),
+            ('10.1.0.0/16', f'--metadata dhcp.lease={3 * HOUR}', 3, 0),
+            ('10.1.0.0/24', '--quarantine 2h', 3, 2),
+            ('10.1.0.0/24', '--quarantine 5h', 5, 5),
+            ('10.1.0.0/24', f'--metadata dhcp.lease={1000 * DAY}', 365 * 24, 5)):
+        ipam_line(env, f'network edit {network} {change}')
+        for line in POOL_EXITS:
+            reports(env, line, 'are in quarantine until')
+            check_equal(quarantine_hours(client), hours, f'the quarantine after {line}')
+            check_equal(undo(env, client).stderr, '', 'the warnings of the restored pool')
+            reports(env, line + ' --force', 'in quarantine until' if forced_hours else '')
+            check_equal(quarantine_hours(client), forced_hours, f'the quarantine of {line} --force')
+            undo(env, client)
+
+
+@test()
+def a_full_network_names_its_quarantine(env):
+    start_with(env, 'network add 10.1.0.0/24 --role lan', POOL)
+    ipam_line(env, 'reservation edit 10.1.0.0/24 DHCP --end 10.1.0.254')
+    ipam_line(env, 'reservation edit 10.1.0.0/24 DHCP --start 10.1.0.100')
+    for line in ('allocate 10.1.0.0/24', 'allocate --where role=lan',
+                 'allocate 10.1.0.0/24 --strategy last', 'network carve 10.1.0.0/24 -p 28'):
+        reports(env, line, '99 addresses are in quarantine until', expect=1)
+    # A newcomer who has made the pool too large restores it, and shrinks it with --force.
+    reports(env, 'reservation edit 10.1.0.0/24 DHCP --start 10.1.0.1', '')
+    reports(env, 'reservation edit 10.1.0.0/24 DHCP --start 10.1.0.100 --force', '')
+    check_equal(result_of(env, 'allocate 10.1.0.0/24')['ip'], '10.1.0.1', 'the address')
+
+
+@test()
+def a_carved_subnet_takes_the_quarantine_of_its_parent(env):
+    client = start_with(env, 'network add 10.1.0.0/16 --status container --quarantine 1d')
+    reports(env, 'network carve 10.1.0.0/16 --prefix-length 24', '')
+    ipam_line(env, 'allocate 10.1.0.0/24')
+    ipam_line(env, 'release 10.1.0.1')
+    check_equal(quarantine_hours(client), 24, 'the quarantine in the subnet')
+
+
+@test()
+def a_host_expires_only_on_request(env):
+    client = start_with(env, 'network add 10.1.0.0/24', 'allocate net-1 -H database')
+
+    def hours():
+        return hours_until(result_of(env, 'allocation show alloc-1')['expires_at'])
+    for undoing in ('allocation edit 10.1.0.1 --permanent', 'allocate net-1 -H database --reuse',
+                    'allocation edit --where hostname=database --yes --permanent'):
+        renewal = ipam_line(env, 'lease renew 10.1.0.1 --ttl 2h')
+        check_equal(hours(), 0, 'the expiry after a renewal')
+        shell(env, './' + hints_in(renewal.stderr, 'allocation edit')[0])
+        check_equal(hours(), 2, 'the expiry after the advised edit')
+        reports(env, 'lease renew 10.1.0.1 --ttl 3h', '')
+        check_equal(hours(), 3, 'the expiry after the renewal of a lease')
+        reports(env, undoing, '')
+        check_equal(hours(), 0, f'the expiry after {undoing}')
+    past = {'expires_at': '2020-01-01T00:00:00Z'}
+    check_equal(client.request('PATCH', '/allocations/alloc-1', past).status, 400, 'a past expiry')
+    client.post('/transactions', {'operations': [
+        {'op': 'allocation.update', 'id': 'alloc-1', **past}]}, expect=400)
+    check_equal(hours(), 0, 'the expiry after the refusals')
+
+
+@test()
+def a_filter_does_not_choose_between_vrfs(env):
+    start_with(env, 'vrf add blue', 'network add 10.5.0.0/24 --role servers',
+               'allocate --where role=servers -H old',
+               'network add 10.1.0.0/24 --role servers --vrf blue',
+               'network add 10.6.0.0/16 --role block --status container',
+               'network add 10.2.0.0/16 --role block --status container --vrf blue')
+    for line, expected in (('allocate --where role=servers', '10.5.0.2'),
+                           ('network carve --where role=block -p 24', '10.6.0.0/24')):
+        reports(env, line, '--vrf', expect=1)
+        check(expected in ipam_line(env, line + ' --vrf default').stdout, line)
+    check_equal(result_of(env, 'allocate --where role=servers -H old --reuse')['ip'], '10.5.0.1',
+                'the reused address')
+
+
+@test()
+def no_filter_or_move_divides_a_lan(env):
+    start_with(env, 'network add 10.1.0.0/24 --site Hosts', 'allocate 10.1.0.200',
+               'network add 10.2.0.0/24 --site Gateway --gateway last',
+               'network add 10.2.0.0/28', 'vrf add acquired',
+               'network add 10.2.0.64/26 --vrf acquired')
+    for site in ('Hosts', 'Gateway'):
+        reports(env, f'network carve --where site={site} -p 28', 'only LANs match', expect=1)
+    ipam_line(env, 'network carve 10.1.0.0/24 -p 28')
+    move = 'network edit 10.2.0.64/26 --from-vrf acquired --vrf default'
+    reports(env, move, 'part of the LAN 10.2.0.0/24', expect=1)
+    ipam_line(env, 'network edit 10.2.0.0/24 --status container')
+    ipam_line(env, move)
+
+
+@test()
+def a_bulk_change_refuses_an_exclusion_of_a_missing_label(env):
+    start_with(env, 'network add 10.1.0.0/24 --site London --tenant Acme --role lan --tags keep',
+               'allocate 10.1.0.5 --tags keep', POOL.replace('10.1.0.1 ', '10.1.0.100 '),
+               'vlan add 10 --site London')
+    before = result_of(env, 'list')
+    for term in ('site!=Londn', 'site!=Paris', 'tenant!=Globex', 'role!=lna', 'tag!=kep'):
+        for command in ('release', 'allocation edit -d x', 'network edit -d x', 'network delete',
+                        'reservation delete'):
+            reports(env, f"{command} --where '{term}' --yes", 'nothing was changed', expect=1)
+    reports(env, "vlan edit --name x --where 'site!=Londn' --yes", 'nothing was changed', expect=1)
+    check_equal(result_of(env, 'list'), before, 'the hosts')
+    # An implicit tag disappears with its last user, so a cleanup must work without it.
+    reports(env, "release --where 'tag!=production' --yes", 'production')
+    check_equal(result_of(env, 'list'), [], 'the hosts after the cleanup')
