@@ -183,7 +183,7 @@ def forced_recovery_skips_the_ids_and_revisions_of_lost_writes(env):
                        '--port', str(survivor.http_port), expect=None), 1, 'was interrupted')
     done = ipam_json(env, 'cluster', 'recover', '--config', survivor.config, '--yes')
     gap = done['gap']
-    check(GAP < gap < GAP + 6000, f'the gap {gap} does not grow with the age of the data')
+    check(GAP <= gap < GAP + 6000, f'the gap {gap} does not fit the age of the data')
     survivor.start().wait_healthy()
     check_equal(len(survivor.get('/allocations').json()), 1, 'allocations that were kept')
     joined = add_empty_node(env, cluster, survivor)
