@@ -162,16 +162,26 @@ await flow('a named host comes first among hundreds of unused rows', async (page
 
 await flow('a table shows only its own offers, and every warning is counted', async (page) => {
   await open(page, 'lab.md', '| IP | Device |\n|---|---|\n| 10.81.0.1 | Till |\n' +
-    '| 10.81.0.2 | Scale |\n\n| Subnet | Purpose | metadata.token |\n|---|---|---|\n' +
-    '| 10.81.8.0/24 | Guests | a |\n| 10.81.9.0/24 | Staff | b |\n');
+    '| 10.81.0.2 | Scale |\n\n| Where | Purpose |\n|---|---|\n' +
+    '| 10.81.8.0/24 | Guests |\n| 10.81.9.0/24 | Staff |\n');
   const offers = () => page.getByRole('button', {name: 'as the name'}).allTextContents();
   checkEqual(await offers(), ['Use "Device" as the name']);
   await shown(page, 'Example: "Till" for 10.81.0.1');
   await page.getByRole('tab', {name: 'Table 2'}).click();
   checkEqual(await offers(), ['Use "Purpose" as the name']);
   await press(page, '1 warning');
-  await page.getByRole('list', {name: 'Warnings'}).getByText('all readers').waitFor();
+  await page.getByRole('list', {name: 'Warnings'}).getByText('was read as cidr').waitFor();
 }, await inNewVrf('offers'));
+
+await flow('a secret field of NetBox offers a menu that stores it', async (page) => {
+  const address = {address: '10.81.0.6/16', vrf: {name: 'psks'}, custom_fields: {psk: 'hunter2'}};
+  await open(page, 'netbox.json', JSON.stringify({count: 1, results: [address]}));
+  await choose(page, 'psk', 'metadata.psk');
+  await shown(page, 'Stored, and visible to all readers');
+  await checkHidden(page, ['hunter2']);
+  await submit(page, 'Import');
+  checkEqual((await hostsIn('psks'))[0].metadata.psk, 'hunter2');
+}, await inNewVrf('psks'));
 
 await flow('one click keeps rooms from becoming sites', async (page) => {
   await open(page, 'printers.csv', 'IP,Hostname,Location\n10.81.0.5,prn-1,Room 912\n');

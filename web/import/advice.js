@@ -69,8 +69,7 @@ export function warningRemedy(preview, {column, remedy: proposed}) {
   const [header, field] = proposed?.values.map(mappingOf).find(([one]) => one === column) ?? [];
   // The mappings for a guess only repeat it.
   const isNew = !preview.known.columns?.some((one) => one.header === header && one.field === field);
-  return header !== undefined && isNew && remedy(preview,
-      field === 'ignore' ? `Ignore "${header}"` : `Map "${header}" to ${field}`,
+  return header !== undefined && isNew && remedy(preview, `Map "${header}" to ${field}`,
       () => preview.columns.choose(header, field), 'link');
 }
 

@@ -143,8 +143,8 @@ class ColumnJudge {
       if (group == column.header) group = {};
       column.is_secret = !is_address_field(column.field) &&
                          (is_in_group || is_secret_heading(metadata_name(column.header)));
-      // A fixed key comes from a mapping, a custom field or one of ipam's own exports.
-      if (!column.is_secret || !column.field.empty()) continue;
+      // A fixed field comes from a mapping, a custom field or one of ipam's own exports.
+      if (!column.is_secret || (column.is_fixed && !column.field.empty())) continue;
       ColumnUse use{column.header, {}};
       settle_secret_column(use, metadata_key(column.label), findings_.options());
       column.is_left_out = use.is_left_out;
@@ -153,7 +153,9 @@ class ColumnJudge {
   }
 
   void report_guesses() {
-    std::erase_if(guessed_, [this](std::size_t i) { return columns_[i].field.empty(); });
+    std::erase_if(guessed_, [this](std::size_t i) {
+      return columns_[i].field.empty() || columns_[i].is_left_out;
+    });
     if (guessed_.empty()) return;
     std::string text;
     for (const std::size_t i : guessed_) {

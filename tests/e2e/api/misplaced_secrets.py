@@ -38,7 +38,7 @@ def secret_in_place_of_a_name_is_neither_stored_nor_repeated(env):
             refusal(400, 'GET', path + given)
         refusal(404, 'DELETE', f'/token/{given}')
     check('secret' in refusal(400, 'POST', '/tokens', {'name': secret, 'role': 'viewer'}), 'name')
-    check('secret' in refusal(400, 'POST', '/whoami/tokens', {'name': secret}), 'personal name')
+    refusal(403, 'POST', '/whoami/tokens', {'name': secret})
     for words in (('revoke', secret), ('revoke', '--user', secret)):
         error = run(admin, 'token', *words, expect=1).stderr
         check('nothing was revoked' in error and '`ipam whoami`' in error, error)

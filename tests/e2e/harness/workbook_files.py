@@ -27,7 +27,7 @@ def xlsx_sheet(rows, strings):
     lines, merges = [], []
     for number, row in enumerate(rows, 1):
         cells = ''
-        for letter, value in zip('ABCDEFGHIJ', row):
+        for letter, value in zip('ABCDEFGHIJKLMNOPQRSTUVWXYZ', row):
             if isinstance(value, int):
                 cells += f'<c r="{letter}{number}"><v>{value}</v></c>'
             elif value:

@@ -33,7 +33,7 @@ def preview_lists_unused_rows(env):
     free = ''.join(f'10.1.0.{n},,free,\n' for n in range(11, 31))
     for content, expected in (
             (HOSTS + free + '10.1.0.77,lost,Available,hunter2\n',
-             'unused: 21 rows gave no object\n  row 23: 10.1.0.77 | lost | Available | •••\n'
+             'unused: 21 rows gave no object\n  row 23: 10.1.0.77 | lost | Available\n'
              '  rows 3-22: 10.1.0.11 | free … 10.1.0.30 | free\n'),
             ('Port,IP,Hostname\nup,10.1.0.5,a\n#2,10.1.0.7,lost\n',
              'row 3: #2 | 10.1.0.7 | lost\n'),

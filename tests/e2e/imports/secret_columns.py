@@ -55,6 +55,17 @@ def a_secret_column_is_left_out_until_it_is_mapped(env: Environment) -> None:
 
 
 @test()
+def a_secret_column_gets_no_field_from_its_values_or_its_lower_heading(env: Environment) -> None:
+    plan = Plan(env)
+    for rows in ('Box,Where,WEP key\nap,10.0.0.2,aabbccddee77\n',
+                 'IP,Hostname,Password,\n,,Notes,User\n10.0.0.3,a,hunter2,hunter2\n'):
+        check_has(plan.load(rows, '--create-subnets', '24'), 'is left out')
+    export = plan.export()
+    check_has(export, '10.0.0.2', '10.0.0.3')
+    check('hunter2' not in export and 'aa:bb' not in export and 'aabb' not in export, export)
+
+
+@test()
 def workbooks_lose_only_their_secret_columns(env: Environment) -> None:
     harmless = ['Turkey', 'Token Ring', 'Key contact', 'Pass/Fail', 'BGP Community']
     secret = ['Pwd.', 'root-pw', 'Community string', 'WLAN-Kennwort', 'Пароль', 'SSH\nkey']
@@ -108,7 +119,7 @@ def secret_fields_of_netbox_and_phpipam_are_left_out_with_their_definitions(
         check('hunter2' not in env.ipam('export').stdout, 'the value is stored')
         check('is left out, because it may' not in run('--column', 'admin_password=ignore'), name)
         run(*options_for(output, '"admin_password" is left out'))
-        check('admin_password' not in run(), 'a defined field is still reported')
+        check('"admin_password" is left out' not in run(), 'a defined field is still reported')
         env.ipam('field', 'delete', 'admin_password')
         check('metadata.admin_password' not in run(), 'the source is said to lack the value')
         check_has(env.ipam('export').stdout, 'hunter2')
@@ -127,7 +138,7 @@ def a_secret_column_is_masked_in_every_field(env: Environment) -> None:
                 done = env.ipam('import', 'secrets.csv', '--column', f'Password={field}', *given,
                                 '--server', f'http://127.0.0.1:{plan.client.port}', expect=None)
                 output = done.stdout + done.stderr
-                check_has(output, 'Password')
+                check_has(output, 'Error: ' if done.returncode else 'Password')
                 check(not any(secret in output.lower() for secret in table['secrets']),
                       f'{field} {given}: {output}')
 

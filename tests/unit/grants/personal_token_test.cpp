@@ -26,6 +26,13 @@ TEST_CASE_FIXTURE(PeopleWorld, "a personal token acts as its person, and is show
   CHECK(as(alice, del("whoami/tokens/session")).status == 404);
 }
 
+TEST_CASE_FIXTURE(PeopleWorld, "a personal token is not named after a token's secret") {
+  const std::string body = R"({"name":"ipam_)" + std::string(64, 'e') + R"("})";
+  const http::Response refused = through_gate(session_of("alice"), post("whoami/tokens", body));
+  CHECK(text_at(refused, "detail").starts_with("name must not contain a token's secret"));
+  CHECK(count_tokens() == 1);
+}
+
 TEST_CASE_FIXTURE(PeopleWorld, "only a session can create a personal token") {
   const Credentials desk = personal_token(session_of("alice", "netops"), "desk");
   for (const Credentials& who : {desk, token("root", "admin"), person_in("netops")})
