@@ -89,7 +89,8 @@ def the_options_for_a_second_address_column_allocate_both(env: Environment) -> N
     for site, (first, second) in enumerate(PAIRS, 1):
         rows = as_csv(servers(first, second, site))
         options = options_for(plan.load(rows, *SUBNETS, '--dry-run'), 'stored only as text')
-        check('only as text' not in plan.load(rows, *SUBNETS, '--strict', *options), second)
+        output = plan.load(rows, *SUBNETS, '--strict', '--column', 'root pw=ignore', *options)
+        check('only as text' not in output, second)
         check_has(plan.export(), f'"ip":"10.{site}.0.1"', f'"ip":"10.{site}.9.1"')
     report = upload(plan.client, 'format=csv&dry_run=true&create_subnets=24',
                     as_csv(servers('Inside', 'iLO', 9)))
