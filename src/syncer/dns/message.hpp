@@ -14,19 +14,22 @@ namespace syncer::dns {
 // The DNS record types. ipam manages the A, AAAA, PTR and CNAME records of hosts. It also writes
 // one TXT record per zone as its bookmark, and only reads the other types.
 enum class Type : std::uint8_t {
-  a, aaaa, ptr, cname, dname, ns, txt, dhcid, mx, srv, svcb, https, other
+  a, aaaa, ptr, cname, dname, ns, txt, dhcid, mx, srv, svcb, https,
+  powerdns_alias, powerdns_lua,  // PowerDNS computes the answers for a name with one of these.
+  other
 };
 
 inline std::string_view type_name(Type type) {
-  constexpr std::array<std::string_view, 13> names = {
-      "A",     "AAAA", "PTR", "CNAME", "DNAME", "NS",   "TXT",
-      "DHCID", "MX",   "SRV", "SVCB",  "HTTPS", "other"};
+  constexpr std::array<std::string_view, 15> names = {
+      "A",  "AAAA", "PTR",  "CNAME", "DNAME", "NS",  "TXT",  "DHCID",
+      "MX", "SRV",  "SVCB", "HTTPS", "ALIAS", "LUA", "other"};
   return names.at(static_cast<std::size_t>(type));
 }
 
 // Returns the numeric code of a record type in DNS messages. REQUIRES: `type` is not Type::other.
 inline std::uint16_t type_number(Type type) {
-  constexpr std::array<std::uint16_t, 12> numbers = {1, 28, 12, 5, 39, 2, 16, 49, 15, 33, 64, 65};
+  constexpr std::array<std::uint16_t, 14> numbers = {1,  28, 12, 5,  39, 2,     16,
+                                                     49, 15, 33, 64, 65, 65401, 65402};
   return numbers.at(static_cast<std::size_t>(type));
 }
 

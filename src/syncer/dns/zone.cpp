@@ -57,6 +57,8 @@ Zone::Zone(const Scope& scope, std::vector<Record> present, AccessLookup lookup)
     if (record.type == Type::ns || is_service(record.type)) services_.push_back(record);
     if (record.type == Type::dhcid) {
       dhcp_names_.insert(record.name);
+    } else if (record.type == Type::powerdns_alias || record.type == Type::powerdns_lua) {
+      computed_names_.insert(record.name);
     } else if (record.type == Type::ns && record.name == scope_.zone()) {
       name_servers_.insert(record.value);
     } else if (record.type == Type::ns || record.type == Type::dname) {
@@ -224,6 +226,7 @@ Zone::Verdict Zone::verdict_on_name(std::string_view name, Type type, Usage alia
   if (scope_.is_covered(name)) return Verdict::none;
   if (is_delegated(name)) return Verdict::delegated;
   if (dhcp_names_.contains(name)) return Verdict::dhcp;
+  if (computed_names_.contains(name)) return Verdict::computed;
   // An alias that already exists in DNS keeps its name.
   const bool becomes_alias =
       aliases.best != nullptr && name != scope_.zone() && !others.stays &&
@@ -400,6 +403,7 @@ std::string Zone::reason_of(Verdict verdict, const Entry* rival) const {
       return fmt::format("the name belongs to {} and is outside the host's dns.domain",
                          value_in(rival->first));
     case Verdict::aliased: return "the name has a CNAME record";
+    case Verdict::computed: return "the name has an ALIAS or LUA record";
     case Verdict::apex: return "the apex of a zone cannot be an alias";
     case Verdict::name_in_use: return "the name belongs to a host or has another record";
     case Verdict::other_alias: return fmt::format("the name points to {}", value_in(rival->first));
@@ -477,7 +481,9 @@ RRsetChange Zone::unchanged(std::string_view line, std::uint32_t ttl) const {
   const std::string_view rrset = rrset_in(line);
   auto next = records_.lower_bound(rrset);
   RRsetChange change{std::string(name_in(line)), next->second.type, ttl};
-  change.is_name_unused = (is_fresh_ || change.type == Type::cname) && is_unused(next);
+  // A zone that has ALIAS or LUA records may have got another one since the transfer.
+  const bool has_other_rivals = change.type == Type::cname || !computed_names_.empty();
+  change.is_name_unused = (is_fresh_ || has_other_rivals) && is_unused(next);
   for (; next != records_.end() && next->first.starts_with(rrset); ++next) {
     if (!next->second.is_present) continue;
     change.before.emplace_back(value_in(next->first));

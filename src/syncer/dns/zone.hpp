@@ -25,9 +25,9 @@
 namespace syncer::dns {
 
 inline constexpr std::size_t message_bytes_max = 62 * 1024;
-// The maximum number of records in one RRset. An update message must have room to list an RRset
-// twice, as a prerequisite and as deletions.
-inline constexpr std::size_t rrset_records_max = 500;
+// The maximum number of records in one RRset. With more, a BIND secondary fails every transfer of
+// the zone, unless its max-records-per-type was raised.
+inline constexpr std::size_t rrset_records_max = 100;
 
 // Holds the records of one update message, without the bookmark.
 struct Batch {
@@ -158,6 +158,7 @@ class Zone {
     other_network,
     outside_domain,
     aliased,
+    computed,
     apex,
     name_in_use,
     other_alias,
@@ -237,6 +238,7 @@ class Zone {
   Names name_servers_;
   std::vector<Record> services_;  // The NS records, and those for which is_service() holds.
   Names dhcp_names_;  // These names have a DHCID record (RFC 4701).
+  Names computed_names_;  // These names have an ALIAS or LUA record of PowerDNS.
   // These names have a record of a type other than A, AAAA, PTR and CNAME.
   Names otherwise_used_;
   // The original letter case of PTR values, by the key of records_. PowerDNS deletes a single PTR

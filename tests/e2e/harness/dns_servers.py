@@ -128,16 +128,34 @@ class Bind(DnsServer):
         self.policy, self.zone_options = policy, zone_options
         super().__init__(env, zones)
 
-    def configure(self):
-        text = (f'include "{self.key_file}";\ncontrols {{ }};\n'
+    def preamble(self, key_file):
+        return (f'include "{key_file}";\ncontrols {{ }};\n'
                 f'options {{ directory "{self.directory}"; pid-file none; session-keyfile none;\n'
                 f'  listen-on port {self.port} {{ 127.0.0.1; }}; listen-on-v6 {{ none; }};\n'
                 '  recursion no; dnssec-validation no; notify no; };\n')
+
+    def configure(self):
+        text = self.preamble(self.key_file)
         for zone, path in self.zone_files.items():
             text += (f'zone "{zone}" {{ type primary; file "{path}"; {self.zone_options}\n'
                      f'  update-policy {{ {self.policy}\n'
                      '    grant ipam zonesub A AAAA CNAME PTR TXT; };\n'
                      '  allow-transfer { key ipam; }; };\n')
+        return ['named', '-g', '-c', self.write('named.conf', text)]
+
+
+class BindSecondary(Bind):
+    """Transfers the zones of `primary` when it starts."""
+
+    def __init__(self, primary):
+        self.primary = primary
+        super().__init__(primary.env, primary.zones)
+
+    def configure(self):
+        source = f'127.0.0.1 port {self.primary.port} key ipam'
+        text = self.preamble(self.primary.key_file) + ''.join(
+            f'zone "{zone}" {{ type secondary; primaries {{ {source}; }}; }};\n'
+            for zone in self.zones)
         return ['named', '-g', '-c', self.write('named.conf', text)]
 
 

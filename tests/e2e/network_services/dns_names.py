@@ -1,10 +1,11 @@
 """Tests aliases and the ownership of names with real DNS servers."""
 import base64
+from pathlib import Path
 
 from harness import check, check_equal, test, wait_until
 from harness.cni_runtime import Runtime
-from harness.dns_servers import (FORWARD, REVERSE, Bind, Knot, PowerDns, Sync, check_records,
-                                 records_of)
+from harness.dns_servers import (FORWARD, REVERSE, Bind, BindSecondary, Knot, PowerDns, Sync,
+                                 check_records, records_of)
 from harness.stored_data import resume_recording
 from network_services.dns_plan import FOLLOW_SECONDS_MAX, Plan, forward, numbered
 
@@ -148,6 +149,63 @@ def dns_undo_of_an_import_deletes_adopted_records_unless_they_are_kept(env):
     plan.run('undo', revision)
     sync.once()
     check_records(dns.records(), forward(records_of({'10.9.0.1': 'mail'})), 'zone after the undo')
+
+
+@test()
+def dns_keeps_its_records_after_the_advice_for_undoing_a_zone_import(env):
+    dns = Bind(env, {FORWARD: 'www A 10.8.0.1\nmail A 10.8.0.2\n'}).start()
+    before = dns.records()
+    plan = Plan(env, '10.8.0.0/24')
+    Path(env.path('zone')).write_text(dns.dig('-k', dns.key_file, FORWARD, 'AXFR', style=()))
+    plan.run('import', 'zone')
+    revision = plan.client.get('/vrfs').headers['x-ipam-revision']
+    sync = Sync(dns, plan.port)
+    check_records(sync.once()['adopt'], before, 'adoptions')
+    refusal = plan.client.post(f'/revisions/{revision}/undo', {}, expect=409).json()
+    sync.once()
+    check_records(dns.records(), before, 'zone after the refusal')
+    check('dns.sync=keep' in refusal['detail'], refusal)
+    plan.run('network', 'edit', '10.8.0.0/24', '--metadata', 'dns.sync=keep')
+    plan.run('undo', revision, '--force')
+    sync.once()
+    check_records(dns.records(), before, 'zone after the undo')
+
+
+@test()
+def dns_spares_names_that_powerdns_computes(env):
+    lua = 'LUA A "pickrandom({\'192.0.2.7\'})"'
+    dns = PowerDns(env, {FORWARD: f'www ALIAS balancer.example.net.\nshop {lua}\n',
+                         REVERSE: ''}).start()
+    del dns.zones[REVERSE]
+    foreign = dns.records()
+    plan = Plan(env, '10.8.0.0/24', 'fd00::/64')
+    rivals = {'10.8.0.1': 'www', 'fd00::1': 'www', '10.8.0.2': 'shop'}
+    plan.name({**rivals, '10.8.0.3': 'other'})
+    sync = Sync(dns, plan.port)
+    check_records(sync.once()['conflict'], forward(records_of(rivals)), 'conflicts')
+    expected = foreign | forward(records_of({'10.8.0.3': 'other'}))
+    check_records(dns.records(), expected, 'zone')
+
+    # The process has transferred the zone before it gets another such record.
+    sync.start()
+    plan.name({'10.8.0.4': 'first'})
+    dns.wait_for(expected | forward(records_of({'10.8.0.4': 'first'})), 'a change is followed')
+    env.run(['pdnsutil', f'--config-dir={dns.directory}', 'add-record', FORWARD, 'late', 'ALIAS',
+             'balancer.example.net'])
+    expected = dns.records() | forward(records_of({'10.8.0.6': 'last'}))
+    plan.name({'10.8.0.5': 'late', '10.8.0.6': 'last'})
+    dns.wait_for(expected, 'only the unused name is added')
+
+
+@test()
+def dns_publishes_no_more_addresses_of_a_name_than_bind_accepts(env):
+    knot = Knot(env).start()
+    plan = Plan(env, '10.8.0.0/24')
+    plan.name({**{f'10.8.0.{host}': 'dhcp' for host in range(100, 201)}, '10.8.0.1': 'web'})
+    report = Sync(knot, plan.port).once()
+    check_records(report['conflict'], forward(records_of({'10.8.0.200': 'dhcp'})), 'conflicts')
+    secondary = BindSecondary(knot).start()
+    check_equal(len(secondary.dig(f'dhcp.{FORWARD}').split()), 100, 'addresses at the secondary')
 
 
 @test()
