@@ -96,9 +96,8 @@ constexpr std::array<Requirement, 7> kea_requirements{{
      R"(Kea ignores the reservations of a subnet. Set "reservations-in-subnet": true, and )"
      "restart Kea"},
     {Purpose::controlling, has_control_socket,
-     R"(Kea has no control socket, so it cannot be reloaded. Add "control-socket": )"
-     R"({"socket-type": "unix", "socket-name": "/run/kea/kea4-ctrl-socket"} to "Dhcp4", and )"
-     "restart Kea"},
+     R"(Kea has no control socket of the type "unix", so it cannot be reloaded. Add one to the )"
+     R"(list "control-sockets", or as "control-socket" in Kea 2, and restart Kea)"},
     {Purpose::reloading, stores_leases,
      "Kea forgets its leases at every reload and can lease one address to two clients. Remove "
      R"("persist": false from "lease-database")"},

@@ -143,7 +143,7 @@ def dhcp_first_sync_names_a_missing_socket_and_stops_at_global_reservations(env)
     site.configure('"subnet4"', f'"reservations-global": true, "reservations": {rivals}, "subnet4"')
     site.configure('"control-socket"', '"user-context"')
     refused = site.sync('--once', expect=1)
-    for text in ('Add "control-socket"', '(10.77.0.11) is overridden', '(10.77.0.12) keeps an'):
+    for text in ('no control socket', '(10.77.0.11) is overridden', '(10.77.0.12) keeps an'):
         complains(refused, 1, text)
     site.configure('"user-context"', '"control-socket"')
     site.configure(rivals, json.dumps([{'duid': '01:02', 'hostname': 'guest'}]))

@@ -127,6 +127,24 @@ def dhcp_kea_is_compared_with_the_file_in_every_round(env):
 
 
 @test()
+def dhcp_kea_3_starts_after_the_advice_about_its_socket(env):
+    lab = Lab(env, 'kea-dhcp4')
+    _, client = start_plan(env)
+    kea = Kea(lab, 3)
+    unix = json.dumps({'socket-type': 'unix', 'socket-name': 'socket'})
+    http = json.dumps({'socket-type': 'http', 'socket-address': '127.0.0.1', 'socket-port': 8004})
+    lab.write(kea.configuration, lab.read(kea.configuration).replace(unix, http))
+    add_host(client, 11)
+    complains(kea.sync_once(), 0, 'type "unix", so it cannot be reloaded. Add one to the list '
+                                  '"control-sockets"')
+    lab.write(kea.configuration, lab.read(kea.configuration).replace(http, f'{http}, {unix}'))
+    kea.start()
+    add_host(client, 12)
+    kea.sync_once()
+    wait_for_plan(env, [kea], 0)
+
+
+@test()
 def dhcp_kea_is_reloaded_when_a_lost_link_returns(env):
     lab = Lab(env, 'kea-dhcp4')
     _, client = start_plan(env)
