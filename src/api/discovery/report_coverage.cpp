@@ -32,7 +32,7 @@ ipam::Absence absence_of(const ipam::Observation& seen,
   return absence;
 }
 
-// A partial report of leases lacks static hosts, but it does show that a former holder's lease has
+// A report of leases lacks static hosts, but it does show that a former holder's lease has
 // ended. A leaving device may still answer scans, so its last sighting does not date its lease.
 void judge_lease_of_trace(const ipam::Observation& trace, ipam::Day lease_day,
                           ipam::Absence& absence) {

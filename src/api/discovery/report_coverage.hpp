@@ -26,7 +26,7 @@ class ReportCoverage {
   struct Covered {
     // For each kind of evidence, this is the latest day with a complete sighting.
     std::map<ipam::EvidenceSet, ipam::Day> days = {};
-    ipam::Day lease_day = 0;  // This is the latest day with a lease, even a partial one.
+    ipam::Day lease_day = 0;  // This is the latest day with a lease.
     std::uint64_t leased = 0;
     std::map<ipam::Day, std::uint64_t> scanned = {};  // This counts other pool addresses by day.
   };

@@ -86,6 +86,8 @@ ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host
     }
     if (fields.problem()) break;
   }
+  // No list of leases has the static hosts of a network.
+  if (sighting.evidence == ipam::Evidence::lease) sighting.is_partial = true;
   return sighting;
 }
 

@@ -30,8 +30,6 @@ class LeaseLog {
     SeenHost host{*address, ipam::parse_mac(lease.mac).value_or(""), lease.hostname};
     if (!host.mac.empty() && !ipam::is_interface_mac(host.mac)) host.mac.clear();
     if (host.hostname.ends_with('.')) host.hostname.pop_back();
-    // Many IPv6 hosts configure their own addresses, so a missing lease means nothing.
-    host.is_partial = address->family == ipam::Family::ipv6;
     const bool is_active = !lease.has_ended(findings_.options().now);
     latest_.insert_or_assign(*address, Latest{line, is_active, std::move(host)});
   }
@@ -39,14 +37,12 @@ class LeaseLog {
   // A server that crashed or is still writing leaves an incomplete record. Its client is unknown,
   // so the file no longer shows that any host has gone.
   void skip(std::uint64_t line, const std::string& problem) {
-    findings_.warn(line, problem + ". It was skipped, so the import is partial");
+    findings_.warn(line, problem + ". It was skipped, so the import frees no address");
     findings_.ignore(std::string(unreadable_lease));
-    has_skipped_ = true;
   }
 
   void finish(const TakeHost& take) {
     for (auto& entry : latest_) {
-      if (has_skipped_) entry.second.host.is_partial = true;
       if (entry.second.is_active)
         take(entry.second.line, std::move(entry.second.host));
       else
@@ -63,7 +59,6 @@ class LeaseLog {
 
   Findings& findings_;
   std::map<ipam::Address, Latest> latest_;
-  bool has_skipped_ = false;
 };
 
 // After an invalid record, this continues with the next line, so that an unclosed quote cannot hide

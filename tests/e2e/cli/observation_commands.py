@@ -230,9 +230,9 @@ def only_an_intact_lease_file_frees_a_released_address(env):
     server.stop()
     env.variables.update(own_wall_clock(env), FAKETIME='+2d')
     start_server(env)
-    observe(env, [running, ended[:12]], '--partial')
+    observe(env, [running, ended[:12]])
     check_equal(statuses(env), {5: 'reserved', 6: 'ok'}, 'after a truncated file')
-    observe(env, [running], '--partial')
+    observe(env, [running])
     check_equal(statuses(env), {6: 'ok'}, 'after an intact file')
 
 

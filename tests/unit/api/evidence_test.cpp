@@ -196,6 +196,24 @@ TEST_CASE("a scan does not free an expired host whose lease began on an earlier 
   CHECK(office.withheld() == 0);
 }
 
+TEST_CASE("leases make no static host silent or stale, but a complete scan does") {
+  Office office;
+  office.allocate(2, 2);
+  office.allocate(3, 3);
+  office.report({entry("reply", 3, 3)});
+  const auto count = [&](std::string_view status) {
+    const auto hosts = office.perform(get(fmt::format("allocations?discovery={}", status)));
+    return parsed(hosts).as_array().size();
+  };
+  office.wait(40);
+  office.report({entry("lease", 100, 4), entry("lease", 101, 5, R"(,"partial":false)")});
+  CHECK(count("silent") == 0);
+  CHECK(office.seen(3) == "ok");
+  office.scan_without_hosts("reply");
+  CHECK(count("silent") > 0);
+  CHECK(office.seen(3) == "stale");
+}
+
 TEST_CASE("an undone allocation of a traced address keeps the full protection") {
   Office office;
   office.release(office.allocate(2, 2));

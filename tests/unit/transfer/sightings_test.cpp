@@ -88,18 +88,18 @@ TEST_CASE("the last record of an address in Kea's lease file decides whether it 
         "kea\n10.0.0.1|00:00:5e:00:53:01|a.example|0\n10.0.0.4|||0\n10.0.0.5|||0\n");
 }
 
-TEST_CASE("an unreadable lease is skipped with a warning, and makes the others partial") {
+TEST_CASE("an unreadable lease is skipped with a warning, and marks the file as damaged") {
   const auto check_skipped = [](const std::string& before, const std::string& after,
                                 std::initializer_list<std::string_view> damaged) {
     using transfer::sightings::read_seen_file;
-    CHECK_FALSE(read_seen_file(before + after, "auto", sightings_now).hosts.at(0).is_partial);
+    CHECK_FALSE(read_seen_file(before + after, "auto", sightings_now).is_damaged);
     for (const std::string_view row : damaged)
       for (const std::string& text : {fmt::format("{}{}\n{}", before, row, after),
                                       fmt::format("{}{}{}", before, after, row)}) {
         CAPTURE(text);
         const auto file = read_seen_file(text, "auto", sightings_now);
         CHECK(file.hosts.size() == 2);
-        CHECK(std::ranges::all_of(file.hosts, &transfer::SeenHost::is_partial));
+        CHECK(file.is_damaged);
         CHECK(file.warnings.size() == 1);
       }
   };
@@ -153,11 +153,6 @@ TEST_CASE("leases of temporary addresses are not seen") {
     const std::string seen = seen_in(text);
     CHECK(seen.substr(seen.find('\n')) == "\nfd00::1|||0\n");
   }
-}
-
-TEST_CASE("an IPv6 lease says nothing about the other hosts of its network") {
-  const auto file = transfer::sightings::read_seen_file("0 1 fd00::1 * *", "auto", sightings_now);
-  CHECK(file.hosts.at(0).is_partial);
 }
 
 TEST_CASE("only the active leases of Windows DHCP are seen, in CSV and in XML") {
