@@ -262,9 +262,9 @@ TEST_CASE("an undo follows merged labels") {
 
 TEST_CASE("warnings fit into the headers that a proxy accepts") {
   http::Response response;
-  std::vector<std::string> texts(1000, "a\"\r\n" + std::string(80, 'b'));
-  for (std::size_t i = 0; i < texts.size(); ++i) texts[i] += fmt::format("{:03}", i);
-  api::add_warnings(response, texts);
+  std::vector<ipam::Warning> warnings(1000, "a\"\r\n" + std::string(80, 'b'));
+  for (std::size_t i = 0; i < warnings.size(); ++i) warnings[i].text += fmt::format("{:03}", i);
+  api::add_warnings(response, warnings);
   CHECK(response.headers.front().value.starts_with(R"(299 - "a\"??b)"));
   CHECK(response.headers.size() == 28);
   CHECK(response.headers.back().value.find("973 of 1000") != std::string::npos);
