@@ -35,7 +35,7 @@ StateMachine& StateMachine::operator=(StateMachine&&) noexcept = default;
 void Decision::audit(std::string action, std::string resource, std::string details) {
   if (is_importing && ((rules.imports_merge_edits && action.ends_with("_updated")) ||
                        (rules.imports_have_one_rule && is_creation_of_addresses(action))))
-    details += imported_mark;
+    details += is_row_from_zone ? zone_mark : imported_mark;
   AuditEntry& entry =
       std::get<AuditAppended>(changes.emplace_back(std::in_place_type<AuditAppended>)).entry;
   entry.id = AuditId(counters.next_audit++);

@@ -6,7 +6,7 @@ import {counted, duration, fill, icon, localTime, make, unbroken} from '../core/
 import {linkTo} from '../core/place.js';
 import {timeAgo, withLinks} from '../core/widgets.js';
 
-const [{ask, undoWarnings, warningLines}, {ago, numberText, quiet},
+const [{ask, previewUndo, undoWarnings, warningLines}, {ago, numberText, quiet},
   {briefAllocation, holderIn, withoutFields}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('core/cards'), screenOf('activity/released-text')]);
 
@@ -236,9 +236,9 @@ async function undo(shown, verb) {
             make('div', {class: 'what'}, make('span', {}, first), ...details))),
         lines.length > objectsMax &&
           make('li', {}, `and ${numberText(lines.length - objectsMax)} more`)));
-  let trial;
+  let preview;
   try {
-    trial = await write('POST', path, {dry_run: true}, {key: ''});
+    preview = await previewUndo(path);
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     const conflicts = error.problem.conflict_details;
@@ -247,6 +247,7 @@ async function undo(shown, verb) {
         text('These conflicts prevent it:', await explainConflicts(conflicts))});
     return;
   }
+  const {trial, body} = preview;
   /** @type {Api.UndoReport} */
   const report = trial.data;
   const outlook = text('', await explainUndo(report));
@@ -254,7 +255,7 @@ async function undo(shown, verb) {
   const count = report.objects.length;
   const title = count > 1 ? `Undo ${counted(count, 'change')}` : 'Undo this change';
   const done = await ask(title, count > 1 ? title : verb, [],
-      (_, once) => write('POST', path, undefined, once), {subtitle,
+      (_, once) => write('POST', path, body, once), {subtitle, isDanger: body.force,
         said: () => (count > 1 ? `${counted(count, 'change')} were undone.` :
           'The change was undone.'), text: outlook});
   if (done) await reload();

@@ -9,4 +9,5 @@ export const briefAllocation = (details) => details.replace(/ in [\da-f.:]+\/\d+
     .replace(/( for [\w-]+)(\.[a-z][\w-]*){2,}(?=$|:)/i, '$1');
 
 /** Removes the names of the fields that an update has changed. @param {string} details */
-export const withoutFields = (details) => details.replace(/: [a-z_, ]+(\(imported\))?$/, '');
+export const withoutFields = (details) =>
+  details.replace(/: [a-z_, ]+(\(imported( from a zone)?\))?$/, '');

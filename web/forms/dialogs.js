@@ -98,6 +98,29 @@ export async function reviewedWrite(method, path, body, once) {
 }
 
 /**
+ * Returns the dry run of an undo, and the body that its confirmed request needs.
+ * @param {string} path
+ */
+export async function previewUndo(path) {
+  const preview = async (/** @type {{force?: boolean}} */ body) =>
+    ({body, trial: await write('POST', path, {...body, dry_run: true}, {key: ''})});
+  return preview({}).catch((error) => {
+    if (!needsForce(error)) throw error;
+    return preview({force: true});
+  });
+}
+
+const needsForce = (/** @type {unknown} */ error) =>
+  error instanceof Refusal && error.reason === 'UNDO_NEEDS_FORCE';
+
+/** Shows why an undo needs a confirmation, and performs it if the user agrees. */
+async function confirmUndo(/** @type {string} */ path) {
+  const {trial, body} = await previewUndo(path);
+  return ask('Undo this change', 'Undo', [], (_, once) => write('POST', path, body, once),
+      {isDanger: true, writes: true, text: make('div', {}, ...warningLines(undoWarnings(trial)))});
+}
+
+/**
  * Shows a message that a write has succeeded. If `revision` is set, the message has an Undo button.
  * @param {string} text
  * @param {string | null} revision
@@ -106,7 +129,12 @@ export async function reviewedWrite(method, path, body, once) {
 export function announce(text, revision, button = 'Undo') {
   const key = newKey();
   const undo = async () => {
-    const answer = await write('POST', `revisions/${revision}/undo`, undefined, {key});
+    const path = `revisions/${revision}/undo`;
+    const answer = await write('POST', path, undefined, {key}).catch((error) => {
+      if (!needsForce(error)) throw error;
+      return confirmUndo(path);
+    });
+    if (!answer) return;
     const [result, next] = button === 'Undo' ? ['undone', 'Redo'] : ['applied again', 'Undo'];
     announce([`The change was ${result}.`, ...undoWarnings(answer)].join(' '), answer.revision,
         next);

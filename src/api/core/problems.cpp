@@ -121,6 +121,7 @@ constexpr std::array table{
     ProblemRow{P::history_expired, 410, "HISTORY_EXPIRED", "A filter needs expired history"},
     ProblemRow{P::write_not_found, 404, "WRITE_NOT_FOUND", "No write has this revision"},
     ProblemRow{P::not_undoable, 409, "NOT_UNDOABLE", "This kind of change cannot be undone"},
+    ProblemRow{P::undo_needs_force, 409, "UNDO_NEEDS_FORCE", "The undo can delete DNS records"},
 
     ProblemRow{P::service_not_found, 404, "SERVICE_NOT_FOUND", "Service not found"},
     ProblemRow{P::too_many_services, 409, "TOO_MANY_SERVICES", "Too many services"},

@@ -95,6 +95,7 @@ enum class Problem : std::uint8_t {
   // There is nothing to undo.
   write_not_found,
   not_undoable,
+  undo_needs_force,
   // These concern the table of services.
   service_not_found,
   too_many_services,

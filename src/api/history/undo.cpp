@@ -33,6 +33,10 @@ constexpr std::uint64_t merge_search_entries_max = 10'000;
 // The maximum size of an undo command. A log entry holds 16 MiB, of which the actor, the
 // idempotency key and the message need less than 4 KiB.
 constexpr std::size_t undo_bytes_max = (16U << 20) - 4096;
+constexpr std::string_view zone_danger =
+    "imported a DNS zone. After the undo, a running `ipam dns sync` deletes the records of these "
+    "hosts, even those that the zone had before the import. To keep them, first set the metadata "
+    "dns.sync=keep on a network that encloses the hosts and that the undo does not delete";
 
 bool differs_only_in_expiry(const ipam::PlanObject& now, ipam::PlanObject created) {
   auto* const lease = std::get_if<ipam::Allocation>(&created);
@@ -65,8 +69,11 @@ std::string_view why_not_undoable(std::string_view action) {
 // Reads what a revision changed, and builds the command that reverses it.
 class UndoBuilder {
  public:
-  UndoBuilder(ipam::Revision revision, Caller caller)
-      : caller_(std::move(caller)), undo_{revision, 0, {}}, surroundings_(revision) {}
+  UndoBuilder(ipam::Revision revision, Caller caller, bool is_forced)
+      : caller_(std::move(caller)),
+        is_forced_(is_forced),
+        undo_{revision, 0, {}},
+        surroundings_(revision) {}
 
   // Fills in the command, or returns the refusal. Once a phase has refused the undo, the remaining
   // phases read nothing.
@@ -79,6 +86,9 @@ class UndoBuilder {
     co_await read_label_merges(steps);
     co_return complete(command);
   }
+
+  // REQUIRES: build() has finished.
+  bool is_zone_import() const { return is_zone_import_; }
 
  private:
   // A lease that the write created. Its expiry time has changed since then, but nothing else has.
@@ -101,7 +111,11 @@ class UndoBuilder {
     const auto bytes = ipam::encode(sized, ipam::command_version_latest);
     if (has_too_many || (bytes && bytes->size() > undo_bytes_max)) refuse_as_too_large();
     command.body = std::move(sized.body);
-    return refusal_;
+    if (refusal_ || !is_zone_import_ || is_forced_) return refusal_;
+    return problem(Problem::undo_needs_force,
+                   fmt::format("nothing was undone, because revision {} {}. To undo the import, "
+                               "set force: true",
+                               undo_.revision.value(), zone_danger));
   }
 
   // Returns false if the undo is refused. Call this before each query, because --audit-retention
@@ -250,6 +264,7 @@ class UndoBuilder {
         if (host != nullptr &&
             ipam::is_newly_imported(*entry, *host, edited_hosts_.contains(object.key())))
           undo_.imported_hosts.push_back(host->id);
+        if (host != nullptr && ipam::is_imported_from_zone(*entry, *host)) is_zone_import_ = true;
         const bool is_own = may_see_change(caller_, change);
         if (!is_undoable_action(entry->action))
           refuse(Problem::not_undoable, why_not_undoable(entry->action), is_own);
@@ -333,9 +348,11 @@ class UndoBuilder {
   }
 
   const Caller caller_;
+  const bool is_forced_;
   ipam::Undo undo_;
   std::vector<ipam::Reversal> namings_;
   bool is_undo_ = false;  // The write is itself an undo.
+  bool is_zone_import_ = false;
   UndoSurroundings surroundings_;
   ipam::AuditId last_entry_;  // The write's audit entries end with this one.
   std::set<ipam::ObjectId> changed_labels_;
@@ -359,7 +376,8 @@ http::Response render_conflicts(std::string_view lines, ipam::Revision revision)
       conflicts);
 }
 
-http::Response render_undo(const ipam::Outcome& outcome, ipam::Revision revision, bool dry_run) {
+http::Response render_undo(const ipam::Outcome& outcome, ipam::Revision revision, bool dry_run,
+                           bool is_zone_import) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome))
     return error->code == ipam::ErrorCode::undo_conflict ? render_conflicts(error->detail, revision)
                                                          : problem(*error);
@@ -386,9 +404,12 @@ http::Response render_undo(const ipam::Outcome& outcome, ipam::Revision revision
     json.end_object();
   }
   json.end_array();
-  if (!report.warnings.empty()) {
+  // The preview of a forced undo is what the CLI and the web UI ask a person to confirm.
+  const bool warns_of_zone = dry_run && is_zone_import;
+  if (!report.warnings.empty() || warns_of_zone) {
     json.key("warnings");
     json.begin_array();
+    if (warns_of_zone) json.text(fmt::format("Revision {} {}", revision.value(), zone_danger));
     for (const std::string& warning : report.warnings) json.text(warning);
     json.end_array();
   }
@@ -396,13 +417,13 @@ http::Response render_undo(const ipam::Outcome& outcome, ipam::Revision revision
   return json_response(200, std::move(body));
 }
 
-Task<http::Response> run_undo(Steps& steps, Write& write, const Caller& caller) {
+Task<http::Response> run_undo(Steps& steps, Write& write, const Caller& caller, bool is_forced) {
   ASSERT(!write.early_response);  // The route takes no CIDR.
   const ipam::Revision revision = std::get<ipam::Undo>(write.command.body).revision;
-  UndoBuilder builder(revision, caller);
+  UndoBuilder builder(revision, caller, is_forced);
   write.early_response = co_await builder.build(steps, write.command);
   const Decided* const decided = co_await propose(steps, write);
-  co_return render_undo(decided->outcome, revision, write.is_dry_run);
+  co_return render_undo(decided->outcome, revision, write.is_dry_run, builder.is_zone_import());
 }
 
 Body undo_revision(const Call& call) {
@@ -411,8 +432,10 @@ Body undo_revision(const Call& call) {
     return Answer{problem(
         Problem::write_not_found,
         fmt::format("nothing was undone, because {} is not a revision number", quoted(call.id)))};
-  const auto run = [caller = call.caller](Steps& steps, Write& write) {
-    return run_undo(steps, write, caller);
+  const bool is_forced = call.fields().boolean("force").value_or(false);
+  if (call.fields().problem()) return Answer{*call.fields().problem()};
+  const auto run = [caller = call.caller, is_forced](Steps& steps, Write& write) {
+    return run_undo(steps, write, caller, is_forced);
   };
   return Write{{.body = ipam::Undo{ipam::Revision(*number), 0, {}}}, {}, run};
 }
@@ -427,11 +450,12 @@ Routes undo_routes() {
        .handler = undo_revision,
        .access = for_allocators,
        .traits = Trait::plan_write,
+       .body = {"force"},
        .group = "changes",
        .summary = "Undo the write that has this revision",
        .returns = "UndoReport",
-       .problems = {invalid_field, write_not_found, not_undoable, undo_conflict, revision_compacted,
-                    too_much_to_move}},
+       .problems = {invalid_field, write_not_found, not_undoable, undo_needs_force, undo_conflict,
+                    revision_compacted, too_much_to_move}},
   };
 }
 

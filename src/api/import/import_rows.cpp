@@ -188,7 +188,9 @@ ipam::RowTerms import_terms_of(const transfer::Row& row) {
   const auto* const vlan = std::get_if<transfer::VlanRow>(&row.object);
   if (vlan != nullptr && vlan->status == ipam::VlanStatus::active)
     terms.resets.emplace_back("status");
-  ipam::RowHints hints{.derived = row.hints.derived};  // The API applies the reader's other hints.
+  // The API applies the reader's other hints.
+  ipam::RowHints hints{.derived = row.hints.derived, .is_from_zone = row.hints.is_from_zone};
+  hints.is_from_other_ipam = row.hints.is_from_other_ipam;
   if (vlan != nullptr && vlan->is_name_inherited) hints.derived.emplace_back("name");
   ipam::add_hints(terms, hints);
   const auto* const allocation = std::get_if<transfer::AllocationRow>(&row.object);

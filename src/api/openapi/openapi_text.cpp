@@ -38,6 +38,9 @@ constexpr FieldText fields[] = {
      "Allocate the address in ip even if it is quarantined, reserved, the network or broadcast "
      "address, or in a network that is not active. For a reservation, let the addresses that "
      "leave a DHCP pool wait only for the network's own quarantine period", "false"},
+    {"undo force", flag_schema,
+     "Undo the import of a DNS zone, although a running synchronizer then deletes the records of "
+     "its hosts", "false"},
     {"Network gateway", address_schema,
      "The gateway address of the network, which is excluded from automatic allocation. A request "
      "may give first or last for that usable address",

@@ -144,8 +144,9 @@ base::Result<std::string, CommandError> last_own_revision(Client& client) {
                                        printable(user))));
 }
 
-CommandResult send_undo(Context& context, const std::string& revision, bool dry_run) {
+CommandResult send_undo(Context& context, const std::string& revision, bool dry_run, bool force) {
   boost::json::object body;
+  if (force) body["force"] = true;
   if (dry_run) body["dry_run"] = true;
   TRY(const auto answer, context.client.post("/revisions/" + revision + "/undo", body));
   TRY(const auto report, context.client.object(answer));
@@ -172,20 +173,30 @@ CommandResult send_undo(Context& context, const std::string& revision, bool dry_
            {table, more > 0 ? fmt::format("and {} more", more) : "", print_warnings})});
 }
 
-CommandResult undo_write(Context& context) {
-  const bool dry_run = context.arguments.has("dry-run");
-  if (!context.arguments.positionals().empty())
-    return send_undo(context, context.arguments.positional(0), dry_run);
-  TRY(const auto revision, last_own_revision(context.client));
-  if (dry_run) return send_undo(context, revision, true);
+CommandResult confirm_undo(Context& context, const std::string& revision, bool force) {
   TRY_VOID(confirm(context, {.without_terminal = fmt::format(
                                  "REVISION is required without a terminal; to undo your "
                                  "last write, run `ipam undo {}`",
                                  revision),
-                             .preview = [&] { return send_undo(context, revision, true); },
+                             .preview = [&] { return send_undo(context, revision, true, force); },
                              .question = fmt::format("Undo revision {}?", revision),
                              .if_declined = "nothing was undone"}));
-  return send_undo(context, revision, false);
+  return send_undo(context, revision, false, force);
+}
+
+CommandResult undo_write(Context& context) {
+  const bool dry_run = context.arguments.has("dry-run");
+  const bool force = context.arguments.has("force");
+  const bool is_named = !context.arguments.positionals().empty();
+  std::string revision = is_named ? context.arguments.positional(0) : "";
+  if (!is_named) {
+    TRY(revision, last_own_revision(context.client));
+  }
+  CommandResult result = is_named || dry_run ? send_undo(context, revision, dry_run, force)
+                                             : confirm_undo(context, revision, force);
+  if (result || result.error().reason != "UNDO_NEEDS_FORCE" || !context.io.has_user) return result;
+  // A terminal can confirm the undo of a zone's import. Its preview explains the danger.
+  return dry_run ? send_undo(context, revision, true, true) : confirm_undo(context, revision, true);
 }
 
 CommandResult check_undo(const Arguments& arguments) {
@@ -227,7 +238,10 @@ std::vector<Command> history_commands() {
           "number of the change to reverse, as shown by 'ipam history'. If you omit the number, "
           "ipam shows your latest change and asks whether to reverse it",
           true}},
-        {{"dry-run", 0, "", "show what would change, and change nothing"}},
+        {{"dry-run", 0, "", "show what would change, and change nothing"},
+         {"force", 0, "",
+          "undo the import of a DNS zone without asking, although 'ipam dns sync' then deletes "
+          "the records of its hosts"}},
         {"ipam undo 42 --dry-run", "ipam undo 42"}},
        check_undo,
        undo_write},

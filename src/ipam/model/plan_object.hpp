@@ -105,6 +105,8 @@ inline constexpr std::string_view restored_action = "restored";
 inline constexpr std::string_view undone_action = "write_undone";
 // Ends the details of an audit entry for an object that an import has written.
 inline constexpr std::string_view imported_mark = " (imported)";
+// It replaces imported_mark for a host from a DNS zone.
+inline constexpr std::string_view zone_mark = " (imported from a zone)";
 inline bool is_creation_of_addresses(std::string_view action) {
   return action == "ip_allocated" || action == "network_created" || action == "reservation_created";
 }

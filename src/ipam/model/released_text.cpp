@@ -226,14 +226,21 @@ std::optional<ObjectId> restored_id(const AuditEntry& entry) {
 }
 
 bool is_marked_as_imported(const AuditEntry& entry) {
-  return entry.details.ends_with(imported_mark);
+  return entry.details.ends_with(imported_mark) || entry.details.ends_with(zone_mark);
 }
 
-// The details are "Allocated ADDRESSES in CIDR[ for NAME][returned_mark]imported_mark".
+// A person can give a host a name that ends like the mark, but a zone cannot.
+bool is_imported_from_zone(const AuditEntry& entry, const Allocation& host) {
+  const bool name_resembles_mark = host.extras && host.extras->name.ends_with(zone_mark.substr(1));
+  return entry.details.ends_with(zone_mark) &&
+         !(name_resembles_mark && entry.details.ends_with(host.extras->name));
+}
+
+// The details are "Allocated ADDRESSES in CIDR[ for NAME][returned_mark]" and one of the marks.
 bool is_newly_imported(const AuditEntry& entry, const Allocation& host, bool is_edited) {
   if (entry.action != "ip_allocated" || !is_marked_as_imported(entry)) return false;
   std::string_view details = entry.details;
-  details.remove_suffix(imported_mark.size());
+  details.remove_suffix(details.ends_with(zone_mark) ? zone_mark.size() : imported_mark.size());
   const std::string& name =
       host.hostname.empty() && host.extras ? host.extras->name : host.hostname;
   // Only a name that the host has had from the start can explain an ending like the mark.

@@ -56,6 +56,9 @@ std::optional<ObjectId> restored_id(const AuditEntry& entry);
 // An import marks its updates from command version 6 on, and its creations from version 7 on.
 bool is_marked_as_imported(const AuditEntry& entry);
 
+// Returns whether the entry says that the import of a DNS zone created or changed the host.
+bool is_imported_from_zone(const AuditEntry& entry, const Allocation& host);
+
 // Returns whether the entry says that an import created the host without ending a quarantine.
 // `host` is the result of that import, and `is_edited` says that a later row changed the host.
 bool is_newly_imported(const AuditEntry& entry, const Allocation& host, bool is_edited);

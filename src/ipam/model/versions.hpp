@@ -182,6 +182,9 @@ struct Rules {
   bool lans_are_never_divided = version >= 12;
   // Earlier versions let a renewal, a reuse or a past date make a host expire unasked.
   bool hosts_expire_only_on_request = version >= 12;
+  bool audit_marks_zone_imports = version >= 12;
+  // An import refuses a row of another host, and warns of a subnet that divides a LAN.
+  bool imports_respect_hosts_and_lans = version >= 12;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

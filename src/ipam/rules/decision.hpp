@@ -63,6 +63,7 @@ struct Decision {
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
   bool is_importing = false;
+  bool is_row_from_zone = false;         // An import sets it for each row.
   std::uint64_t netbox_id_of_label = 0;  // NetboxNumbering sets it for each row of an import.
   bool matches_rows = false;  // The import skips or updates the objects that already exist.
   EarlierChoices* earlier_choices = nullptr;  // Only a transaction has them.

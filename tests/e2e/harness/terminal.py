@@ -29,9 +29,10 @@ def read_terminal(reader):
 
 
 def terminal_output(env, arguments, width, has_notes=False, has_keyboard=False, expect=0,
-                    **variables):
+                    typed='', **variables):
     """Runs ipam on a terminal, and returns what it shows. A variable that is None is removed."""
     reader, writer = open_terminal(width)
+    os.write(reader, typed.encode())
     variables = {**env.variables, 'TERM': 'dumb', **variables}  # Colors need another TERM.
     variables = {name: value for name, value in variables.items() if value is not None}
     with subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=variables,

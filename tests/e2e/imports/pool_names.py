@@ -54,7 +54,7 @@ def pool_names_warn_if_the_pool_comes_second(env: Environment) -> None:
     check_has(plan.load(POOL_ROW, '--strict', *UPDATE), SHARED, '(10.0.0.108 and 1 more)')
     plan.load(ZONE, '--strict', *UPDATE)
     check_equal(len(hostnames(plan)), 12, 'the number of hosts')
-    plan.run('undo', revision)
+    plan.run('undo', revision, '--force')
     check_equal(leasable(plan), list(range(100, 110)), 'the pool')
     check_equal(plan.allocate(ip='10.0.0.110').status, 409, 'the status outside the pool')
 

@@ -27,8 +27,9 @@ def revision() -> str:
 
 
 def undo(site: Site, *revisions: str) -> None:
+    """The last revision is the import of a zone, which no synchronizer has adopted yet."""
     for number in revisions:
-        site.env.ipam('undo', number)
+        site.env.ipam('undo', number, *(['--force'] if number == revisions[-1] else []))
         site.check_service(f'the undo of revision {number}')
 
 

@@ -20,6 +20,8 @@ constexpr std::array hint_flags{
     HintFlag{"vrf", &RowHints::is_moved},
     HintFlag{"only_prefix", &RowHints::is_only_prefix},
     HintFlag{"other_vrfs", &RowHints::has_compared_vrfs},
+    HintFlag{"zone", &RowHints::is_from_zone},
+    HintFlag{"other_ipam", &RowHints::is_from_other_ipam},
     HintFlag{"quarantine_seconds=0", &RowHints::states_no_quarantine},
     HintFlag{"revision=reused", &RowHints::is_revision_reused},
     HintFlag{"holder=imported", &RowHints::is_holder_imported},
@@ -29,6 +31,7 @@ constexpr std::array hint_flags{
 constexpr std::string_view status_hint = "status=";
 constexpr std::string_view router_hint = "router=";
 constexpr std::string_view mapped_router_hint = "mapped_router=";
+constexpr std::string_view beside_hint = "beside=";
 constexpr std::string_view blank_hint = "blank=";
 
 // The bits of BlankCells::columns. Clients and servers of different versions share this order.
@@ -53,6 +56,8 @@ void decode_hint(std::string_view text, RowHints& hints) {
   } else if (text.starts_with(router_hint) || text.starts_with(mapped_router_hint)) {
     if (const auto address = parse_address(value))
       hints.routers.push_back({*address, text.starts_with(mapped_router_hint)});
+  } else if (text.starts_with(beside_hint)) {
+    hints.only_beside = parse_address(value);
   } else if (!text.starts_with(blank_hint)) {
     hints.derived.emplace_back(text);
   } else if (const auto bits = base::parse_integer<std::uint32_t>(value)) {
@@ -84,6 +89,7 @@ void RowHints::merge(const RowHints& later) {
   add_missing_hints(derived, later.derived);
   if (stated_status.empty()) stated_status = later.stated_status;
   add_missing_hints(routers, later.routers);
+  if (!only_beside) only_beside = later.only_beside;
   blanks.columns |= later.blanks.columns;
   add_missing_hints(blanks.entries, later.blanks.entries);
   for (const HintFlag& flag : hint_flags)
@@ -102,6 +108,7 @@ std::vector<std::string> encode_hints(const RowHints& hints) {
   for (const std::string& entry : hints.blanks.entries) add(blank_hint, entry);
   if (hints.blanks.columns != 0) add(blank_hint, std::to_string(hints.blanks.columns));
   if (!hints.stated_status.empty()) add(status_hint, hints.stated_status);
+  if (hints.only_beside) add(beside_hint, to_string(*hints.only_beside));
   for (const RowRouter& router : hints.routers)
     add(router.is_mapped ? mapped_router_hint : router_hint, to_string(router.address));
   return strings;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,6 +52,11 @@ struct RowHints {
   bool is_only_prefix = false;  // It sets NetworkExtras::is_only_prefix in a new network.
   // The reader has reserved what other VRFs use in the network, possibly in a later batch.
   bool has_compared_vrfs = false;
+  // The reservation is left out unless it is free and lies in the same network as this address.
+  std::optional<Address> only_beside = {};
+  // The host comes from NetBox or phpIPAM, which know who holds an address. The API passes it on.
+  bool is_from_other_ipam = false;
+  bool is_from_zone = false;  // The host has records in DNS. The API passes this hint on.
 
   // The API gives these hints to the state machine.
   bool states_no_quarantine = false;  // The row's quarantine period of 0 is no empty cell.
