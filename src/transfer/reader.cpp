@@ -76,6 +76,8 @@ std::vector<Row> Reader::take_rows() {
   // People write only tables, JSON rows and lists of prefixes for ipam.
   if (!has_read_table() && format_ != Format::json && format_ != Format::prefixes)
     for (Row& row : rows) set_revision(row.object, unknown_revision);
+  if (format_ == Format::netbox)
+    for (Row& row : rows) mark_as_from_other_ipam(row);
   return rows;
 }
 

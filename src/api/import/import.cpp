@@ -239,6 +239,7 @@ Body import_rows(const Call& call) {
                              upload->encoding ? &*upload->encoding : nullptr, *clears_empty);
   reader.options() = *std::move(options);
   reader.options().subnet_lengths = *subnet_lengths;
+  reader.options().accepts_missing_pages = *on_conflict == ipam::OnConflict::skip;
   reader.limit_rows_to(import_rows_bytes_max);
   if (call.is_dry_run)
     reader.findings().ledger().enable_preview(transfer::upload_preview_bytes_max);

@@ -109,6 +109,14 @@ class KnownSubnets {
                               state_.reservation_of(address, vrf->id) != nullptr);
   }
 
+  // Unlike is_taken(), this does not count a lease.
+  bool is_protected(const std::string& vrf_name, const ipam::Address& address) const {
+    const ipam::Vrf* const vrf = visible(vrf_name);
+    if (vrf == nullptr) return false;
+    const auto host = state_.allocation_of(address, vrf->id);
+    return (host && !host->expires_at) || state_.reservation_of(address, vrf->id) != nullptr;
+  }
+
   // Returns whether a new subnet would enclose a network, or take addresses that are in use.
   bool encloses_objects(const std::string& vrf_name, const ipam::Prefix& prefix) const {
     const std::string name = vrf_name_or_default(vrf_name);
@@ -294,9 +302,7 @@ void tag_subnets_with_pools(const std::vector<transfer::Row>& rows, const KnownS
   }
 }
 
-}  // namespace
-
-void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
+void add_subnets_of_rows(ImportPlan& plan, const SubnetLengths& lengths,
                          const ipam::StateMachine& state, const Caller& caller) {
   const auto first_host = std::ranges::find_if(plan.rows, [](const transfer::Row& row) {
     return transfer::rank_of(row.object) == transfer::rank_max;
@@ -357,6 +363,40 @@ void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
   if (lacking_count > 0)
     plan.advice.push_back(
         {std::string(ImportAdvice::for_subnets), subnet_lengths_text(proposed), lacking_count});
+}
+
+// Returns whether a reservation with RowHints::only_beside protects anything.
+bool is_needed(const transfer::Row& row, const KnownSubnets& known) {
+  const auto& range = std::get<transfer::ReservationRow>(row.object);
+  const auto subnet = known.around(range.vrf, range.first);
+  const auto beside = known.around(range.vrf, *row.hints.only_beside);
+  if (!subnet || !beside || subnet->prefix != beside->prefix) return false;
+  const ipam::Network* const stored = subnet->stored;
+  const ipam::UsableRange usable =
+      ipam::usable_range(subnet->prefix, stored != nullptr && stored->is_pool());
+  return usable.first <= range.first && range.first <= usable.last &&
+         (stored == nullptr || stored->gateway() != range.first) &&
+         !known.is_protected(range.vrf, range.first);
+}
+
+}  // namespace
+
+void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
+                         const ipam::StateMachine& state, const Caller& caller) {
+  std::vector<transfer::Row> optional;
+  std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    const bool is_optional =
+        row.hints.only_beside && std::holds_alternative<transfer::ReservationRow>(row.object);
+    if (is_optional) optional.push_back(row);
+    return is_optional;
+  });
+  add_subnets_of_rows(plan, lengths, state, caller);
+  if (optional.empty()) return;
+  KnownSubnets known(state, caller);
+  for (transfer::Row& row : plan.rows)
+    if (auto* network = std::get_if<transfer::NetworkRow>(&row.object)) known.add(*network, false);
+  std::erase_if(optional, [&](const transfer::Row& row) { return !is_needed(row, known); });
+  std::ranges::move(optional, std::back_inserter(plan.rows));
 }
 
 }  // namespace api

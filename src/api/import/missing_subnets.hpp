@@ -11,7 +11,8 @@ inline constexpr std::string_view hosts_in_container_mark =
     "new hosts go directly into the container";
 
 // Adds a row for each missing subnet whose family has a length, and advice about the others. If a
-// row names its network, that network is added instead. Also applies the gateways that hosts name.
+// row names its network, that network is added instead. Also applies the gateways that hosts name,
+// and removes the reservations with RowHints::only_beside that are not needed.
 // REQUIRES: the rows are arranged.
 void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
                          const ipam::StateMachine& state, const Caller& caller);

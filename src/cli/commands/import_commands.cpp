@@ -157,6 +157,7 @@ class Importer {
       options.columns.push_back(*transfer::parse_column_use(text));
     if (const auto lengths = context_.arguments.get("create-subnets"))
       options.subnet_lengths = *api::parse_subnet_lengths(*lengths);
+    options.accepts_missing_pages = on_conflict_ == "skip";
     options.omitted = *transfer::OmittedRows::parse(context_.arguments.all("omit"));
     if (is_dry_run_) reader_.findings().ledger().enable_preview(transfer::local_preview_bytes_max);
     else reader_.findings().ledger().enable_unused_count();
@@ -201,6 +202,7 @@ class Importer {
     boost::json::array refused;
     for (transfer::Row& row : reader_.findings().take_rows()) {
       transfer::set_revision(row.object, transfer::unknown_revision);
+      transfer::mark_as_from_other_ipam(row);
       if (auto* vlan = std::get_if<transfer::VlanRow>(&row.object)) vlan->is_implied = false;
       check_limits(row);
       const auto conflict = repeated_.add(std::move(row), false, reader_.findings());
@@ -747,7 +749,8 @@ std::vector<Command> import_commands() {
          {.name = "column",
           .value_name = "HEADER=FIELD",
           .help = "import the file's column HEADER into the ipam field FIELD, such as "
-                  "Notes=description. Use HEADER=ignore to skip a column",
+                  "Notes=description. Use HEADER=ignore to skip a column. A secret column or "
+                  "custom field, such as Password, is left out unless you map it",
           .repeats = true},
          {.name = "omit",
           .value_name = "ROWS",

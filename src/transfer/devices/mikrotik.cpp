@@ -112,12 +112,15 @@ std::string_view router_place(std::string_view menu) {
   return has_text(menu, " dhcp-") ? "a DHCP setting" : "a RouterOS setting";
 }
 
-// Reports the values of a command to `findings`, which later warns about mentioned addresses that
-// were not imported. Unlike RouterProperties, this function accepts any command syntax, such as
+// Passes the values of a command to the inventory, which reserves or reports the addresses that
+// no row takes. Unlike RouterProperties, this function accepts any command syntax, such as
 // "set [ find default=yes ] name=value".
 void note_router_values(std::string_view menu, std::string_view text, std::uint64_t line,
-                        Findings& findings) {
+                        Inventory& inventory) {
+  Findings& findings = inventory.findings();
   const std::string_view place = router_place(menu);
+  const bool names_servers =
+      is_one_of(menu, {"ip dhcp-server network", "ip dhcp-server option", "ip dhcp-relay"});
   while (!(text = base::trim(text)).empty()) {
     std::size_t end = 0;
     for (bool is_quoted = false; end < text.size() && (is_quoted || text[end] != ' '); ++end) {
@@ -130,6 +133,8 @@ void note_router_values(std::string_view menu, std::string_view text, std::uint6
     if (key == "comment" || is_secret_name(key)) continue;
     if (menu == "ipv6 pool")
       findings.note_dropped(line, place, value);
+    else if (names_servers && key != "address")
+      inventory.add_servers(line, place, router_string(value));
     else
       findings.note_skipped(line, place, router_string(value));
   }
@@ -152,7 +157,7 @@ class RouterExport {
     const std::string& menu = text.starts_with('/') ? command.menu : menu_;
     const Adder add = adder_of(menu);
     Findings& findings = inventory_.findings();
-    note_router_values(menu, text, line, findings);
+    note_router_values(menu, text, line, inventory_);
     if (add == nullptr || command.verb != "add") return findings.ignore("other RouterOS setting");
     RouterProperties item;
     if (!item.parse(command.arguments))

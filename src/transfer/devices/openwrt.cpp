@@ -95,7 +95,8 @@ std::string_view uci_place(std::string_view type) {
 // Collects the sections and options of a UCI file that the import uses.
 class UciSections {
  public:
-  explicit UciSections(Findings& findings) : findings_(findings) {}
+  explicit UciSections(Inventory& inventory)
+      : inventory_(inventory), findings_(inventory.findings()) {}
 
   std::vector<UciSection> read(std::string_view text) {
     UciWords words;
@@ -174,6 +175,10 @@ class UciSections {
   void set(std::string_view option, std::string_view value, bool is_list, std::uint64_t line) {
     if (is_one_of(option, {"ula_prefix", "ip6prefix"}))
       findings_.note_dropped(line, "IPv6 prefix delegation", value);
+    else if (is_one_of(option, {"dhcp_option", "dhcp_option_force", "server", "serveraddress",
+                                "listen_address", "address", "dns", "ntp"}) &&
+             place_ == uci_place("dhcp"))
+      inventory_.add_servers(line, place_, value);
     else if (!is_secret_name(option) && !is_one_of(option, {"name", "description"}))
       findings_.note_skipped(line, place_, value);
     if (!is_wanted_ ||
@@ -199,6 +204,7 @@ class UciSections {
                                        "file", statements_max));
   }
 
+  Inventory& inventory_;
   Findings& findings_;
   std::vector<UciSection> sections_;
   std::string_view place_ = uci_place({});  // Describes the current section in messages.
@@ -339,7 +345,7 @@ Match match_openwrt(std::string_view head) {
 }
 
 void read_openwrt(std::string_view text, Inventory& inventory) {
-  const std::vector<UciSection> sections = UciSections(inventory.findings()).read(text);
+  const std::vector<UciSection> sections = UciSections(inventory).read(text);
   if (!inventory.findings().is_over()) OpenWrtConfig(inventory).read(sections);
 }
 

@@ -272,7 +272,7 @@ Match match_pfsense(std::string_view head) {
 void read_pfsense(std::string_view text, Inventory& inventory) {
   if (text.starts_with(encrypted_backup))
     return inventory.findings().stop(1, "the backup is encrypted: download it without encryption");
-  FirewallValues values(inventory.findings());
+  FirewallValues values(inventory);
   const SeeValue see = [&values](const XmlValue& value) { values.note(value); };
   auto root = read_xml_tree(text, is_firewall_element, see, inventory.findings());
   if (!root) return;

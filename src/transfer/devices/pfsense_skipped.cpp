@@ -35,6 +35,14 @@ std::string_view firewall_place(const XmlValue& value) {
   return "a setting of the firewall";
 }
 
+// The excluded fields belong to pools and hosts, which have rows unless they are disabled.
+bool names_dhcp_servers(const XmlValue& value) {
+  const bool is_dhcp = value.is_in("dhcpd") || value.is_in("dhcpdv6") || value.is_in("kea") ||
+                       value.is_in("Kea") || value.is_in("dhcp_options");
+  return is_dhcp && !is_one_of(value.name(), {"from", "to", "pools", "subnet", "ipaddr", "ipaddrv6",
+                                              "ip_address"});
+}
+
 }  // namespace
 
 void FirewallValues::note(const XmlValue& value) {
@@ -47,9 +55,11 @@ void FirewallValues::note(const XmlValue& value) {
     return;
   const std::string_view place = firewall_place(value);
   if (const std::string range = range_in_use(value); !range.empty())
-    findings_.note_dropped(value.line, place, range);
+    inventory_.findings().note_dropped(value.line, place, range);
+  else if (names_dhcp_servers(value))
+    inventory_.add_servers(value.line, place, value.text);
   else
-    findings_.note_skipped(value.line, place, value.text);
+    inventory_.findings().note_skipped(value.line, place, value.text);
   if (is_one_of(name, {"address", "pool_address", "pool_address_v6", "remoteip", "from"}))
     start_ = ipam::parse_address(value.text) ? value.text : "";
 }

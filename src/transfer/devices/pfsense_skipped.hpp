@@ -5,15 +5,15 @@
 
 #include <string>
 
-#include "transfer/rows/findings.hpp"
+#include "transfer/inventory/inventory.hpp"
 #include "transfer/syntax/xml_tree.hpp"
 
 namespace transfer::devices {
 
 class FirewallValues {
  public:
-  // The findings outlive this object.
-  explicit FirewallValues(Findings& findings) : findings_(findings) {}
+  // The inventory outlives this object.
+  explicit FirewallValues(Inventory& inventory) : inventory_(inventory) {}
 
   // Examines one value. Values must be passed in the order of the file.
   void note(const XmlValue& value);
@@ -23,7 +23,7 @@ class FirewallValues {
   // `value` is only a prefix length or the end of a range, it is combined with start_.
   std::string range_in_use(const XmlValue& value) const;
 
-  Findings& findings_;
+  Inventory& inventory_;
   // The most recent start address of a range. Its prefix length or end address follows in a later
   // XML element.
   std::string start_;

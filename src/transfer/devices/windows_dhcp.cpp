@@ -116,21 +116,20 @@ void read_export_scope(const XmlElement& scope, Inventory& inventory) {
   for (const XmlElement& lease : scope["Leases"].children) read_export_lease(lease, inventory);
 }
 
-// Reports a value to `findings`, which later warns about mentioned addresses that were not
-// imported. Leases and exclusion ranges are skipped, because their addresses are meant to remain
-// free.
-void note_export_value(const XmlValue& value, Findings& findings) {
+// Passes a value to the inventory, which reserves its addresses. Leases and exclusion ranges are
+// skipped, because their addresses are meant to remain free.
+void note_export_value(const XmlValue& value, Inventory& inventory) {
   if (value.is_in("Leases") || is_secret_name(value.name()) ||
       is_one_of(value.name(), {"StartRange", "EndRange", "Name", "Description"}))
     return;
-  findings.note_skipped(value.line,
+  inventory.add_servers(value.line,
                         value.is_in("OptionValue") ? "a DHCP option" : "a setting of the server",
                         value.text);
 }
 
 void read_export(std::string_view text, Inventory& inventory) {
   Findings& findings = inventory.findings();
-  const SeeValue see = [&findings](const XmlValue& value) { note_export_value(value, findings); };
+  const SeeValue see = [&](const XmlValue& value) { note_export_value(value, inventory); };
   const auto root = read_xml_tree(text, is_export_element, see, findings);
   if (!root) return;
   read_export_options((*root)["IPv4"], std::nullopt, inventory);
@@ -201,7 +200,7 @@ class NetshScript {
 
   void run(const NetshCommand& command, std::uint64_t line) {
     const std::string& action = command.action;
-    inventory_.findings().note_skipped(line, "the netsh command", command.server);
+    inventory_.add_servers(line, "the netsh command", command.server);
     if (action == "add scope") return define_scope(command, line);
     if (action == "set optionvalue" && !command.is_ipv6 &&
         base::parse_integer<std::uint32_t>(command.argument(0)) == router_option)
@@ -236,9 +235,12 @@ class NetshScript {
     findings.ignore(std::move(kind));
     if (is_secret_name(command.action)) return;
     const bool is_option = command.action.ends_with("optionvalue");
-    for (const std::string_view argument : command.arguments)
-      findings.note_skipped(line, is_option ? "a DHCP option" : "a setting of the server",
-                            argument);
+    for (const std::string_view argument : command.arguments) {
+      if (is_option)
+        inventory_.add_servers(line, "a DHCP option", argument);
+      else
+        findings.note_skipped(line, "a setting of the server", argument);
+    }
   }
 
   std::optional<ipam::Prefix> prefix_of(const NetshCommand& command) const {

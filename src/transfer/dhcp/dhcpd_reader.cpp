@@ -129,12 +129,12 @@ class DhcpdParser {
     }
     if (statement.end == '{') return begin_block(statement);
     if (statement.words.empty()) return;
-    // Inside an opaque block, only the statements with addresses are reported. They name a failover
+    // Inside an opaque block, only the statements with addresses are read. They name a failover
     // peer or the name servers of a zone.
     if (current().kind == Kind::opaque) {
       if (is_one_of(statement.keyword(0), {"address", "peer", "primary", "secondary", "primary6",
                                            "secondary6"}))
-        note_skipped(statement, "a failover or zone declaration");
+        add_servers(statement, "a failover or zone declaration");
       return;
     }
     if (current().kind == Kind::lease)
@@ -298,13 +298,13 @@ class DhcpdParser {
     if (!scopes_.read(statement)) findings_.ignore(setting);
     if (name.starts_with("ldap-server"))
       findings_.warn(statement.line, "the subnets and hosts in LDAP are not imported");
-    note_skipped(statement, setting);
+    add_servers(statement, setting);
   }
 
-  void note_skipped(const Statement& statement, std::string_view setting) {
+  void add_servers(const Statement& statement, std::string_view setting) {
     if (is_secret_name(statement.keyword(0)) || is_secret_name(setting)) return;
     for (const Statement::Word& word : statement.words)
-      findings_.note_skipped(statement.line, setting, word.text);
+      inventory_.add_servers(statement.line, setting, word.text);
   }
 
   // Reads a pool in one of these forms:

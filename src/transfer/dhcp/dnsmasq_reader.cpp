@@ -136,6 +136,10 @@ class DnsmasqParser {
       if (setting == "listen-address" && ipam::parse_address(value) &&
           value.find(':') == std::string::npos)
         add_router_option(number, value, RouterRank::listen_address, std::nullopt, inventory_);
+      else if (is_one_of(setting, {"listen-address", "server", "local", "rev-server", "address",
+                                   "dhcp-boot", "pxe-service", "dhcp-relay", "dhcp-proxy",
+                                   "auth-server", "auth-peer"}))
+        inventory_.add_servers(number, setting, value);
       else
         findings_.note_skipped(number, setting_name(setting), value);
     }
@@ -275,7 +279,7 @@ class DnsmasqParser {
           index == 1 && range_tags_.contains(tag) ? RouterRank::of_subnet : RouterRank::of_client;
     for (std::size_t i = index + 1; i < values.size(); ++i) {
       if (!is_router)
-        findings_.note_skipped(number, line.setting, values[i]);
+        inventory_.add_servers(number, line.setting, values[i]);
       else if (values[i] == "0.0.0.0")
         findings_.warn(number, "the router 0.0.0.0 stands for the machine that runs dnsmasq: "
                                "check the gateway of its network");

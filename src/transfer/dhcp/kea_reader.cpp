@@ -215,16 +215,15 @@ class KeaConfiguration {
     if (key == "client-classes")
       for (const KeaNode* child : member.children)
         read_options_of(*child, level, RouterRank::of_client);
-    note_skipped(member, setting_name(key));
+    add_servers(member, setting_name(key));
   }
 
-  // Reports the strings of a skipped setting to findings_, which later warns about mentioned
-  // addresses that were not imported. The recursion is bounded because the parser limits the
-  // nesting.
-  void note_skipped(const KeaNode& node, std::string_view setting) {
+  // Passes the strings of a setting to the inventory, which reserves their addresses. The recursion
+  // is bounded because the parser limits the nesting.
+  void add_servers(const KeaNode& node, std::string_view setting) {
     if (is_secret_name(node.key) || node.key == "comment") return;
-    if (node.kind == KeaNode::Kind::string) findings_.note_skipped(at(node), setting, node.text);
-    for (const KeaNode* child : node.children) note_skipped(*child, setting);
+    if (node.kind == KeaNode::Kind::string) inventory_.add_servers(at(node), setting, node.text);
+    for (const KeaNode* child : node.children) add_servers(*child, setting);
   }
 
   void read_subnet(const KeaNode& node, Level level) {
@@ -301,10 +300,9 @@ class KeaConfiguration {
         for (const KeaNode* option : member->children)
           if (hostname.empty() && is_option(*option, level, "host-name", "12"))
             hostname = option->text_of("data");
-      } else if (!is_one_of(key, {"hostname", "comment", "user-context"}) &&
-                 !stored_.contains(member)) {
-        findings_.ignore(setting_name(key) + " of a host");
-        note_skipped(*member, setting_name(key) + " of a host");
+      } else if (!is_one_of(key, {"hostname", "comment", "user-context"})) {
+        if (!stored_.contains(member)) findings_.ignore(setting_name(key) + " of a host");
+        add_servers(*member, setting_name(key) + " of a host");
       }
     }
     // config-get writes 0.0.0.0 for a host without an address.
@@ -346,11 +344,14 @@ class KeaConfiguration {
                                                   record_bytes_max));
         continue;
       }
-      for (const std::string& value : kea_option_values(*option, is_router)) {
+      const bool has_addresses = is_router ||
+                                 is_option(*option, level, "domain-name-servers", "6") ||
+                                 is_option(*option, level, "ntp-servers", "42");
+      for (const std::string& value : kea_option_values(*option, has_addresses)) {
         if (is_router)
           add_router_option(at(*option), value, level.rank, level.subnet, inventory_);
         else
-          findings_.note_skipped(at(*option), "option-data", value);
+          inventory_.add_servers(at(*option), "option-data", value);
       }
     }
   }

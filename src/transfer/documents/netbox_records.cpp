@@ -144,14 +144,20 @@ void NetboxRecords::report_missing_pages(Findings& findings) const {
   for (const auto& [list, pages] : pages_) {
     const auto& [model, count] = list;
     if (pages.is_complete(count)) continue;
-    if (count > 0) findings.ignore("objects on further pages", count - pages.ids.size());
-    findings.warn(
-        0, fmt::format("the file has only {} of {} objects in the list of {}, and the rest is on "
-                       "further pages. Even with limit=0, a response has at most MAX_PAGE_SIZE "
-                       "objects: request the URL in \"next\" until it is null, and append each "
-                       "response to the file",
-                       pages.ids.size(), count > 0 ? fmt::format("the {}", count) : "the",
-                       description_from(model)));
+    const std::string missing = fmt::format(
+        "the file has only {} of {} objects in the list of {}, and the rest is on further pages",
+        pages.ids.size(), count > 0 ? fmt::format("the {}", count) : "the",
+        description_from(model));
+    if (findings.options().accepts_missing_pages) {
+      if (count > 0) findings.ignore("objects on further pages", count - pages.ids.size());
+      findings.warn(0, missing);
+    } else {
+      findings.refuse_file(0, missing + ". Even with limit=0, a response has at most MAX_PAGE_SIZE "
+                                        "objects: request the URL in \"next\" until it is null, "
+                                        "and append each response to the file. To import one page "
+                                        "at a time, skip existing objects (--on-conflict skip in "
+                                        "the CLI)");
+    }
   }
 }
 

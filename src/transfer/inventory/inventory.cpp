@@ -181,6 +181,13 @@ void Inventory::add_lease(std::uint64_t line, const ipam::Address& at, const Lea
   hosts_.insert_or_assign(at, *std::move(entry));
 }
 
+void Inventory::add_servers(std::uint64_t line, std::string_view place, std::string_view text) {
+  findings_.note_skipped(line, place, text);
+  for (const ipam::Address& address : single_addresses_in(text))
+    if (!servers_.contains(address) && !skips(address))
+      if (const auto location = admit(line)) servers_.emplace(address, *location);
+}
+
 void Inventory::add_delegation(std::uint64_t line, Delegation delegation) {
   if (const auto location = admit(line)) delegations_.push_back({*location, std::move(delegation)});
 }

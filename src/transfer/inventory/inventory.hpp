@@ -50,6 +50,9 @@ class Inventory {
   void add_dhcp_routers(std::uint64_t line, std::string_view routers,
                         const std::optional<ipam::Prefix>& subnet,
                         RouterRank rank = RouterRank::of_subnet);
+  // Adds the addresses in `text`, which is the value of a DHCP setting. Each one is reserved unless
+  // another row takes it. The text also goes to Findings::note_skipped(), for its ranges.
+  void add_servers(std::uint64_t line, std::string_view place, std::string_view text);
   void add_pool(std::uint64_t line, Pool pool);
   // Turns the pools that have one of these reasons into DHCP pools.
   void mark_as_leased(const std::set<std::string>& reasons);
@@ -62,6 +65,8 @@ class Inventory {
   // precedence over the lease, regardless of the order in which they were added.
   void add_lease(std::uint64_t line, const ipam::Address& at, const Lease& lease);
   void add_delegation(std::uint64_t line, Delegation delegation);
+  // Gives the rows of all hosts the hint RowHints::is_from_zone.
+  void mark_as_zone() { is_zone_ = true; }
 
   // Returns whether the import rules exclude the address. For example, they can exclude link-local
   // addresses.
@@ -125,14 +130,15 @@ class Inventory {
   std::uint64_t go_to(const SourceLocation& location);
   NetworkEntry* network_of(const ipam::Address& member);
   NetworkEntry* network_of(const Router& router);
-  bool is_recorded(const ipam::Address& address);
   bool skips_outside() const;
-  void note_if_outside(const ipam::Address& address);
+  void note_written(const Range& range);
+  std::optional<ipam::Address> nearest_outside(const ipam::Address& address, int length) const;
   void leave_out(std::uint64_t line, std::string_view kind, std::string_view addresses);
   void keep_all(const ipam::Metadata& values, ipam::Metadata& metadata);
   void choose_gateways();
   void allocate_router(std::uint64_t line, const Router& router);
   void reserve_router(std::uint64_t line, const Router& router);
+  void reserve_if_free(std::uint64_t line, const ipam::Address& at, std::string_view reason);
   void join_pools();
   void write_network(std::uint64_t line, const NetworkEntry& network);
   void write_pool(std::uint64_t line, const Pool& pool);
@@ -141,10 +147,12 @@ class Inventory {
 
   Findings& findings_;
   const InventoryRules rules_;
+  bool is_zone_ = false;
   std::map<ipam::Prefix, NetworkEntry> networks_;
   std::set<int, std::greater<>> network_lengths_;
   std::map<ipam::Address, HostEntry> hosts_;
   std::vector<Located<Router>> routers_;
+  std::map<ipam::Address, SourceLocation> servers_;
   std::vector<Located<Pool>> pools_;
   std::vector<Located<Delegation>> delegations_;
   // The interface addresses that have no netmask. Each becomes a single-address network, unless
@@ -157,8 +165,9 @@ class Inventory {
   RangeSet taken_;  // The addresses that are excluded from the pools or have a reservation.
   // finish() fills the following members.
   RangeSet covered_;  // The addresses of all networks.
-  // The /24 blocks that contain a pool or a host outside every network.
-  std::set<ipam::Prefix> outside_blocks_;
+  // These two stay empty if the file names no router or server.
+  RangeSet written_;                 // The addresses of the reservations and hosts so far.
+  std::set<ipam::Address> outside_;  // Their first and last addresses outside every network.
   bool is_finished_ = false;
 };
 

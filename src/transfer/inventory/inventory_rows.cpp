@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -15,6 +16,10 @@ namespace transfer {
 namespace {
 
 constexpr int usual_ipv4_length = 24;
+// The largest subnets that are assumed around a pool or a host without a netmask.
+constexpr int assumed_ipv4_length_min = 16;
+constexpr int assumed_ipv6_length_min = 64;
+constexpr std::string_view server_reason = "server in the DHCP configuration";
 
 ipam::Prefix block_around(const ipam::Address& address, int length) {
   ipam::Prefix prefix{address, length};
@@ -70,6 +75,7 @@ void Inventory::finish() {
     for (const auto& [location, router] : routers_) reserve_router(go_to(location), router);
   for (const auto& [location, delegation] : delegations_)
     write_delegation(go_to(location), delegation);
+  for (const auto& [at, location] : servers_) reserve_if_free(go_to(location), at, server_reason);
   findings_.set_source(outer_source);
 }
 
@@ -96,20 +102,32 @@ Inventory::NetworkEntry* Inventory::network_of(const Router& router) {
   return is_at_home ? &networks_.at(*router.subnet) : network_of(*router.address);
 }
 
-bool Inventory::is_recorded(const ipam::Address& address) {
-  const NetworkEntry* const network = network_of(address);
-  return hosts_.contains(address) || taken_.contains(address) ||
-         (network != nullptr && network->row.gateway == address);
-}
-
 bool Inventory::skips_outside() const {
   return rules_.outside_networks == InventoryRules::Outside::skip_with_warning &&
          !networks_.empty();
 }
 
-void Inventory::note_if_outside(const ipam::Address& address) {
-  if (address.family == ipam::Family::ipv4 && network_of(address) == nullptr)
-    outside_blocks_.insert(block_around(address, usual_ipv4_length));
+void Inventory::note_written(const Range& range) {
+  if (routers_.empty() && servers_.empty()) return;
+  (void)written_.add(range);
+  for (const ipam::Address& end : {range.first, range.last})
+    if (network_of(end) == nullptr) outside_.insert(end);
+}
+
+// Returns the member of outside_ that shares the longest prefix with the address, if that prefix
+// has at least `length` bits.
+std::optional<ipam::Address> Inventory::nearest_outside(const ipam::Address& address,
+                                                        int length) const {
+  std::optional<ipam::Address> nearest;
+  const auto consider = [&](const ipam::Address& other) {
+    if (other.family != address.family || !block_around(address, length).contains(other)) return;
+    if (!nearest || (other.value ^ address.value) < (nearest->value ^ address.value))
+      nearest = other;
+  };
+  const auto next = outside_.lower_bound(address);
+  if (next != outside_.end()) consider(*next);
+  if (next != outside_.begin()) consider(*std::prev(next));
+  return nearest;
 }
 
 void Inventory::leave_out(std::uint64_t line, std::string_view kind, std::string_view addresses) {
@@ -164,22 +182,37 @@ void Inventory::allocate_router(std::uint64_t line, const Router& router) {
 void Inventory::reserve_router(std::uint64_t line, const Router& router) {
   if (!router.address) return;
   const ipam::Address& at = *router.address;
-  if (router.rank == RouterRank::listen_address)
-    return findings_.note_skipped(line, "listen-address", to_string(at));
+  if (router.rank == RouterRank::listen_address) return reserve_if_free(line, at, server_reason);
   const NetworkEntry* const network = network_of(router);
   if (network != nullptr && network->row.gateway == at) return;
-  // Reserves the router's address if it is in one of the file's networks. The address is also
-  // reserved if the file has pools or hosts in the same /24, because importing those already
-  // requires an existing network there.
-  const bool has_network =
-      network != nullptr || outside_blocks_.contains(block_around(at, usual_ipv4_length));
-  if (has_network && !is_recorded(at))
-    write_pool(line, {.range = {at, at}, .reason = "router", .is_leased = false});
+  reserve_if_free(line, at, "router");
   if (network != nullptr) return;
+  const bool has_network =
+      at.family == ipam::Family::ipv4 && nearest_outside(at, usual_ipv4_length);
   findings_.warn(line, fmt::format("the router {} is in no subnet that the file declares, so it "
                                    "was {}: set the gateway of its network manually",
                                    to_string(at),
                                    has_network ? "only reserved" : "not imported as a gateway"));
+}
+
+// Reserves an address in a network of the file, or in the subnet of one of its pools or hosts. Only
+// the API knows such a subnet, and what ipam already has at the address, so it has the last word.
+void Inventory::reserve_if_free(std::uint64_t line, const ipam::Address& at,
+                                std::string_view reason) {
+  if (written_.contains(at)) return;
+  std::optional<ipam::Address> neighbor = at;
+  if (const NetworkEntry* const network = network_of(at)) {
+    const ipam::UsableRange usable = ipam::usable_range(network->row.prefix);
+    if (network->row.gateway == at || at < usable.first || usable.last < at) return;
+  } else {
+    const bool is_ipv4 = at.family == ipam::Family::ipv4;
+    neighbor = nearest_outside(at, is_ipv4 ? assumed_ipv4_length_min : assumed_ipv6_length_min);
+    if (!neighbor) return;
+  }
+  (void)written_.add({at, at});
+  (void)taken_.add({at, at});
+  findings_.add(line, ReservationRow{{}, at, at, std::string(reason)}, {},
+                {.derived = {"reason", "tags", "metadata"}, .only_beside = neighbor});
 }
 
 // Sorts the pools, and extends the first pool of each overlapping group to cover the entire group.
@@ -217,8 +250,6 @@ void Inventory::write_network(std::uint64_t line, const NetworkEntry& network) {
 // serve different classes, but reservations may not.
 void Inventory::write_pool(std::uint64_t line, const Pool& pool) {
   if (findings_.is_over()) return;
-  note_if_outside(pool.range.first);
-  note_if_outside(pool.range.last);
   const std::vector<Range> parts = taken_.add(pool.range);
   if (parts.empty() && rules_.overlapping_pools == InventoryRules::Overlaps::split)
     findings_.ignore("range within another range");
@@ -238,6 +269,7 @@ void Inventory::write_pool(std::uint64_t line, const Pool& pool) {
     for (const Range& piece : pieces) {
       row.first = piece.first;
       row.last = piece.last;
+      note_written(piece);
       findings_.add(line, row, {}, {.derived = {"reason", "tags"}});
     }
   }
@@ -254,7 +286,7 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
                                             "subnet of the file contains it",
                                             to_string(at)));
   }
-  note_if_outside(at);
+  note_written({at, host.last});
   AllocationRow row;
   row.first = at;
   row.last = host.last;
@@ -285,6 +317,7 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
                         (host.is_named && !(host.macs.empty() && host.other_identifiers.empty()));
   hints.is_permanent = is_fixed && !row.expires_at;
   hints.is_dynamic = host.has_only_dynamic_names;
+  hints.is_from_zone = is_zone_;
   if (!host.is_described && !row.description.empty()) hints.derived.emplace_back("description");
   if (host.is_site_derived) hints.derived.emplace_back(ipam::site_key);
   findings_.add(line, std::move(row), {}, std::move(hints));

@@ -101,7 +101,7 @@ enum class RouterRank : std::uint8_t {
   default_route,
   own_address,
   // The listen address of dnsmasq, which dnsmasq announces as the router by default. This address
-  // is treated as a router only if it becomes the gateway.
+  // is treated as a router only if it becomes the gateway, and otherwise as a server.
   listen_address,
   never_gateway,
 };

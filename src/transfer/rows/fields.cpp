@@ -599,7 +599,8 @@ Reading object_of(std::vector<Field> fields) {
     const std::string_view name = field.name;
     if (name == "revision" && !says_nothing(field.value))
       revision = ipam::parse_export_stamp(field.value) ? field.value : unknown_revision;
-    if (name == derived_field_name) reading.hints = ipam::decode_hints(split_tags(field.value));
+    if (name == derived_field_name)
+      reading.hints.merge(ipam::decode_hints(split_tags(field.value)));
     if (const auto id = field.label == "id" ? parse_netbox_id(field.value) : std::nullopt)
       reading.netbox_id = id;
     if (name == column_value_name) add_column_value(field, reading);

@@ -90,6 +90,7 @@ struct ReadOptions {
   std::function<const std::vector<ipam::CustomField>&()> custom_fields = {};
   SkippedAddresses::Lengths subnet_lengths = {};  // The value of --create-subnets.
   OmittedRows omitted = {};
+  bool accepts_missing_pages = false;  // True in the conflict mode `skip`.
 };
 
 class Findings {

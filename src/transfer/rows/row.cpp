@@ -41,6 +41,10 @@ void set_revision(Object& object, std::string_view revision) {
   std::visit(write, object);
 }
 
+void mark_as_from_other_ipam(Row& row) {
+  row.hints.is_from_other_ipam = std::holds_alternative<AllocationRow>(row.object);
+}
+
 std::string netbox_id_text(const ipam::NetboxId& id) {
   return (id.is_aggregate ? "netbox-aggregate-" : "netbox-") + std::to_string(id.number);
 }

@@ -158,6 +158,9 @@ struct Row {
   friend bool operator==(const Row&, const Row&) = default;
 };
 
+// Sets RowHints::is_from_other_ipam if the row is a host.
+void mark_as_from_other_ipam(Row& row);
+
 // Returns the row's blank columns for which its cell `metadata` has a value.
 std::vector<std::string> overruled_blanks(const Row& row);
 

@@ -52,6 +52,31 @@ Range take_range_after(const ipam::Address& address, std::string_view& text) {
   return {address, *last};
 }
 
+// Calls `see_address` for each single address in the text, and `see_range` for each range or
+// network. A text such as 10.0.0.5/24 is both, and `see_range` then gets true as second argument.
+void scan_addresses(std::string_view text, const auto& see_address, const auto& see_range) {
+  while (!text.empty()) {
+    if (!is_address_word_byte(text.front())) {
+      text.remove_prefix(1);
+      continue;
+    }
+    std::string_view word = take_address_word(text);
+    if (word.find_first_of(".:") == std::string_view::npos) continue;
+    if (const auto address = ipam::parse_address(word)) {
+      const Range range = take_range_after(*address, text);
+      const bool is_single = range.first == range.last;
+      const bool is_host = is_single || range.first != *address;
+      if (is_host) see_address(*address);
+      if (!is_single && range.first.value != 0) see_range(range, is_host);
+      continue;
+    }
+    // An IPv4 address can have a port or a label, as in "10.0.0.5:8080".
+    while (!word.empty())
+      if (const auto address = ipam::parse_address(base::take_until(word, ':')))
+        see_address(*address);
+  }
+}
+
 // Formats the range in CIDR notation if it is exactly one prefix, and otherwise as "first-last".
 std::string block_or_range_text(const Range& range) {
   for (int length = 0; length < ipam::bits_of(range.first.family); ++length) {
@@ -93,6 +118,14 @@ ipam::Address unpack_address(base::ByteReader& in) {
 }
 
 }  // namespace
+
+std::vector<ipam::Address> single_addresses_in(std::string_view text) {
+  std::vector<ipam::Address> addresses;
+  scan_addresses(
+      text, [&](const ipam::Address& address) { addresses.push_back(address); },
+      [](const Range&, bool) {});
+  return addresses;
+}
 
 ipam::Prefix prefix_around(const ipam::Address& address, int length) {
   ipam::Prefix prefix{address, length};
@@ -232,31 +265,15 @@ void SkippedAddresses::add_row(const Object& object) {
 
 void SkippedAddresses::add_text(const SourceLocation& location, std::string_view text,
                                 bool is_dropped) {
-  while (!text.empty()) {
-    if (!is_address_word_byte(text.front())) {
-      text.remove_prefix(1);
-      continue;
-    }
-    std::string_view word = take_address_word(text);
-    if (word.find_first_of(".:") == std::string_view::npos) continue;
-    if (const auto address = ipam::parse_address(word)) {
-      const Range range = take_range_after(*address, text);
-      const bool is_single = range.first == range.last;
-      // A text such as 10.0.0.5/24 names the host 10.0.0.5, and `range` is then the host's network.
-      const bool is_host = is_single || range.first != *address;
-      if (is_host) add_note(location, Kind::address, {*address, *address});
-      if (is_single || range.first.value == 0) continue;
-      if (is_dropped)
-        add_note(location, Kind::dropped_range, range);
-      else if (!is_host)
-        add_note(location, Kind::range, range);
-      continue;
-    }
-    // An IPv4 address can have a port or a label, as in "10.0.0.5:8080".
-    while (!word.empty())
-      if (const auto address = ipam::parse_address(base::take_until(word, ':')))
-        add_note(location, Kind::address, {*address, *address});
-  }
+  const auto see_address = [&](const ipam::Address& address) {
+    add_note(location, Kind::address, {address, address});
+  };
+  scan_addresses(text, see_address, [&](const Range& range, bool is_of_host) {
+    if (is_dropped)
+      add_note(location, Kind::dropped_range, range);
+    else if (!is_of_host)
+      add_note(location, Kind::range, range);
+  });
 }
 
 void SkippedAddresses::add_note(const SourceLocation& location, Kind kind, const Range& range) {

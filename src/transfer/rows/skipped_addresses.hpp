@@ -29,6 +29,9 @@ bool is_secret_name(std::string_view name);
 // Returns "10.0.0.5" or "10.0.0.5-10.0.0.9".
 std::string range_text(const Range& range);
 
+// Returns the addresses in the text, without its ranges and networks.
+std::vector<ipam::Address> single_addresses_in(std::string_view text);
+
 ipam::Prefix prefix_around(const ipam::Address& address, int length);
 
 class SkippedAddresses {

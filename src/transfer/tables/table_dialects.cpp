@@ -331,6 +331,11 @@ bool has_unknown_revisions(TableDialect dialect, const std::vector<std::string>&
   }
 }
 
+bool lists_hosts_of_other_ipam(TableDialect dialect, const std::vector<std::string>& header) {
+  if (dialect == TableDialect::netbox) return has_unknown_revisions(dialect, header);
+  return dialect == TableDialect::phpipam && lists_phpipam_addresses(header);
+}
+
 void add_netbox_id(const std::vector<std::string>& header, std::vector<Field>& fields) {
   const auto has = [&header](std::string_view name) {
     return std::ranges::count(header, name) > 0;

@@ -36,9 +36,10 @@ DELEGATING = UCI + "config globals 'globals'\n option ula_prefix 'fd00::/48'\n"
 DELEGATING_KEA = json.dumps({'Dhcp6': {'subnet6': [{
     'subnet': 'fd01::/64',
     'pd-pools': [{'prefix': 'fd00::', 'prefix-len': 48, 'delegated-len': 56}]}]}})
+NAMED = DNSMASQ + 'bogus-nxdomain=10.1.0.1\n'
 COMMANDS = [
-    Command('allocate or reserve it', NTP, ALLOCATE, *NEXT),
-    Command('allocate or reserve it', NTP, RESERVE, *NEXT),
+    Command('allocate or reserve it', NAMED, ALLOCATE, *NEXT),
+    Command('allocate or reserve it', NAMED, RESERVE, *NEXT),
     Command('allocate or reserve them', NTP.replace(';', '-10.1.0.2;'), RESERVE, *NEXT),
     Command('allocate its address', SUBNET + DECLARED.replace('10.0.0.9', 'a.test') + '}',
             ALLOCATE, *NEXT),

@@ -38,7 +38,8 @@ def repeated_imports_name_replaced_hosts(env):
                 '', 'differences from the OpenAPI document')
     check_equal(plan.export(), before, 'the address plan')
     check_equal(plan.client.get('/labels').json(), [], 'the labels')
-    check_has(plan.load(rows, *UPDATE), '"Database"', '"ops"', MAC)
+    check_has(plan.load(rows.replace('00:00:5e:00:53:02', ''), *UPDATE), '"Database"', '"ops"')
+    check_has(plan.load(rows, *UPDATE), MAC)
 
 
 @test()

@@ -167,7 +167,8 @@ TEST_CASE("dhcpd: a boot setting that metadata cannot express hides that of the 
     const std::string group = has(own, "filename") ? R"(filename "a";)" : "next-server 10.0.0.9;";
     const Outcome all =
         parse(Format::dhcpd, "group {" + group + "host a { fixed-address 10.0.0.1;" + own + "}}");
-    CHECK(all.rows == "10.0.0.1 a\n");
+    const std::string server = "10.0.0.9-10.0.0.9 server in the DHCP configuration\n";
+    CHECK(all.rows == "10.0.0.1 a\n" + (has(own, "filename") ? "" : server));
     CHECK(all.ignored == group.substr(0, group.find(' ')) + '\n');
   }
 }
@@ -179,12 +180,13 @@ TEST_CASE("dhcpd: boot settings that a class could override are not copied to ho
     })") == "10.0.0.0/8\n10.0.0.1 a\n10.0.0.2 b\n10.0.0.3 c\n");
 }
 
-TEST_CASE("dhcpd: an address in a subnet that is named but not recorded causes a warning") {
+TEST_CASE("dhcpd: an address in a subnet that is named but not recorded is reserved") {
   const Outcome all = parse(Format::dhcpd, R"(subnet 10.0.0.0 netmask 255.255.255.0 {
     option domain-name-servers 10.0.0.1, 10.0.0.2, 192.0.2.1; option routers 10.0.0.1;
     option broadcast-address 10.0.0.255; })");
-  CHECK(all.warnings.starts_with("option domain-name-servers names 10.0.0.2,"));
-  CHECK(std::ranges::count(all.warnings, '\n') == 1);
+  CHECK(all.rows ==
+        "10.0.0.0/24 via 10.0.0.1\n10.0.0.2-10.0.0.2 server in the DHCP configuration\n");
+  CHECK(all.warnings == "");
 }
 
 TEST_CASE("dhcpd: syntax errors are refused, because they would hide declarations") {
@@ -239,7 +241,8 @@ TEST_CASE("dnsmasq: routers by tag, number and name") {
                                  "dhcp-option=vendor:x,3,10.0.3.7\ndhcp-option=option6:3,[1::1]\n"
                                  "listen-address=10.0.2.2,10.0.3.1\n") ==
         "10.0.1.0/24 via 10.0.1.1\n10.0.2.0/24 via 10.0.2.1\n10.0.3.0/24 via 10.0.3.1\n"
-        "10.0.1.2-10.0.1.2 router\n");
+        "10.0.1.2-10.0.1.2 router\n10.0.2.2-10.0.2.2 server in the DHCP configuration\n"
+        "10.0.3.7-10.0.3.7 server in the DHCP configuration\n");
   const Outcome without_mask =
       parse(Format::dnsmasq, "dhcp-range=10.0.0.50,10.0.0.99\ndhcp-option=3,10.0.0.1\n");
   CHECK(without_mask.rows == "10.0.0.50-10.0.0.99 DHCP\n10.0.0.1-10.0.0.1 router\n");
@@ -271,7 +274,9 @@ TEST_CASE("Kea: its own notation, and routers by name, code and hexadecimal data
       {"ip-address": "0.0.0.0"}],
       "option-data": [{"name": "routers", "data": "10.0.3.1", "never-send": true}]}]}}}])") ==
         "10.0.1.0/24 via 10.0.1.1\n10.0.2.0/24 via 10.0.2.1\n10.0.3.0/24\n"
-        "10.0.2.64-10.0.2.127 DHCP\n10.0.3.5 a\n");
+        "10.0.2.64-10.0.2.127 DHCP\n10.0.3.5 a\n"
+        "10.0.1.9-10.0.1.9 server in the DHCP configuration\n"
+        "10.0.3.1-10.0.3.1 server in the DHCP configuration\n");
   CHECK(rows_of(Format::kea, "{\"Dhcp4\":\n{\"subnet4\": {\"subnet\": \"10.0.0.0/8\"}}}") ==
         "2: subnet4 must be a list of objects\n");
   CHECK(has(rows_of(Format::kea, "{\"Dhcp4\": {"), "is not closed"));

@@ -18,7 +18,7 @@ using transfer::Format;
 struct Report {
   Format format = Format::automatic;
   std::size_t row_count = 0;
-  std::string errors = {}, warnings = {};
+  std::string errors = {}, warnings = {}, reserved = {};
 };
 
 Report report_of(std::string_view text) {
@@ -28,6 +28,9 @@ Report report_of(std::string_view text) {
   Report report{reader.format(), reader.findings().rows().size()};
   for (const auto& error : reader.findings().errors()) report.errors += error.text + "\n";
   for (const auto& warning : reader.findings().warnings()) report.warnings += warning.text + "\n";
+  for (const transfer::Row& row : reader.findings().rows())
+    if (row.hints.only_beside)
+      report.reserved += to_string(std::get<transfer::ReservationRow>(row.object).first) + " ";
   return report;
 }
 
@@ -45,19 +48,26 @@ void check_warnings(std::string_view file, std::initializer_list<std::string_vie
   CHECK(static_cast<std::size_t>(std::ranges::count(report.warnings, '\n')) == parts.size());
 }
 
-TEST_CASE("the skipped settings of Unix DHCP servers name free addresses") {
-  check_warnings(R"(subnet 10.7.0.0 netmask 255.255.255.0 {
+// Checks that the file reserves exactly these single addresses, without any warning.
+void check_reserved(std::string_view file, std::string_view addresses) {
+  check_warnings(file, {});
+  CHECK(report_of(file).reserved == addresses);
+}
+
+TEST_CASE("the servers in the settings of Unix DHCP servers are reserved") {
+  check_reserved(R"(subnet 10.7.0.0 netmask 255.255.255.0 {
   range 10.7.0.100 10.7.0.110;
   option ntp-servers 10.7.0.4, 10.7.0.100, 192.0.2.4;
   option broadcast-address 10.7.0.255;
 }
 failover peer "a" { peer address 10.7.0.6; })",
-                 {"option ntp-servers names 10.7.0.4,", "names 10.7.0.6,"});
-  check_warnings("dhcp-range=10.7.0.9,10.7.0.20,255.255.255.0\nserver=/lab/10.7.0.4#53\n",
-                 {"server names 10.7.0.4,"});
-  check_warnings(R"({"Dhcp4": {"subnet4": [{"subnet": "10.7.0.0/24"}],
+                 "10.7.0.4 10.7.0.6 ");
+  const std::string range = "dhcp-range=10.7.0.9,10.7.0.20,255.255.255.0\n";
+  check_reserved(range + "server=/lab/10.7.0.4#53\n", "10.7.0.4 ");
+  check_warnings(range + "bogus-nxdomain=10.7.0.4\n", {"bogus-nxdomain names 10.7.0.4,"});
+  check_reserved(R"({"Dhcp4": {"subnet4": [{"subnet": "10.7.0.0/24"}],
 "hooks-libraries": [{"parameters": {"url": "http://10.7.0.4:8000/", "password": "10.7.0.5"}}]}})",
-                 {"names 10.7.0.4,"});
+                 "10.7.0.4 ");
 }
 
 TEST_CASE("scattered hosts of both families are remembered for the check of skipped addresses") {
@@ -90,7 +100,7 @@ add src-address=10.7.0.0/24 to-addresses=10.7.0.20-10.7.0.29
 /ipv6 pool add name=six prefix=2001:db8:7::/48 prefix-length=56
 )",
                  {"a WireGuard peer names 10.7.0.2,", "a PPP user or profile names 10.7.0.3,",
-                  "a DHCP setting names 10.7.0.4,", "names 10.7.0.20-10.7.0.29,", "names 10.7.0.5,",
+                  "names 10.7.0.20-10.7.0.29,", "names 10.7.0.5,",
                   "uses 2001:db8:7::/48, which is not imported"});
 }
 
@@ -134,14 +144,14 @@ config dhcp
                  {"a WireGuard peer names 10.7.0.2,", "pool in line 7", "pool in line 9"});
 }
 
-TEST_CASE("the options of Windows DHCP name free addresses, but exclusions and old leases do not") {
-  check_warnings(R"(dhcp server add scope 10.7.0.0 255.255.255.0 "Lab" ""
+TEST_CASE("the options of Windows DHCP reserve addresses, but exclusions and old leases do not") {
+  check_reserved(R"(dhcp server add scope 10.7.0.0 255.255.255.0 "Lab" ""
 dhcp server scope 10.7.0.0 add iprange 10.7.0.2 10.7.0.200
 dhcp server scope 10.7.0.0 add excluderange 10.7.0.2 10.7.0.9
 dhcp server set optionvalue 42 IPADDRESS "10.7.0.4" "10.7.0.50"
 )",
-                 {"a DHCP option names 10.7.0.4,"});
-  check_warnings(R"(<DHCPServer><IPv4><Scopes><Scope><ScopeId>10.7.0.0</ScopeId>
+                 "10.7.0.4 ");
+  check_reserved(R"(<DHCPServer><IPv4><Scopes><Scope><ScopeId>10.7.0.0</ScopeId>
 <SubnetMask>255.255.255.0</SubnetMask>
 <StartRange>10.7.0.2</StartRange><EndRange>10.7.0.99</EndRange>
 <ExclusionRanges><IPRange><StartRange>10.7.0.2</StartRange><EndRange>10.7.0.9</EndRange></IPRange>
@@ -150,7 +160,7 @@ dhcp server set optionvalue 42 IPADDRESS "10.7.0.4" "10.7.0.50"
 <OptionValue><OptionId>6</OptionId><Value>10.7.0.4</Value></OptionValue></OptionValues>
 <Leases><Lease><IPAddress>10.7.0.5</IPAddress><AddressState>Expired</AddressState></Lease></Leases>
 </Scope></Scopes></IPv4></DHCPServer>)",
-                 {"a DHCP option names 10.7.0.4,"});
+                 "10.7.0.4 ");
 }
 
 TEST_CASE("a skipped NetBox record names free addresses, but the change log does not") {
@@ -226,19 +236,19 @@ TEST_CASE("the ARP tables of switches and firewalls are detected by their column
         Format::neighbors);
 }
 
-TEST_CASE("missing pages of NetBox's API are counted, and its errors are refused") {
+TEST_CASE("missing pages and errors of NetBox's API are refused") {
   const auto page = [](int id, std::string_view count, std::string_view next) {
     return fmt::format(
         R"({{"count": {1}, "next": {2}, "results": [{{"id": {0}, "prefix": "10.7.{0}.0/24"}}]}})",
         id, count, next);
   };
   const std::string first = page(1, "2", R"("http://netbox.test/?offset=1")");
-  check_warnings(first, {"only 1 of the 2 objects"});
-  check_parts(report_of(first).warnings, {"MAX_PAGE_SIZE", "\"next\""});
-  check_warnings(first + first, {"only 1 of the 2 objects"});
-  check_warnings(page(2, "2", "null"), {"only 1 of the 2 objects"});
+  check_parts(report_of(first).errors, {"MAX_PAGE_SIZE", "\"next\""});
+  for (const std::string& text : {first, first + first, page(2, "2", "null")})
+    check_parts(report_of(text).errors, {"only 1 of the 2 objects"});
   check_warnings(first + page(2, "2", "null"), {});
-  check_warnings(page(1, "null", R"("http://netbox.test/?start=2")"), {"further pages"});
+  check_parts(report_of(page(1, "null", R"("http://netbox.test/?start=2")")).errors,
+              {"further pages"});
   const std::string error = R"({"detail": "Invalid token"})";
   for (const std::string& text : {error, first + error})
     check_parts(report_of(text).errors, {R"(returned the error "Invalid token")"});

@@ -77,7 +77,7 @@ TEST_CASE("answers of the REST API carry what they refer to") {
 }
 
 TEST_CASE("what an answer of the REST API says is kept: scope, VLAN, device, custom fields") {
-  const Read result = read(Format::netbox, R"({"count":9,"next":"http://n/?offset=1","results":[
+  const Read result = read(Format::netbox, R"({"count":2,"next":null,"results":[
 {"id":1,"address":"10.0.0.5/24","role":{"value":"vip","label":"VIP"},"custom_fields":{"asset":"x"},
  "assigned_object_type":"dcim.interface","assigned_object_id":12,
  "assigned_object":{"id":12,"name":"eth0","device":{"id":4,"name":"srv-1"}},
@@ -94,7 +94,7 @@ TEST_CASE("what an answer of the REST API says is kept: scope, VLAN, device, cus
                                            {"role", "vip"}});
   CHECK(address.name == "*.apps.example.com");
   CHECK(address.comments == "one\ntwo");
-  CHECK(result.ignored == std::vector<Ignored>{{"objects on further pages", 7}});
+  CHECK(result.ignored.empty());
 }
 
 TEST_CASE("VRFs of one name are told apart by their RD") {

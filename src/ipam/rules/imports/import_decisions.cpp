@@ -14,6 +14,7 @@
 #include "ipam/rules/fields/definitions.hpp"
 #include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
+#include "ipam/rules/imports/divided_lans.hpp"
 #include "ipam/rules/imports/netbox_numbering.hpp"
 #include "ipam/rules/imports/new_records.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
@@ -573,6 +574,9 @@ struct RowImport {
       before = decision.plan.allocation(host->id).unpacked();
     else if (decision.rules.imports_have_one_rule)
       before = object_of_row(decision, body, terms);
+    if (std::holds_alternative<UpdateAllocation>(change) &&
+        decision.rules.imports_respect_hosts_and_lans)
+      if (auto error = check_same_host(std::get<Allocation>(*before), body, terms)) return error;
     Outcome outcome = guard.update(std::move(change));
     if (auto* const error = std::get_if<Error>(&outcome)) {
       guard.withdraw_warnings();
@@ -695,6 +699,7 @@ Outcome Decision::decide(const Import& command) {
   const std::vector<RowAge> ages = ages_of_rows(*this, command);
   const auto comparisons = compare_holders(*this, command, ages, object_at);
   const NewRecords new_records(*this, command, object_at);
+  const DividedLans lans(*this, command);
   Attempt attempt(*this);
   NetboxNumbering numbering(*this, command);
   SharedPools pools(*this);
@@ -715,6 +720,7 @@ Outcome Decision::decide(const Import& command) {
       of_copy.emplace(given).seen.reset();
     const RowTerms& terms = of_copy ? *of_copy : given;
     const std::size_t first_warning = report.warnings.size();
+    is_row_from_zone = rules.audit_marks_zone_imports && hints_of(terms).is_from_zone;
     std::optional<Error> error =
         import_row(*this, command, report, pools, row, terms, ages[row], comparisons[row]);
     add_missing_warnings(report, first_warning, row, comparisons[row]);
@@ -726,7 +732,9 @@ Outcome Decision::decide(const Import& command) {
     }
     report.refused.push_back(*std::move(error));
   }
+  is_row_from_zone = false;
   pools.warn(report);
+  lans.warn(report);
   create_referenced_labels(*this, command);
   numbering.finish(report, object_at);
   if (!rules.import_warnings_have_kinds)

@@ -8,6 +8,7 @@
 
 #include "base/ascii.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/decision.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace ipam {
@@ -119,6 +120,30 @@ std::vector<RowLoss> losses_to_row(const Catalog& catalog, const PlanObject& hel
     if (concern != RowConcern::none) losses.push_back({cell, concern});
   }
   return losses;
+}
+
+std::optional<Error> check_same_host(const Allocation& held, const CommandBody& row,
+                                     const RowTerms& terms) {
+  if (held.expires_at || held.hostname.empty() || terms.stamp || terms.netbox_id)
+    return std::nullopt;
+  const RowHints hints = hints_of(terms);
+  if (hints.is_lease() || hints.is_from_other_ipam) return std::nullopt;
+  const std::vector<CellDifference> cells = differing_cells(held, row, terms);
+  const auto contradicts = [&cells](std::string_view name) {
+    const auto has_value = [](const std::string& text) {
+      return !text.empty() && text != empty_entry_cell;
+    };
+    return std::ranges::any_of(cells, [&](const CellDifference& cell) {
+      return cell.name == name && has_value(cell.held) && has_value(cell.wanted) &&
+             !is_same_holder(cell) && !differs_only_by_domain(cell);
+    });
+  };
+  if (!contradicts("hostname") || !contradicts("metadata.mac")) return std::nullopt;
+  return Error{ErrorCode::address_in_use,
+               fmt::format("{} stays with the host {}, because the row has another hostname and "
+                           "another MAC address: correct the row's address or, if that host was "
+                           "replaced, release the address first",
+                           held_range(held.first, held.last), shown_cell(held.hostname))};
 }
 
 void RowReview::updated(const PlanObject& after) const {
