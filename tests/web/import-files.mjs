@@ -2,7 +2,7 @@
 import {readFileSync} from 'node:fs';
 import {api, check, flow, way} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, discard, enter, openImport, pane, press, submit,
-  untilEqual, upload} from './steps.mjs';
+  untilEqual, upload, visit} from './steps.mjs';
 
 const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;
 const markup = '<img src=x onerror=alert(1)>';
@@ -179,4 +179,27 @@ await flow('clearing the emptied cell of a copied row also selects the update', 
   checkEqual(await page.getByLabel('If a record exists').inputValue(), 'update');
   await submit(page, 'Import');
   check(!(await api('networks/10.73.1.0/24')).metadata?.tenant, 'the tenant remains');
+});
+
+await api('networks', {cidr: '10.98.0.0/24'});
+await flow('the undo of an imported zone asks first, and names the danger', async (page) => {
+  const danger = dialog(page).getByText(/deletes the records.*dns.sync=keep/);
+  const importZone = async () => {
+    await upload(page, 'zone', '$ORIGIN a.test.\nwww A 10.98.0.5\n');
+    await page.getByText('1 allocation will be created').waitFor();
+    await submit(page, 'Import');
+  };
+  await importZone();
+  await press(page.locator('.toast'), 'Undo');
+  await danger.waitFor();
+  checkEqual((await holder('10.98.0.5')).hostname, 'www.a.test');
+  await submit(page, 'Undo');
+  checkEqual(await holder('10.98.0.5'), null);
+
+  await importZone();
+  await visit(page, 'Activity');
+  await press(pane(page).getByRole('row').filter({hasText: /Allocated.*www/}).first(), 'Undo');
+  await danger.waitFor();
+  await submit(page, 'Undo');
+  checkEqual(await holder('10.98.0.5'), null);
 });

@@ -286,8 +286,15 @@ class ZoneFile {
                                                 type_name));
     const std::string name = field_text(ldns_rr_owner(parsed));
     const std::string data = field_text(ldns_rr_rdf(parsed, 0));
+    // Every export would take a name with a dot for a complete one.
+    const std::string host = is_pointer ? qualified(value, origin) : owner;
+    const bool is_host = !is_pointer || (owner.ends_with('.') && pointer_address(name));
+    if (is_host && !host.ends_with('.') && has_text(host, "."))
+      return findings_.stop(line, "the file does not name its zone, so this relative name with a "
+                                  "dot would lose its domain: begin the file with a line such as "
+                                  "$ORIGIN example.com. or, if its names are complete, $ORIGIN .");
     if (is_pointer) {
-      if (rank != NameRank::dynamic) rank = rank_of_name(qualified(value, origin));
+      if (rank != NameRank::dynamic) rank = rank_of_name(host);
       return add_pointer(line, name, owner.ends_with('.'), {.name = data, .name_rank = rank});
     }
     if (!owner.ends_with('.'))
@@ -411,6 +418,7 @@ Match match_zone(std::string_view head) {
 
 void read_zone(std::string_view text, Inventory& inventory) {
   check_transfers(text, inventory.findings());
+  inventory.mark_as_zone();
   ZoneFile(inventory).read(text, origin_in_comment(text), 0);
 }
 

@@ -190,6 +190,19 @@ TEST_CASE("the name of a zone without $ORIGIN is never guessed") {
                               "w [AGE:36] 1200 A 10.0.0.5\n") == "\n10.0.0.5 hostname=w.a.test\n");
 }
 
+TEST_CASE("a zone without $ORIGIN is refused if a host's relative name has a dot") {
+  for (const std::string record :
+       {"ipmi.node1 A 10.0.0.5\n", "ipmi.node1 TXT x\n AAAA fd00::5\n",
+        "$GENERATE 5-6 ipmi.node$ A 10.0.0.$\n", "5.0.0.10.in-addr.arpa. PTR ipmi.node1\n"}) {
+    CAPTURE(record);
+    CHECK(mentions(read_device(Format::zone, record).errors, "relative name with a dot"));
+    for (const std::string start : {"$ORIGIN a.test.\n", "a.test. SOA n h 1 2 3 4 5\n"})
+      CHECK(read_device(Format::zone, start + record).errors.empty());
+  }
+  CHECK(rows_of(Format::zone, "_sip._tcp SRV 0 0 5060 w\nw.a.test. A 10.0.0.5\n") ==
+        "\n10.0.0.5 hostname=w.a.test\n");
+}
+
 TEST_CASE("a zone includes files only through the caller") {
   const std::string_view zone = "$ORIGIN a.test.\n$INCLUDE \"more\" lab\nw A 10.0.0.5\n";
   CHECK(mentions(read_device(Format::zone, zone).warnings, "\"more\" are not imported"));
