@@ -1,6 +1,6 @@
 # The container image of ipam. docs/run/containers.md explains how to run a cluster with it.
 #   docker build -t ipam .
-#   docker run -p 127.0.0.1:8080:8080 -e IPAM_AUTH=off -v ipam-data:/data ipam   # a standalone server
+#   docker run -p 127.0.0.1:8080:8080 -e IPAM_AUTH=off -v ipam-data:/data ipam
 FROM debian:bookworm AS build
 WORKDIR /src
 # The packages come first, so that a change of the sources does not install them again.

@@ -198,7 +198,7 @@ def dhcp_pools_can_be_resized_and_leave_a_quarantine(env):
         return client.get(f'/addresses/10.77.0.{number}').json()['status']
     before = client.get('/networks').headers['x-ipam-revision']
     env.ipam(*edit, '--start', '10.77.0.2', '--end', '10.77.0.9')
-    check_equal(env.ipam(*edit, '--start', '10.77.0.5').stderr, '', 'warnings')
+    complains(env.ipam(*edit, '--start', '10.77.0.5'), 0, 'are in quarantine until')
     check_equal(exported_pools(env), ['10.77.0.5 - 10.77.0.9'], 'the smaller pool')
     check_equal(client.post('/allocations', {'cidr': NETWORK}).json()['ip'], '10.77.0.10',
                 'the first address that no DHCP client can have')

@@ -59,7 +59,7 @@ def dhcp_guard_passes_ended_leases_but_not_those_made_permanent(env):
     hosts = [add_host(client, number) for number in range(10, 70)]
     env.ipam(*HOSTS_SYNC)
     for host in hosts:
-        client.post(f'/allocations/{host}/renew', {'ttl': 1}, 200)
+        client.expect(200, 'PATCH', f'/allocations/{host}', {'ttl': 1})
     wait_until('the leases have ended', lambda: len(client.get('/allocations').json()) == 2)
     check_has(env.ipam(*HOSTS_SYNC).stdout, '(1 host)')
 

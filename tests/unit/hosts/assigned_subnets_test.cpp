@@ -83,11 +83,10 @@ class Provider {
                          [&block](const Area& area) { return area.prefix.contains(block); });
   }
 
-  // Areas are tried in three rounds, and only the first gives no warning.
-  std::optional<int> round_of(const Area& area, bool wants_container) const {
-    if (area.kind <= Area::building) return area.kind == Area::block ? 0 : 1;
-    if (wants_container || (area.kind == Area::lan && !is_held(area.prefix))) return std::nullopt;
-    return 2;
+  // Areas are tried in two rounds, and only the first gives no warning.
+  static std::optional<int> round_of(const Area& area) {
+    if (area.kind > Area::building) return std::nullopt;
+    return area.kind == Area::block ? 0 : 1;
   }
 
   void step() {
@@ -127,10 +126,10 @@ class Provider {
       operations += fmt::format(R"(,{{"op":"network.carve","where":{{"site":"Leeds"{}}},)"
                                 R"("prefix_length":{},"metadata":{{"tenant":"{}"}}}})",
                                 status, length, names.back());
-      for (int round = 0; round < 3 && !block; ++round) {
+      for (int round = 0; round < 2 && !block; ++round) {
         needs_warning = needs_warning || round > 0;
         for (const Area& area : areas_)
-          if (!block && round_of(area, wants_container) == round) block = free_block(area, length);
+          if (!block && round_of(area) == round) block = free_block(area, length);
       }
       if (block) holders_[*block] = names.back();
     }
@@ -148,7 +147,7 @@ class Provider {
     for (const std::string& name : names) {
       const auto request = api_test::get(fmt::format("networks/net-{}", first_id + chosen.size()));
       const Prefix block = cidr(api_test::text_at(world_.perform(request), "cidr"));
-      if (!round_of(area_of(block), false)) intrusion_ = to_string(block) + " divides a LAN";
+      if (!round_of(area_of(block))) intrusion_ = to_string(block) + " divides a LAN";
       for (const auto& [other, holder] : holders_)
         if (overlap(block, other))
           intrusion_ = fmt::format("{} lies in {} of {}", to_string(block), to_string(other),

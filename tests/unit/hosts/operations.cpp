@@ -134,8 +134,8 @@ void add_networks(List& list) {
   list.add(R"(POST networks {"cidr":"~0/25","quarantine_seconds":60})");
   list.forms("network.carve", "POST networks/{}/subnets", "@net(2)",
              R"("prefix_length":31,"description":"link")");
-  list.add(R"(POST networks/subnets {"prefix_length":31,"description":"link",
-      "where":{"within":"~0/26"}})");
+  list.add(R"(POST networks/subnets {"prefix_length":32,"description":"link",
+      "where":{"within":"~0/26","vrf":"blue"}})");
   list.forms("network.split", "POST networks/{}/split", "@net(2)", R"("prefix_length":29)");
   list.forms("network.merge", "POST networks/merge", "", R"-("ids":["@net(2)","@net(20)"])-");
   list.add(R"-(POST networks/merge {"ids":["@net(20)","@net(2)"]})-");

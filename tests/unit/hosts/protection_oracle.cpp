@@ -102,9 +102,10 @@ bool has_lost_quarantine(const Step& step, const Protection& before, const Prote
   if (before.quarantine.ends_at <= std::max(step.now, after.quarantine.ends_at)) return false;
   // AddressOracle decides whether a new holder was allowed to take the address.
   if (after.holder != nullptr) return false;
-  // A pool takes its addresses back, and starts a new quarantine when they leave it again.
-  return !is_back_in_pool(before, after) ||
-         before.quarantine.ends_at > step.now + ipam::TimeMs{1000} * after.period_seconds;
+  // A pool takes its addresses back, and starts a new quarantine when they leave it again. That
+  // lasts at least a day, because no network here has dhcp.lease.
+  const ipam::TimeMs seconds = std::max<ipam::TimeMs>(after.period_seconds, 86'400);
+  return !is_back_in_pool(before, after) || before.quarantine.ends_at > step.now + 1000 * seconds;
 }
 
 // A reservation can protect a router, but a pool would give the router's address to a client.
