@@ -97,7 +97,7 @@ constexpr FieldText fields[] = {
      R"({"type":["object","null"],"minProperties":1,"additionalProperties":)"
      R"({"type":["string","integer","array"],"items":{"type":["string","integer"]}}})",
      "Filters with the names that the lists use, such as site, tag or metadata.rack. All of them "
-     "must match", R"({"within":"10.0.0.0/16"})"},
+     "must match", R"({"within":"192.168.0.0/16"})"},
     {"op",
      R"({"type":"string","enum":["network.update","network.delete","allocation.update",)"
      R"("allocation.release","reservation.update","reservation.delete","vlan.update",)"

@@ -20,11 +20,11 @@ import time
 
 # Below the server's limit of connections from one address.
 ADDRESSES = [f'127.0.0.{number}' for number in range(2, 12)]
-SECOND_REQUEST = b'GET /api/v1/smuggled-request HTTP/1.1\r\nHost: a\r\n\r\n'
+SECOND_REQUEST = b'GET /api/v1/smuggled-request HTTP/1.1\r\nHost: [::1]\r\n\r\n'
 FLOOD_SECONDS_MAX = 20  # of one connection of the flood: the server closes it before
 FLOOD_OPEN_MAX = 200
 READER_SECONDS_MAX = 15
-POST = b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n'
+POST = b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Type: application/json\r\n'
 CHUNKED = POST + b'Transfer-Encoding: chunked\r\n\r\n'
 TLS_HELLO = bytes.fromhex('1603010200010001fc0303') + bytes(range(200))
 
@@ -57,17 +57,17 @@ FORMS = {
     'a folded field': (POST + b'X: a\r\n b\r\nContent-Length: 0\r\n\r\n', 400),
     'a folded coding': (POST + b'Transfer-Encoding:\r\n chunked\r\n\r\n0\r\n\r\n', 400),
     'a space before the colon': (POST + b'Content-Length : 0\r\n\r\n', 400),
-    'a space before the name': (b'GET / HTTP/1.1\r\n Host: a\r\n\r\n', 400),
+    'a space before the name': (b'GET / HTTP/1.1\r\n Host: [::1]\r\n\r\n', 400),
     'bare line feeds': (b'GET / HTTP/1.1\nHost: a\n\n', 400),
     'a bare line feed in the head': (b'GET / HTTP/1.1\r\nHost: a\nX: b\r\n\r\n', 400),
-    'a bare carriage return': (b'GET / HTTP/1.1\r\nHost: a\r\nX: b\rY: c\r\n\r\n', 400),
-    'a NUL in a value': (b'GET / HTTP/1.1\r\nHost: a\r\nX: b\0c\r\n\r\n', 400),
-    'a NUL in a name': (b'GET / HTTP/1.1\r\nHost: a\r\nX\0: b\r\n\r\n', 400),
-    'a NUL in the target': (b'GET /\0 HTTP/1.1\r\nHost: a\r\n\r\n', 400),
-    'an encoded NUL': (b'GET /%00 HTTP/1.1\r\nHost: a\r\n\r\n', 400),
-    'a space in the target': (b'GET / /x HTTP/1.1\r\nHost: a\r\n\r\n', 400),
-    'a tab in the request line': (b'GET\t/ HTTP/1.1\r\nHost: a\r\n\r\n', 400),
-    'two hosts': (b'GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n', 400),
+    'a bare carriage return': (b'GET / HTTP/1.1\r\nHost: [::1]\r\nX: b\rY: c\r\n\r\n', 400),
+    'a NUL in a value': (b'GET / HTTP/1.1\r\nHost: [::1]\r\nX: b\0c\r\n\r\n', 400),
+    'a NUL in a name': (b'GET / HTTP/1.1\r\nHost: [::1]\r\nX\0: b\r\n\r\n', 400),
+    'a NUL in the target': (b'GET /\0 HTTP/1.1\r\nHost: [::1]\r\n\r\n', 400),
+    'an encoded NUL': (b'GET /%00 HTTP/1.1\r\nHost: [::1]\r\n\r\n', 400),
+    'a space in the target': (b'GET / /x HTTP/1.1\r\nHost: [::1]\r\n\r\n', 400),
+    'a tab in the request line': (b'GET\t/ HTTP/1.1\r\nHost: [::1]\r\n\r\n', 400),
+    'two hosts': (b'GET / HTTP/1.1\r\nHost: [::1]\r\nHost: b\r\n\r\n', 400),
     'no host': (b'GET / HTTP/1.1\r\n\r\n', 400),
     'HTTP/2': (b'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 505),
     'a chunk size with 0x': (CHUNKED + b'0x2\r\n{}\r\n0\r\n\r\n', 400),
@@ -83,7 +83,7 @@ FORMS = {
     'chunk extensions without end': (CHUNKED + b'2;' + b'a' * 20000 + b'\r\n{}\r\n', 400),
     'a folded trailer': (CHUNKED + b'0\r\nX: a\r\n b\r\n\r\n', 400),
     'trailers without end': (CHUNKED + b'0\r\n' + b'X: aaaaaaaa\r\n' * 4000, 431),
-    'fields without end': (b'GET / HTTP/1.1\r\nHost: a\r\n' + b'X: aaaaaaaa\r\n' * 4000, 431),
+    'fields without end': (b'GET / HTTP/1.1\r\nHost: [::1]\r\n' + b'X: aaaaaaaa\r\n' * 4000, 431),
     'a target without end': (b'GET /' + b'a' * 20000, 414),
 }
 
@@ -154,7 +154,7 @@ class Attackers:
                 if kind == 'slow_sender':
                     payload = self.random.choice([b'GET /api/v1/he', POST + b'Content-Length: 9000\r\n\r\n{'])
                 if kind == 'slow_reader':
-                    payload = f'GET /api/v1{options["list"]} HTTP/1.1\r\nHost: a\r\n\r\n'.encode()
+                    payload = f'GET /api/v1{options["list"]} HTTP/1.1\r\nHost: [::1]\r\n\r\n'.encode()
                 connection = Connection(kind, self, options['http'], payload=payload,
                                         receive_bytes=2048 if kind == 'slow_reader' else None)
                 self.held[kind].add(connection)
@@ -206,7 +206,7 @@ class Attackers:
         elif kind == 'raft half':
             payload = b'\0\0\0\x40'[:choose.randrange(1, 5)]  # of a frame's head
         elif kind == 'half':
-            payload = b'GET /api/v1/networks HTTP/1.1\r\nHost: a\r\nX: y'[:choose.randrange(1, 46)]
+            payload = b'GET /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nX: y'[:choose.randrange(1, 46)]
         elif kind == 'form':
             form = choose.choice(list(FORMS))
             payload = FORMS[form][0] + SECOND_REQUEST

@@ -124,21 +124,21 @@ def bad_requests(env):
 
 
 RAW_REQUESTS = [
-    (b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n'
+    (b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Type: application/json\r\n'
      b'Content-Length: 999999999\r\n\r\n', 413, 'BODY_TOO_LARGE'),
-    (b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n',
+    (b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n',
      400, 'BAD_REQUEST'),
-    (b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n'
+    (b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 5\r\n'
      b'Transfer-Encoding: chunked\r\n\r\n0\r\n\r\n', 400, 'BAD_REQUEST'),
-    (b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Length: x\r\n\r\n', 400, 'BAD_REQUEST'),
-    (b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: gzip\r\n\r\n', 501, 'NOT_IMPLEMENTED'),
-    (b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nExpect: magic\r\nContent-Length: 2\r\n\r\n{}',
+    (b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Length: x\r\n\r\n', 400, 'BAD_REQUEST'),
+    (b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nTransfer-Encoding: gzip\r\n\r\n', 501, 'NOT_IMPLEMENTED'),
+    (b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nExpect: magic\r\nContent-Length: 2\r\n\r\n{}',
      417, 'EXPECTATION_FAILED'),
-    (b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Type: text/xml\r\n'
+    (b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Type: text/xml\r\n'
      b'Content-Length: 2\r\nConnection: close\r\n\r\n{}', 415, 'UNSUPPORTED_MEDIA_TYPE'),
-    (b'GET /' + b'a' * 20000 + b' HTTP/1.1\r\nHost: a\r\n\r\n', 414, 'URI_TOO_LONG'),
-    (b'GET /api/v1/health HTTP/1.1\r\nHost: a\r\nX: ' + b'a' * 40000 + b'\r\n\r\n', 431, 'HEADERS_TOO_LARGE'),
-    (b'GET /api/v1/health HTTP/3.0\r\nHost: a\r\n\r\n', 505, 'HTTP_VERSION_NOT_SUPPORTED'),
+    (b'GET /' + b'a' * 20000 + b' HTTP/1.1\r\nHost: [::1]\r\n\r\n', 414, 'URI_TOO_LONG'),
+    (b'GET /api/v1/health HTTP/1.1\r\nHost: [::1]\r\nX: ' + b'a' * 40000 + b'\r\n\r\n', 431, 'HEADERS_TOO_LARGE'),
+    (b'GET /api/v1/health HTTP/3.0\r\nHost: [::1]\r\n\r\n', 505, 'HTTP_VERSION_NOT_SUPPORTED'),
     (b'GET /api/v1/health HTTP/1.1\r\n\r\n', 400, 'BAD_REQUEST'),
     (b'nonsense\r\n\r\n', 400, 'BAD_REQUEST'),
     (b'\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\r\n\r\n', 400, 'BAD_REQUEST'),
@@ -194,7 +194,7 @@ def nothing_is_left_of_a_wait_for_a_revision_that_never_comes(env):
 def bad_bytes_on_the_http_port(env):
     server, client = start_server(env, '--request-timeout-ms', '3000')
     before = snapshot(client)
-    half = b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Length: 50\r\n\r\n{"cidr"'
+    half = b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 50\r\n\r\n{"cidr"'
     answers = {}
     # Half a request, then silence: for as long as the server bears it, beside the rest.
     silent = threading.Thread(target=lambda: answers.update(half=raw(client.port, half, 60)))

@@ -54,7 +54,7 @@ class Victim:
             ('GET', f'/networks/{self.network}', b''),
             ('POST', f'/allocations/{self.allocation}/release', b''),
         ][self.step]
-        self.socket.sendall(f'{method} /api/v1{path} HTTP/1.1\r\nHost: a\r\nContent-Length: '
+        self.socket.sendall(f'{method} /api/v1{path} HTTP/1.1\r\nHost: [::1]\r\nContent-Length: '
                             f'{len(body)}\r\n\r\n'.encode() + body)
 
     def receive(self):
@@ -258,10 +258,10 @@ def smuggled_requests_are_not_answered(env):
         check_equal(statuses_of(answer), [status], f'{form}: {answer!r}')
         check(b'smuggled' not in answer, f'{form}: {answer!r}')
     # What is right is read by one reader as by another, the second request included.
-    good = [b'GET /api/v1/health HTTP/1.1\r\nHost: a\r\n\r\n',
-            b'POST /api/v1/x HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n'
+    good = [b'GET /api/v1/health HTTP/1.1\r\nHost: [::1]\r\n\r\n',
+            b'POST /api/v1/x HTTP/1.1\r\nHost: [::1]\r\nTransfer-Encoding: chunked\r\n\r\n'
             b'2;a=b\r\n{}\r\n0\r\nX: y\r\n\r\n',
-            b'POST /api/v1/x HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}']
+            b'POST /api/v1/x HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 2\r\n\r\n{}']
     for request in good:
         answer = raw(client.port, request + SECOND_REQUEST + b'end of requests\r\n\r\n')
         check_equal(len(statuses_of(answer)), 3, f'answers to {request!r} and two others')

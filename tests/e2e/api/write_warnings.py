@@ -115,7 +115,7 @@ WARNINGS = {
         netbox('POST', 'ip-addresses', address='10.0.0.20/24', custom_fields={'mac': SEEN_MAC}),
         Write(cli='adopt 10.0.0.20'), Write(cli='adopt 10.0.0.0/24 --all')],
     ('HOST_IN_POOL', 'pool 10.0.0.40-10.0.0.59 covers a host without a MAC address: 10.0.0.50'): [
-        reserve(**POOL, tags=['dhcp']), edit_range(1, **POOL),
+        reserve(**POOL, tags=['dhcp']), edit_range(1, **POOL, force=True),
         netbox('POST', 'ip-ranges', **NETBOX_POOL),
         Write(cli='reservation add 10.0.0.40-10.0.0.59 --tags dhcp')],
     ('HOST_IN_POOL', 'pool 10.0.0.70-10.0.0.79 (Guests) covers'): [

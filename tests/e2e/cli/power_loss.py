@@ -95,7 +95,7 @@ class Sites:
     def __init__(self, env: Environment) -> None:
         self.env = env
         self.failing, self.surviving = make_machines(env, 2)
-        self.server = start_server(env)[1]
+        self.server = start_server(env, '--auth', 'off')[1]
         self.neighbor = Relay(self.failing, self.server.port)
         self.survivor = Relay(self.surviving, self.server.port)
         self.relays: dict[str, Relay] = {}

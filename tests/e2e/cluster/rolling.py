@@ -99,18 +99,18 @@ def busy_connections(node, ids):
         return connection
 
     def get(path):
-        return connect(f'GET /api/v1{path} HTTP/1.1\r\nHost: a\r\n\r\n'.encode())
+        return connect(f'GET /api/v1{path} HTTP/1.1\r\nHost: [::1]\r\n\r\n'.encode())
 
     for _ in range(3):
         connect(b'')
-        connect(b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Le')
-        connect(b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{')
+        connect(b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Le')
+        connect(b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 100\r\n\r\n{')
         for path in ('/watch', '/watch?since=1', '/export?format=json', '/allocations',
                      '/networks'):
             get(path)
         check(get('/health').recv(100).startswith(b'HTTP/1.1 200'), 'health')
     backup = connect(b'POST /api/v1/cluster/backup?consistency=stale HTTP/1.1\r\n'
-                     b'Host: a\r\nContent-Length: 0\r\n\r\n')
+                     b'Host: [::1]\r\nContent-Length: 0\r\n\r\n')
     check(backup.recv(12) == b'HTTP/1.1 200', 'no backup began')
     return sockets
 
@@ -244,7 +244,7 @@ def command_waits_for_a_server_that_stops(env):
     env.ipam('network', 'add', '10.0.0.0/24', '--db', 'data')
     # Half a request keeps the server from stopping at once.
     with socket.create_connection(('127.0.0.1', port)) as half:
-        half.sendall(b'POST /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{')
+        half.sendall(b'POST /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 100\r\n\r\n{')
         wait_until('it is there', lambda: 'ipam_http_connections 2' in metrics_at(port))
         server.popen.send_signal(signal.SIGTERM)
         wait_until('it is stopping', lambda: not os.path.exists(env.path('data/server.json')))
@@ -264,7 +264,7 @@ def late_request_does_not_keep_a_node_from_its_end(env):
     node = cluster.nodes[0]
     with socket.create_connection(('127.0.0.1', node.http_port)) as late:
         late.settimeout(STOP_SECONDS_MAX)
-        late.sendall(b'GET /api/v1/networks HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n'
+        late.sendall(b'GET /api/v1/networks HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 1\r\n'
                      b'Authorization: Bearer ipam_nobody\r\n\r\n')
         wait_until('it is there', lambda: connections_of(env, node) >= 1)
         node.process.popen.send_signal(signal.SIGTERM)

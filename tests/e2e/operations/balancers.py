@@ -31,6 +31,7 @@ class Balanced:
 
 def one_port(env):
     """A cluster whose nodes have one port and an address each, as on machines of their own."""
+    env.variables['IPAM_AUTH'] = 'off'  # Otherwise, a cluster on loopback refuses a proxy.
     cluster = Cluster(env).form()
     for node in cluster.nodes:
         node.host, node.http_port = f'127.0.0.{10 + node.id}', cluster.nodes[0].http_port
@@ -204,6 +205,7 @@ def web_ui_loads_behind_the_examples_while_versions_differ(env):
 
 @test()
 def haproxy_ends_the_streams_of_a_frozen_node(env):
+    env.variables['IPAM_AUTH'] = 'off'
     cluster, names = Cluster(env, 1).form().start(), Names()
     names.know(cluster.nodes)
     balancer, port = start_haproxy(env, cluster, names)
@@ -225,6 +227,7 @@ def nginx_follows_nodes(env):
 @test()
 def nginx_avoids_a_node_that_is_not_ready(env):
     """The second node has no leader, because its peers never start."""
+    env.variables['IPAM_AUTH'] = 'off'
     cluster, names = Cluster(env, 1).form().start(), Names()
     ready, unready = cluster.nodes[0], Cluster(env).nodes[1]
     unready.host, unready.http_port = '127.0.0.12', ready.http_port

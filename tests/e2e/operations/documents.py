@@ -105,7 +105,7 @@ def prepare(env):
     """What the examples of docs/reference/api.md speak of."""
     client = Client(8080)
     client.post('/vrfs', {'name': 'red'})
-    for cidr in ('192.168.1.0/24', '10.0.0.0/25', '10.0.0.128/25'):
+    for cidr in ('192.168.1.0/24', '10.0.0.0/25', '10.0.0.128/25', '192.168.2.0/24'):
         client.post('/networks', {'cidr': cidr})
     client.post('/allocations', {'network_id': 'net-1'})
     client.post('/networks/net-1/reservations', {'start': '192.168.1.200'})

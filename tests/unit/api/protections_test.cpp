@@ -114,6 +114,7 @@ TEST_CASE("a gateway is reserved in a subnet that arrives from a VRF or from the
   RoutedWorld world;
   world.write(post("vrfs", R"({"name":"blue"})"));
   world.add("10.0.0.0/28", R"(,"vrf":"blue")");
+  world.write(patch("networks/net-3", R"({"status":"container"})"));
   world.write(patch("networks/net-5", R"({"vrf":"default"})"));
   CHECK(world.status_of("10.0.0.1") == "reserved");
   world.write(del("networks/net-4"));

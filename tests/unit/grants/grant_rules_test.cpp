@@ -233,6 +233,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "rule 7: a filter chooses only among covered net
   check_forbidden(servers, post("allocations", R"({"where":{"tag":"paris"}})"), "10.0.1.0/24");
 
   grant("london", "allocator");
+  for (const std::string id : {"net-3", "net-6"})
+    succeed(*this, patch("networks/" + id, R"({"status":"container"})"));
   const http::Response subnets = check_allowed(
       london, post("networks/subnets", R"({"prefix_length":26,"where":{"tag":"app"}})"));
   // The first /26 has a host, and the allocator's grant in Paris does not allow subnets.

@@ -239,7 +239,7 @@ TEST_CASE("a reused host gets a warning for a lease or a value that was not requ
   };
   REQUIRE(reuse(R"(,"ttl":60,"metadata":{"stage":"prod"})").status == 201);
   CHECK(header_of(reuse(R"(,"ttl":60)"), "Warning").empty());
-  CHECK(has_warning_about(reuse(""), "no TTL"));
+  CHECK(text_at(reuse(""), "expires_at") == "null");
   CHECK(has_warning_about(reuse(R"(,"metadata":{"stage":"test"})"), "stage"));
   for (const char* owner : {"db", "ops"})
     succeed(world, allocation_in("net-1", fmt::format(R"("hostname":"web","owner":"{}")", owner)));

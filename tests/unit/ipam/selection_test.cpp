@@ -19,10 +19,9 @@ TEST_CASE("an allocation takes the first matching network with room, in address 
   for (const std::string key : {"site", "floor"}) {
     CAPTURE(key);
     CatalogPlan plan;
-    const VrfId blue = plan.make<VrfView>(CreateVrf{"blue", ""}).id;
     plan.network("2001:db8::1/128", {{key, "1"}});
     plan.network("10.0.9.1/32", {{key, "1"}});
-    plan.network("10.0.5.1/32", {{key, "1"}}, blue);
+    plan.network("10.0.5.1/32", {{key, "1"}});
     plan.network("10.0.3.1/32", {{key, "1"}});
     plan.network("10.0.1.1/32", {{key, "2"}});
     const NetworkId unused = plan.network("10.0.2.1/32", {{key, "1"}});
@@ -32,6 +31,8 @@ TEST_CASE("an allocation takes the first matching network with room, in address 
       CHECK(to_string(plan.make<Allocation>(allocate).first) == ip);
     CHECK(plan.refusal(allocate) == ErrorCode::network_full);
     CHECK(plan.refusal(allocate_where({.metadata = {{key, "3"}}})) == ErrorCode::network_not_found);
+    plan.network("10.0.7.1/32", {{key, "1"}}, plan.make<VrfView>(CreateVrf{"blue", ""}).id);
+    CHECK(plan.refusal(allocate) == ErrorCode::invalid_argument);
   }
 }
 

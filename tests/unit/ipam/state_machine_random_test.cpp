@@ -281,6 +281,8 @@ class Comparison {
                                                       : ErrorCode::network_in_the_way));
     } else if (parent && naive_.holds_some_of(*parent, there.prefix)) {
       REQUIRE(error_of(outcome));
+    } else if (parent && naive_.gateways.contains(*parent)) {
+      REQUIRE(error_of(outcome) == ErrorCode::network_in_the_way);
     } else {
       REQUIRE(std::get<NetworkView>(outcome).vrf == there.vrf);
       for (auto& [other, moved] : naive_.networks)
@@ -541,7 +543,7 @@ class Comparison {
       const std::uint64_t seconds = random_.between(1, 60);
       outcome = apply(RenewLease{held.id, seconds, fence});
       const TimeMs now = machine_.counters().now;
-      expected.expires_at = now + static_cast<TimeMs>(seconds) * 1000;
+      if (held.expires_at) expected.expires_at = now + static_cast<TimeMs>(seconds) * 1000;
     } else {
       UpdateAllocation update{.id = held.id, .fence = fence};
       update.hostname = "h" + std::to_string(random_.below(3));
@@ -552,7 +554,7 @@ class Comparison {
       REQUIRE(error_of(outcome) == ErrorCode::stale_fence);
       return;
     }
-    if (renews)
+    if (renews && held.expires_at)
       expected.revision = Revision(revision_);
     else if (expected != held)
       naive_.change(expected, Revision(revision_));

@@ -273,7 +273,8 @@ TEST_CASE("a renewed lease ends so long after its renewal, earlier or later than
   CHECK(plan.machine.next_expiry() == first_moment + 11'000);
   plan.now = first_moment + 12'000;
   plan.apply(ExpireLeases{});
-  CHECK(plan.machine.allocation_count() == 0);
+  CHECK(plan.machine.allocation_count() == 1);
+  CHECK(plan.machine.allocation(endless.id));
   CHECK(error_in(plan.apply(RenewLease{lease.id, 100, {}})).code == ErrorCode::already_released);
   CHECK(error_in(plan.apply(RenewLease{AllocationId(9), 1, {}})).code ==
         ErrorCode::allocation_not_found);

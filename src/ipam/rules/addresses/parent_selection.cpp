@@ -23,9 +23,9 @@ bool is_lan(const NetworkState& state) {
 
 namespace {
 
-bool is_in_use(const NetworkState& state) {
-  return is_lan(state) ||
-         (state.network.status() != NetworkStatus::container && !state.allocations.empty());
+bool is_in_use(const Decision& decision, const NetworkState& state) {
+  return is_lan(state) || (decision.rules.lans_are_never_divided && !state.allocations.empty() &&
+                           state.network.status() != NetworkStatus::container);
 }
 
 // Tells the blocks that a filter matches from LANs, and from the subnets that were created in them.
@@ -40,7 +40,8 @@ class ParentRanking {
     const bool is_leaf =
         match.network.status() != NetworkStatus::container && match.children_count == 0;
     if (is_nested && (is_leaf || has_other_tenant(match.network, outer))) return ParentRank::never;
-    if (decision_.rules.lans_are_never_divided && is_in_use(match)) return ParentRank::never;
+    if (decision_.rules.lans_are_never_divided && is_in_use(decision_, match))
+      return ParentRank::never;
     if (decision_.rules.choices_spare_lans) {
       if (is_lan(match)) return is_leaf ? ParentRank::never : ParentRank::last_resort;
       const bool spares_hosts =
@@ -142,14 +143,16 @@ struct PassedParents {
   void explain(const Decision& decision, std::string& detail) const {
     const bool spares_lans = decision.rules.choices_spare_lans;
     if (spares_lans && are_all_lans && lan != nullptr)
-      detail = fmt::format("only LANs match the filter, such as {}, and a network with hosts, a "
+      detail = fmt::format("only LANs match the filter, such as {}, and a network with {}a "
                            "gateway, a VLAN or a DHCP pool is not divided automatically: add a "
                            "container that matches, or name the parent instead of a filter",
-                           name_in_alert(decision, lan->network));
+                           name_in_alert(decision, lan->network),
+                           decision.rules.lans_are_never_divided ? "hosts, " : "");
     else if (with_room != nullptr)
       detail += fmt::format(", except {} such as {}: add a network that matches, or name the "
                             "parent instead of a filter",
-                            spares_lans && is_in_use(*with_room) ? "LANs" : "assigned subnets",
+                            spares_lans && is_in_use(decision, *with_room) ? "LANs"
+                                                                           : "assigned subnets",
                             name_in_alert(decision, with_room->network));
     else if (!is_any_larger)
       detail += ", because a subnet must be smaller than its parent: request a longer prefix, or "
@@ -175,7 +178,7 @@ base::Result<const NetworkState*, Error> select_parent(
     const bool may_divide = ranking.rank(match) <= room.rank;
     if (room.rank == worst) {
       passed.is_any_larger |= match.network.prefix.length < command.prefix_length;
-      passed.are_all_lans = passed.are_all_lans && !may_divide && is_in_use(match);
+      passed.are_all_lans = passed.are_all_lans && !may_divide && is_in_use(decision, match);
       if (passed.are_all_lans && passed.lan == nullptr) passed.lan = &match;
       if (!may_divide && passed.with_room == nullptr && has_room(match)) passed.with_room = &match;
     }
