@@ -78,6 +78,14 @@ await flow('a menu works with the keyboard, and stays open during a live update'
   await page.getByRole('dialog', {name: 'Keyboard shortcuts'}).waitFor();
 }, {hash: `${home}/net/${phones}`});
 
+await flow('a menu has the focus before the next key can arrive', async (page) => {
+  await heading(page, phones);
+  checkEqual(await page.locator('.page-head [aria-haspopup]').evaluate((button) => {
+    button.click();
+    return document.activeElement.role;
+  }), 'menuitem');
+}, {hash: `${home}/net/${phones}`});
+
 await flow('the menu of the address panel stays open until the address changes', async (page) => {
   const {id} = await allocate('10.71.12.9', {hostname: 'before'});
   await live(page);

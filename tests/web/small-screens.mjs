@@ -83,6 +83,8 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
     await press(dialog(page), 'Record 10.78.0.1 as the gateway');
     await submit(page, 'Allocate 10.78.0.2');
     await heading(page, '10.78.0.2');
+    await page.keyboard.press('Escape'); // On a phone, the panel covers the network's buttons.
+    await page.getByRole('complementary').waitFor({state: 'hidden'});
     await page.keyboard.press('a');
     await enter(dialog(page), {Address: '.1'});
     await page.keyboard.press('Enter');

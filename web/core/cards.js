@@ -57,7 +57,6 @@ export function table(name, columns, rows) {
 
 /**
  * Replaces the content of an element only if it differs, so that selected text stays selected.
- * The keyboard focus moves to the control that takes the place of the focused one.
  * @param {Element} element
  * @param {Child[]} children
  */
@@ -65,11 +64,7 @@ export function redraw(element, ...children) {
   const nodes = children.filter((child) => child instanceof Node);
   if (nodes.length === element.childNodes.length &&
       nodes.every((node, i) => node.isEqualNode(element.childNodes[i]))) return;
-  const controls = () => /** @type {HTMLElement[]} */ (
-    [...element.querySelectorAll('a, button, select, summary')]);
-  const focused = controls().findIndex((one) => one === document.activeElement);
   fill(element, ...nodes);
-  if (focused >= 0) controls()[focused]?.focus({preventScroll: true});
 }
 
 /**

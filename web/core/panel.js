@@ -24,13 +24,10 @@ export class Panel {
    * @param {Child[]} parts
    */
   draw(isNew, ...parts) {
-    const controls = () => /** @type {HTMLElement[]} */ (
-      [...this.element.querySelectorAll('a, button:not([role=menuitem])')]);
-    const focused = controls().findIndex((one) => one === document.activeElement);
     fill(this.element, ...parts);
     // Open the panel only after it is filled, so that the page is not laid out twice.
     this.setOpen(true);
-    (isNew ? this.element : controls()[focused])?.focus();
+    if (isNew) this.element.focus();
   }
 
   /** Closes an open menu, whose actions belong to the previous object. */

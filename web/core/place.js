@@ -25,6 +25,21 @@ export const isNetworkView = (/** @type {string} */ view) =>
 export const listedVrf = ({vrf, vrfs, view, cidr, at} = place()) =>
   (vrfs !== 'all' || at || (cidr && (isNetworkView(view) || view === 'activity')) ? vrf : '');
 
+/** Returns the VRF of the networks and addresses in view, or an empty string if there is none. */
+export function vrfInView() {
+  const {vrf, view, cidr, sel} = place();
+  if (sel || (cidr && isNetworkView(view))) return vrf;
+  return view === 'networks' || view === 'addresses' ? listedVrf() : '';
+}
+
+/** Names the VRFs of these objects. One without a `vrf` is in the VRF in view. */
+export const vrfsOf = (/** @type {any[]} */ objects, otherwise = vrfInView()) =>
+  [...new Set(objects.map((one) => one?.vrf ?? otherwise))].filter(Boolean).join(', ');
+
+let vrfCount = 0;
+export const setVrfCount = (/** @type {number} */ count) => void (vrfCount = count);
+export const hasSeveralVrfs = () => vrfCount > 1;
+
 /** @param {string} text */
 function decoded(text) {
   try {

@@ -1,7 +1,8 @@
 // The building blocks that screens share: page headers, menus, facts, cards, states and links.
 import {screenOf} from './api.js';
 import {counted, icon, localTime, make} from './elements.js';
-import {go, linkTo, place} from './place.js';
+import {openMenu} from './menu.js';
+import {go, hasSeveralVrfs, linkTo, place} from './place.js';
 
 /**
  * @typedef {import('./elements.js').Child} Child
@@ -22,7 +23,7 @@ const isPhone = () => matchMedia('(max-width: 800px)').matches;
 /** @param {Action} action */
 export const actionButton = ({text, act, needs, icon: name, key}, className = 'do') =>
   make('button', {type: 'button', class: className, 'data-writes': needs, onclick: () => act(),
-    title: key && `Shortcut: ${key}`}, name && icon(name), text);
+    'aria-keyshortcuts': key, title: key && `Shortcut: ${key}`}, name && icon(name), text);
 
 /** @param {Icon} name @param {string} label @param {(event: Event) => unknown} onclick */
 export const iconButton = (name, label, onclick, className = 'plain') => make('button',
@@ -32,15 +33,20 @@ export const iconButton = (name, label, onclick, className = 'plain') => make('b
 const onlyWrite = (/** @type {Actions} */ actions) =>
   actions.every((one) => !one || typeof one === 'string' || one.needs);
 
+/** Returns the items of each menu button. @type {WeakMap<Element, () => Actions>} */
+export const menus = new WeakMap();
+
 /** @param {Actions | (() => Actions)} actions a list, or a function called on each opening */
 export function menuButton(actions, label = 'More actions', className = 'do') {
   // The browser closes an open menu before the click arrives, and that click must not reopen it.
   let wasOpen = false;
-  const button = iconButton('more', label, async () => {
+  const items = Array.isArray(actions) ? () => actions : actions;
+  // The menu opens during the click, so that the next key already goes to it.
+  const button = iconButton('more', label, () => {
     if (wasOpen) wasOpen = false;
-    else
-      (await screenOf('core/menu')).openMenu(button, Array.isArray(actions) ? actions : actions());
+    else openMenu(button, items());
   }, className);
+  menus.set(button, items);
   // A viewer would get an empty menu.
   if (Array.isArray(actions) && onlyWrite(actions)) button.classList.add('only-writes');
   button.addEventListener('pointerdown', () => (wasOpen = button.ariaExpanded === 'true'));
@@ -90,7 +96,7 @@ export const earlierTimeAction = {text: 'View an earlier time', icon: 'clock', a
   const time = await ask('View an earlier time', 'View', [{name: 'at', label: 'As of',
     type: 'datetime-local', value: place().at && localTime(place().at).slice(0, 16)}],
   async ({at}) => at,
-  {text: 'Enter a time in your time zone, or leave it empty for current data.'});
+  {vrf: '', text: 'Enter a time in your time zone, or leave it empty for current data.'});
   if (time !== null) go({at: time && new Date(time).toISOString().replace('.000', '')});
 }};
 
@@ -132,6 +138,10 @@ const toneIcons = {good: 'ok', warn: 'warn', bad: 'alert', odd: 'differs', quiet
  */
 export const stateBadge = (tone, text, name = toneIcons[tone]) =>
   make('span', {class: tone === 'good' ? 'state' : `state ${tone}`}, icon(name, tone), text);
+
+/** Returns the label that names a VRF, unless the user knows only one. */
+export const vrfTag = (/** @type {string} */ vrf) => vrf !== '' && hasSeveralVrfs() &&
+  make('span', {class: 'tag vrf-tag', title: `VRF ${vrf}`}, `VRF ${vrf}`);
 
 /** @param {string} view @param {string | null | undefined} name */
 const linkInto = (view, name, text = name) =>

@@ -177,7 +177,6 @@ class LabelPage {
     const menu = make('select', {'aria-label': 'Block', class: 'mono push', onchange: () => {
       this.block = menu.value;
       this.showSpace(networks);
-      this.space.querySelector('select')?.focus();
     }}, ...blocks.map(({id, cidr}) => make('option', {value: id, selected: id === block.id},
       cidr)));
     const supply = block.stats?.capacity?.supplies.find(({kind}) => kind === 'subnets');

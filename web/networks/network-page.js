@@ -16,6 +16,7 @@ export const pane = new NetworkPane(make('div', {class: 'network'}), actions);
 const addButton = iconButton('plus', 'Add a network', () => actions.makeNetwork(''));
 addButton.classList.add('add');
 addButton.dataset.writes = 'editor';
+addButton.ariaKeyShortcuts = 'n';
 tree.table.tools.append(addButton);
 
 /** The VRF and the time that the tree shows. It is empty if the tree must be read again. */

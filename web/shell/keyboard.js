@@ -1,49 +1,92 @@
-// Handles the keyboard shortcuts that work on every screen, and files that are dropped on the
-// window.
+// Handles the keyboard shortcuts, and files that are dropped on the window. A shortcut has no code
+// of its own. It runs the visible and enabled action of the focused object that names its key.
 import {canWrite, screenOf} from '../core/api.js';
-import {copy, make} from '../core/elements.js';
+import {make} from '../core/elements.js';
+import {isVisible} from '../core/focus.js';
 import {actions} from './navigation.js';
 import {pane} from '../networks/network-page.js';
-import {go, isNetworkView, place} from '../core/place.js';
+import {go, place} from '../core/place.js';
+import {tableAround} from '../table/table.js';
+import {menus} from '../core/widgets.js';
 
 // The storage key of the setting for single-key shortcuts. The value "off" disables them.
 const lettersName = 'ipam-letters';
 
-/**
- * `sheet` returns the address panel if it is open.
- * @type {{focusSearch: () => void, sheet: () => import('../addresses/sheet.js').Sheet | null}}
- */
-let page;
-
-function isOnNetwork() {
-  const {view, cidr} = place();
-  return isNetworkView(view) && cidr !== '' && pane.header.isConnected;
-}
-const canAllocate = () => isOnNetwork() && canWrite('allocator', pane.header);
-const canManage = () => isOnNetwork() && canWrite('editor', pane.header);
-function canChangeShown() {
-  const sheet = page.sheet();
-  return sheet ? canWrite(sheet.needs, sheet.element) : canManage();
-}
+/** @type {() => void} */
+let focusSearch;
 
 /**
- * Each shortcut has a description, an action and, optionally, a check of whether it applies.
- * @type {Record<string, [string, () => unknown, (() => boolean)?]>}
+ * Each shortcut has a description, and the element whose buttons and menus can offer its action.
+ * @type {Record<string, [string, (focused: Element) => Element | null]>}
  */
 const letters = {
-  '/': ['Search (also Ctrl+K)', () => page.focusSearch()],
-  a: ['Allocate the next free address', () => pane.allocate(''), canAllocate],
-  c: ['Add subnets to this network', () => pane.carve(), canManage],
-  r: ['Reserve addresses', () => pane.reserve(place().sel), canManage],
-  e: ['Edit the address or network that is shown', () => (page.sheet() ?? pane).edit(),
-    canChangeShown],
-  Delete: ['Release the address or delete the network that is shown',
-    () => (page.sheet() ? page.sheet()?.release() : pane.remove()), canChangeShown],
-  y: ['Copy the address or CIDR', () => copy(place().sel || place().cidr),
-    () => place().sel !== '' || isOnNetwork()],
-  n: ['Create a network', () => actions.makeNetwork(''), () => canWrite('editor')],
-  '?': ['Show keyboard shortcuts', () => showKeys()],
+  a: ['Allocate the next free address', networkAround],
+  c: ['Add subnets to this network', networkAround],
+  r: ['Reserve addresses', networkAround],
+  e: ['Edit the object that has the focus', objectAt],
+  Delete: ['Release or delete the object that has the focus', objectAt],
+  y: ['Copy the address or CIDR', objectAt],
+  n: ['Create a network', () => document.querySelector('main')],
 };
+
+/** Returns the row under a table's cursor, unless the page or the panel shows its object. */
+function otherRowAt(/** @type {Element} */ focused) {
+  const table = tableAround(focused);
+  const row = table?.grid === focused ? table.rows[table.active] : undefined;
+  return row?.key === table?.chosen ? undefined : row;
+}
+
+/** Returns the header of the network, unless the cursor is on another network. */
+function networkAround(/** @type {Element} */ focused) {
+  return otherRowAt(focused)?.object?.cidr ? null : pane.header;
+}
+
+/** Returns the open panel or the network's header, whichever belongs to the focused object. */
+function objectAt(/** @type {Element} */ focused) {
+  const panel = document.querySelector('.sheet:not([hidden])');
+  const table = tableAround(focused);
+  if (otherRowAt(focused) || focused.closest('.part, canvas')) return null;
+  if (table?.isCompact || (pane.header.contains(focused) && focused.matches('a, button')))
+    return pane.header;
+  if (table) return table.grid === focused ? panel : null;
+  return panel ?? (document.querySelector('.bulk:not([hidden])') ? null : pane.header);
+}
+
+/**
+ * Returns the action with this key, from a visible and enabled button or from the menu of one.
+ * @param {Element | null} scope
+ * @param {string} key
+ * @returns {(() => unknown) | undefined}
+ */
+function actionIn(scope, key) {
+  for (const button of scope?.querySelectorAll('button') ?? []) {
+    if (button.disabled || !isVisible(button)) continue;
+    if (button.ariaKeyShortcuts === key) return () => button.click();
+    for (const item of menus.get(button)?.() ?? [])
+      if (typeof item === 'object' && item?.key === key &&
+          (!item.needs || canWrite(item.needs, button)))
+        return item.act;
+  }
+  return undefined;
+}
+
+/**
+ * Returns the action that edits or removes a table's selection, or else the row under its cursor.
+ * @param {Element} focused
+ * @param {string} key
+ */
+function rowActionAt(focused, key) {
+  const table = tableAround(focused);
+  if (!table?.hasSelection || (key !== 'e' && key !== 'Delete')) return undefined;
+  const change = async () =>
+    (await screenOf('table/table-tools')).changeSelected(table, key === 'Delete');
+  if (table.selected.size > 0) return change;
+  if (!otherRowAt(focused)?.object) return undefined;
+  return () => {
+    table.toggle(table.active, false);
+    return change().finally(() => table.select([]));
+  };
+}
 
 export async function showKeys() {
   const others = [
@@ -52,37 +95,50 @@ export async function showKeys() {
     ['Space', 'Select a row. Hold Shift to select a range of rows'],
     ['Ctrl+A', 'Select all rows'], ['Ctrl+C', 'Copy the selected rows'],
     ['Enter', 'Open the row'], ['Esc', 'Close or go back']];
-  const lines = [...Object.entries(letters).map(([key, [text]]) => [key, text]), ...others];
+  const lines = [['/', 'Search (also Ctrl+K)'],
+    ...Object.entries(letters).map(([key, [text]]) => [key, text]),
+    ['?', 'Show keyboard shortcuts'], ...others];
   const isOff = localStorage.getItem(lettersName) === 'off';
   await (await screenOf('forms/dialogs')).ask('Keyboard shortcuts', 'Done',
       [{name: 'on', label: 'Enable single-key shortcuts', type: 'checkbox', checked: !isOff}],
       async ({on}) => localStorage.setItem(lettersName, on ? 'on' : 'off'),
-      {text: make('dl', {class: 'pairs'},
+      {vrf: '', text: make('dl', {class: 'pairs'},
           ...lines.flatMap(([key, text]) => [make('dt', {}, make('kbd', {}, key)),
             make('dd', {}, text)]))});
 }
 
-/** @param {KeyboardEvent} event */
-function onKey(event) {
-  const target = /** @type {Element} */ (event.target);
-  if (event.key === 'Escape' && page.sheet() && !document.querySelector('dialog'))
-    return go({sel: ''});
-  const isSearch = event.key === 'k' && (event.ctrlKey || event.metaKey);
-  // Ignore a closed dialog, because it keeps the focus until the browser draws the next frame.
-  const isTyping = !target.closest('dialog:not([open])') &&
-    target.closest('input, select, textarea, dialog, [role=menu]');
-  if (!isSearch && (isTyping || event.ctrlKey || event.metaKey || event.altKey)) return undefined;
-  if (!isSearch && event.key !== 'Delete' && localStorage.getItem(lettersName) === 'off')
+/** @param {KeyboardEvent} event @returns {(() => unknown) | undefined} */
+function actionOf({key, ctrlKey, metaKey, altKey, shiftKey, target}) {
+  // A closed dialog keeps the focus until the browser draws the next frame.
+  const focused = /** @type {Element} */ (target).closest('dialog') ? document.body :
+    /** @type {Element} */ (target);
+  const isControl = ctrlKey || metaKey;
+  if (isControl && key === 'k') return focusSearch;
+  if (altKey || focused.closest('input:not([type=checkbox]), textarea, [role=menu]'))
     return undefined;
-  const shortcut = letters[isSearch ? '/' : event.key];
-  if (!shortcut || shortcut[2]?.() === false) return undefined;
-  event.preventDefault();
-  return void shortcut[1]();
+  if (isControl)
+    return key === 'z' && !shiftKey ? actionIn(document.querySelector('.toast'), 'Control+Z') :
+      undefined;
+  if (focused.closest('form, select')) return undefined;
+  if (key !== 'Delete' && localStorage.getItem(lettersName) === 'off') return undefined;
+  if (key === '/') return focusSearch;
+  if (key === '?') return showKeys;
+  return rowActionAt(focused, key) ??
+    (Object.hasOwn(letters, key) ? actionIn(letters[key][1](focused), key) : undefined);
 }
 
-/** @param {typeof page} given */
-export function listenToKeys(given) {
-  page = given;
+/** @param {KeyboardEvent} event */
+function onKey(event) {
+  if (event.key === 'Escape' && place().sel && !document.querySelector('dialog')) go({sel: ''});
+  const act = document.querySelector('dialog[open]') ? undefined : actionOf(event);
+  if (!act) return;
+  event.preventDefault();
+  if (!event.repeat) void act();
+}
+
+/** @param {() => void} search focuses the search box */
+export function listenToKeys(search) {
+  focusSearch = search;
   document.addEventListener('keydown', onKey);
   document.addEventListener('dragover', (event) => event.preventDefault());
   document.addEventListener('drop', async (event) => {
