@@ -17,9 +17,8 @@ await flow('task: find a MAC in four notations', async (page) => {
 await flow('task: find an address in another VRF', async (page) => {
   const {allocation} = await api('addresses/10.10.10.5?vrf=t-other');
   const options = await search(page, '10.10.10.5');
-  await options.nth(0).filter({hasText: allocation.hostname}).getByText('VRF t-other').waitFor();
-  await options.nth(1).filter({hasText: 'Allocate this free'}).getByText(`VRF ${vrf}`).waitFor();
-  await page.keyboard.press('Enter');
+  await options.nth(0).filter({hasText: 'Allocate this free'}).getByText(`VRF ${vrf}`).waitFor();
+  await options.filter({hasText: allocation.hostname}).getByText('VRF t-other').click();
   await page.getByRole('complementary').getByText(allocation.hostname).waitFor();
   check(page.url().includes('#/vrf/t-other/net/10.10.10.0/24'), page.url());
 }, {hash: `${home}/networks`});

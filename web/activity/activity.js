@@ -39,15 +39,17 @@ function startOf(day, daysLater = 0) {
 
 /**
  * Returns the history query for the filters in the URL. For a hostname, the query selects the
- * newest allocation with that name, and `earlier` lists the older ones. The query is null if no
- * allocation ever had the hostname.
+ * newest allocation with that name, if possible in this VRF, and `earlier` lists this VRF's older
+ * ones. The query is null if no allocation ever had the hostname.
  * @param {import('../core/place.js').Place} place
  */
 async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
   const filter = filterFor(about, vrf);
-  /** @type {Api.Allocation[]} */
-  const [newest, ...earlier] = filter ? [] : (await read('allocations',
-      {hostname: about, all: 'true', sort: '-id', limit: namesakesMax})).data;
+  /** @type {(query: import('../core/api.js').Query) => Promise<Api.Allocation[]>} */
+  const named = async (query) => (filter ? [] :
+    (await read('allocations', {hostname: about, all: 'true', sort: '-id', ...query})).data);
+  const here = await named({vrf, limit: namesakesMax});
+  const [newest, ...earlier] = here.length > 0 ? here : await named({limit: 1});
   // `until` is exclusive. It is therefore set just after the last day, or just after the time of a
   // point-in-time view.
   const end = Math.min(startOf(to, 1) || Infinity, Date.parse(at) + 1 || Infinity);

@@ -3,7 +3,7 @@
 import {Refusal, isPast, read, readNext, reload, screenOf, write} from '../core/api.js';
 import {attributeName} from '../core/custom-fields.js';
 import {counted, duration, fill, icon, localTime, make, unbroken} from '../core/elements.js';
-import {linkTo} from '../core/place.js';
+import {hasSeveralVrfs, linkTo} from '../core/place.js';
 import {timeAgo, withLinks} from '../core/widgets.js';
 
 const [{ask, undoWarnings, warningLines}, {ago, numberText, quiet},
@@ -219,6 +219,17 @@ async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revisi
   });
 }
 
+/** Names the VRFs in which a write has changed something. @param {Api.Count} revision */
+async function vrfsOfWrite(revision) {
+  if (!hasSeveralVrfs()) return '';
+  /** @type {[{data: Api.HistoryItem[]}, {data: Api.Vrf[]}]} */
+  const [{data: entries}, {data: vrfs}] = await Promise.all(
+      [read('history', {revision, objects: 'true', limit: entriesPageSize}), read('vrfs')]);
+  const ids = entries.flatMap(({network, before, after}) =>
+    [network, before, after].map((/** @type {any} */ one) => one?.vrf_id));
+  return vrfs.filter(({id}) => ids.includes(id)).map(({name}) => name).join(', ');
+}
+
 /**
  * Lists everything that the undo of a write would change, and asks for confirmation.
  * @param {Item} shown the row, which may be only a part of the write
@@ -227,7 +238,7 @@ async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revisi
 async function undo(shown, verb) {
   const path = `revisions/${shown.revision}/undo`;
   const item = await withMainEntry(await wholeOf(shown), {});
-  const subtitle = originOf(item);
+  const [subtitle, vrf] = [originOf(item), await vrfsOfWrite(shown.revision)];
   /** @type {(title: string, lines: import('../core/elements.js').Child[][]) => Node} */
   const text = (title, lines) =>
     make('div', {class: 'undone'}, make('p', {}, make('b', {}, ...summary(item))),
@@ -242,7 +253,7 @@ async function undo(shown, verb) {
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     const conflicts = error.problem.conflict_details;
-    await ask('This change cannot be undone', 'OK', [], async () => null, {subtitle,
+    await ask('This change cannot be undone', 'OK', [], async () => null, {subtitle, vrf,
       hasCancel: false, text: !conflicts ? text('', [[error.message]]) :
         text('These conflicts prevent it:', await explainConflicts(conflicts))});
     return;
@@ -254,7 +265,7 @@ async function undo(shown, verb) {
   const count = report.objects.length;
   const title = count > 1 ? `Undo ${counted(count, 'change')}` : 'Undo this change';
   const done = await ask(title, count > 1 ? title : verb, [],
-      (_, once) => write('POST', path, undefined, once), {subtitle,
+      (_, once) => write('POST', path, undefined, once), {subtitle, vrf,
         said: () => (count > 1 ? `${counted(count, 'change')} were undone.` :
           'The change was undone.'), text: outlook});
   if (done) await reload();

@@ -30,15 +30,16 @@ const listOf = (reading) => reading.then(({data}) => data, (error) => {
 });
 
 /**
- * Returns the allocations in all VRFs that have the same hostname or MAC address.
+ * Returns the allocations that have the same hostname in this VRF, or the same MAC address in any.
+ * @param {string} vrf
  * @param {Api.Allocation | undefined} allocation
  * @returns {Promise<Other[]>}
  */
-async function readOthers(allocation) {
+async function readOthers(vrf, allocation) {
   if (!allocation || isPast()) return [];
   const {id, hostname, mac} = allocation;
   /** @type {Other[][]} */
-  const lists = await Promise.all([hostname && {hostname}, mac && {mac}].map((query) =>
+  const lists = await Promise.all([hostname && {hostname, vrf}, mac && {mac}].map((query) =>
     (query ? listOf(read('addresses', {...query, limit: othersMax + 1})) : [])));
   return [...new Map(lists.flat().map((one) => [one.id, one])).values()]
       .filter((one) => one.id !== id).slice(0, othersMax);
@@ -158,7 +159,7 @@ export class Related {
       [this.key, this.readAt] = [key, Date.now()];
       // The changes of enclosing networks would displace those of a host.
       const enclosing = allocation ? undefined : 'true';
-      this.reading = Promise.all([readOthers(host), isPast() ? [] : listOf(
+      this.reading = Promise.all([readOthers(vrf, host), isPast() ? [] : listOf(
           read('history', {ip, vrf, enclosing, objects: 'true', limit: changesMax})),
       network ? readNameServers(network) : '']);
     }
@@ -181,7 +182,8 @@ export class Related {
     const fresh = make('div', {}, network && settings(ip, network, nameServers),
         section(allocation ? 'Other addresses of this host' : 'The last holder now has',
             others.map((one) => line(addressLink(one.ip, one.vrf), one.vrf !== vrf ?
-              `VRF ${one.vrf}` : one.hostname === host.hostname ? '' : 'Same MAC address'))),
+              `Same MAC address, VRF ${one.vrf}` :
+              one.hostname === host.hostname ? '' : 'Same MAC address'))),
         allocation && synchronizers(vrf, allocation),
         section('History', changes.map((one) => make('div', {},
             line(make('span', {}, make('b', {}, one.user), ` ${phraseOf(one)}`),

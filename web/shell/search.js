@@ -1,10 +1,11 @@
 // The search, with its suggestions below the search box and its table of all results. A search
-// covers every VRF. The results show their VRFs unless they are all in the current VRF.
+// covers every VRF, and the matches in the current one come first.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, canWrite, isPast, read, screenOf} from '../core/api.js';
 import {customField, fieldLabel} from '../core/custom-fields.js';
 import {fill, hostName, localTime, make, networkName, reservationName} from '../core/elements.js';
-import {go} from '../core/place.js';
+import {focusPage} from '../core/focus.js';
+import {go, hasSeveralVrfs, listedVrf} from '../core/place.js';
 import {Table, tagsColumn} from '../table/table.js';
 import {pageHeader} from '../core/widgets.js';
 
@@ -97,10 +98,10 @@ function observedResult(observation) {
  * Result.
  * @param {string} text
  * @param {number} max
- * @param {{goesOn?: () => boolean, filter?: string, signal?: AbortSignal}} options `goesOn` says
- *   whether to continue if the server has examined only a part.
+ * @param {{goesOn?: () => boolean, filter?: string, vrf?: string, signal?: AbortSignal}} options
+ *   `goesOn` says whether to continue if the server has examined only a part.
  */
-async function findAll(text, max, {goesOn, filter, signal}) {
+async function findAll(text, max, {goesOn, filter, vrf, signal}) {
   const address = addressIn(text);
   /** @type {Api.SearchResults['results']} */
   const results = [];
@@ -112,7 +113,8 @@ async function findAll(text, max, {goesOn, filter, signal}) {
   do {
     /** @type {import('../core/api.js').Answer<Api.SearchResults>} */
     const {data, warnings} = await read('search',
-        {q: address || text, broad: 'true', filter, limit: max - results.length, cursor}, signal);
+        {q: address || text, broad: 'true', filter, vrf, limit: max - results.length, cursor},
+        signal);
     results.push(...data.results);
     sites.push(...data.sites ?? []);
     if (!isPast()) observed.push(...(data.observations ?? []).map(observedResult));
@@ -142,7 +144,7 @@ async function findAll(text, max, {goesOn, filter, signal}) {
  * Like findAll(). For a text such as `10.20`, the addresses that begin with it come first.
  * @type {typeof findAll}
  */
-async function findRanked(text, max, options) {
+async function findByPrefix(text, max, options) {
   const found = await findAll(text, max, options);
   if (!/^\d+(\.\d+){1,2}$/.test(text)) return found;
   const begins = (/** @type {Result} */ one) => one.text.startsWith(`${text}.`);
@@ -150,6 +152,26 @@ async function findRanked(text, max, options) {
   return {...found,
     objects: [...objects.filter(begins), ...found.objects.filter((one) => !begins(one))]
         .slice(0, Math.max(max, found.objects.length))};
+}
+
+/** Whether a result belongs to the VRF in view. A VLAN belongs to every VRF. */
+const isHere = (/** @type {{vrf?: string}} */ {vrf}) => !vrf || [vrf, ''].includes(listedVrf());
+
+const keyOf = (/** @type {Result} */ one) => one.id || `${one.ip} ${one.vrf}`;
+
+/**
+ * Like findByPrefix(). The matches in the current VRF come first, even if the other VRFs alone have
+ * more than `max`.
+ * @type {typeof findAll}
+ */
+async function findRanked(text, max, options) {
+  const found = await findByPrefix(text, max, options);
+  const vrf = hasSeveralVrfs() && !found.isComplete && listedVrf();
+  const own = vrf ? (await findByPrefix(text, max, {...options, vrf})).objects : [];
+  const objects = [...new Map([...own, ...found.objects].map((one) => [keyOf(one), one])).values()];
+  const rank = (/** @type {Result} */ one) => 2 * Number(one.isMention) + Number(!isHere(one));
+  return {...found, objects:
+    objects.sort((a, b) => rank(a) - rank(b)).slice(0, Math.max(max, found.objects.length))};
 }
 
 /** Whether the result is a host at the address that was searched for. */
@@ -183,10 +205,17 @@ const readList = (path, query, signal) => read(path, query, signal).catch((error
 async function traces(text, signal) {
   const isMac = macPattern.test(text);
   if (isPast() || (!isMac && !/^[\w.-]+$/.test(text))) return [];
-  /** @type {{data: Api.Allocation[]}} */
-  const former = await readList('allocations',
-      {[isMac ? 'mac' : 'hostname']: text, all: 'true', sort: '-id', limit: tracesMax}, signal);
-  return former.data.map((one) => ({text: one.ip, open: () => go({view: 'find', cidr: one.id}),
+  /** @type {(vrf: string) => Promise<Api.Allocation[]>} */
+  const formerIn = async (vrf) => (await readList('allocations',
+      {[isMac ? 'mac' : 'hostname']: text, vrf, all: 'true', sort: '-id', limit: tracesMax},
+      signal)).data;
+  const lists = await Promise.all([hasSeveralVrfs() ? formerIn(listedVrf()) : [], formerIn('')]);
+  const former =
+    [...new Map(lists.flat().map((one) => [one.id, one])).values()].slice(0, tracesMax);
+  const vrfs = await Promise.all(former.map(({network_id: id}) => (hasSeveralVrfs() ?
+    read(`networks/${id}`, {}, signal).then(({data}) => data.vrf, () => undefined) : undefined)));
+  return former.map((one, i) => ({text: one.ip, vrf: vrfs[i],
+    open: () => go({view: 'find', cidr: one.id}),
     more: [hostName(one), one.status, one.released_at && localTime(one.released_at).slice(0, 10)]
         .filter(Boolean).join(' · ')}));
 }
@@ -277,8 +306,10 @@ export class Search {
         one.type === 'vlan' && one.group,
         ![one.title, one.group].some((shown) => one.match.endsWith(`: ${shown}`)) && one.match]
           .filter(Boolean).join(' · ')}));
-    found.splice(addressIn(text) ? objects.filter(isHolder).length : 0, 0,
-        ...named.map(labelPage), ...direct);
+    // The address itself precedes the hosts of other VRFs, if a network of this VRF contains it.
+    const own = objects.filter((one) => isHere(one) && !one.isMention);
+    const holders = addressIn(text) ? (own.length > 0 ? own : objects).filter(isHolder) : [];
+    found.splice(holders.length, 0, ...named.map(labelPage), ...direct);
     found.push(...sites.filter(({id}) => !named.some((one) => one.id === id)).slice(0, sitesMax)
         .map(labelPage));
     if (isComplete && found.length === objects.length && objects.every((one) => one.observation))
@@ -325,7 +356,7 @@ export class Search {
 
   draw() {
     if (document.activeElement !== this.input) return;
-    const namesVrfs = this.found.some(({vrf}) => vrf && vrf !== this.actions.vrf());
+    const namesVrfs = this.found.some(({vrf}) => vrf && vrf !== listedVrf());
     const option = (/** @type {Suggestion} */ one, /** @type {number} */ i) => make('div', {
       role: 'option', id: `found-${i}`, 'aria-selected': String(i === this.active),
       onmousedown: () => this.open(i)}, make('span', {class: one.vrf && 'mono'}, one.text),
@@ -349,7 +380,7 @@ export class Search {
     const one = this.found[at];
     if (!one) return;
     this.input.value = '';
-    this.input.blur();
+    focusPage();
     one.open();
   }
 
@@ -359,7 +390,7 @@ export class Search {
       if (this.text !== this.input.value.trim()) await this.find(this.restart());
       if (this.text === this.input.value.trim()) this.open(this.active);
     } else if (key === 'Escape') {
-      this.input.blur();
+      focusPage();
     } else if (this.input.value.trim()) {
       const step = key === 'ArrowDown' ? 1 : -1;
       this.active = Math.max(0, Math.min(this.active + step, this.found.length - 1));
@@ -373,6 +404,10 @@ let table;
 let wanted = '';
 /** @type {ReturnType<typeof findAll>} */
 let finding;
+
+/** Only networks with results are followed, because repeating a search can take many requests. */
+export const shows = (/** @type {Set<string>} */ ids) =>
+  Boolean(table?.found?.all?.some((one) => ids.has(one.network_id ?? one.id)));
 
 /**
  * @param {HTMLElement} element
@@ -395,7 +430,7 @@ export async function show(element, {place: {q: text}, actions}) {
       if (warning) hints?.push(warning);
       return objects;
     },
-    keyOf: (one) => one.id || `${one.ip} ${one.vrf}`,
+    keyOf,
     adopt: async (hosts) => (await screenOf('addresses/observations')).adopt(null,
         hosts.map((one) => one.observation)),
     open: (one) => open(one, actions), changed: actions.changed});

@@ -19,17 +19,21 @@ namespace cli {
 
 namespace {
 
-// Returns the allocations that have the same hostname or MAC address as the holder of the address.
+// Returns the allocations that have the holder's hostname in its VRF, or its MAC address in any.
 // This only adds to the output, so a failed search is not an error.
 std::string other_addresses(Context& context, const boost::json::object& address) {
   if (context.arguments.has("at")) return "";
   const boost::json::value& holder = client::member(address, "allocation");
   std::set<std::string> seen = {client::string_of(client::member(holder, "id"))};
+  const std::string vrf =
+      client::string_of(client::member(client::member(address, "network"), "vrf"));
   std::string others;
   for (const char* const key : {"hostname", "mac"}) {
     const std::string value = client::string_of(client::member(holder, key));
     if (value.empty()) continue;
-    const auto body = context.client.get("/search", {{key, value}});
+    Query query = {{key, value}};
+    if (std::string_view(key) == "hostname" && !vrf.empty()) query.emplace_back("vrf", vrf);
+    const auto body = context.client.get("/search", query);
     const boost::json::value found = client::parse_or_null(body ? *body : "");
     for (const boost::json::value& result : client::elements_of(client::member(found, "results"))) {
       const boost::json::object* const other = client::member(result, "allocation").if_object();

@@ -75,6 +75,9 @@ def searches_find_vlans_mentions_and_the_other_addresses_of_a_host(env):
 
     env.ipam('network', 'add', '2001:db8::/64')
     env.ipam('allocate', '2001:db8::/64', '-H', 'desk')
+    env.ipam('vrf', 'add', 'guests')
+    env.ipam('network', 'add', '192.0.2.0/24', '--vrf', 'guests')
+    env.ipam('allocate', '192.0.2.0/24', '--vrf', 'guests', '-H', 'desk')
     shown = env.ipam('address', 'show', '10.30.14.77').stdout
     check('Other addresses of this host: 2001:db8::1 (alloc-3)\n' in shown, shown)
     done = env.ipam('allocate', '10.30.14.0/24', '-H', 'front desk')
