@@ -1,11 +1,12 @@
 // The entry point of the web UI. It shows the screen that the URL names.
-import {Refusal, onReload, onTokenWanted, readAt, screenOf} from './core/api.js';
+import {Refusal, onReload, onSignInWanted, readAt, screenOf} from './core/api.js';
 import {loadDefinitions, readDefinitions} from './core/custom-fields.js';
 import {focusSearch, readVrfs, readWho, showBar, showPlace} from './shell/bar.js';
 import {fill, linked, make, say} from './core/elements.js';
+import {focusPage, isFocusLost, keepFocus} from './core/focus.js';
 import {watchHealth} from './shell/health.js';
 import {listenToKeys} from './shell/keyboard.js';
-import {followChanges, noteMissedRead} from './shell/live.js';
+import {followAll, followChanges, noteMissedRead} from './shell/live.js';
 import {actions, followLink} from './shell/navigation.js';
 import * as networkPage from './networks/network-page.js';
 import {go, linkTo, listedVrf, place} from './core/place.js';
@@ -63,7 +64,7 @@ async function show(changes) {
     if (shown !== wanted) return undefined;
     if (home) return location.replace(linkTo(home));
   }
-  const panel = showSheet(wanted);
+  const panel = showSheet(wanted, listing);
   /** @type {() => unknown} */
   const draw = () => isMoved && shown === wanted && showScreen(wanted, changes);
   // After a jump, the user is waiting for the address, so drawing its network must not delay it.
@@ -76,9 +77,11 @@ async function show(changes) {
   if (wanted.vrf === 'default' && names.length > 0 && !names.includes('default'))
     return location.replace(linkTo({vrf: names[0], view: 'net', cidr: ''}));
   await Promise.all([showing, listing]);
+  const isNavigation = drawn !== null && drawn !== wanted;
   drawn = wanted;
   await followUrl();
-  return shown === wanted ? networkPage.pane.choose(wanted.sel) : undefined;
+  if (shown === wanted) await networkPage.pane.choose(wanted.sel);
+  return isNavigation && shown === wanted && isFocusLost() ? focusPage() : undefined;
 }
 
 /**
@@ -129,9 +132,9 @@ async function loadSheet() {
   sheet ??= new Sheet({close: () => go({sel: ''}), changed: actions.changed});
 }
 
-/** @param {Place} wanted */
-async function showSheet(wanted) {
-  if (wanted.sel && !sheet) await loadSheet();
+/** @param {Place} wanted @param {unknown} listing the VRFs decide whether the panel names one */
+async function showSheet(wanted, listing) {
+  if (wanted.sel && !sheet) await Promise.all([loadSheet(), Promise.allSettled([listing])]);
   if (shown === wanted) await sheet?.show(wanted.vrf, wanted.sel);
 }
 
@@ -166,16 +169,9 @@ window.addEventListener('unhandledrejection', (event) => {
   }
 });
 
-/** @type {Promise<boolean> | null} */
-let signingIn = null;
-onTokenWanted(async (refusal) => {
-  signingIn ??= screenOf('access/sign-in').then(async ({signIn}) => {
-    const isSignedIn = await signIn(refusal);
-    if (isSignedIn && drawn) void readWho(); // A different user may have signed in.
-    return isSignedIn;
-  }).finally(() => (signingIn = null));
-  if (!(await signingIn))
-    throw new Refusal(401, '', 'You are not signed in. Try again or reload the page to sign in.');
+onSignInWanted(async (refusal, hadToken) => {
+  await (await screenOf('access/sign-in')).signIn(refusal, hadToken);
+  if (drawn) followAll(); // The new credential may have other permissions.
 });
 
 // An OpenID provider returns its code in the query, which must not stay in the browser's history.
@@ -188,14 +184,14 @@ if (['code', 'state', 'error'].some((name) => query.has(name))) {
 onReload(() => show('all'));
 window.addEventListener('hashchange', () => void show(null));
 showBar();
-listenToKeys({focusSearch, sheet: () => (sheet?.element.hidden ? null : sheet)});
+keepFocus();
+listenToKeys(focusSearch);
 watchHealth();
 void readWho();
 void show(null).finally(() => {
-  followChanges({show, shows, readWho, poll: async () => (signingIn || !current ? undefined :
-    current.code.poll?.(current.element, contextOf(shown, null)))});
-  // Preload the code for the address panel and the menus, which users usually open next. Safari has
-  // no idle callback.
-  (window.requestIdleCallback ?? setTimeout)(() =>
-    Promise.allSettled([loadSheet(), screenOf('core/menu')]));
+  followChanges({show, shows, readWho, poll: async () =>
+    current?.code.poll?.(current.element, contextOf(shown, null))});
+  // Preload the code for the address panel, which users usually open next. Safari has no idle
+  // callback.
+  (window.requestIdleCallback ?? setTimeout)(() => Promise.allSettled([loadSheet()]));
 });

@@ -258,7 +258,8 @@ for (const [name, ip, isDialog, endSession] of [
     const hostname = isDialog ? 'typed-in-dialog' : 'typed-in-panel';
     await enter(form, {Hostname: hostname});
     await endSession(page);
-    await form.getByRole('button', {name: /^Allocate/}).click();
+    // A poll may already have opened the sign-in page, which covers the button.
+    await form.evaluate((element) => element.requestSubmit());
     await signInDialog(page).getByText('Sign-in opens in a new tab').waitFor();
     checkEqual((await api(`addresses/${ip}`)).allocation, null);
     checkEqual(await form.getByLabel('Hostname', {exact: true}).inputValue(), hostname);

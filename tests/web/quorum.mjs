@@ -34,10 +34,21 @@ await flow("without a quorum, the page shows the node's data and no write", asyn
       await heading(page, name);
       await page.getByRole('main').getByText(text).first().waitFor();
     }
+    await visit(page, 'System');
+    await page.getByText('A backup needs a quorum').waitFor();
+    check(await page.getByRole('button', {name: 'Download backup'}).isDisabled(), 'it is enabled');
+    // The quorum can also be lost between the last health check and the click.
+    const sent = page.waitForRequest(/cluster\/backup/);
+    await page.evaluate(async () => {
+      const {download} = await import(new URL('core/api.js', document.scripts[0].src));
+      download('POST', 'cluster/backup', 'backup.db').catch(() => {});
+    });
+    checkEqual(new URL((await sent).url()).search, '');
+    checkEqual((await (await sent).response()).status(), 503);
     await health(page, 'Read-only').click();
     await until('no frozen node is called up',
         async () => await page.locator('.node').getByText('Up', {exact: true}).count() === 1);
-    for (let i = 0; i < 3; ++i) await page.goBack();
+    for (let i = 0; i < 4; ++i) await page.goBack();
   } finally {
     signal('SIGCONT', others);
   }

@@ -1,4 +1,4 @@
-// The sign-in page with tokens: a wrong token, an expired one, and a change of the user.
+// The sign-in page with tokens: a wrong token and an expired one.
 import {api, flow, heading, until, way} from './browser.mjs';
 import {boxOf, checkAccessible, checkEqual, enter, press} from './steps.mjs';
 
@@ -40,8 +40,7 @@ if (way.token && !way.user) {
     checkEqual(await signInPage(page).count(), 0);
   }, options);
 
-  await flow('after a token has expired, the bar names the next user', async (page) => {
-    const {secret: next} = await api('tokens', {name: 'late-shift', role: 'editor'});
+  await flow('after a token has expired, the same user continues with the form', async (page) => {
     const {secret: first} = await api('tokens', {name: 'early-shift', role: 'editor'});
     const {secret: brief} = await api('tokens', {name: 'brief', role: 'editor', ttl: 1});
     await signIn(page, first);
@@ -57,11 +56,10 @@ if (way.token && !way.user) {
     await signInPage(page).getByText('Your token has expired. Your form keeps').waitFor();
     await signIn(page, brief);
     await signInPage(page).getByRole('alert').getByText('This token has expired.').waitFor();
-    await signIn(page, next);
+    await signIn(page, first);
     await heading(page, '10.72.0.1');
-    await checkUser(page, 'late-shift');
     const {allocation} = await api('addresses/10.72.0.1');
     const [{user}] = await api(`audit?resource=${allocation.id}`);
-    checkEqual([user, allocation.description], ['late-shift', 'Typed before']);
+    checkEqual([user, allocation.description], ['early-shift', 'Typed before']);
   }, options);
 }

@@ -1,7 +1,7 @@
 // Signs the user in with a token, with a directory password or at an OpenID provider. While the
 // user is at the provider, sessionStorage keeps the OAuth state, the PKCE verifier and the current
 // link. The session is a cookie that scripts cannot read.
-import {Refusal, postOnce, readOnce, setToken, token} from '../core/api.js';
+import {Refusal, admit, postOnce, readUser, setToken} from '../core/api.js';
 import {fill, logo, make, say, sentence} from '../core/elements.js';
 
 /**
@@ -10,8 +10,6 @@ import {fill, logo, make, say, sentence} from '../core/elements.js';
  */
 
 const attemptName = 'ipam-sign-in';
-/** The channel on which a tab tells the other tabs that the user has signed in. */
-const otherTabs = new BroadcastChannel(attemptName);
 
 /** The reason why the last attempt failed, which the sign-in page shows. */
 let failure = '';
@@ -83,7 +81,6 @@ export async function finishSignIn(query) {
     setToken('', false);
     // Never retry this request, because an authorization code works only once.
     const {warnings} = await postOnce('sign-in', {code, verifier: attempt.verifier});
-    otherTabs.postMessage('signed in');
     const kept = attempt.isExtraTab ? ' Your form is still open in the other tab.' : '';
     if (warnings.length > 0)
       say(make('span', {}, `You are signed in.${kept} ${warnings.join(' ')}`),
@@ -103,11 +100,11 @@ export async function finishSignIn(query) {
 async function tryToken(secret, isKept) {
   const invalid = new Refusal(401, '', 'This token is not valid. Check that you copied all of it.');
   if (!/^[!-~]+$/.test(secret)) throw invalid; // A header cannot contain other characters.
-  setToken(secret, isKept);
   try {
-    await readOnce('whoami?consistency=stale');
+    const user = await readUser(secret);
+    setToken(secret, isKept);
+    await admit(user, true);
   } catch (error) {
-    setToken('', false);
     if (!(error instanceof Refusal) || error.status !== 401) throw error;
     throw hasExpired(error) ?
       new Refusal(401, '', 'This token has expired. Ask an administrator for a new one.') : invalid;
@@ -176,7 +173,8 @@ function passwordForm(publicUrl, done) {
     password.value = '';
     password.focus();
     const {warnings} = await postOnce('sign-in/password', body);
-    otherTabs.postMessage('signed in');
+    setToken('', false);
+    await admit(await readUser(), true);
     done();
     if (warnings.length > 0) say(`You are signed in. ${warnings.join(' ')}`);
   };
@@ -186,18 +184,21 @@ function passwordForm(publicUrl, done) {
 }
 
 /**
- * Shows the sign-in page. The page is a dialog that covers the window, so an open form below it
- * keeps its contents. Resolves with true if the user signs in here or in another tab, and
- * with false if the user closes the dialog.
+ * Shows the sign-in page until the same user has signed in again, here or in another tab. The page
+ * is a dialog that hides the rest, so an open form below it keeps its contents.
  * @param {Refusal} refusal the response that requires the sign-in
- * @returns {Promise<boolean>}
+ * @param {boolean} hadToken
  */
-export function signIn(refusal) {
+export async function signIn(refusal, hadToken) {
+  // Only a 401 response names the ways to sign in.
+  if (refusal.status !== 401) refusal = await readUser().then(() => refusal, (error) => error);
+  let done = () => {};
+  const signedIn = new Promise((resolve) => (done = () => resolve(undefined)));
   const hasProvider = refusal.problem.sign_in === true;
   const hasForm = document.querySelector('dialog[open], form.edit') !== null;
   const hasContent = document.querySelector('.page:not(:empty)') !== null;
   const cause = hasExpired(refusal) ? 'Your token has expired.' :
-    token() ? 'Your token is no longer valid.' : hasContent && 'You are signed out.';
+    hadToken ? 'Your token is no longer valid.' : hasContent && 'You are signed out.';
   const kept = hasForm &&
     `${hasProvider ? 'Sign-in opens in a new tab, so your' : 'Your'} form keeps its contents.`;
   const company = hasProvider && formFor(
@@ -206,27 +207,27 @@ export function signIn(refusal) {
   const another = company && isAccountRefused && !hasForm && formFor(
       make('button', {class: 'do'}, 'Use another account'), () => start(window, true), '');
   const publicUrl = refusal.problem.password_sign_in_url;
-  const account = publicUrl ? passwordForm(publicUrl, () => dialog.close('session')) : company;
+  const account = publicUrl ? passwordForm(publicUrl, done) : company;
   [failure, isAccountRefused] = ['', false];
-  const dialog = make('dialog', {class: 'sign-in', 'aria-label': 'Sign in'},
+  const dialog = make('dialog', {class: 'sign-in', 'aria-label': 'Sign in', closedby: 'none',
+    oncancel: (/** @type {Event} */ event) => event.preventDefault(),
+    // Some browsers close a dialog at the second Escape, whatever it wants.
+    onclose: () => dialog.isConnected && dialog.showModal()},
       make('div', {class: 'card'}, logo(), make('h1', {}, 'Sign in to ipam'),
           cause && make('p', {class: 'notice warn'}, [cause, kept].filter(Boolean).join(' ')),
           account, another,
           account && make('p', {class: 'or quiet small'}, 'or use an access token'),
-          tokenForm(!account, () => dialog.close('token')),
-          hasContent &&
-            make('button', {class: 'plain', onclick: () => dialog.close('')}, 'Cancel')));
-  otherTabs.onmessage = () => dialog.close('session');
+          tokenForm(!account, done)));
+  const follow = () => readUser().then(admit).then(done, () => {});
+  window.addEventListener('ipam-signed-in', follow);
+  document.body.classList.add('signed-out');
   document.body.append(dialog);
   dialog.showModal();
-  return new Promise((done) => {
-    dialog.addEventListener('close', () => {
-      otherTabs.onmessage = null;
-      dialog.remove();
-      if (dialog.returnValue === 'session') setToken('', false);
-      done(dialog.returnValue !== '');
-    });
-  });
+  await signedIn;
+  window.removeEventListener('ipam-signed-in', follow);
+  document.body.classList.remove('signed-out');
+  dialog.close();
+  dialog.remove();
 }
 
 /** Revokes the session. It is not an error if the session has already ended. */

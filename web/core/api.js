@@ -168,6 +168,7 @@ function watchButtons() {
  */
 export async function identify() {
   const {data} = await read('whoami');
+  await admit(data.user);
   const highest = [data.token ?? data, ...data.grants ?? []].reduce(
       (best, {role}) => (rankOf(role) > rankOf(best) ? role : best), data.role);
   caller = {role: data.role, highest, hasAllVrfs: data.vrfs.length === 0};
@@ -199,27 +200,91 @@ export const traffic = {requests: 0, bytes: 0};
 // The latest revision whose changes the web UI has seen. The change stream reports later ones.
 let revision = '';
 
-/** @type {(refusal: Refusal) => Promise<void>} */
-let askForToken = async () => {};
+// The token of "Stay signed in" is read only once, so another tab cannot change who writes here.
+let keptToken = localStorage.getItem(tokenName) ?? '';
+
+export const token = () => sessionStorage.getItem(tokenName) ?? keptToken;
+
+/**
+ * @param {string} secret
+ * @param {boolean} forLonger whether to keep the token after the tab is closed
+ */
+export function setToken(secret, forLonger) {
+  localStorage.removeItem(tokenName);
+  sessionStorage.removeItem(tokenName);
+  keptToken = forLonger ? secret : '';
+  if (secret) (forLonger ? localStorage : sessionStorage).setItem(tokenName, secret);
+}
+
+/** Deletes a refused token, but not one that another tab has stored since. */
+function forgetToken(/** @type {string} */ secret) {
+  for (const storage of [localStorage, sessionStorage])
+    if (storage.getItem(tokenName) === secret) storage.removeItem(tokenName);
+  if (keptToken === secret) keptToken = '';
+}
+
+/** @type {(refusal: Refusal, hadToken: boolean) => Promise<void>} */
+let showSignIn = async () => {};
+/** All requests wait for this while nobody is signed in. @type {Promise<void> | null} */
+let signingIn = null;
 let signIns = 0;
 
-/** @param {(refusal: Refusal) => Promise<void>} ask is called after a 401 response */
-export function onTokenWanted(ask) {
-  askForToken = ask;
+/** @param {typeof showSignIn} show resolves when the user has signed in */
+export function onSignInWanted(show) {
+  showSignIn = show;
+}
+
+/** The user whose data this tab shows. It is empty until that is known, and never changes. */
+let person = '';
+/** Each tab announces who has signed in, and an empty `user` for a sign-out. */
+const otherTabs = new BroadcastChannel('ipam-person');
+
+/** Empties the tab at once, sends nothing more, and starts again. @returns {Promise<never>} */
+function dropData() {
+  const never = new Promise(() => {});
+  signingIn = never;
+  document.body.replaceChildren();
+  location.reload();
+  return /** @type {Promise<never>} */ (never);
 }
 
 /**
- * @param {string} token
- * @param {boolean} forLonger whether to keep the token after the tab is closed
+ * Continues if this user is the one whose data the tab shows, and otherwise drops that data.
+ * @param {string} user
+ * @param {boolean} isSignIn whether the user has just signed in
  */
-export function setToken(token, forLonger) {
-  localStorage.removeItem(tokenName);
-  sessionStorage.removeItem(tokenName);
-  if (token) (forLonger ? localStorage : sessionStorage).setItem(tokenName, token);
+export async function admit(user, isSignIn = false) {
+  if (isSignIn || user !== person)
+    otherTabs.postMessage({user, isShared: !sessionStorage.getItem(tokenName)});
+  if (person && user !== person) await dropData();
+  person = user;
 }
 
-export const token = () =>
-  sessionStorage.getItem(tokenName) ?? localStorage.getItem(tokenName) ?? '';
+/** Deletes the token, and makes every tab drop its data. */
+export function forgetPerson() {
+  setToken('', false);
+  otherTabs.postMessage({user: ''});
+  return dropData();
+}
+
+otherTabs.onmessage = (/** @type {MessageEvent} */ {data: {user, isShared}}) => {
+  if (!user || (person && user !== person)) {
+    sessionStorage.removeItem(tokenName);
+    void dropData();
+  } else if (signingIn && isShared) {
+    keptToken = localStorage.getItem(tokenName) ?? '';
+    window.dispatchEvent(new Event('ipam-signed-in'));
+  }
+};
+
+/** Checks who is signed in, if that depends on a cookie, which can change without notice. */
+export async function confirmPerson() {
+  if (!person || person === 'system' || token()) return;
+  await send('GET', 'whoami', {}, undefined).then(({data}) => admit(data.user), (error) => {
+    if (error.reason === 'FORBIDDEN') return dropData();
+    throw error;
+  });
+}
 
 /**
  * Returns a new random idempotency key, which ensures that a user's action is applied only once.
@@ -237,11 +302,36 @@ export function newKey() {
  * @param {string | Blob} [body]
  * @param {AbortSignal} [signal]
  */
-function ask(method, path, headers, body, signal) {
+function askOnce(method, path, headers, body, signal) {
   ++traffic.requests;
   const secret = token();
-  if (secret) headers = {...headers, Authorization: `Bearer ${secret}`};
+  if (secret) headers = {Authorization: `Bearer ${secret}`, ...headers};
   return fetch(new URL(path, root), {method, headers, body, signal, redirect: 'manual'});
+}
+
+/**
+ * Like askOnce(). If the server refuses the credential, this forgets it, lets the user sign in and
+ * then repeats the request.
+ * @type {typeof askOnce}
+ */
+async function ask(...request) {
+  for (;;) {
+    while (signingIn) await signingIn;
+    const [secret, before] = [token(), signIns];
+    const response = await askOnce(...request);
+    if (response.status !== 401 && response.status !== 429) return response;
+    const refusal = refusalOf(response, await response.clone().text());
+    // After too many wrong tokens, the server refuses a wrong one with 429.
+    if (refusal.status !== 401 && refusal.reason !== 'TOO_MANY_ATTEMPTS') return response;
+    // A slow refusal can arrive after the user has signed in for another request.
+    if (signingIn || signIns !== before) continue;
+    forgetToken(secret);
+    const shown = showSignIn(refusal, secret !== '').finally(() => {
+      ++signIns;
+      if (signingIn === shown) signingIn = null;
+    });
+    signingIn = shown;
+  }
 }
 
 const noAnswer = () =>
@@ -271,10 +361,11 @@ function refusalOf(response, text) {
  * @param {AbortSignal} [signal]
  * @returns {Promise<Answer>}
  */
-async function send(method, path, headers, body, signal) {
+async function send(method, path, headers, body, signal, sender = ask) {
+  if (method !== 'GET' && sender === ask) await confirmPerson();
   let response, text;
   try {
-    response = await ask(method, path, headers, body, signal);
+    response = await sender(method, path, headers, body, signal);
     text = await response.text();
   } catch {
     throw noAnswer();
@@ -296,29 +387,17 @@ async function send(method, path, headers, body, signal) {
             (_, code, plain) => plain ?? String.fromCharCode(parseInt(code, 16))))};
 }
 
-/** Sends a GET request that is never repeated and never opens the sign-in page. */
+/** Sends a GET request that does not fall back to a stale read. */
 export const readOnce = (/** @type {string} */ path) => send('GET', path, {}, undefined);
+
+/** Returns the current user, or the user of a token. It never opens the sign-in page. */
+export const readUser = async (secret = '') => /** @type {string} */ ((await send('GET', 'whoami',
+    secret ? {Authorization: `Bearer ${secret}`} : {}, undefined, undefined, askOnce)).data.user);
 
 /** Sends a POST request that is never repeated and never opens the sign-in page. */
 export const postOnce = (/** @type {string} */ path, /** @type {unknown} */ body = undefined) =>
-  send('POST', path, body ? {'Content-Type': 'application/json'} : {}, JSON.stringify(body));
-
-/**
- * Sends a request. If the server requires a sign-in, this lets the user sign in and then repeats
- * the request.
- * @param {() => Promise<Answer>} request
- */
-async function signedIn(request) {
-  const before = signIns;
-  try {
-    return await request();
-  } catch (error) {
-    if (!(error instanceof Refusal) || error.status !== 401) throw error;
-    // A slow refusal can arrive after the user has signed in for another request.
-    if (signIns === before) await askForToken(error).then(() => ++signIns);
-    return request();
-  }
-}
+  send('POST', path, body ? {'Content-Type': 'application/json'} : {}, JSON.stringify(body),
+      undefined, askOnce);
 
 /**
  * Adds `consistency=stale` to a path, so that the node responds from its local data. Routes without
@@ -333,7 +412,7 @@ const stale = (/** @type {string} */ path) => (/^(health|services|cluster\/statu
  * @param {string} path
  * @param {AbortSignal} [cancel]
  */
-const get = (path, cancel) => signedIn(async () => {
+async function get(path, cancel) {
   const readStale = () => send('GET', stale(path), {}, undefined, cancel);
   if (readOnly) return readStale();
   const {signal} = consistentReads;
@@ -350,7 +429,7 @@ const get = (path, cancel) => signedIn(async () => {
   } finally {
     signal.removeEventListener('abort', abort);
   }
-});
+}
 
 /** @typedef {Record<string, string | number | string[] | undefined>} Query */
 
@@ -385,14 +464,16 @@ export const readNext = (next) =>
   get(next.replace(/^.*\/api\/v1\//, '').replace(/&consistency=stale|consistency=stale&/, ''));
 
 /**
- * Downloads a response as a file. A plain link could not send the token.
+ * Downloads a response as a file. A plain link could not send the token. Only a GET request, which
+ * is an export, may be a stale read.
  * @param {string} method
  * @param {string} path
  * @param {string} name
  * @param {Blob} [body]
  */
 export async function download(method, path, name, body) {
-  const response = await ask(method, readOnly && !body ? stale(path) : path, {}, body).catch(() => {
+  if (readOnly && method === 'GET') path = stale(path);
+  const response = await ask(method, path, {}, body).catch(() => {
     throw noAnswer();
   });
   if (!response.ok) throw refusalOf(response, await response.text());
@@ -419,11 +500,11 @@ export function saveFile(blob, name) {
  * @param {string} path
  * @param {unknown} body
  * @param {{key: string, etag?: string | null, again?: () => void, message?: string,
- *   applied?: (answer: Answer) => void}} options Without a key, the request is sent once. `again`
- *   is called before each retry, and `applied` is called after success. The history keeps
- *   `message`.
+ *   sending?: () => void, applied?: (answer: Answer) => void}} options Without a key, the request
+ *   is sent once. `again` is called before each retry, and `applied` is called after success.
+ *   `sending` is called before each attempt, and throws to prevent it. The history keeps `message`.
  */
-export async function write(method, path, body, {key, etag, again, applied, message}) {
+export async function write(method, path, body, {key, etag, again, sending, applied, message}) {
   /** @type {Record<string, string>} */
   const headers = key ? {'Idempotency-Key': key} : {};
   if (etag) headers['If-Match'] = etag;
@@ -434,7 +515,8 @@ export async function write(method, path, body, {key, etag, again, applied, mess
   const end = Date.now() + retrySeconds * 1000;
   for (let pause = 200; ; pause = Math.min(2 * pause, 3000)) {
     try {
-      const answer = await signedIn(() => send(method, path, headers, content));
+      sending?.();
+      const answer = await send(method, path, headers, content);
       applied?.(answer);
       return answer;
     } catch (error) {

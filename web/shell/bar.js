@@ -1,12 +1,12 @@
 // The top bar, with the VRF menu, the page links, the search box, the health badge and the account
 // menu.
-import {canWrite, identify, read, screenOf, setToken, token} from '../core/api.js';
+import {canWrite, forgetPerson, identify, read, screenOf, token} from '../core/api.js';
 import {fill, icon, localTime, logo, make} from '../core/elements.js';
 import {healthBadge, outageBanner} from './health.js';
 import {showKeys} from './keyboard.js';
 import {actions} from './navigation.js';
 import {pane} from '../networks/network-page.js';
-import {go, linkTo, listedVrf, place} from '../core/place.js';
+import {go, linkTo, listedVrf, place, setVrfCount} from '../core/place.js';
 import {screenAt} from './screens.js';
 import {phone} from '../table/table.js';
 import {earlierTimeAction, iconButton, menuButton} from '../core/widgets.js';
@@ -48,6 +48,7 @@ export async function readVrfs() {
   /** @type {{data: Api.Vrf[]}} */
   const {data} = await read('vrfs');
   const names = data.map(({name}) => name);
+  setVrfCount(names.length);
   fill(vrfs, allVrfs, ...[...new Set([...names, place().vrf])].map((name) =>
     make('option', {value: name}, name)),
   canWrite('catalog') && make('option', {value: newVrf}, 'New VRF …'));
@@ -95,8 +96,7 @@ let caller = null;
 
 async function signOut() {
   if (caller?.credential === 'session') await (await screenOf('access/sign-in')).endSession();
-  setToken('', false);
-  location.reload();
+  await forgetPerson();
 }
 
 /** Returns one line for each grant that lets the user make changes in a limited scope. */

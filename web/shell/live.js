@@ -1,6 +1,6 @@
 // Live updates. The change stream names the networks that changed, and the visible screen is read
 // again, at a limited rate.
-import {Refusal, isPast, readOnlyReason, traffic, watch} from '../core/api.js';
+import {Refusal, confirmPerson, isPast, readOnlyReason, traffic, watch} from '../core/api.js';
 import {showStream} from './health.js';
 
 // The page may send four requests per second. Reloads get three, because health checks come on top,
@@ -88,7 +88,8 @@ function onEvent(event) {
   void follow(event);
 }
 
-const followAll = () => void follow({networks: [], more: true, grants: true});
+/** Reloads the screen and the user's roles. */
+export const followAll = () => void follow({networks: [], more: true, grants: true});
 
 /** @param {string} problem is empty while the stream is open */
 function onStream(problem) {
@@ -99,9 +100,10 @@ function onStream(problem) {
 }
 
 async function poll() {
-  if (document.visibilityState !== 'visible' || isPast()) return;
+  if (document.visibilityState !== 'visible') return;
   try {
-    await follow({networks: await page.poll() ?? []});
+    await confirmPerson();
+    if (!isPast()) await follow({networks: await page.poll() ?? []});
   } catch (error) {
     if (!(error instanceof Refusal)) throw error; // The next poll tries again.
   }

@@ -1,6 +1,6 @@
 // The System screen: one scrolling page with a side menu for the health, the services, the grants,
 // the tokens, the custom fields and the backups. `#/vrf/V/system/SECTION` scrolls to a section.
-import {download, read, screenOf} from '../core/api.js';
+import {download, read, readOnlyReason, screenOf} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 import {checkHealth, troubledNodes} from '../shell/health.js';
 import {linkTo} from '../core/place.js';
@@ -25,9 +25,12 @@ function backupsCard(canBackUp) {
       /** @type {Node[]} */ ...buttons) => make('div', {class: 'item files'},
       make('div', {}, make('p', {}, title), make('p', {class: 'quiet small'}, text)),
       make('span', {class: 'buttons'}, ...buttons));
+  const outage = readOnlyReason() &&
+    'A backup needs a quorum, because this node may lack the latest changes.';
   return card('Backups and exports', [],
-      item('Backup', 'It contains all data, including the history. Restore it with "ipam restore".',
-          make('button', {class: 'do', disabled: !canBackUp,
+      item('Backup', outage ||
+        'It contains all data, including the history. Restore it with "ipam restore".',
+          make('button', {class: 'do', disabled: !canBackUp || outage !== '',
             title: !canBackUp && 'This requires the role admin.',
             onclick: () => download('POST', 'cluster/backup', 'ipam-backup.db')},
           icon('save'), 'Download backup')),
@@ -56,6 +59,8 @@ class SystemScreen {
      * too short to scroll that section to the top.
      */
     this.jumpedTo = 0;
+    /** It is undefined until the user's role is known. @type {boolean | undefined} */
+    this.canBackUp = undefined;
     fill(element, pageHeader({title: 'System'}), make('div', {class: 'split system'}, this.menu,
         make('div', {class: 'stack'}, ...Object.values(this.parts))));
     element.addEventListener('scroll', () => this.onScroll());
@@ -96,6 +101,7 @@ class SystemScreen {
     const {health, cluster, services} = state;
     redraw(this.parts.services, servicesCard(services, this.showState));
     redraw(this.parts.health, serverCard(state));
+    if (this.canBackUp !== undefined) redraw(this.parts.backups, backupsCard(this.canBackUp));
     this.problems = {services: services.some(isBroken),
       health: !health || Boolean(health.warning) || troubledNodes(cluster).length > 0};
     this.drawMenu();
@@ -113,7 +119,8 @@ class SystemScreen {
         (!isAdmin || caller.groups.length > 0) && access.ownAccessCard(caller, vrfsOf));
     redraw(this.parts.tokens, tokens);
     void this.fields.show();
-    redraw(this.parts.backups, backupsCard(isAdmin || caller.role === 'backup'));
+    this.canBackUp = isAdmin || caller.role === 'backup';
+    redraw(this.parts.backups, backupsCard(this.canBackUp));
     this.drawMenu();
   };
 }
