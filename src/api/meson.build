@@ -159,6 +159,7 @@ api_sources = files(
   'import/account_json.cpp',
   'catalog/placement.cpp',
   'import/host_sites.cpp',
+  'import/doubled_hosts.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

@@ -307,6 +307,15 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
     warnings.back().position = rows[warning.row].position;
     warnings.back().source = rows[warning.row].source;
   }
+  if (decided_rows(report) != rows.size()) return warnings;
+  // A row that was not applied has doubled nothing.
+  auto doubled = file.doubled_hosts;
+  for (const ipam::Error& error : report.refused)
+    if (error.operation) doubled.erase(*error.operation);
+  for (const ipam::RowWarning& warning : report.warnings)
+    if (warning.is_skipped || warning.kept_field == "hostname") doubled.erase(warning.row);
+  for (const auto& [row, text] : doubled)
+    warnings.push_back({rows[row].position, text, rows[row].source});
   return warnings;
 }
 

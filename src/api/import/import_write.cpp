@@ -5,6 +5,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/steps/write.hpp"
+#include "api/import/doubled_hosts.hpp"
 #include "api/import/field_columns.hpp"
 #include "api/import/host_sites.hpp"
 #include "api/import/import_rows.hpp"
@@ -65,6 +66,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   pass_on_rival_values(file.plan, terms);
   if (auto refusal = check_strictly({}, file)) return refusal;
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);
+  file.doubled_hosts = find_doubled_hosts(file.plan, on_conflict, state, caller);
   command.body = command_of(file.plan, on_conflict, std::move(terms));
   std::get<ipam::Import>(command.body).is_strict = file.is_strict;
   return std::nullopt;

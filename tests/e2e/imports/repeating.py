@@ -42,6 +42,28 @@ def repeated_imports_name_replaced_hosts(env):
 
 
 @test()
+def repeated_imports_warn_of_a_corrected_address(env):
+    plan = Plan(env)
+    plan.run('network', 'add', '10.0.1.0/24')
+    plan.load('ip,hostname\n10.0.0.5,web\n')
+    warning = 'is already used by 10.0.0.5'
+    harmless = {'another network': ',10.0.1.5,web',
+                'a new subnet': '10.0.0.128/25,,\n,10.0.0.130,web',
+                'both addresses': ',10.0.0.5,web\n,10.0.0.6,web',
+                'a renamed host': ',10.0.0.5,old\n,10.0.0.6,web'}
+    for case, rows in harmless.items():
+        output = plan.load(f'cidr,ip,hostname\n{rows}\n', *UPDATE, '--dry-run')
+        check(warning not in output, f'{case}: {output}')
+    corrected = 'ip,hostname\n10.0.0.6,WEB\n'
+    check_has(plan.load(corrected, '--dry-run'), 'row 2', warning)
+    check_has(plan.load(corrected, '--strict'), '1 created', warning, 'release 10.0.0.5')
+    check(warning not in plan.load(corrected, *UPDATE), 'an unchanged row has the warning')
+    plan.run('release', '10.0.0.5')
+    check_equal([one['ip'] for one in plan.client.get('/allocations').json()], ['10.0.0.6'],
+                'the hosts')
+
+
+@test()
 def repeated_strict_imports_check_every_batch_first(env):
     plan = Plan(env)
     rows = 'vrf,cidr,ip,hostname\nlab,10.1.0.0/16,,\n' + ''.join(
