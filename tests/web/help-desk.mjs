@@ -63,7 +63,7 @@ await flow('a host that was renamed behind the dialog is not released', async (p
   await dialog(page).getByText('cam-79').waitFor();
   await api(`allocations/${camera.id}`, {hostname: 'door-79'}, 'PATCH');
   await press(dialog(page), 'Release');
-  await dialog(page).getByText('Nothing was released').waitFor();
+  await dialog(page).getByText('hostname cam-79 → door-79').waitFor();
   await submit(page, 'Cancel');
   await panel(page).getByText('door-79').waitFor();
   await pick(panel(page), 'Release');
@@ -81,6 +81,7 @@ await flow('one host of a bulk release is allocated again with its details', asy
   await page.getByRole('button', {name: 'Restore 2'}).waitFor();
   await page.goBack();
   await press(panel(page), 'Allocate this address');
+  await press(dialog(page), 'Use the values of db-79');
   await press(dialog(page), 'Allocate');
   await page.getByRole('alert').getByText(/quarantine until [\d-]+ [\d:]+/).waitFor();
   await submit(page, 'Allocate anyway');
@@ -96,6 +97,7 @@ await flow('a deletion asks again for a host that its dialog has not counted', a
   await dialog(page).getByText('It has 1 allocated address.').waitFor();
   await api('allocations', {network_id: small.id});
   await press(dialog(page), 'Delete and release its addresses');
-  await submit(page, 'Release them too and delete it');
+  await dialog(page).getByText('It has 2 allocated addresses.').waitFor();
+  await submit(page, 'Delete and release its addresses');
   checkEqual(await api(`networks?cidr=${small.cidr}`), []);
 }, {hash: `#/vrf/${vrf}/net/${small.cidr}`});

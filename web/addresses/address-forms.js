@@ -5,8 +5,9 @@ import {requiredBuiltIns} from '../core/custom-fields.js';
 import {hostName, localTime, make, networkName} from '../core/elements.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
-const [{Objection, ask, dryRunWarnings, form, reviewedWrite}, {checkGateway}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/gateway-offer')]);
+const [{Objection, ask, dryRunWarnings, form, reviewedWrite}, {checkGateway},
+  {ifUnchanged}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('addresses/gateway-offer'), screenOf('forms/changed')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
 
@@ -149,6 +150,10 @@ async function makeAllocation(network, {hostname, ...values}, once, recorded) {
     await checkGateway(network, body, once, recorded);
     return (await reviewedWrite('POST', 'allocations', body, once)).data;
   } catch (error) {
+    // The server names only the first obstacle, but `force` overrides those of all addresses.
+    if (error instanceof Refusal && error.problem.can_force && body.ip && body.count > 1)
+      error.message += `. An override applies to all of ${
+        rangeText(body.ip, proposedRange(body.ip, body.count).range_end)}`;
     return explain(error, 'ip' in body, '', {path: 'allocations', body});
   }
 }
@@ -172,7 +177,7 @@ export function proposedRange(ip, count = 1) {
  * @param {Api.Network} network
  * @param {string} ip empty for the next free address
  * @param {Api.Observation | null} [seen] at `ip`, which supplies the MAC address and hostname
- * @param {Api.Allocation} [last] the last holder of `ip`, which supplies the values of the fields
+ * @param {Api.Allocation} [last] the last holder of `ip`, whose values a button offers
  */
 export function allocate(network, ip, seen, last) {
   let proposed = ip ? '' : nextAddressOf(network);
@@ -205,9 +210,11 @@ export function allocate(network, ip, seen, last) {
     isMono: true, value: ip || proposed, hint: (values) => (proposed && values.ip === proposed ?
       'This is the next free address.' : 'Leave empty for the next free address.')}],
   {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'});
-  const filled = fields.map((one) => ({...one, value: (last && one.of?.(last)) || one.value}));
-  return ask('Allocate an address', 'Allocate', filled, act, {said: allocated, derive,
-    subtitle: networkLine(network), text: last && 'The values are those of the last holder.',
+  const offer = last && {label: `Use the values of ${hostName(last) || 'the last holder'}`,
+    values: Object.fromEntries(fields.map(({name, of}) => [name, of?.(last) ?? '']))};
+  return ask('Allocate an address', 'Allocate', fields, act, {said: allocated, derive,
+    subtitle: networkLine(network),
+    offer: offer && Object.values(offer.values).some(Boolean) ? offer : undefined,
     object: (values) => (!values.count && parseAddress(values.ip) ? values.ip : '')});
 }
 
@@ -247,16 +254,11 @@ export function allocationForm(version, done) {
 
 /** @param {Api.Allocation} allocation */
 export function release(allocation) {
-  const {id, ip, end_ip: end, description, owner, revision} = allocation;
+  const {id, ip, end_ip: end, description, owner} = allocation;
   const holder = hostName(allocation) || description || owner;
-  const refused = (/** @type {unknown} */ error) => {
-    if (error instanceof Refusal && error.status === 412)
-      error.message = 'Nothing was released, because someone else has changed this allocation. ' +
-        'Close this dialog and check who has the address now.';
-    throw error;
-  };
-  const act = (/** @type {Values} */ _, /** @type {Once} */ once) => write('POST',
-      `allocations/${id}/release`, undefined, {...once, etag: `"${revision}"`}).catch(refused);
+  const guarded = ifUnchanged(`allocations/${id}`, allocation);
+  const act = (/** @type {Values} */ _, /** @type {Once} */ once) =>
+    guarded(once, (options) => write('POST', `allocations/${id}/release`, undefined, options));
   return ask(`Release ${ip}`, 'Release', [], act,
       {text: `Release ${end ? rangeText(ip, end) : 'this address'}` +
         `${holder ? ` from ${holder}` : ''}?`, isDanger: true,
@@ -282,8 +284,10 @@ function longerLease(end) {
 }
 
 /** @param {Api.Allocation} allocation */
-export const renew = ({id, ip, expires_at: end}) =>
-  ask(`Renew ${ip}`, 'Renew', [
+export function renew(allocation) {
+  const {id, ip, expires_at: end} = allocation;
+  const guarded = ifUnchanged(`allocations/${id}`, allocation);
+  return ask(`Renew ${ip}`, 'Renew', [
     {name: 'ttl', label: 'New lease duration', required: true, value: end ? longerLease(end) : '',
       hint: 'Example: 8 h or 7 d'},
   ], async (values, once) => {
@@ -291,10 +295,12 @@ export const renew = ({id, ip, expires_at: end}) =>
     if (Date.now() + body.ttl * 1000 < Date.parse(end ?? '') && !once.accepted.has('shorter'))
       throw new Objection('shorter', `A duration of ${values.ttl} would end the lease earlier.`,
           'Shorten the lease');
-    return (await write('POST', `allocations/${id}/renew`, body, once)).data;
+    return (await guarded(once,
+        (options) => write('POST', `allocations/${id}/renew`, body, options))).data;
   }, {text: `${end ? `The lease ends on ${localTime(end).slice(0, 16)}. ` : ''}` +
     'The new duration counts from now.',
     said: () => `Renewed ${ip}.`});
+}
 
 /**
  * Parses the user's input into the start and end of a range. The input can be two addresses, a
@@ -399,11 +405,15 @@ export async function editReservation(network, {id}) {
  * @param {Api.Network} network
  * @param {Api.Reservation} reservation
  */
-export const deleteReservation = (network, {id, start, end, reason, tags}) =>
-  ask(`Delete the reservation of ${start}`, 'Delete', tags.includes(poolTag) ?
+export function deleteReservation(network, reservation) {
+  const {id, start, end, reason, tags} = reservation;
+  const path = `networks/${network.id}/reservations/${id}`;
+  const guarded = ifUnchanged(path, reservation);
+  return ask(`Delete the reservation of ${start}`, 'Delete', tags.includes(poolTag) ?
     [{name: 'force', label: 'No client has a lease, so do not wait', type: 'checkbox'}] : [],
-  ({force}, once) => write('DELETE',
-      `networks/${network.id}/reservations/${id}${force ? '?force=true' : ''}`, undefined, once),
+  ({force}, once) => guarded(once,
+      (options) => write('DELETE', `${path}${force ? '?force=true' : ''}`, undefined, options)),
   {text: `${rangeText(start, end)}${reason && ` (${reason})`} will become available for ` +
     `automatic allocation${tags.includes(poolTag) ? ' when its DHCP leases have ended' : ''}.`,
   isDanger: true, said: () => `Deleted the reservation of ${rangeText(start, end)}.`});
+}

@@ -1,14 +1,13 @@
-// The dialog that moves one or many hosts to other addresses in one write. The server copies the
-// current details of each host, so a move never loses a change that someone else has just made.
+// The dialog that moves one or many hosts to other addresses in one write.
 import {formatPrefix, parseAddress} from '../core/addresses.js';
 import {read, screenOf, write} from '../core/api.js';
 import {counted, hostName, make, networkName} from '../core/elements.js';
 
 const [{ask, reviewedWrite, warningLines}, {blockOf, fullAddress, invalid, readOptional}, {explain},
-  {previewTable}, {gatewayOffer}] = await Promise.all([
+  {previewTable}, {gatewayOffer}, {Previewed}] = await Promise.all([
   screenOf('forms/dialogs'), screenOf('forms/fields'),
   screenOf('addresses/address-forms'), screenOf('table/bulk'),
-  screenOf('addresses/gateway-offer')]);
+  screenOf('addresses/gateway-offer'), screenOf('table/previewed')]);
 
 const suggestionsMax = 200;
 
@@ -52,68 +51,109 @@ function networksNear({cidr, vrf}) {
 }
 
 /**
- * @param {Api.Allocation[]} hosts
+ * @param {Api.Allocation[]} selected
  * @param {Source} [given] the network that supplies the VRF and completes short addresses
+ * @param {string} [filter] of the hosts' table
  * @returns {Promise<{ip: string, cidr: string} | null>} the first host's new address and network.
  *   `ip` is empty if the response was lost.
  */
-export async function moveHosts(hosts, given) {
+export async function moveHosts(selected, given, filter) {
+  const previewed = await Previewed.of('allocation', selected, filter);
+  if (!previewed) return null;
+  const hosts = /** @type {Api.Allocation[]} */ (previewed.objects);
   /** @type {Source} */
   const source = given ?? (await read(`networks/${hosts[0].network_id}`)).data;
   const isOne = hosts.length === 1;
-  const what = isOne ? hostName(hosts[0]) || hosts[0].ip : counted(hosts.length, 'host');
-  const request = {op: 'allocation.move', ids: hosts.map(({id}) => id)};
+  const what = () => (isOne ? hostName(previewed.objects[0]) || hosts[0].ip :
+    counted(previewed.objects.length, 'host'));
+  const op = 'allocation.move';
+  const requestOf = (/** @type {object} */ fields) =>
+    ({op, ids: previewed.objects.map(({id}) => id), ...fields});
 
   const refused = (/** @type {unknown} */ error, /** @type {object} */ fields) =>
     explain(error, 'ip' in fields || 'keep_offset' in fields, '',
-        {path: 'bulk', body: {...request, ...fields}});
+        {path: 'bulk', body: requestOf(fields)});
+
+  /**
+   * Returns the errors that `force` would override for these hosts. The server names only one.
+   * @param {unknown[]} ids
+   * @param {object} fields
+   * @returns {Promise<string[]>}
+   */
+  const obstaclesOf = (ids, fields) =>
+    write('POST', 'bulk', {op, ids, ...fields, dry_run: true}, {key: ''}).then(() => [],
+        async (error) => {
+          if (!error.problem?.can_force) throw error;
+          if (ids.length === 1) return [error.message];
+          const half = Math.ceil(ids.length / 2);
+          return [...await obstaclesOf(ids.slice(0, half), fields),
+            ...await obstaclesOf(ids.slice(half), fields)];
+        });
+
+  /** Returns the dry run of the hosts that are still allocated. */
+  const dryRun = (/** @type {object} */ fields) => {
+    const send = () => write('POST', 'bulk', {...requestOf(fields), dry_run: true}, {key: ''});
+    return send().catch(async (error) => {
+      if (error.reason !== 'ALLOCATION_NOT_FOUND') throw error;
+      await previewed.refresh();
+      if (previewed.objects.length === 0) throw invalid(previewed.note()?.textContent ?? '');
+      return send();
+    }).catch((error) => refused(error, fields));
+  };
 
   let shown = {values: '', ips: ''};
   const ipsOf = (/** @type {{new_ip?: string}[]} */ rows) => rows.map((one) => one.new_ip).join();
 
   const preview = async (/** @type {Values} */ values) => {
-    /** @type {{title: string, name: string, new_ip?: string}[]} */
-    let rows = hosts.map((one) => ({title: one.ip, name: hostName(one) || one.description}));
+    /** @type {{id?: string, title?: string, new_ip?: string}[]} */
+    let rows = previewed.objects.map(({id, ip}) => ({id, title: ip}));
     /** @type {string[]} */
     let warnings = [];
     let offer = null;
-    if (values.to) {
+    if (values.to && rows.length > 0) {
       const {fields, network, isRandom} = await destinationOf(values, source, hosts.length);
-      const trial = await write('POST', 'bulk', {...request, ...fields, dry_run: true}, {key: ''})
-          .catch((error) => refused(error, fields));
+      const trial = await dryRun(fields);
       [rows, warnings] = [trial.data.objects, trial.warnings];
       if (isRandom) rows = rows.map((one) => ({...one, new_ip: 'random'}));
       else shown = {values: JSON.stringify(values), ips: ipsOf(rows)};
       if (network && !values.keep)
         offer = await gatewayOffer(network, rows.map((one) => one.new_ip));
     }
+    const names =
+      new Map(previewed.objects.map((one) => [one.id, hostName(one) || one.description]));
     const table = previewTable('Hosts that will move', ['Host', 'Address', 'New address'],
-        rows.map(({name, title, new_ip: ip}) =>
-          [name, make('span', {class: 'mono'}, title), ip && make('b', {class: 'mono'}, `→ ${ip}`)]));
-    return make('div', {}, offer, table, ...warningLines(warnings));
+        rows.map(({id, title, new_ip: ip}) => [names.get(id), make('span', {class: 'mono'}, title),
+          ip && make('b', {class: 'mono'}, `→ ${ip}`)]));
+    return make('div', {}, previewed.note(), offer, table, ...warningLines(warnings));
   };
 
-  return ask(`Move ${what}`, 'Move', [
+  return ask(`Move ${what()}`, 'Move', [
     {name: 'to', label: isOne ? 'New address' : 'Destination network', required: true, isMono: true,
       suggest: networksNear(source), hint: isOne ?
         'Enter an address, or the CIDR of a network for its next free address.' :
         'Enter a CIDR. The hosts get its next free addresses.'},
     ...(isOne ? [] : [{name: 'keep', type: 'checkbox',
       label: 'Keep the host part of each address, so that .77 stays .77'}]),
-  ], async (values, once) => {
+  ], (values, once) => previewed.confirm(once, async (objects) => {
     const {cidr, fields} = await destinationOf(values, source, hosts.length);
     if ('ip' in fields && fields.ip === hosts[0].ip)
       throw invalid(`${fields.ip} is the current address. Enter another one.`);
     const {data} = await reviewedWrite('POST', 'bulk',
-        {...request, ...fields, ...(once.accepted.has('force') && {force: true})}, once)
-        .catch((error) => refused(error, fields));
+        {op, ...objects, ...fields, ...(once.accepted.has('force') && {force: true})}, once)
+        .catch(async (error) => {
+          if (error.problem?.can_force && 'keep_offset' in fields)
+            error.message = (await obstaclesOf(Object.keys(previewed.times), fields))
+                .join('.\n') || error.message;
+          return refused(error, fields);
+        });
     // Another write can still come between the last check of the preview and the move.
     const differs = data.objects && shown.values === JSON.stringify(values) &&
       shown.ips !== ipsOf(data.objects);
     return {ip: data.objects?.[0].new_ip ?? ('ip' in fields ? fields.ip : ''), cidr, differs};
-  }, {preview, isPreviewBinding: true,
+  }), {vrf: source.vrf, preview, isPreviewBinding: true,
+    isReady: () => previewed.objects.length > 0,
     subtitle: `All details move too. The old ${isOne ? 'address is' : 'addresses are'} released.`,
-    said: ({ip, cidr, differs}) => `Moved ${what} ${isOne ? `from ${hosts[0].ip} ` : ''}` +
+    said: ({ip, cidr, differs}) => `Moved ${what()} ${isOne ? `from ${hosts[0].ip} ` : ''}` +
       `to ${(isOne && ip) || cidr}.` +
       (differs ? ' The result differs from the preview, so check the new addresses.' : '')});
 }

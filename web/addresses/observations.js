@@ -4,8 +4,9 @@
 import {orderOf} from './address-list.js';
 import {parseAddress} from '../core/addresses.js';
 import {Refusal, canWrite, newKey, read, screenOf, write} from '../core/api.js';
-import {counted, fill, hostName, icon, make, say} from '../core/elements.js';
+import {counted, fill, hostName, icon, make, say, sentence} from '../core/elements.js';
 import {labelOf} from '../core/custom-fields.js';
+import {vrfsOf} from '../core/place.js';
 import {actionButton, pairs, stateBadge} from '../core/widgets.js';
 
 const poolTag = 'dhcp';
@@ -278,7 +279,8 @@ async function operationsFor(network, observations) {
   return observations.filter((one) =>
     !isReserved(one) || (one.ip !== network.gateway && isIn(pools, one.ip)))
       .map((one) => ({op: 'allocation.create', network_id: network.id, ip: one.ip, adopt: true,
-        ...(one.mac && {mac: one.mac}), ...(one.hostname && {hostname: one.hostname}),
+        ...(one.mac && {mac: one.mac}),
+        ...(one.hostname && {hostname: one.hostname, unique_hostname: true}),
         ...(isReserved(one) && {force: true})}));
 }
 
@@ -299,6 +301,31 @@ async function operationsForAll(network, observations) {
 }
 
 /**
+ * Returns the warnings of an adoption's dry run, and one for each hostname that its network already
+ * has. It removes `unique_hostname` from the operations with these hostnames.
+ * @param {{network_id: string, hostname?: string, unique_hostname?: boolean}[]} operations
+ */
+async function adoptionWarnings(operations) {
+  const {errorText} = await screenOf('forms/error-text');
+  const duplicates = [];
+  for (;;) {
+    try {
+      const trial = await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
+      return [...duplicates, ...trial.warnings];
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      const refused = operations[error.problem.operation];
+      // Any other error is left to the write, which can retry.
+      if (error.reason !== 'HOSTNAME_IN_USE' || !refused?.unique_hostname) return duplicates;
+      duplicates.push(sentence(errorText(error, [])));
+      for (const one of operations)
+        if (one.hostname === refused.hostname && one.network_id === refused.network_id)
+          delete one.unique_hostname;
+    }
+  }
+}
+
+/**
  * Allocates observed addresses with their MAC addresses and hostnames in one write, and offers
  * Undo. Returns whether anything was allocated.
  * @param {Api.Network | null} network
@@ -310,7 +337,7 @@ export async function adopt(network, observations) {
   let isRetried = false;
   try {
     const present = observations.filter((one) => !isReleased(one));
-    const [{announce, ask, dryRunWarnings, warningLines}, operations] =
+    const [{announce, ask, warningLines}, operations] =
       await Promise.all([screenOf('forms/dialogs'), operationsForAll(network, present)]);
     const released = observations.length - present.length;
     const reserved = present.length - operations.length;
@@ -322,9 +349,10 @@ export async function adopt(network, observations) {
       return false;
     }
     const what = operations.length === 1 ? operations[0].ip : counted(operations.length, 'host');
-    const trial = await dryRunWarnings('POST', 'transactions', {operations});
-    if (trial.warnings.length > 0 && !await ask(`Adopt ${what}`, 'Adopt anyway', [],
-        async () => true, {text: make('div', {}, ...warningLines(trial.warnings))}))
+    const vrf = vrfsOf(present);
+    const known = await adoptionWarnings(operations);
+    if (known.length > 0 && !await ask(`Adopt ${what}`, 'Adopt anyway', [],
+        async () => true, {vrf, text: make('div', {}, ...warningLines(known))}))
       return false;
     const {revision, warnings} = await write('POST', 'transactions', {operations}, {key: newKey(),
       again: () => {
@@ -332,7 +360,7 @@ export async function adopt(network, observations) {
         say('No response yet. Retrying; the change will not be applied twice.');
       }});
     announce([`Adopted ${what}.${note}`,
-      ...warnings.filter((one) => !trial.warnings.includes(one))].join(' '), revision);
+      ...warnings.filter((one) => !known.includes(one))].join(' '), revision, vrf);
     return true;
   } catch (error) {
     const isUnknown = error instanceof Refusal && (error.status < 400 || error.status >= 500);
@@ -358,10 +386,14 @@ const dismiss = async (ip, vrf) => (await screenOf('forms/dialogs')).ask(
  * Opens the dialog that gives an allocation the observed MAC address, for a replaced device.
  * @param {Api.Allocation} allocation
  */
-async function acceptMac({id, ip, mac: old}, /** @type {string} */ mac) {
-  const {ask, reviewedWrite} = await screenOf('forms/dialogs');
+async function acceptMac(allocation, /** @type {string} */ mac) {
+  const {id, ip, mac: old} = allocation;
+  const [{ask, reviewedWrite}, {ifUnchanged}] =
+    await Promise.all([screenOf('forms/dialogs'), screenOf('forms/changed')]);
+  const path = `allocations/${id}`;
+  const guarded = ifUnchanged(path, allocation);
   return ask(`Change the MAC address of ${ip}`, 'Save', [],
-      (_, once) => reviewedWrite('PATCH', `allocations/${id}`, {mac}, once),
+      (_, once) => guarded(once, (options) => reviewedWrite('PATCH', path, {mac}, options)),
       {text: `The observed MAC address ${mac} will replace ${old}.`, said: () => `Saved ${ip}.`});
 }
 

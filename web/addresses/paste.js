@@ -1,71 +1,39 @@
-// The dialog for pasting a list of hosts into one network. Each value is recognized by its form, so
-// the columns can be in any order. A host without an address gets the next free one after the
-// previous line's.
-import {parseAddress} from '../core/addresses.js';
+// The dialog for pasting a list of hosts into one network. A host without an address gets the next
+// free one after the previous line's.
 import {Refusal, screenOf, write} from '../core/api.js';
-import {counted, hostName, make} from '../core/elements.js';
+import {counted, hostName, make, sentence} from '../core/elements.js';
 
-const {Objection, ask, warningLines} = await screenOf('forms/dialogs');
-const [{addressChoice, bodyOf, fullAddress, halves, invalid, tagsField, withCustomFields},
-  {explain, hostOf, networkLine, overridesOf, proposedRange}, {previewTable}, {gatewayOffer}] =
+const {Objection, ask, reviewedWrite, warningLines} = await screenOf('forms/dialogs');
+const [{addressChoice, bodyOf, halves, invalid, tagsField, withCustomFields},
+  {explain, hostOf, networkLine, overridesOf, proposedRange}, {previewTable}, {gatewayOffer},
+  {readLines}, {errorText}] =
   await Promise.all([screenOf('forms/fields'), screenOf('addresses/address-forms'),
-    screenOf('table/bulk'), screenOf('addresses/gateway-offer')]);
+    screenOf('table/bulk'), screenOf('addresses/gateway-offer'), screenOf('addresses/paste-lines'),
+    screenOf('forms/error-text')]);
 
-const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{4}|[0-9a-f]{12})$/i;
-const addressForm = /^(\d+(\.\d+){2,}|(\.\d+)+|[0-9a-f.]*(:[0-9a-f.]*){2,})$/i;
-const heading = /^(ip|(ip|mac)?[ _]?address|host[ _]?name|host|name|mac|description|comments?)$/i;
-
-/**
- * @typedef {{line: number, values: Record<string, string>, after?: string}} Host
- *   `after` is the address at which the search for a free one starts.
- */
+const refusedLinesMax = 50; // Each one takes a request.
 
 /**
- * Converts the cells of one line to a host. The first value that is neither an IP address nor a MAC
- * address becomes the name. Any further values become the description.
- * @param {string[]} cells
- * @param {number} line
- * @param {string} cidr of the network
- * @returns {Host}
+ * @typedef {import('./paste-lines.js').Problem} Problem
+ * @typedef {{line: number, values: Record<string, string>, after?: string,
+ *   overrides: Set<string>}} Host `after` is the address at which the search for a free one starts.
  */
-function hostIn(cells, line, cidr) {
-  /** @type {Record<string, string>} */
-  const values = {};
-  const texts = [];
-  for (const cell of cells) {
-    const address = fullAddress(cell, cidr);
-    const key = macForm.test(cell) ? 'mac' : parseAddress(address) ? 'ip' : '';
-    if (!key && addressForm.test(address))
-      throw invalid(`Line ${line}: "${cell}" is not a valid IP address or MAC address.`);
-    if (key in values)
-      throw invalid(`Line ${line} has two ${key.toUpperCase()} addresses. Use one line for each.`);
-    if (key) values[key] = cell;
-    else texts.push(cell);
-  }
-  const {ip = '', ...rest} = values;
-  return {line, values: {...rest, ...(ip && addressChoice(ip, cidr)), ...hostOf(texts[0] ?? ''),
-    description: texts.slice(1).join(' ')}};
-}
 
-/** @param {string} text @param {string} cidr */
-function hostsIn(text, cidr) {
-  const lines = text.split('\n').map((line, i) => {
-    const separator = ['\t', ';', ','].find((one) => line.includes(one)) ?? /\s+/;
-    return {line: i + 1, cells: line.split(separator).map(
-        (cell) => cell.trim().replace(/^"(.*)"$/, '$1')).filter(Boolean)};
-  }).filter(({cells}) => cells.length > 0 && !cells[0].startsWith('#'));
-  if (lines[0]?.cells.every((cell) => heading.test(cell))) lines.shift();
-  if (lines.length === 0) throw invalid('The list contains no hosts.');
-  const hosts = lines.map(({cells, line}) => hostIn(cells, line, cidr));
+/** @param {import('./paste-lines.js').Line[]} lines @param {string} cidr @returns {Host[]} */
+function hostsOf(lines, cidr) {
   // The hosts below an address take the lowest free ones after it, so each follows the previous.
   let after = '';
-  for (const host of hosts) {
-    const own = host.values.ip ?? host.values.range_start;
-    if (own) after = own;
-    else host.after = after;
-  }
-  return hosts;
+  return lines.map(({line, ip, mac = '', name, description}) => {
+    const choice = ip ? addressChoice(ip, cidr) : {};
+    after = choice.ip ?? choice.range_start ?? after;
+    return {line, values: {mac, ...choice, ...hostOf(name), description}, overrides: new Set(),
+      after: ip ? '' : after};
+  });
 }
+
+/** @param {Problem[]} problems */
+const listOf = (problems) => problems.toSorted((a, b) => a.line - b.line)
+    .map(({line, text}) => `Line ${line}: ${text}`).join('\n');
 
 /** @param {Api.Allocation[]} allocations */
 const tableOf = (allocations) =>
@@ -78,40 +46,62 @@ const tableOf = (allocations) =>
  * Performs a dry run. Returns the resulting allocations, and the operations that create exactly
  * these allocations. `listed` has the allocations in the order of their lines.
  * @param {string} id of the network
- * @param {Host[]} lines
+ * @param {Host[]} hosts in the order of their operations
  * @param {Record<string, string>} shared the values that all hosts get
- * @param {Set<string>} accepted
- * @returns {Promise<{made: Api.Allocation[], warnings: string[], listed: Api.Allocation[],
- *   operations: object[]}>}
  */
-async function preview(id, lines, shared, accepted) {
-  // Hosts with an address come first, so that no other host is given one of their addresses.
-  const hosts = lines.toSorted((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
-  const operations = hosts.map(({values, after}) => {
+async function dryRun(id, hosts, shared) {
+  const operations = hosts.map(({values, after, overrides}) => {
     const body = bodyOf({...values, ...shared, network_id: id}, 'allocation');
-    return {op: 'allocation.create', ...body, ...overridesOf(body, accepted),
+    return {op: 'allocation.create', ...body, ...overridesOf(body, overrides),
       ...(after && {range_start: after, strategy: 'first'})};
   });
-  try {
-    /** @type {{data: Api.Allocation[], warnings: string[]}} */
-    const {data: made, warnings} =
-      await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
-    return {made, warnings, listed: lines.map((one) => made[hosts.indexOf(one)]),
-      operations: operations.map((one, i) =>
-        ('ip' in one ? one : {...one, ...proposedRange(made[i].ip)}))};
-  } catch (error) {
+  /** @type {{data: Api.Allocation[], warnings: string[]}} */
+  const {data: made, warnings} =
+    await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
+  return {made, warnings,
+    listed: hosts.toSorted((a, b) => a.line - b.line).map((one) => made[hosts.indexOf(one)]),
+    operations: operations.map((one, i) =>
+      ('ip' in one ? one : {...one, ...proposedRange(made[i].ip)}))};
+}
+
+/**
+ * Returns the dry run of a list, or throws all of its errors or else all of its objections. The
+ * server reports one at a time, so the dry run is repeated without that line or with its override.
+ * @param {Api.Network} network
+ * @param {Record<string, string>} values of the form
+ * @param {import('../forms/dialogs.js').Once} once
+ */
+async function preview({id, cidr}, {rows, ...shared}, once) {
+  const {lines, problems, headerLine} = readLines(rows, cidr);
+  // Hosts with an address come first, so that no other host is given one of their addresses.
+  const hosts = hostsOf(lines, cidr).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
+  /** @type {Problem[]} */
+  const objections = [];
+  const note = async (/** @type {unknown} */ error) => {
     const host = error instanceof Refusal && hosts[error.problem.operation];
-    if (host && host.after && error.reason === 'NETWORK_FULL') {
-      // Nothing is free after that address, so the rest of its followers get any free one.
-      return preview(id, lines.map((one) => (one.after === host.after && one.line >= host.line ?
-        {...one, after: ''} : one)), shared, accepted);
-    }
     if (!host || error.problem.field in shared) throw error;
-    return explain(error, 'ip' in host.values, `Line ${host.line}: `).catch((explained) => {
-      if (explained instanceof Objection) explained.button = 'Continue anyway';
-      throw explained;
-    });
-  }
+    const {line, after, overrides} = host;
+    if (after && error.reason === 'NETWORK_FULL') {
+      // Nothing is free after that address, so the rest of its followers get any free one.
+      for (const one of hosts) if (one.after === after && one.line >= line) one.after = '';
+      return;
+    }
+    const refusal = await explain(error, 'ip' in host.values).catch((explained) => explained);
+    const isObjection = refusal instanceof Objection && !overrides.has(refusal.reason);
+    (isObjection ? objections : problems).push({line, text: sentence(errorText(refusal, []))});
+    if (isObjection) overrides.add(refusal.reason);
+    else hosts.splice(hosts.indexOf(host), 1);
+  };
+  let plan;
+  while (!plan && hosts.length > 0 && lines.length - hosts.length < refusedLinesMax)
+    plan = await dryRun(id, hosts, shared).catch(note);
+  if (problems.length > 0)
+    throw invalid(listOf([...problems, ...objections]) +
+      (!plan && hosts.length > 0 ? '\nThe other lines are checked once these are fixed.' : ''));
+  if (!plan) throw invalid('The list contains no hosts.');
+  if (objections.length > 0)
+    once.object(new Objection('lines', listOf(objections), 'Continue anyway'));
+  return {...plan, headerLine};
 }
 
 /** @param {Api.Network} network */
@@ -125,10 +115,7 @@ export async function pasteHosts(network) {
       ...halves(tagsField(), {name: 'owner', label: 'Owner'}),
     ], 'allocation', {supplied: ['hostname', 'mac', 'description']})
         .map((field) => ({...field, value: typed[field.name] ?? field.value})),
-    async (values, once) => {
-      const {rows, ...shared} = (typed = values);
-      return preview(network.id, hostsIn(rows, network.cidr), shared, once.accepted);
-    },
+    (values, once) => preview(network, (typed = values), once),
     {isWide: true, writes: true, subtitle: networkLine(network), holdsInput: () => 'rows' in typed,
       text: 'Enter one host per line. A line can have a name, an address, a MAC address and a ' +
         'description. A host without an address gets the next free one after the host above.'});
@@ -140,9 +127,11 @@ export async function pasteHosts(network) {
       [network, isBack] = [changed, true]; // The hosts need a new preview.
       text.closest('dialog')?.close();
     });
-    const text = make('div', {}, offer, ...warningLines(plan.warnings), tableOf(plan.listed));
+    const text = make('div', {}, offer, ...warningLines(plan.warnings), tableOf(plan.listed),
+        plan.headerLine > 0 &&
+          make('p', {class: 'quiet'}, `Line ${plan.headerLine} was skipped as the header.`));
     const done = await ask(`Add ${hosts} to ${network.cidr}`, 'Allocate', [], (_, once) =>
-      write('POST', 'transactions', {operations: plan.operations}, once).catch((error) => {
+      reviewedWrite('POST', 'transactions', {operations: plan.operations}, once).catch((error) => {
         if (error instanceof Refusal && error.reason === 'NETWORK_FULL')
           error.message = `${plan.made[error.problem.operation].ip} is no longer free, so ` +
             'nothing was allocated. Go back for a new preview.';

@@ -66,6 +66,24 @@ export const textOfRows = (rows) => JSON.stringify([...rows]).replace(/^\[\]$/, 
 export const readable = ({type}, text) => (type === 'checkbox' ? (text ? 'yes' : 'no') :
   type === 'pairs' ? rowsOf(text).map(([key, value]) => `${key}: ${value}`).join(', ') : text);
 
+/**
+ * Locks all controls in `scope` except those that cancel, and returns the function that unlocks
+ * them. A text input becomes read-only, so that it keeps the focus and absorbs further keys.
+ * @param {Element} scope
+ */
+export function lockControls(scope) {
+  const focused = /** @type {HTMLElement | null} */ (scope.querySelector(':focus'));
+  const locks = [...scope.querySelectorAll(
+      ':is(input, textarea, select, button):enabled:not([readonly], .cancel, .dialog-head *)')]
+      .map((control) => ({control,
+        name: control.matches('textarea, input:not([type=checkbox])') ? 'readonly' : 'disabled'}));
+  for (const {control, name} of locks) control.setAttribute(name, '');
+  return () => {
+    for (const {control, name} of locks) control.removeAttribute(name);
+    if (document.activeElement === document.body) focused?.focus();
+  };
+}
+
 const plainText = {autocomplete: 'off', spellcheck: 'false'};
 
 /**

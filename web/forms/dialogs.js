@@ -3,10 +3,12 @@
 // success.
 import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from '../core/api.js';
 import {fill, icon, linked, make, say, unbroken} from '../core/elements.js';
-import {linkTo, place} from '../core/place.js';
+import {linkTo, place, vrfInView, vrfsOf} from '../core/place.js';
+import {vrfTag} from '../core/widgets.js';
 
-const [{controlOf, readable, typingPauseMs}, {errorText}, {guards, unlessKept}] = await Promise.all(
-    [screenOf('forms/controls'), screenOf('forms/error-text'), screenOf('forms/unsaved')]);
+const [{controlOf, lockControls, readable, typingPauseMs}, {errorText}, {awaitReading},
+  {guards, unlessKept}] = await Promise.all([screenOf('forms/controls'),
+  screenOf('forms/error-text'), screenOf('forms/reading'), screenOf('forms/unsaved')]);
 
 const namedMax = 4; // "More options" names at most this many fields.
 
@@ -20,12 +22,17 @@ const namedMax = 4; // "More options" names at most this many fields.
  * @property {string | null} [etag]
  * @property {string} [message]
  * @property {() => void} again
+ * @property {() => void} sending
  * @property {(answer: import('../core/api.js').Answer) => void} applied
- * @property {Set<string>} accepted the reasons of the objections that the user has overridden
+ * @property {Set<string>} accepted the reasons of the objections that `act` has just thrown again,
+ *   and that the user had overridden
+ * @property {(objection: Objection) => void} object throws it, unless the user has overridden it
  * @property {boolean} isRepeat whether an earlier attempt with this key may have been applied
+ * @property {() => void} redraw updates the preview
  * @property {(trial: Warnings) => void} review throws an Objection for warnings that are news
  *
- * @typedef {Pick<import('../core/api.js').Answer, 'warnings' | 'warningReasons'>} Warnings
+ * @typedef {Pick<import('../core/api.js').Answer, 'warnings' | 'warningReasons'> &
+ *   {data?: unknown}} Warnings
  * @typedef {{data: any, etag: string | null}} Version
  */
 
@@ -35,7 +42,11 @@ const namedMax = 4; // "More options" names at most this many fields.
  * @property {Version} [version] the edited object; `act` then gets only the changed values
  * @property {() => Promise<Version>} [current] reads that object again
  * @property {(result: Result) => string} [said] returns the confirmation, which offers Undo
+ * @property {string} [vrf] the VRF that the dialog and its confirmation name. The default is the
+ *   VRF in view.
  * @property {() => void} [back] adds a Back button
+ * @property {() => boolean} [isBackLossy] whether going back discards entries
+ * @property {{label: string, values: Values}} [offer] a button that fills in these values
  * @property {boolean} [writes] whether the form needs a quorum. The default is true with `said`.
  * @property {boolean} [hasMessage] whether it asks for a message. The default is true with `said`.
  * @property {boolean} [hasCancel]
@@ -64,6 +75,8 @@ export class Objection extends Refusal {
     super(409, reason, detail);
     this.button = button;
     this.remedy = remedy;
+    /** What an override accepts. An objection with another subject is a new question. */
+    this.subject = detail;
   }
 }
 
@@ -88,12 +101,20 @@ export const dryRunWarnings = (method, path, body, etag) =>
   });
 
 /**
+ * Removes from a warning the addresses that its dry run has allocated, because a network with
+ * random allocation picks others each time.
+ * @param {string} warning
+ * @param {string} result of the dry run, as JSON
+ */
+const withoutOwnAddresses = (warning, result) => warning.replace(/[\da-f.:]*[\da-f]/g,
+    (word) => (/[.:]/.test(word) && result.includes(`ip":"${word}"`) ? '' : word));
+
+/**
  * Performs the write of a form, after the user has accepted the warnings of its dry run.
  * @param {string} method @param {string} path @param {object} body @param {Once} once
  */
 export async function reviewedWrite(method, path, body, once) {
-  if (!once.isRepeat && !once.accepted.has('warnings'))
-    once.review(await dryRunWarnings(method, path, body, once.etag));
+  if (!once.isRepeat) once.review(await dryRunWarnings(method, path, body, once.etag));
   return write(method, path, body, once);
 }
 
@@ -101,27 +122,23 @@ export async function reviewedWrite(method, path, body, once) {
  * Shows a message that a write has succeeded. If `revision` is set, the message has an Undo button.
  * @param {string} text
  * @param {string | null} revision
+ * @param {string} vrf
  * @param {string} button
  */
-export function announce(text, revision, button = 'Undo') {
+export function announce(text, revision, vrf = vrfInView(), button = 'Undo') {
   const key = newKey();
   const undo = async () => {
     const answer = await write('POST', `revisions/${revision}/undo`, undefined, {key});
     const [result, next] = button === 'Undo' ? ['undone', 'Redo'] : ['applied again', 'Undo'];
     announce([`The change was ${result}.`, ...undoWarnings(answer)].join(' '), answer.revision,
-        next);
+        vrf, next);
     await reload();
   };
-  say(make('span', {}, ...unbroken(text)), revision && make('button', {class: 'undo', onclick: undo,
-    'data-writes': 'allocator', title: button === 'Undo' && 'Shortcut: Ctrl+Z'}, button));
+  say(make('span', {}, ...unbroken(text)), vrfTag(vrf), revision && make('button', {class: 'undo',
+    onclick: undo, 'data-writes': 'allocator',
+    ...(button === 'Undo' && {title: 'Shortcut: Ctrl+Z', 'aria-keyshortcuts': 'Control+Z'})},
+  button));
 }
-
-document.addEventListener('keydown', ({key, ctrlKey, metaKey, shiftKey, target}) => {
-  const isTyping = /** @type {Element} */ (target).matches('input:not([type=checkbox]), textarea');
-  if (key !== 'z' || !(ctrlKey || metaKey) || shiftKey || isTyping) return;
-  if (!document.querySelector('dialog'))
-    /** @type {HTMLElement | null} */ (document.querySelector('.undo[title]'))?.click();
-});
 
 /** @type {WeakMap<Element, () => void>} */
 const refreshers = new WeakMap();
@@ -221,6 +238,25 @@ class Inputs {
   }
 
   /**
+   * Returns a button that enters values as if the user had typed them, and shows them all.
+   * @param {{label: string, values: Values}} offer
+   */
+  offerButton({label, values}) {
+    const button = plain(label, () => {
+      for (const {field, set, element} of this.controls) {
+        if (!values[field.name]) continue;
+        set(values[field.name]);
+        element.closest('details')?.setAttribute('open', '');
+        element.dispatchEvent(new Event('input', {bubbles: true}));
+      }
+      this.element.querySelector('input')?.focus();
+      line.remove();
+    });
+    const line = make('p', {}, button);
+    return line;
+  }
+
+  /**
    * Applies the user's edits to a newer version of the object, which another user has saved.
    * Returns an element that lists the other user's changes.
    * @param {Version} newer
@@ -289,6 +325,12 @@ function livePreview(draw, inputs) {
   return {element, update, confirm};
 }
 
+/** The outcome of a write that was not sent, because the user had canceled its form. */
+const canceled = new Refusal(400, 'CANCELED', 'The form was canceled.');
+
+/** For each form, the function that stops its write. @type {WeakMap<Element, () => void>} */
+const stoppers = new WeakMap();
+
 /**
  * @template Result
  * @param {Options<Result> & {button: string, fields: Field[],
@@ -297,10 +339,12 @@ function livePreview(draw, inputs) {
  */
 export function form({button, fields, version, current, said, back, act, done, derive, preview,
   writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger, isReady,
-  object, isPreviewBinding, isPreviewBrief, holdsInput}) {
+  object, isPreviewBinding, isPreviewBrief, holdsInput, isBackLossy, offer, vrf = vrfInView()}) {
   let key = newKey();
   let isRepeat = false;
   let isBusy = false;
+  let isSent = false; // whether the current attempt has sent its write
+  let isOver = false;
   /** @type {Set<string>} */
   const accepted = new Set();
   const message = hasMessage ? controlOf(messageField, '') : undefined;
@@ -325,34 +369,82 @@ export function form({button, fields, version, current, said, back, act, done, d
   const deriveValues = () => (derived = derived.then(
       async () => derive && inputs.propose(await derive(inputs.values()))));
 
-  let confirmed = ''; // The texts of the objections in `accepted`.
+  /** The objections that the user has overridden. @type {Objection[]} */
+  let overridden = [];
+  const isOverridden = (/** @type {Objection} */ {reason, subject}) =>
+    overridden.some((one) => one.reason === reason && one.subject === subject);
+
   /** @param {Refusal} error */
   const showError = (error) => fill(problem, inputs.describe(error),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
       error instanceof Objection && make('div', {class: 'anyway'}, error.remedy,
           plain(error.button ?? `${button} anyway`, () => {
-            accepted.add(error.reason);
-            confirmed += error.message;
+            overridden.push(error);
+            submit.focus();
             element.requestSubmit();
           })));
 
+  /** Prevents further attempts. A request that is in flight cannot be called back. */
+  const stop = () => {
+    if (!isOver && ((isBusy && isSent) || isRepeat))
+      say('Canceled, but the change may have been made already. Check before you repeat it.');
+    isOver = true;
+  };
   const finish = (/** @type {Result | null} */ result) => {
+    isOver = true;
     guards.delete(element);
     done(result);
   };
-  const cancel = () => void unlessKept(element.parentNode, () => finish(null));
+  const cancel = () => void unlessKept(element.parentNode, () => {
+    stop();
+    finish(null);
+  });
+  const goBack = () => void unlessKept(isBackLossy?.() ? element.parentNode : null, () => back?.());
 
   /** The reasons, or else the texts, of the warnings of the last dry run. @type {string[]} */
   let reviewed = [];
   /** @type {Once['review']} */
-  const review = ({warnings, warningReasons: reasons}) => {
+  const review = ({warnings, warningReasons: reasons, data}) => {
     reviewed = warnings.map((text, i) => reasons[i] ?? text);
-    const shown = `${confirmed} ${outlook?.element.textContent}`;
-    const news = warnings.filter((text, i) => !shown.includes(text) &&
+    const shown = [...overridden.map(({subject}) => subject), outlook?.element.textContent,
+      element.closest('dialog')?.querySelector('.text')?.textContent].join(' ');
+    const subjectOf = (/** @type {string} */ text) =>
+      withoutOwnAddresses(text, JSON.stringify(data ?? ''));
+    const news = warnings.filter((text, i) =>
+      !shown.includes(text) && !shown.includes(subjectOf(text)) &&
       !(reasons[i] && element.querySelector(`[data-warning="${reasons[i]}"]`)));
-    if (news.length > 0) throw new Objection('warnings', news.join(' '));
+    if (news.length > 0)
+      throw Object.assign(new Objection('warnings', news.join(' ')),
+          {subject: news.map(subjectOf).join(' ')});
   };
 
+  /**
+   * Runs `act`, at first without overrides. An override applies only if its objection comes up
+   * again unchanged, so it never covers something that the question did not name.
+   * @param {Values} values
+   * @param {Pick<Once, 'again' | 'sending' | 'applied' | 'redraw'>} listeners
+   */
+  const attempt = async (values, listeners) => {
+    if (!isRepeat) accepted.clear(); // A repeated request must stay the same.
+    if (isPreviewBinding && !isRepeat) await outlook?.confirm().catch((error) => {
+      if (!(error instanceof Objection && isOverridden(error))) throw error;
+    });
+    for (;;) {
+      try {
+        return await act(values, {key, etag: version?.etag, message: message?.get(), accepted,
+          isRepeat, review, ...listeners, object: (objection) => {
+            if (!isOverridden(objection)) throw objection;
+          }});
+      } catch (error) {
+        if (!(error instanceof Objection) || !isOverridden(error) || accepted.has(error.reason))
+          throw error;
+        accepted.add(error.reason);
+        [key, isSent] = [newKey(), false];
+      }
+    }
+  };
+
+  /** Resolves with the control that an error is about. */
   const send = async () => {
     await derived;
     const values = inputs.changes();
@@ -364,10 +456,14 @@ export function form({button, fields, version, current, said, back, act, done, d
       ++times;
       fill(problem, 'No response yet. Retrying; the change will not be applied twice.');
     };
+    const sending = () => {
+      if (times > 1 && !element.isConnected) stop();
+      if (isOver) throw canceled;
+      isSent = true;
+    };
     try {
-      if (isPreviewBinding && !isRepeat && accepted.size === 0) await outlook?.confirm();
-      const result = await act(values, {key, etag: version?.etag, message: message?.get(), again,
-        accepted, isRepeat, review, applied: (given) => (answer = given)});
+      const result = await attempt(values, {again, sending, applied: (given) => (answer = given),
+        redraw: () => void outlook?.update()});
       // Omit a warning that the user has already seen.
       const known = [...accepted, ...reviewed];
       const warnings = (answer?.warnings ?? []).filter((one, index) =>
@@ -376,50 +472,60 @@ export function form({button, fields, version, current, said, back, act, done, d
         'The change was applied because it was sent before you canceled.' :
         times > 1 && 'The request succeeded after a retry. It was applied only once.',
       ].filter(Boolean).join(' ');
-      if (text && answer) announce(text, said ? answer.revision : null);
+      if (text && answer)
+        announce(text, said ? answer.revision : null, vrfsOf([result].flat(), vrf));
       return finish(result);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
+      if (isOver) return undefined;
       const isKnown = error.status >= 400 && error.status < 500;
       // The server has refused the request, so the next attempt needs a new idempotency key.
       if (isKnown) key = newKey();
       if (isKnown) await deriveValues();
       isRepeat = !isKnown && (isRepeat || times > 1);
-      inputs.refusedBy(error)?.element.querySelector('label')?.control?.focus();
-      if (error.status !== 412 || !current) return showError(error);
-      return fill(problem, 'Someone else changed this record while you were editing it. ',
-          `Click ${button} again to apply your changes to their version.`,
-          inputs.rebase(await current()));
+      if (error.status !== 412 || !current) showError(error);
+      else
+        fill(problem, 'Someone else changed this record while you were editing it. ',
+            `Click ${button} again to apply your changes to their version.`,
+            inputs.rebase(await current()));
+      return inputs.refusedBy(error);
     }
   };
 
   const onsubmit = async (/** @type {Event} */ event) => {
     event.preventDefault();
     if (submit.disabled) return;
-    isBusy = true;
+    [isBusy, isSent, isOver] = [true, false, false];
+    const unlock = lockControls(element.closest('dialog') ?? element);
     refresh();
     fill(problem);
-    await send().finally(() => {
+    const refused = await send().finally(() => {
       isBusy = false;
+      unlock();
       refresh();
     });
+    if (isOver) return;
+    refused?.element.querySelector('label')?.control?.focus();
+    awaitReading(submit, ...problem.querySelectorAll('.anyway button'));
   };
   const oninput = (/** @type {Event} */ {target}) => {
     if (message?.element.contains(/** @type {Node} */ (target))) return;
     accepted.clear(); // An override applies only to the values that caused the objection.
-    confirmed = '';
+    overridden = [];
     problem.querySelector('.anyway')?.remove();
     inputs.showHints();
     refresh();
     void deriveValues().then(refresh);
     void outlook?.update();
   };
-  const element = make('form', {class: 'edit', onsubmit, oninput}, inputs.element,
+  const element = make('form', {class: 'edit', onsubmit, oninput},
+      offer && inputs.offerButton(offer), inputs.element,
       !isPreviewBrief && outlook?.element,
       make('div', {class: 'form-foot'}, problem, paused, isPreviewBrief && outlook?.element,
-          make('div', {class: 'buttons'}, back && plain('Back', back, 'do back'),
+          make('div', {class: 'buttons'}, back && plain('Back', goBack, 'do back'),
               hasCancel && plain('Cancel', cancel, 'do cancel'), submit)));
   refreshers.set(element, refresh);
+  stoppers.set(element, stop);
   // A request that is in flight can no longer be discarded.
   guards.set(element,
       () => !isBusy && Boolean(inputs.isChanged() || message?.get() || holdsInput?.()));
@@ -442,7 +548,7 @@ export function form({button, fields, version, current, said, back, act, done, d
  * @returns {Promise<Result | null>}
  */
 export function ask(title, button, fields, act,
-    {text, subtitle, isWide, isPreviewBeside, back, ...options} = {}) {
+    {text, subtitle, isWide, isPreviewBeside, back, vrf = vrfInView(), ...options} = {}) {
   /** @type {Result | null} */
   let result = null;
   const close = () => dialog.close();
@@ -450,7 +556,7 @@ export function ask(title, button, fields, act,
     event.preventDefault();
     void unlessKept(dialog, close);
   };
-  const element = form({button, fields, act, ...options, back: back && (() => {
+  const element = form({button, fields, act, ...options, vrf, back: back && (() => {
     back();
     close();
   }), done: (given) => {
@@ -461,6 +567,7 @@ export function ask(title, button, fields, act,
   const dialog = make('dialog', {'aria-label': title, class: `ask${layout}`},
       make('div', {class: 'dialog-head'},
           make('div', {}, make('h2', {}, title), subtitle && make('p', {class: 'quiet'}, subtitle)),
+          vrfTag(vrf),
           make('button', {class: 'plain icon', 'aria-label': 'Close', onclick: cancel},
               icon('close'))),
       text && make('div', {class: 'text'}, ...(typeof text === 'string' ? unbroken(text) : [text])),
@@ -476,9 +583,11 @@ export function ask(title, button, fields, act,
   window.addEventListener('hashchange', closeIfLeft);
   document.body.append(dialog);
   dialog.showModal();
+  awaitReading();
   return new Promise((done) => {
     dialog.addEventListener('close', () => {
       window.removeEventListener('hashchange', closeIfLeft);
+      stoppers.get(element)?.();
       dialog.remove();
       done(result);
     });

@@ -272,12 +272,23 @@ export function fullAddress(typed, cidr) {
   return formatAddress({...host, value: network.value | host.value});
 }
 
-/** Parses "90 min", "8 h", "2 weeks" or a number of seconds. @param {string} text */
+/** Parses "90 min", "8 h" or "2 weeks". Only 0 needs no unit. @param {string} text */
 function secondsOf(text) {
   const match = /^(\d+)\s*([smhdw]|(?:sec|second|min|minute|hr|hour|day|week)s?)?$/i.exec(text);
   if (!match) throw invalid(`"${text}" is not a duration. Use a form such as 90 min, 8 h or 7 d.`);
+  if (!match[2] && Number(text) > 0)
+    throw invalid(`"${text}" needs a unit, as in ${text} min, ${text} h or ${text} d.`);
   const units = {s: 1, m: 60, h: 3600, d: 86400, w: 604800};
   return Number(match[1]) * units[/** @type {keyof units} */ ((match[2] ?? 's')[0].toLowerCase())];
+}
+
+/** Converts a local time. The server would release the host at once for one in the past. */
+function leaseEndOf(/** @type {string} */ text) {
+  const end = new Date(text);
+  if (end.getTime() <= Date.now())
+    throw invalid(`${text.replace('T', ' ')} is in the past, so nothing was saved. Enter a later ` +
+      'time, or release the address to end its lease now.');
+  return end.toISOString();
 }
 
 /** @param {string} text */
@@ -296,7 +307,7 @@ const conversions = {
   tags: tagsOf, add_tags: tagsOf, remove_tags: tagsOf, gateway: String, mac: String,
   vlan: String, vid: vidOf, ttl: secondsOf, quarantine_seconds: (text) => secondsOf(text) || null,
   threshold_percent: Number, prefix_length: Number, count: Number, pool: Boolean,
-  expires_at: (text) => new Date(text).toISOString(),
+  expires_at: leaseEndOf,
 };
 
 /**

@@ -1,6 +1,9 @@
 // The rule that protects the user's entries: whatever would discard a changed form asks first.
+import {screenOf} from '../core/api.js';
 import {make} from '../core/elements.js';
 import {place} from '../core/place.js';
+
+const {awaitReading} = await screenOf('forms/reading');
 
 /**
  * For each guarded form, a function that returns whether it has unsaved changes.
@@ -24,6 +27,7 @@ async function confirmDiscard(forms) {
               make('button', {class: 'do first danger', value: 'discard'}, 'Discard')))));
   document.body.append(dialog);
   dialog.showModal();
+  awaitReading();
   await new Promise((done) => dialog.addEventListener('close', done));
   dialog.remove();
   if (dialog.returnValue !== 'discard') return false;

@@ -1,0 +1,62 @@
+// Tests how Paste hosts reads its lines, and what it asks about them.
+import {api, flow} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, discard, enter, pane, pick, press, submit, untilEqual}
+  from './steps.mjs';
+
+const [vrf, cidr] = ['pasted', '10.58.0.0/24'];
+const ip = (host) => `10.58.0.${host}`;
+const options = {hash: `#/vrf/${vrf}/net/${cidr}`};
+await api('vrfs', {name: vrf});
+const {id} = await api('networks', {vrf, cidr, gateway: ip(1), quarantine_seconds: 3600});
+const allocate = (host, hostname) => api('allocations', {network_id: id, ip: ip(host), hostname});
+const release = async (host) => api(`allocations/${(await allocate(host)).id}/release`, {});
+const namedLines = async (page) =>
+  (await dialog(page).getByRole('alert').textContent()).match(/(?<=Line )\d+/g)?.map(Number);
+
+async function paste(page, ...lines) {
+  await pick(pane(page), 'Paste hosts');
+  await enter(dialog(page), {Hosts: lines.join('\n')});
+  await press(dialog(page), 'Preview');
+}
+
+await allocate(9, 'taken');
+await flow('Paste hosts lists every mistyped or refused line at once', async (page) => {
+  const typos = ['10.58.0.5O', '10.58.0.50.', '10.58.O.50', '10.58..50', '1x.58.0.50', '10.58.0',
+    '10.58.0.50:80', '10.58.0.50-60', '10.58. 0.50', '.5O', '.50.', '2001:db8::g', '10.58.0.256',
+    '00:00:5e:00:53', '00:00:5e:00:53:0g', '00-00-5e-00-53', 'aa-bb-cc-dd-ee-fg', '0000.5e00.530',
+    '0000-5e00-53O1', '00005e00530', '00-00-5e-0053-01', '"open'];
+  const lines = [ip(9), ...typos, '10.59.0.1'].map((cell, i) => `host-${i}, ${cell}`);
+  await paste(page, ...lines, 'good');
+  await untilEqual(() => namedLines(page), lines.map((_, i) => i + 1));
+  await checkAccessible(page, 'dialog');
+  await discard(page);
+}, options);
+
+await flow('Paste hosts reads headers, quotation marks and names with digits', async (page) => {
+  const names = ['de-dc1-a1-r2-01', 'dc01-ap01-0001', '10.1.2.3.example.com', 'sw1.2.3', 'cafe'];
+  await paste(page, 'Rack,Hostname,IP address,Remark', 'R1,web,.50,"Shop; ""new"", 19"" rack"',
+      ...names, 'pc .70 behind-10.58.0.1', ',phone,.80,gateway is 10.58.0.1');
+  await dialog(page).getByText('Line 1 was skipped as the header.').waitFor();
+  await submit(page, 'Allocate');
+  const made = await api(`allocations?network_id=${id}`);
+  checkEqual(made.map((one) => `${one.ip} ${one.hostname} ${one.description}`.trim()).sort(), [
+    `${ip(50)} web R1 Shop; "new", 19" rack`, ...names.map((name, i) => `${ip(51 + i)} ${name}`),
+    `${ip(70)} pc behind-10.58.0.1`, `${ip(80)} phone gateway is 10.58.0.1`, `${ip(9)} taken`]);
+}, options);
+
+await release(100);
+await flow('Continue anyway covers only the lines that it names', async (page) => {
+  await paste(page, 'a .100', 'b .101', 'c .255', 'taken .102');
+  await untilEqual(() => namedLines(page), [1, 3, 4]);
+  await release(101);
+  await press(dialog(page), 'Continue anyway');
+  await untilEqual(() => namedLines(page), [1, 2, 3, 4]);
+  await enter(dialog(page), {Hosts: 'a .100\nd .103'});
+  await press(dialog(page), 'Preview');
+  await press(dialog(page), 'Continue anyway');
+  await page.getByRole('dialog', {name: /^Add 2 hosts/}).waitFor();
+  await release(103);
+  await press(dialog(page), 'Allocate');
+  await dialog(page).getByRole('alert').getByText(/10\.58\.0\.103 is in quarantine/).waitFor();
+  await discard(page);
+}, options);
