@@ -71,9 +71,10 @@ await flow('a choice in any menu changes no other column', async (page) => {
         const expected = {...before, [header]: field, ...leaving && {[leaving]: after[leaving]}};
         checkEqual([header, field, after], [header, field, expected]);
         check(after[leaving] !== field, `${leaving} and ${header} are both ${field}`);
-        await choose(page, 'Encoding', 'auto'); // This forgets the choices.
+        await discard(page);
+        await open(page, 'table.csv', table);
       }
-    await discard(page);
+    await submit(page, 'Cancel');
   }
 }, await inNewVrf('menus'));
 

@@ -11,7 +11,8 @@ const {menu} = await screenOf('import/controls');
 /**
  * @typedef {import('./sheet-rows.js').Table} Table
  * @typedef {Table['columns'][number] & {place: string, heading: string, isIpv6: boolean,
- *   table: Table}} Column `place` identifies a column across dry runs
+ *   position: string, table: Table}} Column `place` identifies a column across dry runs, and
+ *   `position` across encodings
  * @typedef {{header: string, field: string, cause: 'choice' | 'repeat' | 'secret'}} Mapping
  */
 
@@ -34,6 +35,8 @@ const definedFields = () => [...builtInFields,
 /** A mapping applies to a heading regardless of its case and its line breaks. */
 const headingOf = (header = '') => header.toLowerCase().replace(/\s+/g, ' ');
 
+const isAscii = (/** @type {string} */ text) => /^[\s -~]*$/.test(text);
+
 const ownKeyOf = (header = '') => `metadata.${headingOf(header).replace(/^metadata\./, '')}`;
 
 const nameOf = (/** @type {string} */ field) =>
@@ -42,6 +45,7 @@ const nameOf = (/** @type {string} */ field) =>
 /** @param {Table} table @param {number} at @returns {Column} */
 const columnAt = (table, at) => ({...table.columns[at], table,
   place: JSON.stringify([table.source, table.position, at, table.columns[at].header]),
+  position: JSON.stringify([table.source, table.position, at]),
   heading: headingOf(table.columns[at].header),
   isIpv6: table.rows.slice(0, sampledRowsMax).some(({cells}) => isIpv6Cell(cells[at]))});
 
@@ -66,10 +70,25 @@ export class Columns {
   #edited = new Set();
   /** The places whose fields those choices take, with these fields. @type {Map<string, string>} */
   #leaving = new Map();
+  /**
+   * The mappings from another encoding or format, until their columns appear again.
+   * @type {(Mapping & {positions: string[]})[]}
+   */
+  #carried = [];
 
   /** @param {() => void} changed is called when the user has used a menu */
   constructor(changed) {
     this.changed = changed;
+  }
+
+  /** Returns the columns for another encoding or format, whose headings are not known yet. */
+  reread() {
+    const next = new Columns(this.changed);
+    const positionsOf = (/** @type {string} */ heading) =>
+      this.#shown.filter((one) => one.heading === heading).map(({position}) => position);
+    next.#carried = this.#carried.concat([...this.#mappings].map(
+        ([heading, mapping]) => ({...mapping, positions: positionsOf(heading)})));
+    return next;
   }
 
   hasChoices = () => [...this.#mappings.values()].some(({cause}) => cause === 'choice');
@@ -105,6 +124,7 @@ export class Columns {
    */
   adjust(tables) {
     const count = this.#mappings.size;
+    this.#restore(Columns.#of(tables));
     for (const column of Columns.#of(tables)) {
       const {header, heading, field, place} = column;
       if (!field || this.#mappings.has(heading)) continue;
@@ -162,6 +182,23 @@ export class Columns {
         .map((column) => `"${column.header}" as ${nameOf(this.#fieldOf(column))}`);
     return guesses.length > 0 && make('p', {class: 'line warn'}, icon('warn'),
         `Check what was guessed from the values: ${guesses.join(', ')}.`);
+  }
+
+  /**
+   * Applies the carried mappings. An encoding can change a heading that is not ASCII, so such a
+   * column is found by its position.
+   * @param {Column[]} columns
+   */
+  #restore(columns) {
+    this.#carried = this.#carried.filter(({header, field, cause, positions}) => {
+      const same = columns.filter(({heading}) => heading === headingOf(header));
+      const found = same.length > 0 || isAscii(header) ? same :
+        columns.filter((one) => !isAscii(one.heading) && positions.includes(one.position));
+      for (const one of found.filter(({heading}) => !this.#mappings.has(heading)))
+        this.#mappings.set(one.heading, {header: one.header, cause,
+          field: field === ownKeyOf(header) ? ownKeyOf(one.header) : field});
+      return found.length === 0;
+    });
   }
 
   /** @param {Table[]} tables */

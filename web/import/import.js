@@ -1,17 +1,41 @@
 // The dialogs that import pasted lists and files. The server parses the data. Before anything is
 // imported, the user sees the result of a dry run and can correct it.
 import {screenOf} from '../core/api.js';
-import {counted, make} from '../core/elements.js';
+import {counted, make, sentence} from '../core/elements.js';
 
 const {ask, refreshForms} = await screenOf('forms/dialogs');
 const {unlessKept} = await screenOf('forms/unsaved');
 const {Preview} = await screenOf('import/preview');
+const {placeOf} = await screenOf('import/records');
+const {maskSecrets} = await screenOf('import/secrets');
 const {newRecordsOf} = await screenOf('import/summary');
 
 /** @typedef {() => Promise<void>} Changed */
 
-/** Returns the message that follows an import. @param {Api.ImportReport} report */
-function resultOf(report) {
+const namedWarningsMax = 3; // This limits only those that the preview has shown.
+
+/**
+ * Returns the warnings of an import, beginning with those that its preview did not have.
+ * @param {Api.ImportReport} report
+ * @param {InstanceType<typeof Preview>} preview
+ */
+function warningsOf({warnings = []}, {report: shown, columns}) {
+  maskSecrets({tables: shown.tables, columns: shown.columns, warnings}, columns.chosenField);
+  const known = new Set(shown.warnings?.map(({detail}) => detail));
+  // The preview has settled the warnings about columns.
+  const old = warnings.filter(({detail, column}) => known.has(detail) && !column);
+  const restCount = old.length - namedWarningsMax;
+  return [...warnings.filter(({detail}) => !known.has(detail)), ...old.slice(0, namedWarningsMax)]
+      .map((one) => [placeOf(one), sentence(one.detail ?? '')].filter(Boolean).join(': '))
+      .concat(restCount > 0 ? [`The preview listed ${counted(restCount, 'more warning')}.`] : []);
+}
+
+/**
+ * Returns the message that follows an import.
+ * @param {Api.ImportReport} report
+ * @param {InstanceType<typeof Preview>} preview
+ */
+function resultOf(report, preview) {
   const {created, updated, skipped, refused} = report;
   const totals = `Import complete: ${counted(created, 'record')} created, ` +
     `${updated.toLocaleString('en')} updated` +
@@ -19,7 +43,10 @@ function resultOf(report) {
     `${refused.length > 0 ? `, ${counted(refused.length, 'row')} not imported` : ''}.`;
   const secrets = (report.columns ?? []).filter(({secret, field}) => secret && field === 'ignore')
       .map(({header}) => `The secret column "${header}" was left out.`);
-  return [totals, ...newRecordsOf(report).flat(), ...secrets].join(' ');
+  // Another write can still come between the last dry run and the import.
+  const differs = created !== preview.report.created || updated !== preview.report.updated;
+  return [totals, ...(differs ? ['The result differs from the preview, so check it.'] : []),
+    ...newRecordsOf(report).flat(), ...secrets, ...warningsOf(report, preview)].join(' ');
 }
 
 /**
@@ -32,11 +59,15 @@ function resultOf(report) {
  */
 async function confirm(title, file, vrf, changed, hasInput = false) {
   const preview = new Preview(file, vrf, refreshForms);
-  preview.element.addEventListener('change', () => (hasInput = true));
+  let hasChoices = false;
+  preview.element.addEventListener('change', () => (hasChoices = true));
   let isBack = false;
-  const asked = ask(title, 'Import', [], async (_, once) => (await preview.send(once)).data, {
-    isWide: true, text: preview.element, back: () => (isBack = true),
-    isReady: () => preview.isReady, holdsInput: () => hasInput, said: resultOf});
+  const asked = ask(title, 'Import', [], async (_, once) => {
+    if (!once.isRepeat) await preview.confirm();
+    return (await preview.send(once)).data;
+  }, {vrf: '', isWide: true, text: preview.element, back: () => (isBack = true),
+    isBackLossy: () => hasChoices, isReady: () => preview.isReady,
+    holdsInput: () => hasInput || hasChoices, said: (report) => resultOf(report, preview)});
   void preview.update();
   if (await asked) await changed();
   return isBack;
@@ -58,7 +89,7 @@ export async function importText(vrf, changed, text = '') {
     required: true, value: text, isMono: true,
     hint: 'Example: the line Subnet,Site,VLAN followed by lines such as 10.1.0.0/24,London,10'}],
   // Use the input's raw value, because leading tabs are empty cells and must not be trimmed.
-  async () => rows.value, {isWide: true, writes: true, text: make('p', {class: 'toolbar'},
+  async () => rows.value, {vrf, isWide: true, writes: true, text: make('p', {class: 'toolbar'},
       make('span', {}, 'Paste networks or hosts from a spreadsheet, a CSV file or a list.'),
       choose), holdsInput: () => text !== ''});
   const rows =

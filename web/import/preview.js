@@ -24,7 +24,8 @@ const editDelayMs = 150; // Edits in quick succession share one dry run.
 
 /**
  * @typedef {import('./records.js').Row} Row
- * @typedef {Partial<Omit<Api.ImportReport, 'rows'>> & {rows?: Row[], failure?: string}} Report
+ * @typedef {Partial<Omit<Api.ImportReport, 'rows'>> & {rows?: Row[], failure?: string,
+ *   isOutage?: boolean}} Report
  */
 
 /**
@@ -50,6 +51,10 @@ function markRepeatedRows(/** @type {Row[]} */ rows) {
     Object.assign(row, {outcome: 'repeated', fields: {}});
 }
 
+/** Returns a report for comparison. Times are omitted, because a lease can count from now. */
+const effectOf = (/** @type {Report} */ report) =>
+  JSON.stringify(report).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '');
+
 export class Preview {
   /** The server's limit on the size of a request body. */
   static bytesMax = 8 * 2 ** 20;
@@ -70,6 +75,10 @@ export class Preview {
     this.omissions = new Omissions();
     /** The last report that described the file. @type {Report} */
     this.known = {};
+    /** The format that the server has detected. @type {string | undefined} */
+    this.detected = undefined;
+    /** What the last dry run would do. */
+    this.effect = '';
     /** The last report. @type {Report} */
     this.report = {};
     /** The lines of the file, if the report lacks its cells. @type {string[]} */
@@ -83,8 +92,10 @@ export class Preview {
         /** @type {'format' | 'encoding' | 'conflict'} */ name) =>
       menu(label, values, this.options[name], (value) => {
         this.options[name] = value;
-        if (name !== 'conflict') this.columns = new Columns(this.columns.changed);
-        if (name === 'format') this.omissions.clear();
+        if (name !== 'conflict') this.columns = this.columns.reread();
+        // The positions of rows differ between formats.
+        if (name === 'format' && (value === 'auto' ? this.detected : value) !== this.known.format)
+          this.omissions.clear();
         this.clearsLabel.hidden = this.options.conflict !== 'update';
         void this.update();
       });
@@ -155,7 +166,8 @@ export class Preview {
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       const {errors} = error.problem;
-      return {...error.problem, failure: !errors ? error.message :
+      const isOutage = error.status === 0 || error.status >= 500;
+      return {...error.problem, isOutage, failure: !errors ? error.message :
         `The file has ${counted(errors.length, 'error')}. Nothing can be imported.`,
       rows: errors?.map((/** @type {Row} */ one) =>
         ({reason: error.reason, ...one, outcome: 'error'}))};
@@ -231,7 +243,23 @@ export class Preview {
     const report = await (this.running = this.describe(() => run === this.runs));
     const lines =
       !report.tables && lineFormats.includes(report.format) ? await linesOf(this.file) : [];
-    if (run !== this.runs) return;
+    if (run === this.runs) this.show(report, lines);
+  }
+
+  /** Repeats the dry run before the import. If the result differs, it is shown and this throws. */
+  async confirm() {
+    const report = await this.describe(() => true);
+    if (report.isOutage) throw new Refusal(0, '', `Nothing was imported. ${report.failure}`);
+    if (effectOf(report) === this.effect) return;
+    this.show(report, this.lines);
+    throw new Refusal(409, '', 'Nothing was imported, because the address plan has changed since ' +
+      'the preview. Check the new preview and try again.');
+  }
+
+  /** @param {Report} report @param {string[]} lines */
+  show(report, lines) {
+    this.effect = effectOf(report);
+    if (this.options.format === 'auto') this.detected = report.format;
     // If an edit has made the file unreadable, keep the controls with which it can be reverted.
     const isEdited = this.columns.hasChoices() || this.omissions.values().length > 0;
     if (!report.failure || !isEdited || report.tables?.length || report.columns?.length)
@@ -240,7 +268,7 @@ export class Preview {
     this.omissions.addRows(report.tables ?? []);
     fill(this.status, report.format && `Read as ${report.format}. `,
         'Rows that name no VRF go to ', make('b', {}, `VRF ${this.vrf}`), '.');
-    Object.assign(this, {report, lines, isReady: report.created + report.updated > 0});
+    Object.assign(this, {report, lines, isReady: Boolean(report.created || report.updated)});
     this.showReport();
     this.result.removeAttribute('aria-busy');
     this.changed();
