@@ -123,6 +123,9 @@ json::object operation_schema(const Route& route) {
     ASSERT(text != nullptr);
     properties[name] = described(text->schema, text->description);
   }
+  if (route.has(Trait::if_match))
+    properties["if_revision"] = described(R"({"type":"integer","minimum":0})",
+                                          "Change nothing unless the object has this revision");
   properties.erase("dry_run");
   return {{"description", route.summary},        {"type", "object"},
           {"additionalProperties", false},       {"required", std::move(required)},

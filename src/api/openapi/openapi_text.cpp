@@ -116,6 +116,11 @@ constexpr FieldText fields[] = {
      "The tags to remove from each object", R"(["staging"])"},
     {"expected_count", R"({"type":["integer","null"],"minimum":1,"maximum":10000})",
      "Change nothing unless exactly this many objects match", "1"},
+    {"previewed",
+     R"({"type":["object","null"],"additionalProperties":{"type":"string","format":"date-time"}})",
+     "The IDs that a dry run listed, each with its updated_at. Only these objects are changed, "
+     "and none if one of them has ended, was edited or no longer matches",
+     R"({"alloc-1":"2024-01-15T10:30:00Z"})"},
     {"ip", address_schema, "The address to allocate, or the first address of the block",
      R"("192.168.1.20")"},
     {"reservations start", R"({"type":"string"})", "The first address to reserve",

@@ -3,7 +3,8 @@
 // A scan first finds the objects in short steps. Immediately before the command is proposed, each
 // object is checked again and gets an operation in one transaction. Each operation has the object's
 // revision as its precondition. The whole request therefore fails if an object changes before the
-// transaction is applied.
+// transaction is applied. A confirmed request needs no scan. It lists the objects of its preview,
+// each with the time of its last edit, which covers the time since the preview.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -30,7 +31,8 @@ namespace api {
 namespace {
 
 constexpr std::string_view bulk_move_op = "allocation.move";
-constexpr std::size_t bulk_body_bytes_max = 512u << 10;  // enough for operations_max ids
+constexpr std::size_t bulk_body_bytes_max = 640u << 10;  // operations_max ids with their times
+constexpr std::size_t outdated_named_max = 5;  // the number of changed objects that an error names
 // The maximum total size of the transaction's operations. Every operation holds a copy of the new
 // values, and all operations must fit into one log entry.
 constexpr std::size_t bulk_copies_bytes_max = 8u << 20;
@@ -40,6 +42,15 @@ struct BulkObject {
   std::string id;
   std::string title;
   std::string name;
+  ipam::TimeMs updated_at = 0;
+  ipam::Revision revision = {};
+};
+
+// A previewed object that has changed since.
+struct OutdatedObject {
+  ipam::ObjectId id;
+  std::string_view what;              // such as "was edited"
+  std::optional<BulkObject> summary;  // absent if the object has ended
 };
 
 std::string bulk_range_title(const auto& object) {
@@ -60,6 +71,12 @@ BulkObject bulk_summary(const ipam::Reservation& reservation) {
 BulkObject bulk_summary(const ipam::Vlan& vlan) {
   return {ipam::to_string(vlan.id), ipam::to_string(vlan.place()), vlan.name};
 }
+BulkObject bulk_version(const auto& object) {
+  BulkObject summary = bulk_summary(object);
+  summary.updated_at = ipam::last_change_of(object);
+  summary.revision = object.revision;
+  return summary;
+}
 
 // The state of one bulk request: its selection, its change, and the objects found so far.
 struct BulkChange {
@@ -68,6 +85,9 @@ struct BulkChange {
   FilterReview review;
   bool has_ids = false;
   std::set<std::uint64_t> ids;  // the ids that the request lists or the scan has found
+  std::map<std::uint64_t, ipam::TimeMs> previewed;  // the `updated_at` that the client saw, by id
+  std::vector<OutdatedObject> outdated;
+  bool only_lists = false;  // This is a dry run of an update that has nothing to change.
   // The operation to apply to each object, with a placeholder for the id.
   ipam::Operation operation;
   std::size_t operation_bytes = 0;
@@ -84,12 +104,17 @@ struct BulkChange {
   std::size_t operations_per_object() const { return move ? 2 : 1; }
 
   template <class Plan, class Object>
-  bool selects(const Plan& plan, const Object& object) const {
+  bool sees(const Plan& plan, const Object& object) const {
     if constexpr (std::is_same_v<Object, ipam::Network>)
       if (!caller.may_see(object.vrf)) return false;
     if constexpr (requires { object.network_id; })
       if (caller.is_limited() && !caller.network(plan, object.network_id)) return false;
-    return filter.admits_in(plan, object);
+    return true;
+  }
+
+  template <class Plan, class Object>
+  bool selects(const Plan& plan, const Object& object) const {
+    return sees(plan, object) && filter.admits_in(plan, object);
   }
 };
 
@@ -143,17 +168,28 @@ ipam::Operation bulk_operation(const BulkChange& change, const Object& object) {
 }
 
 // Adds one operation to the transaction for each selected object. If the request lists an id that
-// is not found, returns that id.
+// is not found, returns that id. Previewed objects that have changed go to `change.outdated`.
 template <class Object>
 std::optional<std::string> add_bulk_operations(BulkChange& change, const ipam::StateMachine& state,
                                                ipam::Transaction& transaction) {
   for (const std::uint64_t number : change.ids) {
     const decltype(Object::id) id(number);
     const auto object = bulk_object(state, id);
-    if (object && change.selects(state, *object)) {
+    const bool is_selected = object && change.selects(state, *object);
+    const auto seen = change.previewed.find(number);
+    const bool is_previewed = seen != change.previewed.end();
+    if (is_previewed && (!object || !change.sees(state, *object))) {
+      const bool is_host = std::is_same_v<Object, ipam::Allocation>;
+      change.outdated.push_back(
+          {ipam::object_id_of(id), is_host ? "is no longer allocated" : "was deleted", {}});
+    } else if (is_previewed && (!is_selected || seen->second != ipam::last_change_of(*object))) {
+      change.outdated.push_back({ipam::object_id_of(id),
+                                 is_selected ? "was edited" : "no longer matches the filter",
+                                 bulk_summary(*object)});
+    } else if (is_selected) {
       transaction.operations.push_back(bulk_operation(change, *object));
-      change.matched.push_back(bulk_summary(*object));
-    } else if (change.has_ids) {
+      change.matched.push_back(bulk_version(*object));
+    } else if (change.has_ids && !change.only_lists) {
       return ipam::to_string(id);
     }
   }
@@ -199,9 +235,12 @@ const BulkType* read_bulk_type(Fields& fields, const std::string& op) {
   return nullptr;
 }
 
+// Reads `ids` or `previewed` into `change`.
 void read_bulk_ids(Fields& fields, const BulkType& type, BulkChange& change) {
   change.has_ids = true;
-  for (const std::string& text : fields.texts("ids", ipam::operations_max)) {
+  const boost::json::object* const previewed = fields.object("previewed");
+  const std::string_view field = previewed != nullptr ? "previewed" : "ids";
+  const auto add = [&](const std::string& text) {
     const auto number = text.starts_with(type.id_prefix)
                             ? parse_whole_number(text.substr(type.id_prefix.size()))
                             : std::nullopt;
@@ -209,10 +248,26 @@ void read_bulk_ids(Fields& fields, const BulkType& type, BulkChange& change) {
       change.ids.insert(*number);
     else
       fields.complain(Problem::invalid_field,
-                      fmt::format("ids must have {} ids such as {}1, not {}", type.name,
+                      fmt::format("{} must have {} ids such as {}1, not {}", field, type.name,
                                   type.id_prefix, quoted(text)));
-  }
-  if (change.ids.empty()) fields.complain(Problem::invalid_field, "ids must not be empty");
+    return number;
+  };
+  for (const std::string& text : fields.texts("ids", ipam::operations_max)) add(text);
+  if (previewed != nullptr)
+    for (const auto& member : *previewed) {
+      const std::string id(member.key());
+      const auto number = add(id);
+      if (!number) break;
+      const boost::json::string* const text = member.value().if_string();
+      const auto time = text != nullptr ? ipam::parse_rfc3339(std::string(*text)) : std::nullopt;
+      if (time) change.previewed[*number] = *time;
+      else
+        fields.complain(Problem::invalid_field,
+                        fmt::format("previewed must give {} its updated_at from the dry run, such "
+                                    "as 2024-01-15T10:30:00Z", id));
+    }
+  if (change.ids.empty())
+    fields.complain(Problem::invalid_field, fmt::format("{} must not be empty", field));
 }
 
 // Reads `where` into `change`. Returns an error response if it is invalid.
@@ -241,7 +296,7 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
       fields.complain(Problem::invalid_field,
                       fmt::format("{} cannot be set in a bulk change", name));
   const bool changes_tags = !change.added_tags.empty() || !change.removed_tags.empty();
-  if (op.ends_with(".update") && object.empty() && !changes_tags)
+  if (op.ends_with(".update") && object.empty() && !changes_tags && !change.only_lists)
     fields.complain(Problem::invalid_field, op + " needs set, add_tags or remove_tags");
   if (!op.ends_with(".update") && changes_tags)
     fields.complain(Problem::invalid_field, op + " cannot add or remove tags");
@@ -249,6 +304,7 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
   if (change.move && !object.empty()) fields.refuse("set", op + " cannot set fields");
   if (fields.problem()) return fields.problem();
   change.operation_bytes = boost::json::serialize(object).size();
+  if (change.only_lists) return std::nullopt;
   object["op"] = change.move ? "allocation.release" : op;
   object["id"] = fmt::format("{}1", type.id_prefix);
   boost::json::value value(std::move(object));
@@ -287,7 +343,7 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
     transaction.operations.push_back({*std::move(allocate), {}});
     transaction.operations.push_back(bulk_operation(change, host));
     std::get<ipam::Release>(transaction.operations.back().body).is_move = true;
-    change.matched.push_back(bulk_summary(host));
+    change.matched.push_back(bulk_version(host));
   }
   return std::nullopt;
 }
@@ -339,11 +395,11 @@ void warn_of_partial_scans(BulkChange& change, const ipam::StateMachine& state,
 // Writes the `objects` array of the response. Only a dry run includes ids and titles, because the
 // retry of a real change may match different objects. The new addresses of a move come from the
 // stored outcome, so a retry gets the same addresses.
-void write_bulk_objects(JsonWriter& json, const BulkChange& change,
+void write_bulk_objects(JsonWriter& json, const BulkChange& change, std::size_t count,
                         std::span<const ipam::Outcome> outcomes, bool dry_run) {
   json.key("objects");
   json.begin_array();
-  for (std::size_t i = 0; i < outcomes.size() / change.operations_per_object(); ++i) {
+  for (std::size_t i = 0; i < count; ++i) {
     json.begin_object();
     if (dry_run) {
       json.text("id", change.matched.at(i).id);
@@ -356,6 +412,10 @@ void write_bulk_objects(JsonWriter& json, const BulkChange& change,
       json.id("new_id", moved->id);
       json.address("new_ip", moved->first);
     }
+    if (dry_run) {
+      json.moment("updated_at", change.matched.at(i).updated_at);
+      json.count("revision", change.matched.at(i).revision.value());
+    }
     json.end_object();
   }
   json.end_array();
@@ -363,7 +423,8 @@ void write_bulk_objects(JsonWriter& json, const BulkChange& change,
 
 http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outcome> outcomes,
                            bool dry_run) {
-  const std::size_t count = outcomes.size() / change.operations_per_object();
+  const std::size_t count = change.only_lists ? change.matched.size()
+                                              : outcomes.size() / change.operations_per_object();
   std::string body;
   JsonWriter json(body);
   json.begin_object();
@@ -377,11 +438,50 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
     json.end_array();
     change.new_vlans.write(json);
   }
-  if (dry_run || change.move) write_bulk_objects(json, change, outcomes, dry_run);
+  if (dry_run || change.move) write_bulk_objects(json, change, count, outcomes, dry_run);
   json.end_object();
   http::Response response = json_response(200, std::move(body));
   add_warnings(response, change.warnings);
   return response;
+}
+
+// Returns the 412 that names the first of the previewed objects that have changed.
+http::Response outdated_preview(const BulkChange& change) {
+  std::vector<std::string> parts;
+  for (const auto& [id, what, summary] : change.outdated) {
+    if (parts.size() == outdated_named_max) {
+      parts.push_back(fmt::format("and {} more changed", change.outdated.size() - parts.size()));
+      break;
+    }
+    std::string name = summary ? summary->title : ipam::to_string(id);
+    if (summary && !summary->name.empty()) name += fmt::format(" ({})", summary->name);
+    parts.push_back(fmt::format("{} {}", name, what));
+  }
+  return problem(Problem::precondition_failed,
+                 fmt::format("nothing was changed, because the preview is out of date: {}. Check "
+                             "a new preview and confirm again", fmt::join(parts, ", ")));
+}
+
+// Looks up the previewed versions of the objects that have ended, so that an error can name them.
+Task<> name_ended_objects(Steps& steps, BulkChange& change) {
+  for (std::size_t i = 0; i < std::min(change.outdated.size(), outdated_named_max); ++i) {
+    OutdatedObject& ended = change.outdated[i];
+    if (ended.summary || ended.id.number >= ipam::number_max) continue;
+    const ipam::RevisionQuery when{change.previewed.at(ended.id.number)};
+    const auto known = co_await steps.ask<ipam::KnownRevision>(when);
+    ipam::ChangesQuery query;
+    query.objects.emplace_back(ended.id,
+                               std::max({known.revision, known.oldest, ipam::Revision(1)}));
+    const auto found = co_await steps.ask<ipam::ObjectChanges>(query);
+    const ipam::ObjectChange& version = found.changes.at(0);
+    if (!version.after || (change.caller.is_limited() && !change.caller.may_see(version.vrf_after)))
+      continue;
+    std::visit(
+        [&ended](const auto& object) {
+          if constexpr (requires { bulk_summary(object); }) ended.summary = bulk_summary(object);
+        },
+        *version.after);
+  }
 }
 
 // Builds the transaction in `command`. Returns a response for the client if there is nothing to
@@ -404,6 +504,7 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
   if (const auto missing = type.add_operations(change, state, transaction))
     return problem(type.not_found, fmt::format("{} not found: {}. Nothing was changed", type.name,
                                                *missing));
+  if (!change.outdated.empty()) return outdated_preview(change);
   const std::size_t count = transaction.operations.size();
   if (change.expected_count && *change.expected_count != count)
     return problem_with(Problem::precondition_failed,
@@ -411,7 +512,7 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                                     "was changed. Check the filter and try again",
                                     type.name, count, *change.expected_count),
                         "count", count);
-  if (count == 0) return bulk_report(change, {}, dry_run);
+  if (count == 0 || change.only_lists) return bulk_report(change, {}, dry_run);
   if (change.move)
     if (auto refusal = add_host_moves(change, *change.move, state, transaction)) return refusal;
   if (!change.move && std::holds_alternative<ipam::Release>(change.operation.body))
@@ -458,11 +559,19 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
   if (filter) change.filter = *std::move(filter);
   else write.early_response = filter.error();
   if (!write.early_response) {
-    if (!change.has_ids) co_await scan_for_bulk(steps, change, type);
-    change.review.has_matches = !change.ids.empty();
-    change.warnings = co_await filter_warnings(steps, change.review);
+    if (change.has_ids) {
+      change.filter.resolve(steps.state());
+    } else {
+      co_await scan_for_bulk(steps, change, type);
+      change.review.has_matches = !change.ids.empty();
+      change.warnings = co_await filter_warnings(steps, change.review);
+    }
     write.early_response =
         prepare_bulk(change, type, write.is_dry_run, steps.state(), write.command);
+  }
+  if (!change.outdated.empty()) {
+    co_await name_ended_objects(steps, change);
+    write.early_response = outdated_preview(change);
   }
   const Decided* const decided = co_await propose(steps, write);
   if (decided->replayed) change.warnings.clear();  // They describe the state after the change.
@@ -477,7 +586,12 @@ Body change_in_bulk(const Call& call) {
   change->expected_count = fields.whole_number("expected_count", ipam::operations_max);
   const std::string op = fields.unchecked_text("op").value_or("");
   const BulkType* const type = read_bulk_type(fields, op);
-  if (fields.has("where") == fields.has("ids"))
+  change->only_lists = call.is_dry_run && op.ends_with(".update") && !fields.has("set") &&
+                       !fields.has("add_tags") && !fields.has("remove_tags");
+  const bool has_ids = fields.has("ids") || fields.has("previewed");
+  if (fields.has("ids") && fields.has("previewed"))
+    fields.complain(Problem::invalid_field, "give either ids or previewed, not both");
+  if (fields.has("where") ? fields.has("ids") && !change->only_lists : !has_ids)
     fields.complain(Problem::invalid_field, "give either where or ids to select the objects");
   if (type != nullptr && type->list.empty()) {
     if (fields.has("where"))
@@ -487,8 +601,9 @@ Body change_in_bulk(const Call& call) {
   }
   if (const auto& refusal = fields.problem()) return Answer{*refusal};
   ASSERT(type != nullptr);
-  if (fields.has("ids")) read_bulk_ids(fields, *type, *change);
-  else if (auto refusal = read_bulk_filter(fields, *type, *change)) return Answer{*refusal};
+  if (has_ids) read_bulk_ids(fields, *type, *change);
+  if (fields.has("where"))
+    if (auto refusal = read_bulk_filter(fields, *type, *change)) return Answer{*refusal};
   if (auto refusal = read_bulk_operation(fields, op, *type, *change)) return Answer{*refusal};
   const auto run = [change, type](Steps& steps, Write& write) {
     return run_bulk(steps, write, *change, *type);
@@ -507,7 +622,8 @@ Routes bulk_routes() {
        .access = for_allocators,
        .traits = Trait::plan_write,
        .body = {required("op"), in_example("where"), "ids", "set", in_example("add_tags"),
-                "remove_tags", "expected_count", "network_id", "keep_offset", "ip", "force"},
+                "remove_tags", "expected_count", "previewed", "network_id", "keep_offset", "ip",
+                "force"},
        .body_bytes_max = bulk_body_bytes_max,
        .networks = {.in_field = "network_id", .in_where = true},
        .group = "bulk",

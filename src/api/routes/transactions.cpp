@@ -105,6 +105,13 @@ class OperationReader {
     ipam::Operation operation;
     if (auto error = take_references(kind, object, operation.references))
       return fail(Problem::invalid_field, *error);
+    if (const json::value* const revision = object.if_contains("if_revision");
+        revision != nullptr && index_ && route->has(Trait::if_match)) {
+      if (!revision->is_int64() || revision->get_int64() < 0)
+        return fail(Problem::invalid_field, "if_revision must be a revision, as a whole number");
+      operation.if_revision = ipam::Revision(static_cast<std::uint64_t>(revision->get_int64()));
+      object.erase("if_revision");
+    }
     std::string id;
     const bool chooses_parent =
         kind.name == "network.carve" && object.contains("where") && !object.contains("id");
@@ -205,7 +212,14 @@ template <class T>
 concept OfOperation = requires(JsonWriter& json, const T& one) { write(json, one); };
 
 http::Response render_transaction(const ipam::Outcome& outcome) {
-  if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
+  if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
+    if (error->code != ipam::ErrorCode::precondition_failed) return problem(*error);
+    return problem(Problem::precondition_failed,
+                   fmt::format("the object has revision {}, which differs from if_revision. "
+                               "Nothing was changed. Read it again and retry",
+                               error->current.value()),
+                   error->operation);
+  }
   const auto* outcomes = std::get_if<ipam::Outcomes>(&outcome);
   ASSERT(outcomes);
   std::string body;
@@ -267,7 +281,8 @@ Routes transaction_routes() {
        .summary = "Apply several writes atomically",
        .returns = "[]TransactionResult",
        .problems = {invalid_field, unknown_field, invalid_argument, body_too_large,
-                    network_not_found, allocation_not_found, network_exists, network_full}},
+                    network_not_found, allocation_not_found, network_exists, network_full,
+                    precondition_failed}},
   };
 }
 

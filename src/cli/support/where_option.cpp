@@ -114,8 +114,8 @@ bool needs_no_confirmation(const Arguments& arguments) {
   return arguments.has("dry-run") || arguments.has("yes");
 }
 
-// Asks the user for confirmation and then sends the bulk change. The request includes the number of
-// objects that the user confirmed, so the change cannot affect more objects.
+// Asks the user for confirmation and then sends the bulk change. The request lists the objects that
+// the user confirmed, so it affects no others, and fails if one of them has changed.
 CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::json::object body) {
   body["dry_run"] = true;
   TRY(auto answer, context.client.post("/bulk", body));
@@ -138,7 +138,17 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
                     .question = fmt::format("This will {}. Continue?", change),
                     .if_declined = "nothing was changed"}));
   body.erase("dry_run");
-  body["expected_count"] = report["count"];
+  body.erase("ids");
+  boost::json::object previewed;
+  for (const boost::json::value& object : client::elements_of(client::member(report, "objects")))
+    if (const auto& time = client::member(object, "updated_at"); !time.is_null())
+      previewed[client::string_of(client::member(object, "id"))] = time;
+  if (previewed.empty()) {  // A server of 1.9.0 reports no times.
+    body.erase("where");
+    body["ids"] = report["ids"];
+  } else {
+    body["previewed"] = std::move(previewed);
+  }
   return send_bulk(context, words, body, std::move(answer));
 }
 

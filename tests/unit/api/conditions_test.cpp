@@ -193,7 +193,8 @@ TEST_CASE("entity tags are read as RFC 9110 writes them") {
 
 TEST_CASE("the routes that are said to answer 412 are those that do") {
   for (const api::Route& route : api::route_table()) {
-    if (route.pattern == "/bulk") continue;  // Its precondition is expected_count, not If-Match.
+    // These routes have their preconditions in the body.
+    if (route.pattern == "/bulk" || route.pattern == "/transactions") continue;
     CAPTURE(std::string(http::to_string(route.method)));
     CAPTURE(std::string(route.pattern));
     World world;

@@ -277,8 +277,10 @@ TEST_CASE("a bulk change edits what matches, and a dry run only lists it") {
     "remove_tags":["a"],"set":{"description":null,"metadata":{"rack":null,"tenant":"Acme"}})";
   CHECK(world.perform(post("bulk", change + R"(,"dry_run":true})")).body ==
         R"({"count":2,"revision":null,"ids":["net-1","net-2"],"objects":[)"
-        R"({"id":"net-1","title":"10.0.1.0/24","name":"Web tier"},)"
-        R"({"id":"net-2","title":"10.0.0.0/30","name":""}]})");
+        R"({"id":"net-1","title":"10.0.1.0/24","name":"Web tier",)"
+        R"("updated_at":"2024-01-15T10:30:00Z","revision":1},)"
+        R"({"id":"net-2","title":"10.0.0.0/30","name":"",)"
+        R"("updated_at":"2024-01-15T10:30:00Z","revision":2}]})");
   CHECK(reason(world, post("bulk", change + R"(,"expected_count":1})")) == "PRECONDITION_FAILED");
   CHECK(ids_of(world, "networks?tag=c").empty());
   const http::Response done = world.perform(post("bulk", change + R"(,"expected_count":2})"));

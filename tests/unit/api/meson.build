@@ -12,7 +12,7 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_te
   'tokens_test.cpp', 'transactions_test.cpp', 'two_teams_test.cpp', 'vrfs_test.cpp', 'watch_hub_test.cpp',
   'vlans_test.cpp',
   'openapi_operations_test.cpp', 'networks_by_cidr_test.cpp', 'network_places_test.cpp',
-  'filters_test.cpp',
+  'filters_test.cpp', 'confirmed_bulk_test.cpp',
   'write_routes_test.cpp',
   'dhcp_export_test.cpp', 'dhcp_settings_test.cpp', 'observations_test.cpp',
   'observation_search_test.cpp',

@@ -17,9 +17,11 @@ TEST_CASE("--where can be repeated, and an unknown name is a metadata key") {
         R"(POST /api/v1/allocations {"where":{"site":["London"],"vrf":["blue"]}})");
 }
 
-TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") {
+TEST_CASE("a bulk change shows the count, asks, and sends the confirmed objects") {
   const std::vector<std::string> release = {"release", "--where", "tag=old"};
-  const std::string preview = R"({"count":2,"revision":null,"ids":["alloc-1","alloc-2"]})";
+  const std::string preview = R"({"count":2,"revision":null,"ids":["alloc-1","alloc-2"],"objects":[
+    {"id":"alloc-1","updated_at":"2024-01-15T10:30:00Z"},
+    {"id":"alloc-2","updated_at":"2024-01-15T10:31:00Z"}]})";
   World world;
   world.answer(200, preview);
   // The command fails because there is no terminal on which to ask for confirmation.
@@ -33,9 +35,11 @@ TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") 
   world.answer(200, preview);
   world.answer(200, R"({"count":2,"revision":9})");
   CHECK(world.run(release) == 0);
-  CHECK(world.err == "This will release 2 allocations. Continue? [y/N] ");
+  CHECK(world.err.ends_with("alloc-2\nThis will release 2 allocations. Continue? [y/N] "));
   CHECK(world.requests.back() == R"(POST /api/v1/bulk {"op":"allocation.release",)"
-                                 R"("where":{"tag":["old"]},"expected_count":2})");
+                                 R"("where":{"tag":["old"]},"previewed":{)"
+                                 R"("alloc-1":"2024-01-15T10:30:00Z",)"
+                                 R"("alloc-2":"2024-01-15T10:31:00Z"}})");
   CHECK(world.out == "2 allocations released successfully\n");
 }
 
@@ -49,6 +53,9 @@ TEST_CASE("a warning before the question of a bulk change is not repeated after 
   }
   CHECK(world.run({"release", "--where", "tag=old"}) == 0);
   CHECK(world.err == "Warning: Look first.\nThis will release 1 allocation. Continue? [y/N] ");
+  // The preview has no times, as in 1.9.0.
+  CHECK(world.requests.back() ==
+        R"(POST /api/v1/bulk {"op":"allocation.release","ids":["alloc-1"]})");
 }
 
 TEST_CASE("the options of a bulk change are not ignored for one object") {

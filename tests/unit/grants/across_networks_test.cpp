@@ -131,8 +131,10 @@ TEST_CASE("the findings of all scanned networks are listed, and unscanned hosts 
   CHECK(world.listed("addresses?discovery=unseen") == "10.2.0.1 10.2.9.1");
   const http::Response released = world.perform(
       post("bulk", R"({"op":"allocation.release","where":{"discovery":"unseen"},"dry_run":true})"));
-  CHECK(text_at(released, "objects") == R"([{"id":"alloc-3","title":"10.2.9.1","name":"late"},)"
-                                        R"({"id":"alloc-8","title":"10.2.0.1","name":"early"}])");
+  CHECK(text_at(released, "ids") == R"(["alloc-3","alloc-8"])");
+  const std::string objects = text_at(released, "objects");
+  CHECK(objects.starts_with(R"([{"id":"alloc-3","title":"10.2.9.1","name":"late",)"));
+  CHECK(objects.find(R"({"id":"alloc-8","title":"10.2.0.1","name":"early",)") != std::string::npos);
 }
 
 TEST_CASE("a search reads the words of a filter, and a broad one lists mentions last") {
