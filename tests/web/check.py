@@ -233,6 +233,7 @@ def start_servers(run, parts):
                 (functools.partial(start_own, 'filters'), env, {'filters'}),
                 (functools.partial(start_own, 'fields'), env, {'fields'}),
                 (functools.partial(start_own, 'traffic'), env, {'traffic'}),
+                (functools.partial(start_own, 'confirmations'), env, {'confirmations'}),
                 (form_relayed, relayed_env, {'relayed'}),
                 (start_wordless, env, {'wordless'}),
                 (start_disposable, disposable_env, {'outage', 'empty'})]

@@ -7,14 +7,13 @@ import {copy, fill, hostName, localTime, make, reservationName, tagList, timeLef
   from '../core/elements.js';
 import {go, place} from '../core/place.js';
 import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tenantLink,
-  withLinks} from '../core/widgets.js';
+  vrfTag, withLinks} from '../core/widgets.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
 const [{Panel}, forms, {Related, holderName}, {unlessKept}] = await Promise.all([
   screenOf('core/panel'), screenOf('addresses/address-forms'), screenOf('addresses/sheet-related'),
   screenOf('forms/unsaved'), screenOf('networks/network-forms'), screenOf('networks/resize'),
-  screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('map/map-input'),
-  screenOf('core/menu')]);
+  screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('map/map-input')]);
 
 const day = (/** @type {string | null | undefined} */ time) =>
   (time ? localTime(time).slice(0, 16) : '');
@@ -66,6 +65,8 @@ export class Sheet extends Panel {
     this.related = new Related();
     /** The section that the form replaces while the address is edited. */
     this.body = make('section');
+    /** The allocation to which that form belongs. */
+    this.editedId = '';
     this.element.addEventListener('keydown', (event) => {
       if (event.key !== 'Escape' || !this.isEdited) return;
       event.stopPropagation();
@@ -80,32 +81,34 @@ export class Sheet extends Panel {
    */
   async show(vrf, ip) {
     const isNew = ip !== this.ip || vrf !== this.vrf;
+    // The host of another VRF must not pass for this one's while that is being read.
+    if (!ip || vrf !== this.vrf) this.setOpen(false);
     this.vrf = vrf;
     this.ip = ip;
-    if (!ip) this.setOpen(false);
     if (isNew) {
       this.isEdited = false;
       this.closeMenu();
     }
-    if (!ip || this.isEdited) return; // A live update must not replace what the user is typing.
+    if (!ip) return;
     /** @type {{data: Api.AddressInfo}} */
     const {data} = await read(`addresses/${ip}`, {vrf});
     const discovery =
       data.observation && !isPast() ? await screenOf('addresses/observations') : null;
     const permission = await permissionIn(data.network);
-    if (this.ip !== ip || this.isEdited) return;
+    if (this.ip !== ip || this.vrf !== vrf) return;
     this.element.dataset.permission = permission;
     const isProtected =
       data.allocation && await forms.findProtected([data.allocation], this.element);
-    if (this.ip !== ip || this.isEdited) return;
+    if (this.ip !== ip || this.vrf !== vrf) return;
     this.needs = isProtected ? 'editor' : 'allocator';
     const changed = async () => {
       await unlessKept(this.element, () => (this.isEdited = false));
       await this.actions.changed();
       this.element.focus();
     };
-    const observed = discovery?.sectionOf(data, changed);
     this.allocation = data.allocation;
+    if (this.isEdited) return this.updateHead(data, discovery?.noteOf(data, this.needs, changed));
+    const observed = discovery?.sectionOf(data, changed);
     this.body = data.allocation ? this.holder(data.allocation, data) : this.nobody(data);
     if (observed?.querySelector('.first'))
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
@@ -114,19 +117,34 @@ export class Sheet extends Panel {
     void this.related.show(vrf, data);
   }
 
+  /**
+   * Updates the panel above an open form, whose entries a live update must not replace.
+   * @param {Api.AddressInfo} data @param {import('../core/elements.js').Child} note
+   */
+  updateHead(data, note) {
+    const head = this.head(data, data.allocation?.id === this.editedId ? note :
+      make('p', {class: 'warn', role: 'status'},
+          'The allocation in the form below has ended, so it can no longer be saved.'));
+    const shown = this.element.querySelector('.sheet-head');
+    if (shown?.textContent === head.textContent) return;
+    const hadFocus = shown?.contains(document.activeElement);
+    shown?.replaceWith(head);
+    if (hadFocus) this.element.focus();
+  }
+
   /** @param {Api.AddressInfo} data @param {import('../core/elements.js').Child} note */
   head(data, note) {
     const {ip, allocation, network} = data;
     const hasActions = allocation && !isPast() && !missingRole('allocator');
     const copyButton = iconButton('copy', 'Copy', () => copy(ip), hasActions ? 'do' : 'plain');
-    copyButton.title = 'Copy the address (shortcut: y)';
+    Object.assign(copyButton, {title: 'Copy the address (shortcut: y)', ariaKeyShortcuts: 'y'});
     const {needs} = this;
     const imported = importedStatus(allocation)?.value;
     return make('div', {class: 'sheet-head'},
         this.titleLine(make('h2', {class: 'mono'}, ip),
             imported ? make('span', {class: 'tag cut', title: `Allocated: ${imported}`}, imported) :
               make('span', {class: 'tag status'}, statusText(data)),
-            make('span', {class: 'push'}), !hasActions && copyButton),
+            make('span', {class: 'push'}), vrfTag(this.vrf), !hasActions && copyButton),
         allocation && hostName(allocation) !== '' && make('p', {}, hostName(allocation)),
         hasActions && make('div', {class: 'line sheet-actions'},
             actionButton({text: 'Edit', needs, key: 'e', act: () => this.edit()}),
@@ -134,7 +152,7 @@ export class Sheet extends Panel {
               actionButton({text: 'Move', needs, act: () => this.move(allocation, network)}),
             copyButton, menuButton([allocation.expires_at ?
               {text: 'Renew', needs, act: () => this.after(forms.renew(allocation))} : null,
-            {text: 'Release', needs, isDanger: true, act: this.release}])),
+            {text: 'Release', needs, key: 'Delete', isDanger: true, act: this.release}])),
         needs === 'editor' && make('p', {class: 'quiet small'},
             'Only an editor can change an allocation on a reserved or unusable address.'),
         note);
@@ -227,6 +245,7 @@ export class Sheet extends Panel {
     if (!this.allocation || this.isEdited) return;
     const version = await read(`allocations/${this.allocation.id}`);
     this.isEdited = true;
+    this.editedId = version.data.id;
     const form = forms.allocationForm(version, async (result) => {
       await this.stopEditing();
       if (result) await this.actions.changed();
@@ -244,5 +263,9 @@ export class Sheet extends Panel {
     this.element.focus();
   }
 
-  release = () => this.allocation && this.after(forms.release(this.allocation));
+  release = async () => {
+    if (!this.allocation || !await forms.release(this.allocation)) return;
+    this.isEdited = false;
+    await this.actions.changed();
+  };
 }

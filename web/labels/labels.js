@@ -5,8 +5,8 @@ import {go} from '../core/place.js';
 import {actionButton} from '../core/widgets.js';
 
 const [{Objection, ask}, {bodyOf, invalid, labelKinds, metadataField, more, patchOf, textField},
-  {readAll}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('core/cards')]);
+  {readAll}, {deletion, editCheck}] = await Promise.all([screenOf('forms/dialogs'),
+  screenOf('forms/fields'), screenOf('core/cards'), screenOf('forms/changed')]);
 
 /** @typedef {Api.Label['kind']} Kind */
 
@@ -63,13 +63,17 @@ async function previewMerge(label, into) {
 }
 
 /**
+ * Returns the function that merges this label into another, unless it has been edited.
  * @param {Api.Label} label
- * @param {Api.Label} into
- * @param {import('../forms/dialogs.js').Once} once
- * @returns {Promise<Api.Label>}
+ * @returns {(into: Api.Label, once: import('../forms/dialogs.js').Once) => Promise<Api.Label>}
  */
-const merge = async (label, into, once) =>
-  (await write('POST', `labels/${label.id}/merge`, {into: into.id}, once)).data.label;
+function mergerOf(label) {
+  const check = editCheck('labels', [label]);
+  return async (into, once) => {
+    await check(once);
+    return (await write('POST', `labels/${label.id}/merge`, {into: into.id}, once)).data.label;
+  };
+}
 
 /**
  * Opens the dialog that merges this label into another. Resolves with the label that remains.
@@ -82,12 +86,13 @@ export async function mergeLabel(label, proposal = '') {
       .filter((/** @type {Api.Label} */ {id}) => id !== label.id);
   const named = (/** @type {string} */ name) => others.find((one) => one.name === name);
   const hasVlans = label.kind === 'site' || label.kind === 'vlan_group';
+  const merge = mergerOf(label);
   return ask(`Merge ${noun} ${label.name}`, 'Merge', [{name: 'into', label: 'Merge into',
     value: proposal, required: true, hint: `The ${noun} that remains.`,
     suggest: async () => others.map(({name}) => [name]).sort()}], async ({into}, once) => {
     const other = named(into);
     if (!other) throw invalid(`There is no other ${noun} named "${into}".`);
-    return merge(label, other, once);
+    return merge(other, once);
   }, {said: ({name}) => `Merged ${label.name} into ${name}.`,
     text: `Everything that uses ${label.name} gets the other ${noun}, and ${label.name} is ` +
       `deleted.${hasVlans ? ' Two VLANs with the same VID become one.' : ''}`,
@@ -110,8 +115,9 @@ export async function editLabel(label) {
   const fields = fieldsOf(kind);
   /** @type {Api.Label | undefined} */
   let other;
+  const merge = mergerOf(version.data);
   return ask(`Edit ${nounOf(kind)} ${label.name}`, 'Save', fields, async (values, once) => {
-    if (other && once.accepted.has('exists')) return merge(label, other, once);
+    if (other && once.accepted.has('exists')) return merge(other, once);
     try {
       return (await write('PATCH', `labels/${id}`, patchOf(values, version.data, fields),
         once)).data;
@@ -132,13 +138,14 @@ export async function editLabel(label) {
 }
 
 /** @param {Api.Label} label */
-export const deleteLabel = ({id, kind, name, use_count: uses}) =>
-  ask(`Delete ${nounOf(kind)} ${name}`, 'Delete', [],
-      (_, once) => write('DELETE', `labels/${id}`, undefined, once),
+export function deleteLabel(label) {
+  const {id, kind, name, use_count: uses} = label;
+  return ask(`Delete ${nounOf(kind)} ${name}`, 'Delete', [], deletion(`labels/${id}`, label),
       {said: () => `Deleted ${name}.`, isDanger: true, isReady: () => !uses,
         text: uses ? `This ${nounOf(kind)} is used by ${counted(uses, 'object')}. Change them ` +
           `first, or merge it into another ${nounOf(kind)}.` :
             `No object uses this ${nounOf(kind)}.`});
+}
 
 /**
  * Returns a warning about labels whose names differ only in case. It offers to merge the least used

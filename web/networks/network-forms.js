@@ -1,4 +1,4 @@
-// The forms that create, edit and delete networks and VRFs.
+// The forms that create and edit networks and VRFs, and delete VRFs.
 import {formatAddress, formatPrefix, parsePrefix, usableRange} from '../core/addresses.js';
 import {Refusal, read, screenOf, write} from '../core/api.js';
 import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
@@ -236,7 +236,7 @@ export const makeFirstNetwork = (vrf) => makeNetwork(vrf, '', {}, undefined, tru
  * @returns {Promise<Api.Network[] | null>}
  */
 export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = false) {
-  await loadDefinitions(); // The shortcut works before a screen is drawn.
+  await loadDefinitions(); // The search can open this form before a screen is drawn.
   const fields = (await newFields(vrf, within)).map(
       (field) => ({value: field.name === 'cidr' ? cidr : preset[field.name], ...field,
         ...(isFirst && field.name === 'status' && firstStatusField)}));
@@ -265,8 +265,7 @@ export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = fals
         .catch((error) => explainLackOfRoom(error, parent));
     return make('p', {}, `This creates ${counted(made.length, 'subnet')}: `, cidrList(made));
   };
-  const title = within ? `Add subnets to ${within.cidr}` :
-    vrf !== 'default' && listedVrf() ? `New network in VRF ${vrf}` : 'New network';
+  const title = within ? `Add subnets to ${within.cidr}` : 'New network';
   return ask(title, 'Create', fields, async (values, once) => {
     const parent = await findParent(values);
     const request =
@@ -277,7 +276,8 @@ export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = fals
         .catch((error) => explainLackOfRoom(error, parent));
     return [data].flat();
   }, {subtitle: within && networkName(within), derive, preview, isPreviewBinding: true,
-    isPreviewBrief: true, said: createdText});
+    isPreviewBrief: true, said: createdText,
+    vrf: fields.some(({name}) => name === 'vrf') ? '' : vrf});
 }
 
 /**
@@ -349,42 +349,14 @@ export async function editNetwork(version) {
       (cidr && gateway === undefined && !vrf ? resizePreview(version.data, cidr) : null)});
 }
 
-/** @param {Api.Network} network */
-export function deleteNetwork(network) {
-  const {id, cidr, parent_id: parent, children_count: count, gateway, stats} = network;
-  const hosts = Number(stats?.allocated_ips ?? 0);
-  const isEmpty = stats && hosts === 0 && Number(stats.reserved_ips) <= (gateway ? 1 : 0);
-  const fate = `It has ${hosts.toLocaleString('en')} allocated address${hosts > 1 ? 'es' : ''}. `;
-  const newHosts = () => new Objection('NETWORK_HAS_ALLOCATIONS',
-      'Nothing was deleted, because addresses were allocated in the meantime.',
-      'Release them too and delete it');
-  return ask(`Delete ${cidr}`, 'Delete',
-      parent && !isEmpty ? [{name: 'keep', label: 'Move its addresses to the parent network',
-        type: 'checkbox'}] : [], async ({keep}, once) => {
-        const isAccepted = once.accepted.size > 0;
-        if (keep || (hosts === 0 && !isAccepted))
-          return write('DELETE', `networks/${id}${keep ? '?allocations=to_parent' : ''}`, undefined,
-              once).catch((error) => {
-            throw error.reason === 'NETWORK_HAS_ALLOCATIONS' && !keep ? newHosts() : error;
-          });
-        const {allocated_ips: now} = await readOptional(`networks/${id}/stats`);
-        if (!isAccepted && Number(now) > hosts) throw newHosts();
-        return write('POST', 'transactions',
-            {operations: [{op: 'network.release', id}, {op: 'network.delete', id}]}, once);
-      }, {said: () => `Deleted ${cidr}.`, isDanger: true,
-        object: ({keep}) => (hosts > 0 && !keep ? 'and release its addresses' : ''),
-        text: `Delete ${networkName(network) || cidr}${isEmpty ? '' : ' and its reservations'}? ` +
-          (hosts > 0 ? fate : '') +
-          (count ? `Its ${counted(count, 'subnet')} will be kept.` : '')});
-}
-
 const vrfFields = [textField('name', 'Name', {required: true}),
   textField('description', 'Description')];
 
 export const makeVrf = () =>
   ask('New VRF', 'Create', vrfFields,
       async (values, once) => (await write('POST', 'vrfs', bodyOf(values), once)).data,
-      {text: 'A VRF is a separate address space. The same CIDR can exist in several VRFs.',
+      {vrf: '',
+        text: 'A VRF is a separate address space. The same CIDR can exist in several VRFs.',
         said: (vrf) => `Created VRF ${vrf.name}.`});
 
 /** @param {string} name */
@@ -397,7 +369,9 @@ export async function editVrf(name) {
 }
 
 /** @param {string} name */
-export const deleteVrf = (name) =>
-  ask(`Delete VRF ${name}`, 'Delete', [], async (_, once) =>
-    write('DELETE', `vrfs/${encodeURIComponent(name)}`, undefined, once),
-  {text: 'Delete this empty VRF?', isDanger: true, said: () => `Deleted VRF ${name}.`});
+export async function deleteVrf(name) {
+  const [{data: vrf}, {deletion}] =
+    await Promise.all([read(`vrfs/${encodeURIComponent(name)}`), screenOf('forms/changed')]);
+  return ask(`Delete VRF ${name}`, 'Delete', [], deletion(`vrfs/${vrf.id}`, vrf),
+      {text: 'Delete this empty VRF?', isDanger: true, said: () => `Deleted VRF ${name}.`});
+}

@@ -217,19 +217,16 @@ export class NetworkPane {
   }
 
   /**
-   * Replaces the parts of the header that have changed, and preserves the keyboard focus.
+   * Replaces the parts of the header that have changed.
    * @param {Element[]} parts
    * @param {boolean} canKeep is false if the menu's items may have changed. They are not in the
    *   DOM, so they cannot be compared.
    */
   drawHeader(parts, canKeep) {
     const {header} = this;
-    const controls = () => /** @type {HTMLElement[]} */ ([...header.querySelectorAll('a, button')]);
-    const focused = controls().findIndex((one) => one === document.activeElement);
     if (!canKeep) fill(header, ...parts);
     for (const [i, part] of parts.entries())
       if (!header.children[i].isEqualNode(part)) header.children[i].replaceWith(part);
-    controls()[focused]?.focus();
   }
 
   /** @param {Api.Network} network @param {Api.Network | undefined} parent @param {string} view */
@@ -260,7 +257,7 @@ export class NetworkPane {
       allocate: {needs: 'allocator', key: 'a', act: () => this.allocate(''),
         text: next && phone.matches ? 'Allocate' : `Allocate ${next || 'address'}`},
       carve: {text: 'Add subnet', needs: 'editor', key: 'c', act: () => this.carve()},
-      reserve: {text: 'Reserve', needs: 'editor', key: 'r', act: () => this.reserve('')},
+      reserve: {text: 'Reserve', needs: 'editor', key: 'r', act: () => this.reserve(place().sel)},
       edit: {text: 'Edit', needs: 'editor', key: 'e', act: () => this.edit()}};
     const {name: setting, isOff: isHidden} = mapSetting(network);
     return {primary: hasSubnets ? carve : allocate, others: hasSubnets ? [edit] : [reserve, edit],
@@ -276,7 +273,8 @@ export class NetworkPane {
         }}, {...earlierTimeAction, icon: undefined},
         {text: 'Give a group access', needs: 'admin', act: async () =>
           (await screenOf('access/access')).addGrant({within: network.cidr, vrfs: network.vrf})},
-        {text: 'Delete', needs: 'editor', isDanger: true, act: () => this.remove()}]};
+        {text: 'Delete', needs: 'editor', key: 'Delete', isDanger: true,
+          act: () => this.remove()}]};
   }
 
   /** @param {Api.Network} network @param {string} view */
@@ -358,7 +356,7 @@ export class NetworkPane {
     await this.actions.changed();
   }
   async remove() {
-    if (!await (await screenOf('networks/network-forms')).deleteNetwork(this.network)) return;
+    if (!await (await screenOf('networks/deletion')).deleteNetwork(this.network)) return;
     this.actions.choose('');
     await this.actions.changed();
   }

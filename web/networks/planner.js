@@ -9,6 +9,8 @@ import {linkTo} from '../core/place.js';
 
 const {ask, warningLines} = await screenOf('forms/dialogs');
 const {bodyOf, inheritedFrom, withCustomFields} = await screenOf('forms/fields');
+const [{editCheck}, {gatewayWarning}] =
+  await Promise.all([screenOf('forms/changed'), screenOf('networks/resize')]);
 const {barsOf, canDivide, draftsOf, halves, isPlannedIn64s, needsOf, operationsOf, partLengthOf,
   place, possible, prefixOf, rowsOf, textOf} = await screenOf('networks/draft');
 
@@ -89,6 +91,13 @@ function draw(element, network, networks, blocks, actions) {
       [{kind: /** @type {Kind} */ ('merged'), prefix, note: '', length: 0}] : [])]);
   const mark = (/** @type {Row} */ {prefix}, isMade = true, note = '') => change([...others(prefix),
     {kind: isMade ? 'new' : 'free', prefix, note, length: 0}]);
+  // This runs on `blur`, because during `change` it is not yet known where the focus is going.
+  const describe = (/** @type {Row} */ row, /** @type {Event} */ event) => {
+    const field = /** @type {HTMLInputElement} */ (event.target);
+    if (event instanceof KeyboardEvent && (event.key !== 'Enter' || event.isComposing)) return;
+    if (field.value !== field.defaultValue && actions.draft() === draft)
+      mark(row, true, (field.defaultValue = field.value));
+  };
 
   const problem = make('p', {class: 'problem', role: 'alert'});
   const need = make('form', {class: 'needs', onsubmit: (/** @type {Event} */ event) => {
@@ -117,15 +126,14 @@ function draw(element, network, networks, blocks, actions) {
       `This planner creates subnets inside ${network.cidr}. To resize or split the network ` +
       'itself, open More actions. To merge it with a neighbor, use the ',
       make('a', {href: linkTo({cidr: actions.parent})}, `planner of ${actions.parent}`), '.');
-  const focused = element.contains(document.activeElement) && document.activeElement?.id;
-  fill(element, need, problem, tableOf(whole, rows, {divide, join, mark, spaceOf}), parent,
+  fill(element, need, problem, tableOf(whole, rows, {divide, join, mark, describe, spaceOf}),
+      parent,
       make('div', {class: 'buttons'}, make('span', {class: 'quiet'}, steps.length === 0 ?
         'Nothing changes until you click Apply. Use your browser\'s Back button to undo a step.' :
         `${counted(steps.length, 'change')} not yet applied`),
       drafts.length > 0 && make('button', {class: 'do', onclick: () => change([])}, 'Start over'),
       make('button', {class: 'do first', 'data-writes': 'editor', disabled: steps.length === 0,
         onclick: apply}, 'Apply …')));
-  if (focused) document.getElementById(focused)?.focus();
 }
 
 /**
@@ -145,16 +153,28 @@ async function confirm(network, networks, drafts) {
     return {operations:
       operationsOf(network, networks, drafts, shared).map((step) => step.operation)};
   };
-  const warningsOf = async (values = {}) => warningLines((await write('POST', 'transactions',
-      {...requestOf(values), dry_run: true}, {key: ''})).warnings);
+  const warningsOf = async (values = {}) => {
+    const {data, warnings} =
+      await write('POST', 'transactions', {...requestOf(values), dry_run: true}, {key: ''});
+    // Only the result of a split is a list.
+    return [...data.filter(Array.isArray).map(gatewayWarning), ...warningLines(warnings)];
+  };
+  const check = editCheck('networks', networks.filter((one) => drafts.some(({kind, prefix}) =>
+    ['split', 'merged'].includes(kind) && contains(prefix, prefixOf(one)))));
+  /** @type {Parameters<typeof ask>[3]} */
+  const apply = async (values, once) => {
+    const revisions = new Map((await check(once)).map(({id, revision}) => [id, revision]));
+    const operations = requestOf(values).operations.map(
+        (one) => ('id' in one ? {...one, if_revision: revisions.get(String(one.id))} : one));
+    return (await write('POST', 'transactions', {operations}, once)).data;
+  };
   // The dry run has to wait for the required values.
   const needsValues = fields.length > 0 &&
     [...fields, ...inheritedFields()].some(({required}) => required);
   const steps = operationsOf(network, networks, drafts);
   const given = [...Object.entries(inherited).map(([key, value]) => `the ${key} ${value}`),
     ...(fields.length > 0 ? ['the values below'] : [])];
-  return ask(`Apply changes to ${network.cidr}`, 'Apply', fields,
-      async (values, once) => (await write('POST', 'transactions', requestOf(values), once)).data,
+  return ask(`Apply changes to ${network.cidr}`, 'Apply', fields, apply,
       {text: make('div', {}, make('ul', {}, ...steps.map((step) => make('li', {}, step.text))),
           ...(needsValues ? [] : await warningsOf())),
       preview: async (values) =>
@@ -168,10 +188,10 @@ async function confirm(network, networks, drafts) {
  * @param {Prefix} whole
  * @param {Row[]} rows
  * @param {{divide: (row: Row) => void, join: (bar: Bar) => void,
- *   spaceOf: (prefix: Prefix) => string,
+ *   spaceOf: (prefix: Prefix) => string, describe: (row: Row, event: Event) => void,
  *   mark: (row: Row, isMade?: boolean, note?: string) => void}} actions
  */
-function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
+function tableOf(whole, rows, {divide, join, mark, describe, spaceOf}) {
   const bars = barsOf(whole, rows);
   const columns = Math.max(0, ...bars.map((bar) => bar.column + 1));
   const barCells = (/** @type {number} */ at) => Array.from({length: columns}, (_, column) => {
@@ -213,8 +233,8 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
             make('input', {id: `note-${cidr}`, 'aria-label': `Description of ${cidr}`,
           value: note, placeholder: kind === 'free' && spaceOf(prefix),
           autocomplete: 'off',
-          onchange: (/** @type {Event} */ event) =>
-            mark(row, true, /** @type {HTMLInputElement} */ (event.target).value)}) :
+          onblur: (/** @type {Event} */ event) => describe(row, event),
+          onkeydown: (/** @type {Event} */ event) => describe(row, event)}) :
           kind === 'merged' ? 'merged' : note || (isSpace ? spaceOf(prefix) : '')),
         make('td', {}, canDivide(row) && make('button', {class: 'plain', id: `divide-${cidr}`,
           'aria-label': `${kind === 'merged' ? 'Unmerge' : 'Split'} ${cidr}`,

@@ -5,8 +5,8 @@ import {screenOf, write} from '../core/api.js';
 import {counted, make, networkName} from '../core/elements.js';
 import {prefixOfNetwork} from './network-columns.js';
 
-const [{ask, reviewedWrite, warningLines}, {invalid}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields')]);
+const [{ask, reviewedWrite, warningLines}, {invalid}, {ifUnchanged}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
 
 const listedMax = 6;
 
@@ -63,32 +63,39 @@ export function resize(network) {
     if (!prefix) throw invalid(`${length} is not a prefix length of this address family.`);
     return formatPrefix(prefix);
   };
+  const path = `networks/${network.id}`;
+  const guarded = ifUnchanged(path, network);
   return ask(`Resize ${network.cidr}`, 'Resize',
       [lengthField('A smaller number enlarges the network. Its hosts keep their addresses.')],
-      async ({length}, once) =>
-        (await reviewedWrite('PATCH', `networks/${network.id}`, {cidr: cidrOf(length)}, once)).data,
+      async ({length}, once) => (await guarded(once,
+          (options) => reviewedWrite('PATCH', path, {cidr: cidrOf(length)}, options))).data,
       {...proposing(network, -1), said: ({cidr}) => `Resized ${network.cidr} to ${cidr}.`,
         preview: ({length}) => (length ? resizePreview(network, cidrOf(length)) : null)});
 }
 
+/** Warns that all other parts of a split have no gateway. @param {Api.Network[]} parts */
+export function gatewayWarning(parts) {
+  const routed = parts.find(({gateway}) => gateway);
+  return routed && make('p', {class: 'warn'}, 'Only ', mono(routed.cidr), ' will have a gateway.');
+}
+
 /** @param {Api.Network} network @returns {Promise<Api.Network[] | null>} */
 export function split(network) {
+  const guarded = ifUnchanged(`networks/${network.id}`, network);
   const path = `networks/${network.id}/split`;
   const preview = async (/** @type {import('../forms/dialogs.js').Values} */ {length}) => {
     if (!length) return null;
     /** @type {{data: Api.Network[], warnings: string[]}} */
     const {data: parts, warnings} =
       await write('POST', path, {prefix_length: Number(length), dry_run: true}, {key: ''});
-    const routed = parts.find(({gateway}) => gateway);
     return make('div', {},
         make('p', {}, `${counted(parts.length, 'network')} will replace it: `, cidrList(parts)),
-        routed && make('p', {}, 'Only ', mono(routed.cidr), ' will have a gateway.'),
-        ...warningLines(warnings));
+        gatewayWarning(parts), ...warningLines(warnings));
   };
   return ask(`Split ${network.cidr}`, 'Split',
       [lengthField('Each host and reservation passes to the new network that contains it.')],
-      async ({length}, once) =>
-        (await write('POST', path, {prefix_length: Number(length)}, once)).data,
+      async ({length}, once) => (await guarded(once,
+          (options) => write('POST', path, {prefix_length: Number(length)}, options))).data,
       {...proposing(network, 1), preview,
         said: (parts) => `Split ${network.cidr} into ${counted(parts.length, 'network')}.`});
 }

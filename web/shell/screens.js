@@ -54,8 +54,7 @@ const screens = {
   system: {module: 'system/system', title: 'System', page: 'system', follows: 'plan', layout: ''},
   cluster: {module: 'system/cluster', title: 'Cluster', page: 'system', follows: 'plan',
     layout: ''},
-  // The results ignore address changes, because repeating a search can take many requests.
-  search: {module: 'shell/search', title: 'Search', follows: 'plan', layout: 'fills'},
+  search: {module: 'shell/search', title: 'Search', follows: 'addresses', layout: 'fills'},
   tokens: {module: 'access/tokens', title: 'Personal tokens', follows: 'plan', layout: ''},
 };
 

@@ -3,8 +3,9 @@ import {read, screenOf, write} from '../core/api.js';
 import {builtInKeys, definitions, fieldLabel} from '../core/custom-fields.js';
 import {make} from '../core/elements.js';
 
-const [{ask, warningLines}, {halves, invalid, more, readOptional, textField}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields')]);
+const [{ask, warningLines}, {halves, invalid, more, readOptional, textField}, {deletion}] =
+  await Promise.all(
+      [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
 
 /**
  * @typedef {import('../forms/dialogs.js').Field} Field
@@ -153,7 +154,7 @@ export async function editField({id, key}) {
 
 /** @param {Api.CustomField} field */
 export const deleteField = (field) => ask(`Delete field ${field.key}`, 'Delete', [],
-    (_, once) => write('DELETE', `custom-fields/${field.id}`, undefined, once),
+    deletion(`custom-fields/${field.id}`, field),
     {said: () => `Deleted the field ${field.key}.`, isDanger: true,
       text: builtInKeys.includes(field.key) ? `${fieldLabel(field)} will be optional again.` :
         'Objects keep their values as metadata, but new values will no longer be checked.'});

@@ -25,10 +25,10 @@ function newVlansText(vlans) {
 
 /**
  * Returns the VLAN field of a bulk edit, and a function that draws the warnings of its preview.
- * @param {import('./table.js').Stored[]} networks
+ * @param {{objects: import('./table.js').Stored[]}} shown the networks
  * @param {(values: Values) => Body | undefined} setOf returns the fields that the form would set
  */
-export function bulkVlans(networks, setOf) {
+export function bulkVlans(shown, setOf) {
   /** @type {{key?: string, trial?: Promise<import('../core/api.js').Answer | null>}} */
   let known = {};
   /** Returns the part of the change that concerns VLANs. */
@@ -39,10 +39,10 @@ export function bulkVlans(networks, setOf) {
   };
   const dryRun = async (/** @type {Required<Pick<Body, 'metadata'>> & Body} */ set) => {
     if (!set.vlan && Object.keys(set.metadata).length === 0) return null;
-    const key = JSON.stringify(set);
+    const key = JSON.stringify([set, shown.objects.length]);
     if (key !== known.key)
       known = {key, trial: write('POST', 'bulk', {op: 'network.update', set, dry_run: true,
-        ids: networks.map(({id}) => id)}, {key: ''}).catch(silently)};
+        ids: shown.objects.map(({id}) => id)}, {key: ''}).catch(silently)};
     return known.trial;
   };
 
@@ -50,6 +50,7 @@ export function bulkVlans(networks, setOf) {
   const describe = async (values, choose) => {
     const set = await bodyOf(values);
     if (!set.vlan && !set.metadata.vlan) return [];
+    const networks = shown.objects;
     const [first, trial] = await Promise.all([placementOf(set, networks[0]), dryRun(set)]);
     if (!first?.vlan || !trial) return [];
     const choices = vlanChoices({...first, leaves_vlan: null}, choose);

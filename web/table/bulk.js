@@ -2,16 +2,16 @@
 // them lists the objects by address and name, so that a wrong selection is noticed.
 import {screenOf, write} from '../core/api.js';
 import {attributeName, metadataValue} from '../core/custom-fields.js';
-import {counted, make} from '../core/elements.js';
-import {listedVrf} from '../core/place.js';
+import {counted, fill, make} from '../core/elements.js';
+import {listedVrf, vrfsOf} from '../core/place.js';
 
 const [{ask, reviewedWrite}, {attributes}, {bulkInputs}, {bulkVlans}, {withVlan}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/address-forms'),
     screenOf('forms/custom-inputs'), screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
 const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf,
   textField} = await screenOf('forms/fields');
+const {Previewed, listedMax} = await screenOf('table/previewed');
 
-const listedMax = 500;
 const unchanged = 'Unchanged';
 
 /**
@@ -122,39 +122,52 @@ function outlookOf(type, objects, change, warnings) {
 
 /**
  * @param {Type} type
- * @param {Item[]} objects
+ * @param {Item[]} rows
+ * @param {string} filter of their table
  */
-export function bulkEdit(type, objects) {
-  const vlans = bulkVlans(objects, (values) => changeOf(values).set);
-  const fields = fieldsOf(type, objects, vlans.field);
-  return ask(`Edit ${countOf(type, objects)}`, 'Save', fields, async (values, once) => {
+export async function bulkEdit(type, rows, filter) {
+  const shown = await Previewed.of(type, rows, filter);
+  if (!shown) return null;
+  const vlans = bulkVlans(shown, (values) => changeOf(values).set);
+  const fields = fieldsOf(type, shown.objects, vlans.field);
+  return ask(`Edit ${countOf(type, shown.objects)}`, 'Save', fields, async (values, once) => {
     const change = changeOf(values);
     if (!Object.values(change).some(Boolean)) throw invalid('Fill in at least one field.');
-    const body = {op: `${type}.update`, ids: objects.map(({id}) => id), ...change,
-      set: change.set && await withVlan(change.set)};
-    return (await reviewedWrite('POST', 'bulk', body, once)).data;
-  }, {subtitle: 'Empty fields stay unchanged.', said: () => `Saved ${countOf(type, objects)}.`,
-    preview: (values) =>
-      outlookOf(type, objects, changeOf(values), type === 'network' && vlans.warningsOf(values))});
+    const body = {op: `${type}.update`, ...change, set: change.set && await withVlan(change.set)};
+    return (await shown.confirm(once,
+        (objects) => reviewedWrite('POST', 'bulk', {...body, ...objects}, once))).data;
+  }, {subtitle: 'Empty fields stay unchanged.', isReady: () => shown.objects.length > 0,
+    vrf: vrfsOf(rows), said: () => `Saved ${countOf(type, shown.objects)}.`,
+    preview: (values) => outlookOf(type, shown.objects, changeOf(values),
+        make('div', {}, shown.note(), type === 'network' && vlans.warningsOf(values)))});
 }
 
 /**
  * @param {Api.Allocation[]} allocations
- * @param {{cidr: string, vrf: string}} [network] the network that is shown
+ * @param {{cidr: string, vrf: string}} network the network that is shown
+ * @param {string} filter of their table
  */
-export const bulkMove = async (allocations, network) =>
-  (await screenOf('addresses/move')).moveHosts(allocations, network);
+export const bulkMove = async (allocations, network, filter) =>
+  (await screenOf('addresses/move')).moveHosts(allocations, network, filter);
 
 /**
  * @param {Type} type
- * @param {Item[]} objects
+ * @param {Item[]} rows
+ * @param {string} filter of their table
  */
-export function bulkRemove(type, objects) {
+export async function bulkRemove(type, rows, filter) {
+  const shown = await Previewed.of(type, rows, filter);
+  if (!shown) return null;
   const verb = type === 'allocation' ? 'Release' : 'Delete';
-  return ask(`${verb} ${countOf(type, objects)}`, verb, [], async (_, once) =>
-    (await write('POST', 'bulk', {op: `${type}.${verb.toLowerCase()}`,
-      ids: objects.map(({id}) => id)}, once)).data,
-  {text: previewTable('Selected rows', headingsOf(type), objects.map(cellsOf)), isDanger: true,
+  const text = make('div');
+  const draw = () => fill(text, shown.note(),
+      previewTable('Selected rows', headingsOf(type), shown.objects.map(cellsOf)));
+  draw();
+  const op = `${type}.${verb.toLowerCase()}`;
+  return ask(`${verb} ${countOf(type, shown.objects)}`, verb, [], async (_, once) =>
+    (await shown.confirm({...once, redraw: draw},
+        (objects) => write('POST', 'bulk', {op, ...objects}, once))).data,
+  {text, vrf: vrfsOf(rows), isDanger: true, isReady: () => shown.objects.length > 0,
     subtitle: type === 'network' ? 'Their reservations will be deleted too.' : '',
-    said: () => `${verb}d ${countOf(type, objects)}.`});
+    said: () => `${verb}d ${countOf(type, shown.objects)}.`});
 }

@@ -26,15 +26,24 @@ export class Selection extends Map {
   }
 
   /**
-   * Removes the objects that have disappeared, and gives the others their new values.
+   * Gives the objects their new values. A key such as an address can pass to another object, which
+   * the user has not selected.
+   * @param {Row[]} rows
+   */
+  follow(rows) {
+    for (const {key, object} of this.size > 0 ? rows : []) {
+      if (object && this.has(key) && this.get(key).id === object.id) this.set(key, object);
+      else this.delete(key);
+    }
+  }
+
+  /**
+   * Removes the objects that have disappeared.
    * @param {Row[]} before
    * @param {Row[]} after
    */
   update(before, after) {
-    const now = new Map(after.map((row) => [row.key, row.object]));
-    for (const {key} of before) {
-      if (!now.get(key)) this.delete(key);
-      else if (this.has(key)) this.set(key, now.get(key));
-    }
+    const now = new Set(after.map(({key}) => key));
+    for (const {key} of before) if (!now.has(key)) this.delete(key);
   }
 }

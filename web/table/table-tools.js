@@ -167,7 +167,8 @@ export async function changeSelected(table, isRemoval) {
   if (!type) return void say('Select objects of one type to change them together.');
   const [bulk, held] = await Promise.all([screenOf('table/bulk'), findProtected(table)]);
   if (held) return void say(`Only an editor can change ${held.ip}, which is reserved or unusable.`);
-  if (await (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, records)) await finish(table);
+  if (await (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, records, table.state.filter))
+    await finish(table);
 }
 
 /** @param {Table} table */
@@ -176,7 +177,8 @@ async function moveSelected(table) {
   const hosts = selectedRecords(table);
   const [vrf, other] = new Set(hosts.map((one) => one.vrf ?? place?.vrf));
   if (other) say('Select addresses of one VRF to move them together.');
-  else if (await (await screenOf('table/bulk')).bulkMove(hosts, {vrf, cidr: place?.cidr ?? ''}))
+  else if (await (await screenOf('table/bulk')).bulkMove(hosts, {vrf, cidr: place?.cidr ?? ''},
+      table.state.filter))
     await finish(table);
 }
 

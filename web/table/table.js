@@ -57,6 +57,10 @@ const tables = new Map();
 export const followUrl = () => Promise.all([...tables.values()].map((table) =>
   table.element.isConnected && table.follow()));
 
+/** Returns the table that contains an element. */
+export const tableAround = (/** @type {Element} */ element) =>
+  [...tables.values()].find((table) => table.element.contains(element));
+
 export class Table {
   /** @param {Options} options */
   constructor(options) {
@@ -268,6 +272,7 @@ export class Table {
     if (rows.length === 0)
       rows.push({key: 'none', text: `No ${plural}${this.state.filter && ' match the filter'}.`});
     this.rows = rows;
+    this.selected.follow(rows);
     const all = total?.() ?? this.found?.total;
     const others = countOthers ? rows.filter(({object}) => object && !object.id) : [];
     const othersText = countOthers?.(others.map(({object}) => object));
@@ -326,8 +331,6 @@ export class Table {
       JSON.stringify([sort, this.columns.map((one) => [one.key, one.label, one.isNumber])]);
     if (this.names.dataset.shown === text) return;
     this.names.dataset.shown = text;
-    const buttons = () => [...this.names.querySelectorAll('button')];
-    const focused = buttons().findIndex((one) => one === document.activeElement);
     fill(this.names, this.options.hasSelection !== false &&
       make('span', {class: 'check', role: 'columnheader'}, this.all,
           make('span', {class: 'hidden'}, 'Selection')),
@@ -344,7 +347,6 @@ export class Table {
         (await screenOf('table/table-tools')).resize(this, key, event);
       }}));
     }));
-    buttons()[focused]?.focus();
   }
 
   /** Handles a resize. If the content above the table changes its height, the selected row keeps
@@ -536,9 +538,6 @@ export class Table {
     } else if (key === 'Enter') this.open(active);
     else if (key === ' ') this.toggle(active, shiftKey);
     else if (key === 'Escape' && this.selected.size > 0) this.select([]);
-    else if ((key === 'Delete' || key === 'e') && this.selected.size > 0)
-      void screenOf('table/table-tools')
-          .then((tools) => tools.changeSelected(this, key === 'Delete'));
     else if (key === 'ArrowRight' && row.isOpen) this.activate(active + 1);
     else if (row.fold && key === (row.isOpen ? 'ArrowLeft' : 'ArrowRight')) void row.fold();
     else if (key === 'ArrowLeft' && row.depth)

@@ -3,8 +3,9 @@ import {read, screenOf, write} from '../core/api.js';
 import {counted, make} from '../core/elements.js';
 
 const [{ask}, {bodyOf, halves, invalid, labelField, more, patchOf, readOptional, tagsField,
-  textField, withMetadata}, {placementOf, vlanTitle}] = await Promise.all(
-    [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/vlan-field')]);
+  textField, withMetadata}, {placementOf, vlanTitle}, {deletion}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/vlan-field'),
+      screenOf('forms/changed')]);
 
 export const vidMax = 4094;
 const rangesMax = 6; // the maximum number of VID ranges that a message lists
@@ -140,7 +141,7 @@ export async function editVlan(id) {
 
 /** @param {Api.Vlan} vlan */
 export const deleteVlan = (vlan) => ask(`Delete ${titleOf(vlan)}`, 'Delete', [],
-    (_, once) => write('DELETE', `vlans/${vlan.id}`, undefined, once),
+    deletion(`vlans/${vlan.id}`, vlan),
     {said: () => `Deleted ${titleOf(vlan)}.`, isDanger: true, isReady: () => !vlan.network_count,
       text: vlan.network_count ? `This VLAN has ${counted(vlan.network_count, 'network')}. ` +
         'Remove the VLAN from its networks first.' : 'Its VID will become free.'});
