@@ -107,7 +107,7 @@ export function addGrant(preset = {}) {
         ...Object.fromEntries(Object.entries(others).filter(([, value]) => value)),
         ...(vrfs && {vrfs: namesIn(vrfs)})}, once)).data,
       {said: (grant) => `Granted the role ${grant.role} to ${groupOf(grant)}.`,
-        preview: grantPreview,
+        preview: grantPreview, vrf: '',
         subtitle: 'A site, a tenant or a CIDR limits what the group can change.'});
 }
 

@@ -151,10 +151,11 @@ class VlanScreen {
             make('span', {class: 'tag status'}, vlan.status), make('span', {class: 'push'})),
         vlan.name && make('p', {}, vlan.name),
         make('div', {class: 'line sheet-actions'},
-            actionButton({text: 'Edit', needs: 'catalog', act: after(() => editVlan(vlan.id))}),
+            actionButton({text: 'Edit', needs: 'catalog', key: 'e',
+              act: after(() => editVlan(vlan.id))}),
             actionButton({text: 'Add network', needs: 'editor', act: after(addNetwork)}),
             menuButton([{text: 'Show changes', act: () => go({view: 'activity', cidr: vlan.id})},
-              {text: 'Delete', needs: 'catalog', isDanger: true,
+              {text: 'Delete', needs: 'catalog', key: 'Delete', isDanger: true,
                 act: after(() => deleteVlan(vlan))}]))),
     make('section', {}, pairs([
       ['Networks', count === 0 ? quiet('None') :
