@@ -363,17 +363,13 @@ export const reserve = (network, first) =>
  */
 function saveReservation(path, body, once) {
   if (once.accepted.has('force')) return reviewedWrite('PATCH', path, {...body, force: true}, once);
-  const remedy = make('button', {type: 'button', class: 'do', onclick: () => {
-    once.accepted.add('force');
-    remedy.closest('form')?.requestSubmit();
-  }}, 'Save without waiting');
   return reviewedWrite('PATCH', path, body, {...once, review: (trial) => {
     try {
       once.review(trial);
     } catch (error) {
       if (!Object.values(trial.warningReasons).includes('POOL_QUARANTINE')) throw error;
-      const {reason, message} = /** @type {Refusal} */ (error);
-      throw new Objection(reason, message, 'Save with the quarantine', remedy);
+      throw Object.assign(/** @type {Error} */ (error), {button: 'Save with the quarantine',
+        alternative: {button: 'Save without waiting', reason: 'force'}});
     }
   }});
 }

@@ -77,6 +77,11 @@ export class Objection extends Refusal {
     this.remedy = remedy;
     /** What an override accepts. An objection with another subject is a new question. */
     this.subject = detail;
+    /**
+     * A second way to continue, with the reason that it puts into `accepted`.
+     * @type {{button: string, reason: string} | undefined}
+     */
+    this.alternative = undefined;
   }
 }
 
@@ -101,13 +106,14 @@ export const dryRunWarnings = (method, path, body, etag) =>
   });
 
 /**
- * Removes from a warning the addresses that its dry run has allocated, because a network with
- * random allocation picks others each time.
+ * Removes from a warning what differs in each dry run: times, which can count from now, and the
+ * addresses that it has allocated, which can be random.
  * @param {string} warning
  * @param {string} result of the dry run, as JSON
  */
-const withoutOwnAddresses = (warning, result) => warning.replace(/[\da-f.:]*[\da-f]/g,
-    (word) => (/[.:]/.test(word) && result.includes(`ip":"${word}"`) ? '' : word));
+const lastingPartOf = (warning, result) => warning.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '')
+    .replace(/[\da-f.:]*[\da-f]/g,
+        (word) => (/[.:]/.test(word) && result.includes(`ip":"${word}"`) ? '' : word));
 
 /**
  * Performs the write of a form, after the user has accepted the warnings of its dry run.
@@ -369,20 +375,28 @@ export function form({button, fields, version, current, said, back, act, done, d
   const deriveValues = () => (derived = derived.then(
       async () => derive && inputs.propose(await derive(inputs.values()))));
 
-  /** The objections that the user has overridden. @type {Objection[]} */
+  /**
+   * The objections that the user has overridden. `answer` is the reason that was chosen.
+   * @type {{reason: string, subject: string, answer: string}[]}
+   */
   let overridden = [];
-  const isOverridden = (/** @type {Objection} */ {reason, subject}) =>
-    overridden.some((one) => one.reason === reason && one.subject === subject);
+  const answerTo = (/** @type {unknown} */ error) => (error instanceof Objection ?
+    overridden.findLast(({reason, subject}) => reason === error.reason && subject === error.subject)
+        ?.answer : undefined);
 
+  /** @param {Objection} objection @param {string} text @param {string} answer */
+  const overrideButton = ({reason, subject}, text, answer = reason) => plain(text, () => {
+    overridden.push({reason, subject, answer});
+    submit.focus();
+    element.requestSubmit();
+  });
   /** @param {Refusal} error */
   const showError = (error) => fill(problem, inputs.describe(error),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
       error instanceof Objection && make('div', {class: 'anyway'}, error.remedy,
-          plain(error.button ?? `${button} anyway`, () => {
-            overridden.push(error);
-            submit.focus();
-            element.requestSubmit();
-          })));
+          error.alternative &&
+            overrideButton(error, error.alternative.button, error.alternative.reason),
+          overrideButton(error, error.button ?? `${button} anyway`)));
 
   /** Prevents further attempts. A request that is in flight cannot be called back. */
   const stop = () => {
@@ -406,10 +420,12 @@ export function form({button, fields, version, current, said, back, act, done, d
   /** @type {Once['review']} */
   const review = ({warnings, warningReasons: reasons, data}) => {
     reviewed = warnings.map((text, i) => reasons[i] ?? text);
-    const shown = [...overridden.map(({subject}) => subject), outlook?.element.textContent,
+    // An alternative takes effect only if its question comes up again.
+    const settled =
+      overridden.filter(({reason, answer}) => reason === answer || accepted.has(answer));
+    const shown = [...settled.map(({subject}) => subject), outlook?.element.textContent,
       element.closest('dialog')?.querySelector('.text')?.textContent].join(' ');
-    const subjectOf = (/** @type {string} */ text) =>
-      withoutOwnAddresses(text, JSON.stringify(data ?? ''));
+    const subjectOf = (/** @type {string} */ text) => lastingPartOf(text, JSON.stringify(data ?? ''));
     const news = warnings.filter((text, i) =>
       !shown.includes(text) && !shown.includes(subjectOf(text)) &&
       !(reasons[i] && element.querySelector(`[data-warning="${reasons[i]}"]`)));
@@ -427,24 +443,24 @@ export function form({button, fields, version, current, said, back, act, done, d
   const attempt = async (values, listeners) => {
     if (!isRepeat) accepted.clear(); // A repeated request must stay the same.
     if (isPreviewBinding && !isRepeat) await outlook?.confirm().catch((error) => {
-      if (!(error instanceof Objection && isOverridden(error))) throw error;
+      if (!answerTo(error)) throw error;
     });
     for (;;) {
       try {
         return await act(values, {key, etag: version?.etag, message: message?.get(), accepted,
           isRepeat, review, ...listeners, object: (objection) => {
-            if (!isOverridden(objection)) throw objection;
+            if (!answerTo(objection)) throw objection;
           }});
       } catch (error) {
-        if (!(error instanceof Objection) || !isOverridden(error) || accepted.has(error.reason))
-          throw error;
-        accepted.add(error.reason);
+        const answer = answerTo(error);
+        if (!answer || accepted.has(answer)) throw error;
+        accepted.add(answer);
         [key, isSent] = [newKey(), false];
       }
     }
   };
 
-  /** Resolves with the control that an error is about. */
+  /** Submits the values. Resolves with the control that an error is about, if there is one. */
   const send = async () => {
     await derived;
     const values = inputs.changes();
