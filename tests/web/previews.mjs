@@ -26,6 +26,8 @@ await flow('a move to a CIDR takes its next free address and the newest details'
   await enter(dialog(page), {'New address': to.cidr});
   await shown(page, 'pc-70 10.61.1.70 → 10.61.2.1');
   await api(`allocations/${hosts[0].id}`, {metadata: {ticket: 'B2'}}, 'PATCH');
+  await press(dialog(page), 'Move');
+  await dialog(page).getByRole('alert').getByText('ticket (empty) → B2').waitFor();
   await submit(page, 'Move');
   await heading(page, '10.61.2.1');
   checkEqual((await holder('10.61.2.1')).metadata, {desk: 'a', rack: '70', ticket: 'B2'});
@@ -124,6 +126,8 @@ await flow('a bulk edit shows each change, and leaves other tags and keys alone'
       `10.61.1.74 pc-74 rack: 74 → ${markup}; desk: a → (removed); remove tag old`);
   await checkAccessible(page, 'dialog');
   await api(`allocations/${hosts[4].id}`, {tags: ['old', 'new'], metadata: {port: '1'}}, 'PATCH');
+  await press(dialog(page), 'Save');
+  await dialog(page).getByRole('alert').getByText('tags old → old, new').waitFor();
   await submit(page, 'Save');
   const {tags, metadata} = await holder('10.61.1.74');
   checkEqual([tags, metadata], [['new'], {port: '1', rack: markup}]);
