@@ -1,6 +1,4 @@
-# The container image of ipam. docs/run/containers.md explains how to run a cluster with it.
-#   docker build -t ipam .
-#   docker run -p 127.0.0.1:8080:8080 -e IPAM_AUTH=off -v ipam-data:/data ipam
+# The container image of ipam. docs/start/installation.md explains how to build and run it.
 FROM debian:bookworm AS build
 WORKDIR /src
 # The packages come first, so that a change of the sources does not install them again.

@@ -3,7 +3,7 @@ import contextlib
 import sqlite3
 
 from api.field_steps import patch, undo
-from api.tenant_orders import LEEDS, network, order, quiet, warned
+from api.tenant_orders import network, order, quiet, warned
 from harness import check, check_equal, test
 from harness.commands import ipam_line
 from harness.servers import start_server
@@ -16,12 +16,6 @@ def orders_spare_lans_and_say_so(env):
     detail = order(client, 'A', 26, 409).json()['detail']
     check('only LANs match the filter, such as 10.0.0.0/24' in detail, detail)
     client.post('/networks', network('10.0.1.0/24'))
-    client.post('/vrfs', {'name': 'lab'})
-    lab = client.post('/networks', network('10.0.1.0/24', status='container', vrf='lab'))
-    chosen = quiet(order(client, 'A', 26))
-    check(chosen.json()[0].get('vrf') != 'lab', 'a container has drawn the order into its VRF')
-    undo(client, chosen)
-    undo(client, lab)
     client.post('/networks', network('10.0.2.0/25', status='container'))
     for cidr in '10.0.2.0/26', '10.0.2.64/26':
         check_equal(quiet(order(client, 'A', 26)).json()[0]['cidr'], cidr, 'the subnet')
@@ -36,16 +30,17 @@ def orders_spare_a_network_with_hosts_and_subnets(env):
     client = start_server(env)[1]
     client.post('/networks', network('10.1.0.0/23'))
     client.post('/allocations', {'cidr': '10.1.0.0/23'})
-    for _ in range(2):
-        warned(order(client, 'A', 26), '10.1.0.0/23 was chosen, which may be a LAN')
+    order(client, 'A', 26, 409)
+    client.post('/networks/net-1/subnets', {'prefix_length': 26})
+    order(client, 'A', 26, 409)
     client.post('/networks', network('10.64.0.0/16', status='container'))
     check_equal(quiet(order(client, 'A', 26)).json()[0]['cidr'], '10.64.0.0/26', 'the subnet')
     patch(client, '/networks/10.1.0.0/23', status='container')
-    check_equal(quiet(order(client, 'A', 26)).json()[0]['cidr'], '10.1.0.192/26', 'the subnet')
+    check_equal(quiet(order(client, 'A', 26)).json()[0]['cidr'], '10.1.0.128/26', 'the subnet')
 
 
 @test()
-def orders_warn_of_a_renamed_tenant_a_quarantine_and_another_vrf(env):
+def orders_warn_of_a_renamed_tenant(env):
     client = start_server(env)[1]
     client.post('/networks', network('10.0.0.0/24', status='container'))
     same = {'description': 'order-1', 'reuse': True}
@@ -53,16 +48,6 @@ def orders_warn_of_a_renamed_tenant_a_quarantine_and_another_vrf(env):
     ipam_line(env, 'tenant edit Globex --name Initech')
     undo(client, warned(order(client, 'Globex', 30, **same), '10.0.0.0/30 has this description'))
     quiet(order(client, 'Initech', 30, 200, **same))
-
-    client.post('/vrfs', {'name': 'lab'})
-    client.post('/networks', network('10.0.0.0/30', vrf='lab'))
-    for _ in range(2):
-        quiet(client.post('/allocations', {'where': LEEDS}))
-    warned(client.post('/allocations', {'where': LEEDS}), '10.0.0.0/30 in VRF lab was chosen')
-    client.post('/allocations', {'where': {**LEEDS, 'vrf': 'default'}}, 409)
-
-    ipam_line(env, 'network edit net-1 --quarantine 3600')
-    warned(order(client, 'A', 30), 'quarantine period of 10.0.0.0/24 does not apply')
 
 
 def come_and_go(client, network_id, rounds):

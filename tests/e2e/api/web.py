@@ -71,7 +71,7 @@ def page_can_be_left_out(env):
 def page_may_change_things_behind_a_proxy(env):
     """A same-origin write is accepted even if a proxy has changed the Host header, because the
     browser's Sec-Fetch-Site header decides."""
-    _, client = start_server(env)
+    _, client = start_server(env, '--auth', 'off')
 
     def made(site):
         headers = {'Origin': 'http://ipam.example.com:8080', 'Host': 'ipam.example.com',

@@ -28,6 +28,7 @@ def balance(env, cluster):
 
 @test()
 def haproxy_lets_a_stopping_node_finish_its_requests(env):
+    env.variables['IPAM_AUTH'] = 'off'  # Otherwise, a node on loopback refuses a proxy.
     cluster = Cluster(env, 1).form().start()
     balancer, port = balance(env, cluster)
     body = b'{"cidr":"10.0.0.0/24"}'
