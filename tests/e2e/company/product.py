@@ -36,7 +36,8 @@ class Product:
                 check_equal(self.server.stop(), 0, 'exit code of the server')
         self.env.variables['COMPANY_SHIFT'] = str(unix_time(self.world.now) - int(time.time()))
         if has_due_leases:
-            # A server extends leases after its downtime, but a write without one expires them.
+            # Leases get a grace period after a server's downtime, unless its mark is gone.
+            pathlib.Path(self.env.path('ipam-data', 'used-by-server')).unlink()
             self.env.ipam('network', 'edit', PARENTS[0], '-d', f'Hour {self.world.now}')
         self.server, self.client = start_server(self.env)
 
