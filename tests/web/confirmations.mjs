@@ -188,6 +188,7 @@ const exempt = {
   'forms/dialogs.js reviewedWrite': isHelper,
   'forms/changed.js deletion': isHelper,
   'forms/dialogs.js announce': isUndo,
+  'forms/dialogs.js confirmUndo': isUndo,
   'activity/changes.js undo': isUndo,
   'access/access.js addGrant': isNew,
   'access/access.js askForToken': isNew,

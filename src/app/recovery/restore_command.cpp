@@ -95,8 +95,6 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
       directory, facts.revision, facts.digest, facts.vrfs, facts.networks, facts.allocations,
       facts.audit_entries));
   io.print_steps(describe_gap(gap.size));
-  if (gap.size > 0)
-    io.out << "       If you restore this backup again later, use a larger --gap.\n";
   io.print_steps(describe_grace(gap, done.gap));
   if (cluster)
     io.print_steps(fmt::format(

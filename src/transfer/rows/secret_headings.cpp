@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ascii.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 
@@ -29,19 +30,27 @@ enum class WordSense : std::uint8_t {
 constexpr std::pair<WordSense, std::string_view> word_senses[] = {
     {WordSense::secret,
      "pw pws pwd pwds pswd psw psswd psk psks totp mdp passe senha senhas hasło hasła haslo heslo "
-     "hesla şifre sifre jelszó jelszo salasana sandi khẩu secreto segredo segreto geheimnis"},
+     "hesla şifre sifre jelszó jelszo salasana sandi khẩu secreto segredo segreto geheimnis "
+     "creds"},
     {WordSense::usually_secret, "pass community communities communauté comunidad comunidade"},
     {WordSense::harmless, "fail failed through thru by rate bgp route rt extended center centre"},
     {WordSense::key, "key keys token tokens pin pins"},
     {WordSense::foreign_key,
      "schlüssel clé clef clave chiave chave sleutel parola klucz ключ токен"},
     {WordSense::qualifier,
-     "access activation admin aes api app auth authentication bearer bios bitlocker bmc client "
-     "console db door drac enable encryption fi host idrac ike ilo ipmi ipsec licence license "
-     "lizenz login master md ospf preshared priv privacy private product radius recovery refresh "
-     "root security server session shared sim snmp snmpv ssh ssl tacacs tls tsig unlock user vault "
-     "vpn wep wifi wireguard wireless wlan wpa acceso accès"},
+     "access account activation admin aes alarm api app auth authentication aws bearer "
+     "bios bitlocker bmc bootstrap bot client cluster console db deploy device door drac eigrp "
+     "enable encryption enrollment fi github gitlab glbp host hsrp idrac ike ilo ipmi ipsec isis "
+     "join ldap licence license lizenz login macsec master md network ntp oauth ospf phone "
+     "preshared priv privacy private product radius recovery refresh registration rndc root "
+     "security serial server service session shared signing sim sip slack snmp snmpv ssh ssl "
+     "tacacs tls tsig tunnel unlock user vault voicemail vpn vrrp webhook wep wifi wireguard "
+     "wireless wlan wpa wps acceso accès"},
 };
+
+// These headings are secret, although none of their words is.
+constexpr std::string_view secret_phrases[] = {"SNMP RO", "SNMP RW", "SNMP string", "PIN code",
+                                               "BGP key"};
 
 // These are found inside a word, because their languages form compounds or write no spaces.
 constexpr std::string_view ascii_secret_stems[] = {"passw",      "passphrase", "passcode",
@@ -132,6 +141,8 @@ bool names_a_secret(const std::vector<WordSense>& senses) {
 bool is_secret_heading(std::string_view heading) {
   if (heading.size() < 2) return false;
   heading = heading.substr(0, examined_heading_bytes_max);
+  const auto is_phrase = [heading](auto one) { return base::equal_ignoring_case(one, heading); };
+  if (std::ranges::any_of(secret_phrases, is_phrase)) return true;
   // Capitals do not always begin a word, as "IPsec key" shows, so both readings are tried.
   if (names_a_secret(senses_in_heading(heading, false))) return true;
   if (std::ranges::any_of(heading.substr(1), is_capital_letter) &&

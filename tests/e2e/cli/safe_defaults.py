@@ -1,9 +1,11 @@
 """Tests that a write with default options protects an address, or is refused."""
 import datetime
+import time
 
 from cli.steps import reports, start_with
 from harness import check, check_equal, test
 from harness.commands import hints_in, ipam_line, result_of, shell
+from harness.files import write
 
 HOUR, DAY = 3600, 86400
 POOL = 'reservation add 10.1.0.0/24 10.1.0.1 10.1.0.200 --tags dhcp --reason DHCP'
@@ -13,11 +15,11 @@ POOL_EXITS = ('reservation edit 10.1.0.0/24 DHCP --start 10.1.0.100',
               'reservation delete 10.1.0.0/24 DHCP', 'reservation delete --where tag=dhcp --yes')
 
 
-def hours_until(time):
+def hours_until(end):
     """Returns the whole hours until a time of the API, or 0 for null."""
-    if time is None:
+    if end is None:
         return 0
-    left = datetime.datetime.fromisoformat(time) - datetime.datetime.now(datetime.timezone.utc)
+    left = datetime.datetime.fromisoformat(end) - datetime.datetime.now(datetime.timezone.utc)
     return round(left.total_seconds() / HOUR)
 
 
@@ -46,6 +48,18 @@ def addresses_that_leave_a_pool_wait_for_their_leases(env):
             reports(env, line + ' --force', 'in quarantine until' if forced_hours else '')
             check_equal(quarantine_hours(client), forced_hours, f'the quarantine of {line} --force')
             undo(env, client)
+
+
+@test()
+def a_lease_file_may_name_addresses_that_left_a_pool(env):
+    client = start_with(env, 'network add 10.1.0.0/24', POOL)
+    reports(env, POOL_EXITS[0], 'at 10.1.0.1-10.1.0.99 left the DHCP pool')
+    write(env, 'hosts.csv', 'ip,hostname\n10.1.0.10,server\n')
+    reports(env, 'import hosts.csv', 'may still be leased', expect=1)
+    write(env, 'dnsmasq.leases', f'{int(time.time()) + HOUR} 02:00:00:00:00:0a 10.1.0.10 lap *\n')
+    ipam_line(env, 'import dnsmasq.leases')
+    check_equal([one['hostname'] for one in client.get('/allocations').json()], ['lap'], 'hosts')
+    check_equal(quarantine_hours(client, '10.1.0.11'), 24, 'the quarantine of its neighbor')
 
 
 @test()

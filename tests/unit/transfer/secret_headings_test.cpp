@@ -13,6 +13,7 @@ TEST_CASE("a heading is secret if one of its words is") {
            "snmpCommunityRW|BGP password|Enable secret|clientsecret|Credentials|PSK|WPA2-PSK|Key|"
            "Key 2|Key (WPA2)|PIN: 1234|Token|API token|apiKey|APIKey|apikey|ssh_key|SSH Keys|"
            "IPsec key|Wi-Fi key|WPA2 Key|Pre-shared key|License key|SIM PIN|Pass\u00adword|"
+           "HSRP key|NTP key|Network key|GitLab token|Voicemail PIN|PIN code|SNMP RW|Creds|"
            "Passwort|Adminpasswort|Kennwörter|Zugangsdaten|WLAN-Schlüssel|Mot de passe|MDP|"
            "Clé API|CONTRASEÑA|Clave WiFi|Senha|Palavra-passe|Wachtwoord|HASŁO|Heslo|ŞİFRE|"
            "Jelszó|Lösenord|Mật khẩu|ПАРОЛЬ|管理员密码|パスワード|비밀번호",

@@ -195,21 +195,18 @@ void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reserv
   const std::uint32_t seconds = seconds_after_pool(decision, state.network, exit);
   const bool may_be_leased =
       exit != PoolExit::forced && seconds < lease_seconds_of(decision.plan, state.network);
-  if ((seconds > 0 || may_be_leased) && (after == nullptr || !is_dhcp_pool(*after) ||
-                                         before.first < after->first || after->last < before.last))
-    decision.notes.pools.push_back(
-        {state.network.vrf, before.first, before.last, seconds, may_be_leased});
-  if (seconds == 0) return;
+  const Family family = before.first.family;
+  const auto leave = [&](U128 first, U128 last) {
+    if (seconds > 0 || may_be_leased)
+      decision.notes.pools.push_back(
+          {state.network.vrf, {family, first}, {family, last}, seconds, may_be_leased});
+    if (seconds > 0) free_leasable(decision, state, {first, last}, seconds);
+  };
   const U128 first = before.first.value;
   const U128 last = before.last.value;
-  if (after == nullptr || !is_dhcp_pool(*after)) {
-    free_leasable(decision, state, {first, last}, seconds);
-    return;
-  }
-  if (before.first < after->first)
-    free_leasable(decision, state, {first, std::min(last, after->first.value - 1)}, seconds);
-  if (after->last < before.last)
-    free_leasable(decision, state, {std::max(first, after->last.value + 1), last}, seconds);
+  if (after == nullptr || !is_dhcp_pool(*after)) return leave(first, last);
+  if (before.first < after->first) leave(first, std::min(last, after->first.value - 1));
+  if (after->last < before.last) leave(std::max(first, after->last.value + 1), last);
 }
 
 void enter_dhcp_pool(Decision& decision, const Reservation& reservation,

@@ -34,7 +34,8 @@ const NetworkState* network_outside_pools(const AddressPlan& plan,
 void warn_of_former_pools(Decision& decision) {
   for (const ProtectionNotes::Pool& pool : decision.notes.pools) {
     if (network_outside_pools(decision.plan, pool) == nullptr) continue;
-    const std::string event = "Addresses left the DHCP pool " + held_range(pool.first, pool.last);
+    const std::string event =
+        "The addresses at " + held_range(pool.first, pool.last) + " left the DHCP pool";
     const std::string until =
         to_rfc3339(decision.counters.now + TimeMs{1000} * pool.quarantine_seconds);
     if (!pool.may_be_leased)

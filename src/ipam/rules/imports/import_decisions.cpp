@@ -135,6 +135,12 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
     options.overrides = overrides_of_records;
   options.overrides.quarantine |= returns_to_own_address(
       decision.plan, state->network.id, {ip, {ip.family, ip.value + (allocate.count - 1)}}, terms);
+  // The quarantine of a former DHCP pool waits for exactly the leases that a lease file lists.
+  if (const Quarantine* const waiting =
+          decision.plan.first_quarantine_in(state->network.id, ip.value, ip.value))
+    options.overrides.quarantine |= decision.rules.former_pools_outlast_leases &&
+                                    follows_dhcp_pool(*waiting) && allocate.count == 1 &&
+                                    hints_of(terms).is_lease();
   Allocate in_network = allocate;
   in_network.network = state->network.id;
   in_network.options.set(std::move(options));
