@@ -202,6 +202,13 @@ async function explainConflicts(conflicts) {
   })).then((lines) => lines.flat());
 }
 
+/** Describes those conflicts in one line. @param {Parameters<typeof explainConflicts>[0]} all */
+export async function conflictText(all) {
+  const {summaryOf} = await screenOf('forms/changed');
+  const lines = await explainConflicts(all);
+  return summaryOf(lines.map(([text]) => String(text).replace(/\.?$/, '.')));
+}
+
 /** Says what an undo does to each object, with the values that it restores. */
 async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revision: revision}) {
   /** @type {Item[]} */

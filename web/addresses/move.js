@@ -64,7 +64,7 @@ export async function moveHosts(selected, given, filter) {
   /** @type {Source} */
   const source = given ?? (await read(`networks/${hosts[0].network_id}`)).data;
   const isOne = hosts.length === 1;
-  const what = () => (isOne ? hostName(previewed.objects[0]) || hosts[0].ip :
+  const what = () => (isOne ? hostName(previewed.objects[0] ?? hosts[0]) || hosts[0].ip :
     counted(previewed.objects.length, 'host'));
   const op = 'allocation.move';
   const requestOf = (/** @type {object} */ fields) =>
@@ -127,7 +127,7 @@ export async function moveHosts(selected, given, filter) {
     return make('div', {}, previewed.note(), offer, table, ...warningLines(warnings));
   };
 
-  return ask(`Move ${what()}`, 'Move', [
+  return ask(() => `Move ${what()}`, 'Move', [
     {name: 'to', label: isOne ? 'New address' : 'Destination network', required: true, isMono: true,
       suggest: networksNear(source), hint: isOne ?
         'Enter an address, or the CIDR of a network for its next free address.' :

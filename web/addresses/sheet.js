@@ -107,6 +107,7 @@ export class Sheet extends Panel {
       this.element.focus();
     };
     this.allocation = data.allocation;
+    void this.related.show(vrf, data);
     if (this.isEdited) return this.updateHead(data, discovery?.noteOf(data, this.needs, changed));
     const observed = discovery?.sectionOf(data, changed);
     this.body = data.allocation ? this.holder(data.allocation, data) : this.nobody(data);
@@ -114,7 +115,6 @@ export class Sheet extends Panel {
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
     this.draw(isNew, this.head(data, discovery?.noteOf(data, this.needs, changed)),
         ...(data.allocation ? [this.body, observed] : [observed, this.body]), this.related.element);
-    void this.related.show(vrf, data);
   }
 
   /**

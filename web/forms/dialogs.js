@@ -53,6 +53,7 @@ const namedMax = 4; // "More options" names at most this many fields.
  * @property {() => boolean} [holdsInput] whether closing the form loses entries that were not typed
  *   into it, such as those of an earlier step
  * @property {(values: Values) => string} [object] returns the words that follow the button's verb
+ * @property {() => void} [refreshed] is called after each input and each attempt
  * @property {boolean} [isDanger]
  * @property {() => boolean} [isReady] enables the button; call `refreshForms` when it changes
  * @property {(values: Values) => Promise<Values>} [derive] returns values for fields that the user
@@ -134,7 +135,15 @@ export async function reviewedWrite(method, path, body, once) {
 export function announce(text, revision, vrf = vrfInView(), button = 'Undo') {
   const key = newKey();
   const undo = async () => {
-    const answer = await write('POST', `revisions/${revision}/undo`, undefined, {key});
+    const answer = await write('POST', `revisions/${revision}/undo`, undefined, {key})
+        .catch(async (error) => {
+          const conflicts = error.problem?.conflict_details;
+          if (!conflicts) throw error;
+          const text = await (await screenOf('activity/changes')).conflictText(conflicts);
+          say(make('span', {}, `The ${button.toLowerCase()} changed nothing. ${text}`),
+              vrfTag(vrf));
+        });
+    if (!answer) return;
     const [result, next] = button === 'Undo' ? ['undone', 'Redo'] : ['applied again', 'Undo'];
     announce([`The change was ${result}.`, ...undoWarnings(answer)].join(' '), answer.revision,
         vrf, next);
@@ -345,7 +354,8 @@ const stoppers = new WeakMap();
  */
 export function form({button, fields, version, current, said, back, act, done, derive, preview,
   writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger, isReady,
-  object, isPreviewBinding, isPreviewBrief, holdsInput, isBackLossy, offer, vrf = vrfInView()}) {
+  object, isPreviewBinding, isPreviewBrief, holdsInput, isBackLossy, offer, refreshed,
+  vrf = vrfInView()}) {
   let key = newKey();
   let isRepeat = false;
   let isBusy = false;
@@ -370,6 +380,7 @@ export function form({button, fields, version, current, said, back, act, done, d
         `${button} ${object?.(inputs.values()) ?? ''}`.trim());
     fill(paused, ...(reason ?
       [make('b', {class: 'warn'}, reason), ' Your entries are kept while you wait.'] : []));
+    refreshed?.();
   };
 
   const deriveValues = () => (derived = derived.then(
@@ -554,7 +565,7 @@ export function form({button, fields, version, current, said, back, act, done, d
  * Opens a dialog with a form. Resolves with the result of `act`, or with null if the user closes
  * the dialog.
  * @template Result
- * @param {string} title
+ * @param {string | (() => string)} title a function if a refusal can change it
  * @param {string} button
  * @param {Field[]} fields
  * @param {(values: Values, once: Once) => Promise<Result>} act
@@ -572,7 +583,12 @@ export function ask(title, button, fields, act,
     event.preventDefault();
     void unlessKept(dialog, close);
   };
-  const element = form({button, fields, act, ...options, vrf, back: back && (() => {
+  const heading = make('h2');
+  const refreshed = () => {
+    heading.textContent = typeof title === 'string' ? title : title();
+    heading.closest('dialog')?.setAttribute('aria-label', heading.textContent);
+  };
+  const element = form({button, fields, act, ...options, vrf, refreshed, back: back && (() => {
     back();
     close();
   }), done: (given) => {
@@ -580,9 +596,9 @@ export function ask(title, button, fields, act,
     close();
   }});
   const layout = isWide ? ' wide' : isPreviewBeside ? ' beside' : '';
-  const dialog = make('dialog', {'aria-label': title, class: `ask${layout}`},
+  const dialog = make('dialog', {'aria-label': heading.textContent, class: `ask${layout}`},
       make('div', {class: 'dialog-head'},
-          make('div', {}, make('h2', {}, title), subtitle && make('p', {class: 'quiet'}, subtitle)),
+          make('div', {}, heading, subtitle && make('p', {class: 'quiet'}, subtitle)),
           vrfTag(vrf),
           make('button', {class: 'plain icon', 'aria-label': 'Close', onclick: cancel},
               icon('close'))),

@@ -2,7 +2,7 @@
 // click and a held or repeated key were meant for what came before, so they press no button.
 
 const readMs = 600;
-const answers = '.form-foot button, dialog button[data-writes]';
+const answers = '.form-foot button, dialog button[data-writes], .toast .undo';
 
 /** The key that was pressed last, unless the user has done something else since. */
 let lastKey = '';

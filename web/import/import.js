@@ -2,6 +2,7 @@
 // imported, the user sees the result of a dry run and can correct it.
 import {screenOf} from '../core/api.js';
 import {counted, make, sentence} from '../core/elements.js';
+import {hasSeveralVrfs} from '../core/place.js';
 
 const {ask, refreshForms} = await screenOf('forms/dialogs');
 const {unlessKept} = await screenOf('forms/unsaved');
@@ -46,7 +47,8 @@ function resultOf(report, preview) {
   // Another write can still come between the last dry run and the import.
   const differs = created !== preview.report.created || updated !== preview.report.updated;
   return [totals, ...(differs ? ['The result differs from the preview, so check it.'] : []),
-    ...newRecordsOf(report).flat(), ...secrets, ...warningsOf(report, preview)].join(' ');
+    ...newRecordsOf(report).flat(), ...secrets, ...warningsOf(report, preview),
+    ...(hasSeveralVrfs() ? [`Rows that name no VRF went to VRF ${preview.vrf}.`] : [])].join(' ');
 }
 
 /**

@@ -11,8 +11,10 @@ const [{ask, reviewedWrite}, {attributes}, {bulkInputs}, {bulkVlans}, {withVlan}
 const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf,
   textField} = await screenOf('forms/fields');
 const {Previewed, listedMax} = await screenOf('table/previewed');
+const {changeNotice} = await screenOf('forms/changed');
 
 const unchanged = 'Unchanged';
+const filterValuesMax = 64; // the API's limit for `where`
 
 /**
  * @typedef {import('../forms/fields.js').Type} Type
@@ -26,6 +28,9 @@ const unchanged = 'Unchanged';
 const countOf = (type, {length}) => (type === 'allocation' ?
   `${length.toLocaleString('en')} ${length === 1 ? 'address' : 'addresses'}` :
   counted(length, type === 'vlan' ? 'VLAN' : type));
+
+/** @param {string} verb @param {InstanceType<typeof Previewed>} shown */
+const titleOf = (verb, shown) => () => `${verb} ${countOf(shown.type, shown.objects)}`;
 
 /** Returns the address and the name of an object. @param {Item} one */
 function cellsOf(one) {
@@ -130,7 +135,7 @@ export async function bulkEdit(type, rows, filter) {
   if (!shown) return null;
   const vlans = bulkVlans(shown, (values) => changeOf(values).set);
   const fields = fieldsOf(type, shown.objects, vlans.field);
-  return ask(`Edit ${countOf(type, shown.objects)}`, 'Save', fields, async (values, once) => {
+  return ask(titleOf('Edit', shown), 'Save', fields, async (values, once) => {
     const change = changeOf(values);
     if (!Object.values(change).some(Boolean)) throw invalid('Fill in at least one field.');
     const body = {op: `${type}.update`, ...change, set: change.set && await withVlan(change.set)};
@@ -151,6 +156,22 @@ export const bulkMove = async (allocations, network, filter) =>
   (await screenOf('addresses/move')).moveHosts(allocations, network, filter);
 
 /**
+ * Lists the reservations that would be deleted with these networks.
+ * @param {Item[]} networks
+ * @returns {Promise<{id: string, title: string, revision: number}[]>}
+ */
+async function reservationsIn(networks) {
+  const found = [];
+  for (let at = 0; at < networks.length; at += filterValuesMax) {
+    const where = {network_id: networks.slice(at, at + filterValuesMax).map(({id}) => id)};
+    const {data} =
+      await write('POST', 'bulk', {op: 'reservation.update', where, dry_run: true}, {key: ''});
+    found.push(...data.objects);
+  }
+  return found;
+}
+
+/**
  * @param {Type} type
  * @param {Item[]} rows
  * @param {string} filter of their table
@@ -159,15 +180,28 @@ export async function bulkRemove(type, rows, filter) {
   const shown = await Previewed.of(type, rows, filter);
   if (!shown) return null;
   const verb = type === 'allocation' ? 'Release' : 'Delete';
+  const readReservations = () => reservationsIn(type === 'network' ? shown.objects : []);
+  let reservations = await readReservations();
   const text = make('div');
-  const draw = () => fill(text, shown.note(),
-      previewTable('Selected rows', headingsOf(type), shown.objects.map(cellsOf)));
+  const draw = () => fill(text, shown.note(), reservations.length > 0 &&
+    make('p', {}, `${counted(reservations.length, 'reservation')} will be deleted too.`),
+  previewTable('Selected rows', headingsOf(type), shown.objects.map(cellsOf)));
   draw();
+  /** Throws if a reservation is new or was edited, which its network's edit time does not show. */
+  const checkReservations = async () => {
+    const before = new Map(reservations.map(({id, revision}) => [id, revision]));
+    reservations = await readReservations();
+    const news = reservations.filter(({id, revision}) => before.get(id) !== revision);
+    if (news.length === 0) return;
+    draw();
+    throw changeNotice(news.map(({id, title}) =>
+      `The reservation ${title} was ${before.has(id) ? 'edited' : 'added'}.`));
+  };
   const op = `${type}.${verb.toLowerCase()}`;
-  return ask(`${verb} ${countOf(type, shown.objects)}`, verb, [], async (_, once) =>
-    (await shown.confirm({...once, redraw: draw},
-        (objects) => write('POST', 'bulk', {op, ...objects}, once))).data,
-  {text, vrf: vrfsOf(rows), isDanger: true, isReady: () => shown.objects.length > 0,
-    subtitle: type === 'network' ? 'Their reservations will be deleted too.' : '',
+  return ask(titleOf(verb, shown), verb, [], async (_, once) => {
+    if (!once.isRepeat) await checkReservations();
+    return (await shown.confirm({...once, redraw: draw},
+        (objects) => write('POST', 'bulk', {op, ...objects}, once))).data;
+  }, {text, vrf: vrfsOf(rows), isDanger: true, isReady: () => shown.objects.length > 0,
     said: () => `${verb}d ${countOf(type, shown.objects)}.`});
 }
