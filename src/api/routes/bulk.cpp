@@ -17,6 +17,7 @@
 #include "api/catalog/placement.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/core/steps/write.hpp"
 #include "api/core/warnings.hpp"
 #include "api/filter/candidates.hpp"
@@ -44,6 +45,7 @@ struct BulkObject {
   std::string name;
   ipam::TimeMs updated_at = 0;
   ipam::Revision revision = {};
+  std::string vrf = {};  // It is empty for a VLAN and for the default VRF.
 };
 
 // A previewed object that has changed since.
@@ -71,8 +73,13 @@ BulkObject bulk_summary(const ipam::Reservation& reservation) {
 BulkObject bulk_summary(const ipam::Vlan& vlan) {
   return {ipam::to_string(vlan.id), ipam::to_string(vlan.place()), vlan.name};
 }
-BulkObject bulk_version(const auto& object) {
+BulkObject bulk_version(const ipam::StateMachine& state, const auto& object) {
   BulkObject summary = bulk_summary(object);
+  const ipam::Network* network = nullptr;
+  if constexpr (requires { object.network_id; }) network = state.network(object.network_id);
+  if constexpr (requires { object.prefix; }) network = state.network(object.id);
+  if (network != nullptr && network->vrf != ipam::vrf_default)
+    summary.vrf = state.vrf(network->vrf)->name;
   summary.updated_at = ipam::last_change_of(object);
   summary.revision = object.revision;
   return summary;
@@ -80,12 +87,18 @@ BulkObject bulk_version(const auto& object) {
 
 // The state of one bulk request: its selection, its change, and the objects found so far.
 struct BulkChange {
+  struct Verdict {
+    ipam::Revision changed;  // This is the last change of the object or its network.
+    bool is_match = false;
+  };
+
   Caller caller;
   Filter filter;
   FilterReview review;
   bool has_ids = false;
   std::set<std::uint64_t> ids;  // the ids that the request lists or the scan has found
   std::map<std::uint64_t, ipam::TimeMs> previewed;  // the `updated_at` that the client saw, by id
+  std::map<std::uint64_t, Verdict> verdicts;
   std::vector<OutdatedObject> outdated;
   bool only_lists = false;  // This is a dry run of an update that has nothing to change.
   // The operation to apply to each object, with a placeholder for the id.
@@ -112,9 +125,24 @@ struct BulkChange {
     return true;
   }
 
+  // The transaction is built in one step. Once that step is spent, an object that has not changed
+  // keeps its earlier verdict.
   template <class Plan, class Object>
-  bool selects(const Plan& plan, const Object& object) const {
-    return sees(plan, object) && filter.admits_in(plan, object);
+  bool selects(const Plan& plan, const Object& object) {
+    if (!sees(plan, object)) return false;
+    const auto verdict = [&](bool is_match) {
+      ipam::Revision changed = object.revision;
+      if constexpr (requires { object.network_id; })
+        if (const ipam::Network* const network = plan.network(object.network_id))
+          changed = std::max(changed, network->revision);
+      return Verdict{changed, is_match};
+    };
+    const auto known = is_step_spent() ? verdicts.find(object.id.value()) : verdicts.end();
+    if (known != verdicts.end() && known->second.changed == verdict(false).changed)
+      return known->second.is_match;
+    const bool is_match = filter.admits_in(plan, object);
+    if (is_match || has_ids) verdicts[object.id.value()] = verdict(is_match);
+    return is_match;
   }
 };
 
@@ -127,7 +155,7 @@ bool scan_bulk_step(BulkChange& change, Candidates& candidates, const ipam::Pinn
   bool is_paused = false;
   candidates.visit<Object>(plan.current(), plan, position, [&](const Object& object) {
     position = object.id.value();
-    is_paused = visits++ == list_visits_max || candidates.ends_step(position);
+    is_paused = is_step_over(visits++, list_visits_max) || candidates.ends_step(position);
     if (!is_paused && change.selects(plan, object)) change.ids.insert(position);
     return !is_paused && change.ids.size() <= ipam::operations_max;
   });
@@ -144,6 +172,16 @@ auto bulk_object(const ipam::StateMachine& state, ipam::ReservationId id) {
 }
 auto bulk_object(const ipam::StateMachine& state, ipam::VlanId id) {
   return state.catalog().vlan(id);
+}
+
+// Applies the filter to the objects that the request lists, in as many steps as that takes.
+template <class Object>
+Task<> check_bulk_ids(Steps& steps, BulkChange& change) {
+  for (const std::uint64_t number : change.ids) {
+    if (is_step_spent()) co_await steps.yield();
+    const decltype(Object::id) id(number);
+    if (const auto object = bulk_object(steps.state(), id)) change.selects(steps.state(), *object);
+  }
 }
 
 std::vector<std::string> retagged(std::vector<std::string> tags, const BulkChange& change) {
@@ -188,7 +226,7 @@ std::optional<std::string> add_bulk_operations(BulkChange& change, const ipam::S
                                  bulk_summary(*object)});
     } else if (is_selected) {
       transaction.operations.push_back(bulk_operation(change, *object));
-      change.matched.push_back(bulk_version(*object));
+      change.matched.push_back(bulk_version(state, *object));
     } else if (change.has_ids && !change.only_lists) {
       return ipam::to_string(id);
     }
@@ -207,19 +245,22 @@ struct BulkType {
   // that route. If the path is empty, the request must give ids.
   std::string_view list;
   decltype(&scan_bulk_step<ipam::Network>) scan_step;
+  decltype(&check_bulk_ids<ipam::Network>) check_ids;
   decltype(&add_bulk_operations<ipam::Network>) add_operations;
 };
 
 constexpr BulkType bulk_types[] = {
     {"network", "delete", "net-", ipam::Table::networks, Problem::network_not_found, "/networks",
-     scan_bulk_step<ipam::Network>, add_bulk_operations<ipam::Network>},
+     scan_bulk_step<ipam::Network>, check_bulk_ids<ipam::Network>,
+     add_bulk_operations<ipam::Network>},
     {"allocation", "release", "alloc-", ipam::Table::allocations, Problem::allocation_not_found,
-     "/allocations", scan_bulk_step<ipam::Allocation>, add_bulk_operations<ipam::Allocation>},
+     "/allocations", scan_bulk_step<ipam::Allocation>, check_bulk_ids<ipam::Allocation>,
+     add_bulk_operations<ipam::Allocation>},
     {"reservation", "delete", "res-", ipam::Table::reservations, Problem::reservation_not_found,
      "/networks/{id}/reservations", scan_bulk_step<ipam::Reservation>,
-     add_bulk_operations<ipam::Reservation>},
+     check_bulk_ids<ipam::Reservation>, add_bulk_operations<ipam::Reservation>},
     {"vlan", "delete", "vlan-", ipam::Table::vlans, Problem::vlan_not_found, "", nullptr,
-     add_bulk_operations<ipam::Vlan>},
+     check_bulk_ids<ipam::Vlan>, add_bulk_operations<ipam::Vlan>},
 };
 
 const BulkType* read_bulk_type(Fields& fields, const std::string& op) {
@@ -343,7 +384,7 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
     transaction.operations.push_back({*std::move(allocate), {}});
     transaction.operations.push_back(bulk_operation(change, host));
     std::get<ipam::Release>(transaction.operations.back().body).is_move = true;
-    change.matched.push_back(bulk_version(host));
+    change.matched.push_back(bulk_version(state, host));
   }
   return std::nullopt;
 }
@@ -404,6 +445,7 @@ void write_bulk_objects(JsonWriter& json, const BulkChange& change, std::size_t 
     if (dry_run) {
       json.text("id", change.matched.at(i).id);
       json.text("title", change.matched.at(i).title);
+      if (!change.matched.at(i).vrf.empty()) json.text("vrf", change.matched.at(i).vrf);
     }
     const auto* const moved =
         change.move ? &std::get<ipam::Allocation>(outcomes[2 * i]) : nullptr;
@@ -561,6 +603,7 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
   if (!write.early_response) {
     if (change.has_ids) {
       change.filter.resolve(steps.state());
+      if (!change.filter.is_empty()) co_await type.check_ids(steps, change);
     } else {
       co_await scan_for_bulk(steps, change, type);
       change.review.has_matches = !change.ids.empty();

@@ -64,7 +64,11 @@ std::string bulk_objects_table(const Context& context, const BulkWords& words,
     if (object.is_object() && shown.size() < count_max) shown.push_back(object);
   if (shown.empty()) return "";
   std::vector<Column> columns = piped::bulk_columns(words.noun);
-  if (has_id_last) std::ranges::rotate(columns, columns.begin() + 1);
+  if (has_id_last) {
+    const auto vrf = [](const boost::json::object& object) { return text_of(object, "vrf"); };
+    columns.push_back({.title = "VRF", .text = vrf, .hidden_if_empty = true});
+    std::ranges::rotate(columns, columns.begin() + 1);
+  }
   const std::string table = render_table(columns, shown, context.io.canvas());
   if (shown.size() == all.size()) return table;
   return fmt::format("{}and {} more; --dry-run lists all of them\n", table,
@@ -114,6 +118,23 @@ bool needs_no_confirmation(const Arguments& arguments) {
   return arguments.has("dry-run") || arguments.has("yes");
 }
 
+// Fails if a confirmed move would no longer give its hosts the addresses that `shown` lists.
+CommandResult check_destinations(Context& context, boost::json::object body,
+                                 const boost::json::object& shown) {
+  const auto addresses = [](const boost::json::object& report) {
+    std::vector<std::string> all;
+    for (const boost::json::value& host : client::elements_of(client::member(report, "objects")))
+      all.push_back(client::string_of(client::member(host, "new_ip")));
+    return all;
+  };
+  body["dry_run"] = true;
+  TRY(const auto answer, context.client.post("/bulk", body));
+  TRY(const auto report, context.client.object(answer));
+  if (addresses(report) == addresses(shown)) return base::Ok{};
+  return base::fail(failed("nothing was moved, because the free addresses of the destination have "
+                           "changed. Run the command again to see the new addresses"));
+}
+
 // Asks the user for confirmation and then sends the bulk change. The request lists the objects that
 // the user confirmed, so it affects no others, and fails if one of them has changed.
 CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::json::object body) {
@@ -149,6 +170,7 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
   } else {
     body["previewed"] = std::move(previewed);
   }
+  if (words.verb == "move") TRY_VOID(check_destinations(context, body, report));
   return send_bulk(context, words, body, std::move(answer));
 }
 

@@ -6,7 +6,7 @@ import subprocess
 from cli.command_table import specifications
 from harness import ROOT, check, check_equal, check_has, test
 from harness.servers import start_server
-from harness.terminal import open_terminal, read_terminal
+from harness.terminal import open_terminal, read_terminal, terminal_output
 
 QUESTION = b'[y/N] '
 
@@ -116,3 +116,26 @@ def a_confirmation_releases_only_the_hosts_that_it_listed(env):
     check_equal((code, hosts()), (1, ['alloc-2']), 'after a replacement')
     code, output = confirm_after(env, release, renew_and_add_job)
     check_equal((code, hosts()), (0, ['alloc-3']), f'after a renewal and {output}')
+
+
+@test()
+def a_confirmed_move_gives_only_the_addresses_that_it_listed(env):
+    _, client = start_with_targets(env)
+    move = ['move', '10.0.1.0/24', '--to', '10.0.2.0/24']
+    code, output = confirm_after(
+        env, move, lambda: client.post('/allocations', {'network_id': 'net-2'}))
+    check_has(output, 'nothing was moved')
+    check_equal((code, client.get('/allocations/alloc-1').json()['status']), (1, 'allocated'),
+                'after the destination has changed')
+    check_equal(confirm_after(env, move, lambda: None)[0], 0, 'exit code of a new confirmation')
+
+
+@test()
+def a_preview_names_the_vrf_of_each_host(env):
+    _, client = start_with_targets(env)
+    client.post('/vrfs', {'name': 'blue'})
+    twin = client.post('/networks', {'cidr': '10.0.1.0/24', 'vrf': 'blue'}).json()['id']
+    client.post('/allocations', {'network_id': twin, 'hostname': 'job', 'tags': ['old']})
+    shown = terminal_output(env, ['release', '--where', 'tag=old', '--dry-run'], 120)
+    check_equal(['blue' in line for line in shown.splitlines() if '10.0.1.1' in line],
+                [False, True], f'the hosts in blue of {shown}')
