@@ -10,6 +10,7 @@
 #include "api/catalog/catalog_view.hpp"
 #include "api/catalog/few_records.hpp"
 #include "api/core/render.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/past_plan.hpp"
@@ -165,7 +166,7 @@ struct CatalogWindow {
     CatalogView shown(plan, wanted.caller, wanted.filter);
     if (wanted.moment) shown.omit_use_counts();
     for (std::size_t bytes = 0; !records.empty(); records.erase(records.begin())) {
-      if (shown.visits() > list_visits_max || bytes > list_step_bytes) return;
+      if (shown.visits() > list_visits_max || bytes > list_step_bytes || is_step_spent()) return;
       const auto& [key, record] = *records.begin();
       const auto now = wanted.moment ? record : plan.catalog().find(record.id);
       const auto text = shown.show(record, now ? &*now : nullptr);

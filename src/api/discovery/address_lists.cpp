@@ -6,6 +6,7 @@
 
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/discovery/finding_filter.hpp"
 #include "api/discovery/finding_sieve.hpp"
 #include "api/filter/candidates.hpp"
@@ -56,11 +57,12 @@ class NarrowedWalk : public AddressWalk {
     std::uint64_t next_id = 1;
     for (std::size_t visits = 0; visits <= count_max;) {
       candidates.gather(plan.current(), plan.current());
-      const std::size_t visits_max = visits + list_visits_max;
+      const std::size_t earlier = visits;
       bool is_paused = candidates.is_indexing_hostnames();
       const auto collect = [&](const ipam::Allocation& allocation) {
         next_id = allocation.id.value();
-        is_paused = visits == visits_max || candidates.ends_step(next_id);
+        is_paused =
+            is_step_over(visits - earlier, list_visits_max) || candidates.ends_step(next_id);
         if (is_paused) return false;
         ++visits;
         const ipam::Network* const network = caller().network(plan, allocation.network_id);
@@ -71,7 +73,7 @@ class NarrowedWalk : public AddressWalk {
       if (!is_paused) candidates.visit<ipam::Allocation>(plan.current(), plan, next_id, collect);
       if (!is_paused) {
         matches_ = std::move(matches);
-        count_visits(list_visits_max - (visits_max - visits));
+        count_visits(visits - earlier);
         co_return;
       }
       co_await steps.yield();

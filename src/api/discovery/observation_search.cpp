@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "api/core/steps/step_work.hpp"
 #include "api/discovery/finding_filter.hpp"
 #include "api/discovery/finding_sieve.hpp"
 
@@ -38,7 +39,8 @@ bool ObservationSearch::advance(const ipam::PinnedView& plan) {
     if (has_more_) return false;
     if (std::exchange(vrf_, vrf.id) != vrf.id) next_ = {};
     const bool is_wanted = caller_.may_see(vrf.id) && filter_.admits_vrf(vrf.id);
-    is_paused = ++step_visits_ > observation_step_visits || (is_wanted && !search_vrf(plan, vrf));
+    is_paused = ++step_visits_ > observation_step_visits || is_step_spent() ||
+                (is_wanted && !search_vrf(plan, vrf));
     if (is_paused) return false;
     vrf_ = ipam::VrfId(vrf.id.value() + 1);
     next_ = {};
@@ -53,7 +55,7 @@ bool ObservationSearch::search_vrf(const ipam::PinnedView& plan, const ipam::Vrf
     if (const auto seen = state.observation(*address_, vrf.id)) consider(plan, vrf, *seen);
     return true;
   }
-  while (step_visits_ <= observation_step_visits) {
+  while (step_visits_ <= observation_step_visits && !is_step_spent()) {
     bool has_next = false;
     state.visit_observations(vrf.id, next_, [&](const ipam::Observation&) {
       has_next = true;
@@ -72,10 +74,12 @@ bool ObservationSearch::search_block(const ipam::PinnedView& plan, const ipam::V
   const ipam::ObservedTexts& texts = state.finding_index().texts_at(vrf.id, next_, work);
   const ipam::Rows rows = observed_rows(clue_, texts, nullptr);
   const auto begin = std::ranges::lower_bound(texts.addresses, next_.value);
+  std::size_t visits = 0;
   for (std::size_t row = rows.next(static_cast<std::size_t>(begin - texts.addresses.begin()));
        row < texts.addresses.size() && !has_more_; row = rows.next(row + 1)) {
     next_.value = texts.addresses[row];
-    if (step_visits_++ > observation_step_visits) return false;
+    if (step_visits_++ > observation_step_visits || is_step_over(visits++, list_visits_max))
+      return false;
     consider(plan, vrf, state.observation(next_, vrf.id).value());
   }
   step_visits_ += work * observation_lookup_visits;

@@ -13,6 +13,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/export/dhcp_export.hpp"
 #include "api/export/export_rows.hpp"
 #include "api/export/matching_networks.hpp"
@@ -121,6 +122,7 @@ class ExportSource final : public http::BodySource {
     if (is_cancelled_ || !plan_.is_valid()) {
       piece.after = After::broken;
     } else {
+      const StepWork work;
       piece.bytes = std::exchange(definitions_, {});
       const bool ends_pass = write_catalog(piece.bytes) && matching_.search(plan_) &&
                              !hosts_.collect(plan_) && file_.prepare(piece_objects_max) &&
@@ -224,7 +226,9 @@ class ExportSource final : public http::BodySource {
     return !next_reservation_;
   }
 
-  bool is_full(const std::string& out) const { return file_.piece_size(out) >= piece_bytes; }
+  bool is_full(const std::string& out) const {
+    return file_.piece_size(out) >= piece_bytes || is_step_spent();
+  }
   void write(std::string& out, const transfer::Object& object) { file_.write(out, object); }
   const ipam::Vrf& vrf_of(const ipam::Network& network) const { return *plan_.vrf(network.vrf); }
 
@@ -359,9 +363,11 @@ class PastExport {
     for (ipam::AtQuery<ipam::Reservation> query{.at = at_}; query.from != query.to;) {
       const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Reservation>>(query);
       plan_ = co_await plan_at(steps_, at_);
-      for (const ipam::Reservation& one : piece.objects)
+      for (const ipam::Reservation& one : piece.objects) {
+        if (is_step_spent()) co_await pause();
         if (selection_.covers(one) && selection_.filter.admits_in(*plan_, one))
           reservations_.emplace(std::pair(one.network_id, one.first.value), one);
+      }
       is_complete = is_complete && piece.oldest <= at_;
       query.from = piece.next;
     }
@@ -394,6 +400,8 @@ class PastExport {
   }
 
  private:
+  using HostsByAddress = std::map<ipam::U128, ipam::Allocation>;
+
   template <class Record>
   Task<> write_records() {
     for (ipam::AtQuery<Record> query{.at = at_}; query.from != query.to;) {
@@ -418,8 +426,10 @@ class PastExport {
       const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
       co_await require_history(steps_, at_, piece.oldest);
       plan_ = co_await plan_at(steps_, at_);
-      for (const ipam::Allocation& one : piece.objects)
+      for (const ipam::Allocation& one : piece.objects) {
+        if (is_step_spent()) co_await pause();
         if (selection_.filter.admits_in(*plan_, one)) host_networks_->insert(one.network_id);
+      }
       query.from = piece.next;
     }
   }
@@ -436,7 +446,6 @@ class PastExport {
   Task<> write_networks() {
     for (ipam::NetworkId next = selection_.network.value_or(ipam::NetworkId());;) {
       plan_ = co_await plan_at(steps_, at_);
-      std::size_t left = list_visits_max;
       bool has_more = false;
       std::optional<ipam::Network> touched;
       plan_->visit_networks(next, [&](const ipam::Network& network) {
@@ -445,11 +454,11 @@ class PastExport {
         if (selection_.admits(network))
           file_.write(out_.body, export_row(*plan_->vrf(network.vrf), network));
         if (selection_.touches(network) && may_have_contents(network.id)) touched = network;
-        return has_more && !touched && --left > 0;
+        return has_more && !touched && !is_step_over(++visits_, list_visits_max);
       });
       if (!has_more) co_return;
       if (touched) co_await write_contents(*touched);
-      co_await end_step();
+      if (is_full() || is_step_over(++visits_, list_visits_max)) co_await end_step();
     }
   }
 
@@ -457,6 +466,7 @@ class PastExport {
   Task<> write_contents(const ipam::Network& network) {
     const ipam::Vrf vrf = *plan_->vrf(network.vrf);
     file_.enter(*plan_, network);
+    if (may_have_hosts(network.id) && network.id >= batch_end_) co_await read_batch(network.id);
     auto reservation = reservations_.lower_bound({network.id, 0});
     while (reservation != reservations_.end() && reservation->first.first == network.id) {
       if (is_full()) co_await end_step();
@@ -464,28 +474,77 @@ class PastExport {
       reservation = reservations_.erase(reservation);
     }
     if (!may_have_hosts(network.id)) co_return;
-    std::map<ipam::U128, ipam::Allocation> run;
+    HostsByAddress run;
     ipam::HostsQuery query{.at = at_};
-    query.sources.emplace_back().networks.push_back(network.id);
-    while (query.from != query.to) {
-      const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
-      co_await require_history(steps_, at_, piece.oldest);
-      for (const ipam::Allocation& one : piece.objects)
-        if (one.status == ipam::AllocationStatus::allocated && one.network_id == network.id &&
-            selection_.covers(one))
-          run.emplace(one.first.value, one);
-      query.from = piece.next;
-      if (query.from != query.to && run.size() < sorted_allocations_max) continue;
+    if (auto known = batch_.extract(network.id)) {
+      run = std::move(known.mapped());
+      query.from = query.to;
+    }
+    do {
+      if (query.from != query.to) {
+        query.sources.assign(1, ipam::HostSource{.networks = {network.id}});
+        std::vector<ipam::Allocation> hosts = co_await read_hosts(query);
+        for (ipam::Allocation& one : hosts)
+          if (one.network_id == network.id) run.emplace(one.first.value, std::move(one));
+        if (query.from != query.to && run.size() < sorted_allocations_max) continue;
+      }
       for (; !run.empty(); run.erase(run.begin())) {
-        if (is_full()) co_await end_step();
+        if (is_full() || is_step_over(visits_++, list_visits_max)) co_await end_step();
         if (selection_.admits(run.begin()->second, network))
           file_.write(out_.body, vrf, network, run.begin()->second);
       }
+    } while (query.from != query.to);
+  }
+
+  // Reads the allocations of the next small networks together, because a query for each network
+  // would cost far more than its rows. If they had many more allocations then than they have now,
+  // the batch stays empty. REQUIRES: `plan_` was assigned in this step.
+  Task<> read_batch(ipam::NetworkId first) {
+    ipam::HostsQuery query{.at = at_};
+    std::vector<ipam::NetworkId>& networks = query.sources.emplace_back().networks;
+    const ipam::StateMachine& now = steps_.state();
+    std::size_t visits = 0;
+    std::size_t count = 0;
+    plan_->visit_networks(first, [&](const ipam::Network& network) {
+      if (selection_.touches(network) && may_have_hosts(network.id)) {
+        if (now.network(network.id) != nullptr) count += now.allocation_count_in(network.id);
+        if (count > query.objects_max) return false;
+        networks.push_back(network.id);
+      }
+      batch_end_ = network.id + 1;
+      return ++visits < list_visits_max && networks.size() < list_objects_max;
+    });
+    for (const ipam::NetworkId id : networks) batch_.try_emplace(id);
+    for (count = 0; !batch_.empty() && query.from != query.to;) {
+      std::vector<ipam::Allocation> hosts = co_await read_hosts(query);
+      for (ipam::Allocation& one : hosts)
+        if (const auto run = batch_.find(one.network_id); run != batch_.end())
+          run->second.emplace(one.first.value, std::move(one));
+      count += hosts.size();
+      if (count > sorted_allocations_max) batch_.clear();
     }
+  }
+
+  // Returns the active allocations of the next piece, and moves the query past it.
+  Task<std::vector<ipam::Allocation>> read_hosts(ipam::HostsQuery& query) {
+    auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
+    co_await require_history(steps_, at_, piece.oldest);
+    query.from = piece.next;
+    std::erase_if(piece.objects, [this](const ipam::Allocation& one) {
+      return one.status != ipam::AllocationStatus::allocated || !selection_.covers(one);
+    });
+    co_return std::move(piece.objects);
+  }
+
+  // Ends the step without sending anything, and keeps `plan_` valid.
+  Task<> pause() {
+    co_await steps_.yield();
+    plan_ = co_await plan_at(steps_, at_);
   }
 
   bool is_full() const { return file_.piece_size(out_.body) >= list_piece_bytes; }
   Steps::Wait<void> end_step() {
+    visits_ = 0;
     if (!is_full()) return steps_.yield();
     file_.end_piece(out_.body);
     return steps_.send(out_);
@@ -499,6 +558,9 @@ class PastExport {
   PlanAt plan_;
   std::optional<std::set<ipam::NetworkId>> host_networks_;  // Without it, any network can match.
   std::map<std::pair<ipam::NetworkId, ipam::U128>, ipam::Reservation> reservations_;
+  std::map<ipam::NetworkId, HostsByAddress> batch_;  // These networks are read but not written.
+  ipam::NetworkId batch_end_;  // The next batch begins at this network or later.
+  std::size_t visits_ = 0;     // This counts the objects since the last end_step().
 };
 
 Task<http::Response> export_now(Steps& steps, const Caller& caller, const WantedExport& wanted) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/core/steps/step_work.hpp"
 #include "base/assert.hpp"
 
 namespace api {
@@ -40,11 +41,12 @@ template <class Object>
 bool MatchingNetworks::search_table(const ipam::PinnedView& plan, Candidates& candidates) {
   candidates.gather(plan.current(), plan.current());
   if (candidates.is_gathering()) return false;
-  const std::size_t visits_end = visits_ + list_visits_max;
+  const std::size_t earlier = visits_;
   bool is_at_end = true;
   candidates.visit<Object>(plan.current(), plan, position_, [&](const Object& object) {
     position_ = object.id.value();
-    is_at_end = visits_++ < visits_end && !candidates.ends_step(position_);
+    is_at_end =
+        !is_step_over(visits_++ - earlier, list_visits_max) && !candidates.ends_step(position_);
     if (!is_at_end || !filter_.admits_in(plan, object)) return is_at_end;
     if constexpr (requires { object.network_id; })
       found_->insert(object.network_id);

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "api/core/steps/step_work.hpp"
 #include "api/core/text.hpp"
 #include "api/filter/folded_search.hpp"
 #include "base/assert.hpp"
@@ -16,6 +17,9 @@
 
 namespace api {
 namespace {
+
+// The work of one comparison, apart from the bytes that it reads.
+constexpr std::size_t comparison_work = 16;
 
 // Compares two strings without regard to ASCII case. `wanted` must already be in lower case.
 bool compare_lowered(std::string_view own, Comparison comparison, std::string_view wanted) {
@@ -31,6 +35,7 @@ bool compare_lowered(std::string_view own, Comparison comparison, std::string_vi
 bool compare_folded(std::string_view own, Comparison comparison, std::string_view wanted) {
   const auto is_ascii = [](char c) { return (c & 0x80) == 0; };
   if (std::ranges::all_of(own, is_ascii)) return compare_lowered(own, comparison, wanted);
+  count_work(own.size() * decoded_byte_work);
   return compare_lowered(base::fold_case(own), comparison, wanted);
 }
 
@@ -76,6 +81,7 @@ bool compare_own(Quantity own, Comparison, const FilterValue& wanted) {
 }
 
 bool compare_own(std::string_view own, Comparison comparison, const FilterValue& wanted) {
+  count_work(own.size());
   if (std::holds_alternative<NumberRange>(wanted)) {
     const auto decimal = parse_filter_decimal(own);
     return decimal && compare_own(Quantity{*decimal}, comparison, wanted);
@@ -176,6 +182,7 @@ bool compare(const FieldValue& own, Comparison comparison, const FilterValue& wa
   ASSERT(!std::holds_alternative<VrfName>(wanted) &&
          !std::holds_alternative<ipam::VlanId>(wanted) &&
          !std::holds_alternative<LabelReference>(wanted));
+  count_work(comparison_work);
   return std::visit([&](const auto& value) { return compare_own(value, comparison, wanted); }, own);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/clue.hpp"
 #include "api/filter/condition.hpp"
 #include "api/filter/folded_search.hpp"
@@ -34,6 +35,7 @@ std::string mac_of(std::string_view text) {
 
 // Whether the text has the digits in a row, with separators among them or without.
 bool has_mac(std::string_view text, std::string_view digits) {
+  count_work(text.size() * digits.size());
   for (std::size_t begin = 0; begin + digits.size() <= text.size(); ++begin) {
     std::size_t found = 0;
     for (std::size_t at = begin; at < text.size() && found < digits.size(); ++at) {
@@ -65,6 +67,7 @@ std::string mac_part_of(std::string_view wanted) {
 
 // Returns true if the text contains the address, and not merely as a part of a longer address.
 bool has_address(std::string_view text, const ipam::Address& address) {
+  count_work(text.size() * decoded_byte_work);
   // A colon after an IPv4 address begins a port.
   const std::string_view characters =
       address.family == ipam::Family::ipv4 ? "0123456789." : "0123456789abcdefABCDEF:.";
@@ -97,7 +100,9 @@ constexpr std::string_view decimal_digit_set = "0123456789";
 
 // Returns true if the text has the complete number, with or without leading zeros.
 bool has_whole_number(std::string_view text, std::string_view number) {
+  count_work(text.size());
   if (text.find(number) == std::string_view::npos) return false;
+  count_work(text.size() * decoded_byte_work);
   if (ipam::parse_address(text.substr(0, text.find('/'))))
     return text.substr(text.find_last_of(".:") + 1) == number;
   for (std::size_t end = 0; end < text.size();) {
@@ -121,11 +126,13 @@ bool is_address_start(std::string_view wanted) {
 
 // Returns true if the text contains `start` anywhere except in the middle of an IPv4 address.
 bool has_address_start(std::string_view text, std::string_view start) {
+  count_work(text.size());
   for (std::size_t at = text.find(start); at != std::string_view::npos;
        at = text.find(start, at + 1)) {
     const std::size_t begin = text.find_last_not_of(dotted_decimal_set, at) + 1;
     const std::size_t end = std::min(text.find_first_not_of(dotted_decimal_set, at), text.size());
     std::string_view word = text.substr(begin, end - begin);
+    count_work(word.size() * decoded_byte_work);
     while (word.ends_with('.')) word.remove_suffix(1);
     if (begin == at || !ipam::parse_address(word)) return true;
   }

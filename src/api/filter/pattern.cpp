@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/folded_search.hpp"
 #include "base/ascii.hpp"
 #include "base/text.hpp"
@@ -38,6 +39,7 @@ bool TextPattern::matches(std::string_view text) const {
   // Outside ASCII, a part could end in the middle of a folded character.
   if (is_one_part_ && std::ranges::all_of(text, [](char c) { return (c & 0x80) == 0; }))
     return true;
+  count_work(text.size() * decoded_byte_work);
   Positions reached(1);
   while (!text.empty() && reached.any()) {
     const std::string_view before = text;

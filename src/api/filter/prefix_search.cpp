@@ -28,7 +28,7 @@ std::optional<std::vector<const ipam::Network*>> find_by_prefix(const ipam::Stat
   std::size_t visits = 0;
   std::size_t lookups = 0;
   const auto collect = [&](const ipam::Network& network) {
-    if (caller.may_see(network.vrf) && filter.admits(network)) found.push_back(&network);
+    if (caller.may_see(network.vrf)) found.push_back(&network);
     return ++visits <= visits_max;
   };
   plan.for_each_vrf([&](const ipam::Vrf& vrf) {

@@ -10,8 +10,8 @@
 
 namespace api {
 
-// Returns the matching networks that the caller may see, sorted by id. Returns nullopt if the trees
-// cannot narrow the search to `visits_max` networks. REQUIRES: the filter is resolved.
+// Returns the networks that may match and that the caller may see, sorted by id. Returns nullopt if
+// the trees cannot narrow the search to `visits_max` networks. REQUIRES: the filter is resolved.
 std::optional<std::vector<const ipam::Network*>> find_by_prefix(const ipam::StateMachine& plan,
                                                                 const Filter& filter,
                                                                 const Caller& caller,

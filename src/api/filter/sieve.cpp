@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/core/steps/step_work.hpp"
 #include "ipam/index/superseded.hpp"
 #include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/history.hpp"
@@ -32,13 +33,19 @@ class Sieve::BlockTest {
 
   const ipam::TextBlock& block() const { return block_; }
 
-  // Visits the candidates from this id on, until `take` returns false.
-  void visit(std::uint64_t from, const std::function<bool(std::uint64_t)>& take) {
+  // Visits the candidates from this id on, until `take` returns false. If the step is spent, the
+  // next row counts as a candidate without a test, and is the last one. Returns true if the visit
+  // has reached the end of the block.
+  bool visit(std::uint64_t from, const std::function<bool(std::uint64_t)>& take) {
+    bool goes_on = true;
     block_.visit(sieve_.root_.rows, block_.row_from(from), [&](std::size_t row) {
       ++reader_.work;
-      return !holds(sieve_.root_, row) || take(block_.id(row));
+      const bool is_last = is_step_spent();
+      if (is_last || holds(sieve_.root_, row)) goes_on = take(block_.id(row)) && !is_last;
+      return goes_on;
     });
     sieve_.work_ += std::exchange(reader_.work, 0);
+    return goes_on;
   }
 
  private:
@@ -101,6 +108,7 @@ class Sieve::BlockTest {
       }
       const std::size_t bit = id.value() % networks_per_page;
       if (!std::as_const(page->is_known)[bit]) {
+        if (is_step_spent()) return true;
         page->is_known.set(bit);
         page->passes.set(bit, any_version_passes(node.clue, id));
       }
@@ -148,14 +156,15 @@ std::uint64_t Sieve::next(const ipam::StateMachine& state, std::uint64_t from) {
   found_begin_ = from;
   ipam::TextReader reader = state.text_index().reader();
   while (found_.empty()) {
-    if (step_end_ == ipam::number_max && work_ >= sieve_work_max) step_end_ = found_end_;
+    if (step_end_ == ipam::number_max && is_step_over(work_, sieve_work_max))
+      step_end_ = found_end_;
     if (found_end_ >= step_end_) return found_end_;
     BlockTest test(*this, state, reader, found_end_);
-    test.visit(found_end_, [this](std::uint64_t id) {
+    const bool is_complete = test.visit(found_end_, [this](std::uint64_t id) {
       found_.push_back(id);
       return found_.size() < found_ahead_max;
     });
-    found_end_ = found_.size() < found_ahead_max ? test.block().end() : found_.back() + 1;
+    found_end_ = is_complete ? test.block().end() : found_.back() + 1;
   }
   return found_.front();
 }
@@ -170,6 +179,7 @@ std::uint64_t Sieve::skip_down(const ipam::StateMachine& state, std::uint64_t en
       if (id < end) last = id;
       return id < end;
     });
+    if (is_step_spent()) return end;  // Some rows may not have been tested.
     if (last != 0) return last + 1;
     end = std::max<std::uint64_t>(test.block().begin(), 1);
   }

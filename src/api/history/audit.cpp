@@ -4,6 +4,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/matching.hpp"
 #include "api/query/pages.hpp"
 
@@ -66,6 +67,7 @@ Task<http::Response> read_audit_page(Steps& steps, const WantedAudit& wanted,
     query.limit = expects_mismatches ? list_visits_max : wanted.limit + 1 - found.size();
     const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
     for (const ipam::AuditEntry& entry : entries) {
+      if (is_step_spent()) co_await steps.yield();
       if (wanted.admits(entry)) found.push_back(entry);
       else expects_mismatches = true;
     }

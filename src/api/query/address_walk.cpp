@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "api/core/problems.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/core/text.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "base/try.hpp"
@@ -128,7 +129,8 @@ bool AddressWalk::has_all_addresses() const {
 
 bool AddressWalk::may_visit() {
   ASSERT(body_ != nullptr);
-  return !body_->is_full() && step_visits_++ < list_visits_max && step_bytes_ < list_step_bytes;
+  return !body_->is_full() && !is_step_over(step_visits_++, list_visits_max) &&
+         step_bytes_ < list_step_bytes;
 }
 
 bool AddressWalk::add(const AddressPlace& place, std::string_view item) {

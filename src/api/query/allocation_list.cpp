@@ -7,6 +7,7 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/sparse_hosts.hpp"
 #include "api/filter/vrf_counts.hpp"
@@ -117,7 +118,8 @@ class AllocationWalk {
   // Reads the allocations that hold or held the address of the filter.
   Task<> read_holders() {
     if (source_.from_memory && steps_.view().applied == source_.at) {
-      for (const ipam::Allocation& one : steps_.state().allocations_holding(*source_.ip)) keep(one);
+      const auto current = steps_.state().allocations_holding(*source_.ip);
+      co_await keep_all(current);
       co_return;
     }
     ipam::AddressQuery query{*source_.ip, list_visits_max, source_.at};
@@ -127,7 +129,7 @@ class AllocationWalk {
     while (true) {
       holders = co_await steps_.ask<std::vector<ipam::Allocation>>(query);
       co_await source_.refresh(steps_);
-      for (const ipam::Allocation& one : holders) keep(one);
+      co_await keep_all(holders);
       if (holders.size() < query.limit) co_return;
       if (!source_.by_address) break;
       query.from = holders.back().id + 1;
@@ -138,7 +140,7 @@ class AllocationWalk {
 
   // Reads the window from memory, and then what has since changed from state.db.
   Task<> read_active() {
-    scan_memory();
+    for (auto rest = scan_memory(begin_); rest; rest = scan_memory(*rest)) co_await pause();
     if (descending_) begin_ = source_.candidates.skip_down(steps_.state(), id_of(begin_).value());
     if (source_.pinned || steps_.view().applied == seen_) {
       if (descending_) skip_unused();
@@ -167,7 +169,7 @@ class AllocationWalk {
     const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
     co_await require_history(steps_, source_.at, piece.oldest);
     co_await source_.refresh(steps_);
-    for (const ipam::Allocation& one : piece.objects) keep(one);
+    co_await keep_all(piece.objects);
     if (descending_) begin_ = piece.next.value();
     else if (piece.next < query.to) end_ = piece.next.value();
   }
@@ -182,7 +184,7 @@ class AllocationWalk {
       const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
       co_await require_history(steps_, source_.at, piece.oldest);
       co_await source_.refresh(steps_);
-      for (const ipam::Allocation& one : piece.objects) keep(one);
+      co_await keep_all(piece.objects);
       if (found_.size() > list_pending_max) {
         const http::Response refusal =
             problem(Problem::overloaded,
@@ -208,26 +210,31 @@ class AllocationWalk {
     source_.candidates.gather(state, source_.plan ? *source_.plan : state);
   }
 
-  void scan_memory() {
+  // A descending window must be read completely. Returns where it continues if the step is spent.
+  std::optional<Key> scan_memory(Key from) {
     const ipam::StateMachine& state = steps_.state();
     if (source_.by_address) source_.candidates.index_hostnames(state);
     else gather(state);
     if (descending_) source_.candidates.end_step_at(id_of(*end_).value());
     const std::size_t enough = found_.size() + body_.room();
-    if (scan_by_owner()) return;
+    if (scan_by_owner()) return std::nullopt;
     std::size_t visits = 0;
+    std::optional<Key> rest;
     const Visit visit = [&](const ipam::Allocation& allocation) {
+      const bool is_over = is_step_over(visits++, list_visits_max);
       if (!descending_ &&
-          (visits++ == list_visits_max || found_.size() >= enough || bytes_ > list_step_bytes ||
+          (is_over || found_.size() >= enough || bytes_ > list_step_bytes ||
            (!source_.by_address && source_.candidates.ends_step(allocation.id.value()))))
         end_ = key_of(allocation);
       if (end_ && key_of(allocation) >= *end_) return false;
-      keep(allocation);
-      return true;
+      if (is_over) rest = key_of(allocation);
+      else keep(allocation);
+      return !is_over;
     };
-    if (!source_.by_address) visit_candidates(id_of(begin_).value(), visit);
+    if (!source_.by_address) visit_candidates(id_of(from).value(), visit);
     else if (!source_.pinned) source_.hosts.visit(state, *source_.network_id, begin_, visit);
     else source_.hosts.visit(*source_.pinned, *source_.network_id, begin_, visit);
+    return rest;
   }
 
   // A list in address order normally walks its network. If the owner or the hostname has few
@@ -246,7 +253,7 @@ class AllocationWalk {
     if (visits > list_visits_max) return false;
     for (const ipam::Allocation& allocation : owned) {
       keep(allocation);
-      if (bytes_ <= list_step_bytes) continue;
+      if (bytes_ <= list_step_bytes && !is_step_spent()) continue;
       bytes_ = 0;  // The walk that follows must make progress.
       return false;
     }
@@ -269,6 +276,18 @@ class AllocationWalk {
     const ipam::StateMachine& state = steps_.state();
     if (source_.pinned) source_.candidates.visit(state, *source_.pinned, from, visit);
     else source_.candidates.visit(state, state, from, visit);
+  }
+
+  Task<> pause() {
+    co_await steps_.yield();
+    co_await source_.refresh(steps_);
+  }
+
+  Task<> keep_all(const std::vector<ipam::Allocation>& allocations) {
+    for (const ipam::Allocation& one : allocations) {
+      if (is_step_spent()) co_await pause();
+      keep(one);
+    }
   }
 
   // Keeps an allocation if this version of it belongs to the rest of the list.

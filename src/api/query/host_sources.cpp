@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/query/past_plan.hpp"
 #include "base/unicode.hpp"
@@ -102,14 +103,16 @@ Task<bool> add_networks_at(Steps& steps, Condition condition, ipam::Revision at,
   for (std::uint64_t next = 1;;) {
     plan = co_await plan_at(steps, at);
     candidates.gather(*plan, *plan);
-    std::size_t left = list_visits_max;
+    std::size_t visits = 0;
+    bool is_paused = false;
     candidates.visit<ipam::Network>(*plan, *plan, next, [&](const ipam::Network& network) {
       if (filter.admits(network)) source.networks.push_back(network.id);
       next = network.id.value() + 1;
-      return --left > 0;
+      is_paused = is_step_over(++visits, list_visits_max);
+      return !is_paused;
     });
     if (source.networks.size() > ipam::HostSource::networks_max) co_return false;
-    if (left > 0) co_return true;
+    if (!is_paused) co_return true;
     co_await steps.yield();
   }
 }

@@ -7,6 +7,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/render.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/prefix_search.hpp"
 #include "api/filter/vrf_counts.hpp"
@@ -60,20 +61,27 @@ Task<> walk_by_id(Steps& steps, PlanAt& plan, const ObjectsById<Object>& objects
       begin = objects.are_few ? 1 : window.before(end, body.room(), bytes);
     }
     std::vector<std::pair<std::uint64_t, std::string>> found;
-    std::size_t visits = 0;
     bytes = 0;
-    objects.visit(begin, [&](const Object& object) {
-      if (!descending &&
-          (visits++ == list_visits_max || found.size() >= body.room() || bytes > list_step_bytes))
-        end = object.id.value();
-      if (object.id.value() >= end) return false;
-      std::string text;
-      JsonWriter json(text);
-      objects.write(json, object);
-      bytes += text.size();
-      if (!text.empty()) found.emplace_back(object.id.value(), std::move(text));
-      return true;
-    });
+    // A descending window must be read completely, which can take several steps.
+    for (std::uint64_t rest = begin; rest < end;) {
+      std::size_t visits = 0;
+      objects.visit(std::exchange(rest, end), [&](const Object& object) {
+        const std::uint64_t id = object.id.value();
+        if (is_step_over(visits++, descending ? tree_visits_max : list_visits_max)) rest = id;
+        if (!descending && (rest == id || found.size() >= body.room() || bytes > list_step_bytes))
+          end = id;
+        if (id >= std::min(rest, end)) return false;
+        std::string text;
+        JsonWriter json(text);
+        objects.write(json, object);
+        bytes += text.size();
+        if (!text.empty()) found.emplace_back(id, std::move(text));
+        return true;
+      });
+      if (rest >= end) break;
+      co_await steps.yield();
+      plan = co_await plan_at(steps, body.revision());
+    }
     if (descending) std::ranges::reverse(found);
     for (const auto& one : found)
       if (!body.add(fmt::format_int(one.first).str(), one.second)) co_return;
@@ -126,7 +134,7 @@ Task<http::Response> read_network_page(Steps& steps, const Caller& caller, Filte
       if (network->id.value() >= from && !take(*network)) break;
   };
   networks.write = [&](JsonWriter& json, const ipam::Network& network) {
-    if (!networks.are_few && !(caller.may_see(network.vrf) && filter.admits(network))) return;
+    if (!caller.may_see(network.vrf) || !filter.admits(network)) return;
     const ipam::NetworkContext context = plan->context(network);
     FreeAround free;
     if (details.free_blocks_max > 0 && context.children_count > 0 &&

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "api/core/render.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/query/nearby_plan.hpp"
 #include "api/query/pages.hpp"
 
@@ -68,9 +69,11 @@ Task<Refusable<ReservationsByAddress>> find_reservations_at(
     const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Reservation>>(query);
     if (piece.oldest > query.at)
       co_return base::fail(history_begins_later("reservations", piece.oldest));
-    for (const ipam::Reservation& one : piece.objects)
+    for (const ipam::Reservation& one : piece.objects) {
+      if (is_step_spent()) co_await steps.yield();
       if (one.network_id == network_id && filter.admits(one, &network))
         found.emplace(one.first, one);
+    }
     query.from = piece.next;
   }
   co_return found;

@@ -10,6 +10,7 @@
 
 #include "api/catalog/catalog_view.hpp"
 #include "api/core/steps/runner.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/core/warnings.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/field_terms.hpp"
@@ -58,7 +59,8 @@ struct MatchProbe {
     bool is_paused = false;
     const std::function<bool(const Object&)> take = [&](const Object& object) {
       position = object.id.value();
-      is_paused = visits++ + view.visits() >= list_visits_max || candidates.ends_step(position);
+      is_paused =
+          is_step_over(visits++ + view.visits(), list_visits_max) || candidates.ends_step(position);
       if (is_paused) return false;
       if constexpr (is_record)
         is_found = view.show(object, &object).has_value();

@@ -10,6 +10,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/core/warnings.hpp"
 #include "api/discovery/observation_search.hpp"
 #include "api/filter/candidates.hpp"
@@ -102,7 +103,7 @@ class Search {
     const bool is_charged = is_seen || (is_sifted && !wanted_.caller.is_limited());
     is_full_ = (is_charged && visits_ >= search_visits_max) ||
                (is_seen && (left_ == 0 || body_.size() >= search_answer_bytes));
-    if (is_full_ || step_visits_ >= search_step_visits ||
+    if (is_full_ || is_step_over(step_visits_, search_step_visits) ||
         (is_sifted && hosts().ends_step(object.id.value()))) {
       cursor_ = ipam::to_string(object.id);
       return false;
@@ -168,13 +169,31 @@ class Search {
     return std::exchange(cursor_, {});
   }
 
+  // Returns true if another step is needed.
+  bool find_sites() {
+    const ipam::Catalog& catalog = plan_.current().catalog();
+    const Caller& caller = wanted_.caller;
+    bool is_paused = false;
+    catalog.labels().visit(ipam::LabelKind::site, next_site_, [&](const ipam::Label& site) {
+      next_site_ = site.id;
+      is_paused = is_step_spent();
+      if (is_paused) return false;
+      if (terms_.describes(site) &&
+          (!caller.is_limited() ||
+           catalog.network_count(ipam::Term::label(site.kind, site.name), caller.vrfs) > 0))
+        sites_.push_back(site);
+      return ++site_visits_ < search_site_visits_max && sites_.size() < search_sites_max;
+    });
+    return is_paused;
+  }
+
   http::Response response(const ObservationSearch& observed) {
     json_.end_array();
     if (cursor_.empty())
       json_.null("next_cursor");
     else
       json_.text("next_cursor", cursor_);
-    if (wanted_.has_sites) write_sites();
+    write_sites();
     observed.write(json_);
     json_.end_object();
     http::Response answer = json_response(200, std::move(body_));
@@ -194,21 +213,10 @@ class Search {
 
   // Sites are not among the results, because released clients know only four types of results.
   void write_sites() {
-    const ipam::Catalog& catalog = plan_.current().catalog();
-    const Caller& caller = wanted_.caller;
-    std::vector<ipam::Label> sites;
-    std::size_t visits = 0;
-    catalog.labels().visit(ipam::LabelKind::site, ipam::LabelId(), [&](const ipam::Label& site) {
-      if (terms_.describes(site) &&
-          (!caller.is_limited() ||
-           catalog.network_count(ipam::Term::label(site.kind, site.name), caller.vrfs) > 0))
-        sites.push_back(site);
-      return ++visits < search_site_visits_max && sites.size() < search_sites_max;
-    });
-    if (sites.empty()) return;
+    if (sites_.empty()) return;
     json_.key("sites");
     json_.begin_array();
-    for (const ipam::Label& site : sites) write_label(json_, site, std::nullopt);
+    for (const ipam::Label& site : sites_) write_label(json_, site, std::nullopt);
     json_.end_array();
   }
 
@@ -276,6 +284,9 @@ class Search {
   std::uint64_t left_;
   std::uint64_t visits_ = 0;
   std::string cursor_;
+  std::vector<ipam::Label> sites_;
+  ipam::LabelId next_site_;
+  std::size_t site_visits_ = 0;
 };
 
 // Finds, in each VRF, the networks that contain the address (innermost first), its reservation and
@@ -376,6 +387,7 @@ Task<http::Response> read_search_results(Steps& steps, WantedSearch& wanted) {
   ObservationSearch observed(search.terms(), wanted.filter, wanted.caller, wanted.limit, address);
   if (search.is_at_end() && (address || is_search_for_words(wanted.text)))
     while (!observed.advance(plan)) co_await steps.yield();
+  while (wanted.has_sites && search.find_sites()) co_await steps.yield();
   co_return search.response(observed);
 }
 

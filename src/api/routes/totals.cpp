@@ -8,6 +8,7 @@
 #include "api/capacity/host_network.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/pages.hpp"
@@ -70,17 +71,19 @@ Task<http::Response> read_totals(Steps& steps, const std::string& key, Filter fi
   for (std::uint64_t position = 1;;) {
     const ipam::StateMachine& state = plan.current();
     std::size_t visits = 0;
+    bool is_paused = false;
     candidates.gather(state, state);
     candidates.visit<ipam::Network>(state, plan, position, [&](const ipam::Network& network) {
       position = network.id.value();
-      if (++visits > list_visits_max) return false;
+      is_paused = is_step_over(visits++, list_visits_max);
+      if (is_paused) return false;
       if (!caller.may_see(network.vrf) || !filter.admits(network)) return true;
       const std::string* const value = ipam::find_value(ipam::metadata_of(network), key);
       const std::string name = value != nullptr ? *value : "";
       if (state.network(network.id) != nullptr) groups[{name.empty(), name}].add(state, network);
       return true;
     });
-    if (visits <= list_visits_max) break;
+    if (!is_paused) break;
     co_await steps.yield();
   }
   ListBody body(plan.revision());

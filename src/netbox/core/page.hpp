@@ -4,6 +4,7 @@
 #pragma once
 
 #include "api/core/json_writer.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/core/steps/steps.hpp"
 #include "netbox/core/objects.hpp"
 
@@ -71,7 +72,7 @@ class Page {
 class StepBudget {
  public:
   // Counts one unit of work. Returns false if the current step must end first.
-  bool may_visit() { return ++visits_ <= api::list_visits_max; }
+  bool may_visit() { return !api::is_step_over(visits_++, api::list_visits_max); }
   void charge(std::size_t visits) { visits_ = std::min(visits_ + visits, api::list_visits_max); }
   void renew() { visits_ = 0; }
 

@@ -26,3 +26,6 @@ test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_
   'tables_test.cpp', 'filter_table_test.cpp', 'field_filters_test.cpp', 'text_index_test.cpp',
   'change_times_test.cpp', 'protections_test.cpp', 'evidence_test.cpp',
   dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120, priority: 1)
+
+test('step_work', executable('test_step_work', 'step_work_test.cpp',
+  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120)

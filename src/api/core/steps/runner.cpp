@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/core/problems.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/core/steps/write.hpp"
 
 namespace api {
@@ -14,6 +15,7 @@ Effect Runner::next(const View& view) {
         problem(Problem::overloaded,
                 "too much data changed while the list was being read; send the request again"));
 
+  const StepWork work;
   steps_.view_ = &view;
   ASSERT(task_.has_value() == static_cast<bool>(steps_.waiting_));
   if (task_)

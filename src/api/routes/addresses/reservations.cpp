@@ -6,6 +6,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/step_work.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/pages.hpp"
 #include "api/query/records_at.hpp"
@@ -78,13 +79,15 @@ Task<http::Response> read_current_reservations(Steps& steps, ipam::NetworkId id,
   ListBody body(plan.revision());
   for (ipam::U128 position = 0;;) {
     std::size_t visits = 0;
+    bool is_paused = false;
     plan.visit_reservations_in(id, position, [&](const ipam::Reservation& one) {
       position = one.first.value;
-      if (++visits > list_objects_max) return false;
+      is_paused = is_step_over(visits++, list_objects_max);
+      if (is_paused) return false;
       if (filter.admits_in(plan, one)) body.add({}, reservation_json(one));
       return true;
     });
-    if (visits <= list_objects_max) co_return body.finish();
+    if (!is_paused) co_return body.finish();
     co_await body.end_step(steps);
   }
 }
