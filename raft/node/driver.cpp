@@ -634,7 +634,7 @@ void Driver::compact_log() {
 Index Driver::last_aged_entry() const {
   const std::optional<Index> young = entry_ages_.first_young();
   const bool has_peers = core_.configuration().members.size() > 1;
-  return young && has_peers ? *young - 1 : core_.log().last_index();
+  return young && has_peers && !disk_low_ ? *young - 1 : core_.log().last_index();
 }
 
 void Driver::cut_log() {

@@ -129,6 +129,15 @@ TEST_CASE("idle nodes remove entries once they have had them for the age, and no
     CHECK(cluster.log_of(id).bytes() < 2 * LargeEntries::kept);
 }
 
+TEST_CASE("a node whose disk is low removes young entries too") {
+  LargeEntries cluster(LargeEntries::kept, 1000);
+  cluster.write_large(50);
+  cluster.nodes.at(3).driver->on_disk_low(true);
+  cluster.tick(5);
+  CHECK(cluster.log_of(3).bytes() < 2 * LargeEntries::kept);
+  CHECK(cluster.log_of(2).compacted().index == raft::Index(0));
+}
+
 TEST_CASE("the age of loaded entries counts from the start of the node") {
   LargeEntries cluster(LargeEntries::kept, 200);
   cluster.write_large(50);
