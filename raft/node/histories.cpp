@@ -21,10 +21,12 @@ std::string Fork::describe() const {
   if (has_same_log)
     return fmt::format(
         "this node and node {} have applied the same Raft log with different results, beginning "
-        "with record {}. {}",
+        "with record {}. {} Either its data is damaged, or the other nodes were rolled back to old "
+        "disk snapshots and only it has the complete history. Keep a copy of its data directory "
+        "before you repair it.",
         other.value(), own_first.number,
-        is_here ? "This node differs from a majority, so its data is damaged. Repair this node."
-                : "One of them has damaged data. Repair the node that differs from the majority.");
+        is_here ? "This node differs from a majority."
+                : "Find the node that differs from the majority.");
   const auto range = [](const Record& first, const Record& last) {
     return fmt::format("{} from {} to {}", last.number - first.number + 1, time_text(first.time_ms),
                        time_text(last.time_ms));

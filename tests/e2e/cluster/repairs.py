@@ -196,6 +196,7 @@ def repair_of_a_node_with_a_missing_row_never_involves_the_others(env):
     names |= allocate(first, 1, 'fifth')
     for prefix in 'running', 'restarted':
         expect_condition(damaged, 'logs_diverged', 503, 'This node differs from a majority')
+        expect_condition(damaged, 'logs_diverged', 503, 'Keep a copy of its data directory')
         second.wait_healthy()
         names |= allocate(second, 1, prefix)
         damaged.process.stop()
