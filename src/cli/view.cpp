@@ -1,10 +1,17 @@
 #include "cli/view.hpp"
 
+#include <chrono>
 #include <utility>
 
 #include "base/try.hpp"
 
 namespace cli {
+namespace {
+
+// All reads that add details to the result of a write share this time.
+constexpr std::chrono::seconds result_details_time{2};
+
+}  // namespace
 
 bool is_for_terminal(const Io& io, OutputFormat format) {
   return io.is_terminal && format == OutputFormat::table;
@@ -23,7 +30,15 @@ CommandResult print(Io& io, OutputFormat format, const View& view) {
 }
 
 CommandResult print(Context& context, const View& view) {
-  return print(context.io, context.format, view);
+  const bool is_result = !context.client.written_revisions().empty() ||
+                         (!view.message.empty() && !context.arguments.has("dry-run"));
+  if (!is_result || !is_for_terminal(context.io, context.format))
+    return print(context.io, context.format, view);
+  client::Connection& connection = context.client.connection();
+  connection.limit_waits({.deadline = client::WaitLimits::Clock::now() + result_details_time});
+  CommandResult printed = print(context.io, context.format, view);
+  connection.limit_waits({});
+  return printed;
 }
 
 void print_result(Context& context, std::string_view message) {

@@ -259,6 +259,10 @@ CommandError Client::error_of(const http::Request& request,
   const auto reword = [this](const client::Problem& problem) { return reworded(problem); };
   CommandError result = is_one_refusal ? error_of(*error.failures[0].problem)
                                        : failed(printable(describe(error, reword)));
+  const auto is_gone = [](const client::NodeFailure& failure) {
+    return failure.problem && failure.problem->status == 410;
+  };
+  if (!error.failures.empty() && std::ranges::all_of(error.failures, is_gone)) result.status = 410;
   if (error.kind == Kind::not_reachable) {
     result.code = ExitCode::not_reachable;
     result.message +=

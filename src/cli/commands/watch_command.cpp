@@ -42,20 +42,22 @@ class Printer {
   bool finished() const { return left_ == 0 && error_.empty(); }
   // Whether the stream had begun, and ended for a reason that another node may not have.
   bool can_resume() const { return has_id_ && error_.empty(); }
-  bool has_ended_with_503() const { return has_ended_with_503_; }
+  bool has_ended_with_503() const { return error_status_ == 503; }
   const std::string& last_id() const { return last_id_; }
   // Discards the incomplete event of the previous stream.
   void begin_stream() {
     events_ = {};
     server_error_.clear();
     has_id_ = false;
-    has_ended_with_503_ = false;
+    error_status_ = nullptr;
   }
   // The text that says why it ended, and how to go on.
-  std::string ended(std::string why) const {
+  std::string ended(const CommandError& cause) const {
+    std::string why = cause.message;
     if (!server_error_.empty()) why = server_error_;
     if (!error_.empty()) why = error_;
-    if (last_id_.empty()) return why;
+    // Status 410 means that the server no longer has the changes after `last_id_`.
+    if (last_id_.empty() || cause.status == 410 || error_status_ == 410) return why;
     const std::string command = context_.hints.command("watch --since " + last_id_);
     if (context_.io.is_err_terminal) return fmt::format("{}. To resume, run:\n  {}", why, command);
     return fmt::format("{} (resume with: {})", why, command);
@@ -70,7 +72,7 @@ class Printer {
       if (event->type == "error") {
         server_error_ = printable(client::reason_of_error_event(event->data));
         const boost::json::value problem = client::parse_or_null(event->data);
-        has_ended_with_503_ = client::member(problem, "status") == boost::json::value(503);
+        error_status_ = client::member(problem, "status");
         return false;
       }
       if (event->data.empty()) {
@@ -138,7 +140,7 @@ class Printer {
   bool has_id_ = false;       // The current stream has sent an id.
   std::string error_;
   std::string server_error_;  // The explanation in an `error` event.
-  bool has_ended_with_503_ = false;
+  boost::json::value error_status_;
   bool headed_ = false;
 };
 
@@ -171,7 +173,7 @@ CommandResult watch(Context& context) {
     }
     if (!resumes) {
       const CommandError why = streamed ? failed("the server ended the watch") : streamed.error();
-      return base::fail(CommandError{why.code, printer.ended(why.message)});
+      return base::fail(CommandError{why.code, printer.ended(why)});
     }
     if (printer.last_id() == began_at) context.io.pause();
   }

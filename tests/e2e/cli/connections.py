@@ -329,3 +329,17 @@ def tree_needs_no_request_for_single_networks(env):
     tree = env.ipam('tree', '--server', relay.url).stdout
     check('or more smaller free blocks' in tree, 'no network has over 1000 free blocks')
     check(not relay.requests('GET /api/v1/networks/'), relay.connections)
+
+
+@test()
+def result_of_a_write_does_not_wait_for_its_details(env):
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': '10.50.0.0/24'})
+    relay = CountingRelay(env, client.port)
+    relay.reset(lambda request: 'reset' if request.startswith('GET') and relay.requests('POST')
+                else None)
+    check('10.50.0.1' in on_screen(env, relay.url, 'allocate 10.50.0.0/24 -H web'), 'no address')
+    requests = relay.requests()
+    reads = requests[requests.index(relay.requests('POST')[0]) + 1:]
+    check_equal(len({one.split()[1] for one in reads}), 1, 'reads that were tried after the write')
+    check(len(reads) <= 12, f'the read was sent {len(reads)} times')

@@ -211,6 +211,18 @@ TEST_CASE("watch resumes after the last complete event, also past a node that la
   CHECK(world.requests.back() == "GET /api/v1/watch?since=5");
 }
 
+TEST_CASE("watch does not advise resuming at a revision that was refused with 410") {
+  for (const char* const servers : {"a:1", "a:1,b:1"}) {
+    World world;
+    world.repeats_last_answer = true;
+    world.answer(200, "id: 4\n\nevent: error\ndata: {\"status\":503}\n\n");
+    world.answer_problem(410, "compacted");
+    CHECK(world.run({"watch", "--server", servers}) == 1);
+    CHECK(world.err.find("compacted") != std::string::npos);
+    CHECK(world.err.find("--since") == std::string::npos);
+  }
+}
+
 TEST_CASE("a command that needs a server never opens the database") {
   cli::Hooks hooks;
   hooks.has_database = [](const std::string&) { return true; };
