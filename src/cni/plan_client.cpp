@@ -206,8 +206,8 @@ Result<std::vector<Allocation>> PlanClient::allocations_in(const std::vector<Net
   return read_allocations(reply, server_time_ms_);
 }
 
-// Returns all allocations that match the filter, using GET /search. GET /allocations is unsuitable,
-// because it requires a network parameter if the token is limited to certain VRFs.
+// Returns all allocations that match the filter, using GET /search. Before version 2.0, GET
+// /allocations required a network parameter if the token was limited to certain VRFs.
 Result<std::vector<Allocation>> PlanClient::search(const std::string& filter,
                                                    const std::string& value) {
   json::array found;

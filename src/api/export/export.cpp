@@ -409,7 +409,8 @@ class PastExport {
   // are not only the networks that match.
   Task<> find_host_networks() {
     ipam::HostsQuery query{.at = at_};
-    query.sources = co_await host_sources(steps_, selection_.filter, at_);
+    const Caller unlimited;  // An export applies the caller's VRFs to the networks of `at_`.
+    query.sources = co_await host_sources(steps_, selection_.filter, unlimited, at_);
     if (query.sources.empty()) co_return;
     query.sources.resize(1);
     const auto networks = std::exchange(query.sources.front().networks, {});

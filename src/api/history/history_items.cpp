@@ -132,11 +132,13 @@ bool write_history_counts(JsonWriter& json, const std::map<std::string, std::uin
   return has_undoable;
 }
 
-// A VRF-limited caller gets `details` only for alerts. Those of other actions may name another VRF.
+// A VRF-limited caller gets `details` only for alerts and allocations. Those of other actions may
+// name another VRF.
 bool may_read_details(const Caller& caller, const HistoryEntry& entry) {
   const std::string& action = entry.audit.action;
   if (!caller.is_limited() || ipam::is_discovery_action(action) || action == ipam::gap_end_action)
     return true;
+  if (entry.id && entry.id->kind == ipam::ObjectKind::allocation) return true;
   if (!is_threshold_action(action) || !entry.change.after) return false;
   const auto* const network = std::get_if<ipam::Network>(&*entry.change.after);
   return network != nullptr && caller.may_see(network->vrf);

@@ -22,6 +22,7 @@ constexpr std::size_t list_pending_max = 100'000;
 // What all walks of one request share.
 struct AllocationSource {
   Filter filter;
+  Caller caller;
   std::optional<ipam::Address> from;
   bool has_ended = false;
   bool from_memory = false;  // Only the allocations that have since changed come from state.db.
@@ -43,6 +44,13 @@ struct AllocationSource {
   Task<> refresh(Steps& steps) {
     if (pinned && !pinned->is_valid()) pinned.reset();
     if (!pinned && filter.needs_network()) plan = co_await plan_at(steps, at);
+  }
+
+  // The network's present VRF decides, even for an ended allocation or an earlier revision.
+  bool may_show(const ipam::StateMachine& state, const ipam::Allocation& allocation) const {
+    if (!caller.is_limited()) return true;
+    return (pinned ? caller.network(*pinned, allocation.network_id)
+                   : caller.network(state, allocation.network_id)) != nullptr;
   }
 
   bool collect_hosts(const ipam::StateMachine& state) {
@@ -275,6 +283,7 @@ class AllocationWalk {
   void keep(const ipam::Allocation& allocation) {
     const bool is_active = allocation.status == ipam::AllocationStatus::allocated;
     if (allocation.revision > source_.at || !(is_active || source_.has_ended)) return;
+    if (!source_.may_show(steps_.state(), allocation)) return;
     const ipam::Network* network = nullptr;
     if (source_.filter.needs_network())
       network = source_.pinned ? source_.pinned->network(allocation.network_id)
@@ -335,21 +344,20 @@ class AllocationWalk {
 
 // Returns the length of the list in the current state, if it is known without a walk.
 std::optional<std::uint64_t> known_allocation_count(const ipam::StateMachine& state,
-                                                    const AllocationSource& source,
-                                                    const Caller& caller) {
+                                                    const AllocationSource& source) {
   if (source.has_ended || source.from) return std::nullopt;
   if (source.network_id && source.filter.conditions().size() == 1)
     return state.allocation_count_in(*source.network_id);
-  return count_by_vrf(state, ipam::Table::allocations, source.filter, caller);
+  return count_by_vrf(state, ipam::Table::allocations, source.filter, source.caller);
 }
 
 Task<http::Response> read_allocation_page(Steps& steps, AllocationSource source,
-                                          const Caller& caller, const PageRequest& page,
-                                          std::optional<Moment> moment) {
+                                          const PageRequest& page, std::optional<Moment> moment) {
+  const Caller& caller = source.caller;
   source.at = co_await revision_of_page(steps, page, moment);
   std::optional<std::uint64_t> count;
   if (page.is_counted && source.at == steps.view().applied)
-    count = known_allocation_count(steps.state(), source, caller);
+    count = known_allocation_count(steps.state(), source);
   co_await source.refresh(steps);
   const ipam::StateMachine* const plan = source.plan ? source.plan.get() : &steps.state();
   co_await source.filter.resolve_at(steps, *plan, source.at);
@@ -361,13 +369,15 @@ Task<http::Response> read_allocation_page(Steps& steps, AllocationSource source,
     if (const ipam::Network* const network = steps.state().network(*source.network_id))
       source.family = network->prefix.base.family;
   if (!source.from_memory && !source.ip)
-    source.stored = co_await host_sources(steps, source.filter, source.at);
+    source.stored = co_await host_sources(steps, source.filter, caller, source.at);
   if (page.is_counted && !count && moment && !source.has_ended && !source.from)
-    count = co_await count_hosts_at(steps, source.filter, source.at);
+    count = co_await count_hosts_at(steps, source.filter, caller, source.at);
   // A list in address order walks its network, so the allocations need not be gathered.
+  std::span<const ipam::VrfId> vrfs;
+  if (source.filter.network_ids().empty()) vrfs = caller.vrfs;
   source.candidates = Candidates(
       ipam::Table::allocations,
-      source.by_address ? source.filter.without(object_fields::network_id) : source.filter);
+      source.by_address ? source.filter.without(object_fields::network_id) : source.filter, vrfs);
   if (source.by_address) source.hosts = SparseHosts(source.filter, {});
   if (source.from_memory && source.at == steps.view().applied &&
       (source.candidates.is_selective() || source.candidates.has_sieve() ||
@@ -383,15 +393,17 @@ Task<http::Response> read_allocation_page(Steps& steps, AllocationSource source,
 
 Body allocation_list(const Call& call, const Filter& filter, std::optional<ipam::Address> from,
                      bool has_ended, const PageRequest& page, std::optional<Moment> moment) {
-  AllocationSource source{
-      .filter = filter, .from = from, .has_ended = has_ended, .from_memory = !has_ended && !moment};
+  AllocationSource source{.filter = filter,
+                          .caller = call.caller,
+                          .from = from,
+                          .has_ended = has_ended,
+                          .from_memory = !has_ended && !moment};
   if (const auto ids = filter.network_ids(); ids.size() == 1) source.network_id = ids.front();
   const auto held = filter.required<WantedAddresses>(object_fields::addresses, Comparison::covers);
   if (held.size() == 1) source.ip = held.front().prefix.base;
   source.by_address = source.network_id && source.from_memory && page.sort != "id";
-  return Run{call.consistency, [=, caller = call.caller](Steps& steps) {
-               return read_allocation_page(steps, source, caller, page, moment);
-             }};
+  return Run{call.consistency,
+             [=](Steps& steps) { return read_allocation_page(steps, source, page, moment); }};
 }
 
 }  // namespace api

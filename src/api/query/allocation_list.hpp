@@ -8,7 +8,7 @@
 namespace api {
 
 // `from` is the lowest address of the list, and `has_ended` includes inactive allocations.
-// REQUIRES: the filter of a VRF-limited caller names a network.
+// A VRF-limited caller gets only the allocations of the networks that are now in its VRFs.
 Body allocation_list(const Call& call, const Filter& filter, std::optional<ipam::Address> from,
                      bool has_ended, const PageRequest& page, std::optional<Moment> moment);
 

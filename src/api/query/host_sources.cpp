@@ -153,7 +153,7 @@ bool can_count_by_network(const Condition& one) {
 }  // namespace
 
 Task<std::vector<ipam::HostSource>> host_sources(Steps& steps, const Filter& filter,
-                                                 ipam::Revision at) {
+                                                 const Caller& caller, ipam::Revision at) {
   std::vector<ipam::HostSource> sources;
   if (auto ids = filter.network_ids(); !ids.empty())
     sources.emplace_back().networks = std::move(ids);
@@ -167,6 +167,13 @@ Task<std::vector<ipam::HostSource>> host_sources(Steps& steps, const Filter& fil
              condition.field != object_fields::addresses)
       rest.add(condition);
   }
+  if (sources.empty() && caller.is_limited()) {
+    Condition in_own_vrfs{.field = object_fields::vrf_id};
+    for (const ipam::VrfId vrf : caller.vrfs) in_own_vrfs.any_of.emplace_back(vrf.value());
+    ipam::HostSource own;
+    const bool are_few = co_await add_networks_at(steps, in_own_vrfs, steps.view().applied, own);
+    if (are_few) sources.push_back(std::move(own));
+  }
   std::ranges::sort(sources, {}, [](const ipam::HostSource& one) {
     return std::pair(one.networks.size(), one.ids.size());
   });
@@ -179,7 +186,7 @@ Task<std::vector<ipam::HostSource>> host_sources(Steps& steps, const Filter& fil
 }
 
 Task<std::optional<std::uint64_t>> count_hosts_at(Steps& steps, const Filter& filter,
-                                                  ipam::Revision at) {
+                                                  const Caller& caller, ipam::Revision at) {
   if (!std::ranges::all_of(filter.conditions(), can_count_by_network)) co_return std::nullopt;
   const ipam::HostCountsQuery query{at};
   const auto answer = co_await steps.ask<ipam::HostCountsAt>(query);
@@ -190,6 +197,7 @@ Task<std::optional<std::uint64_t>> count_hosts_at(Steps& steps, const Filter& fi
   ipam::Network only_id;
   std::uint64_t total = 0;
   for (const auto& [id, count] : answer.counts) {
+    if (caller.is_limited() && caller.network(steps.state(), id) == nullptr) continue;
     only_id.id = id;
     const ipam::Network* const network = plan ? plan->network(id) : &only_id;
     const auto is_admitted = network != nullptr ? admits_hosts_of(filter, *network) : std::nullopt;

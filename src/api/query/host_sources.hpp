@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "api/core/caller.hpp"
 #include "api/filter/filter.hpp"
 
 namespace api {
@@ -13,11 +14,11 @@ namespace api {
 // Returns a source for each condition that an index can serve, with the most promising one first.
 // They stay valid for the revision `at` while others write. REQUIRES: the filter is resolved.
 Task<std::vector<ipam::HostSource>> host_sources(Steps& steps, const Filter& filter,
-                                                 ipam::Revision at);
+                                                 const Caller& caller, ipam::Revision at);
 
 // Returns how many allocations were active at `at` and match, or nullopt if only a walk can tell.
-// REQUIRES: the filter is resolved.
+// It counts only in the networks that the caller may see now. REQUIRES: the filter is resolved.
 Task<std::optional<std::uint64_t>> count_hosts_at(Steps& steps, const Filter& filter,
-                                                  ipam::Revision at);
+                                                  const Caller& caller, ipam::Revision at);
 
 }  // namespace api

@@ -32,7 +32,7 @@ std::string_view item_text(const Event& event, std::string_view key) {
 }
 
 // Returns the event's "details" field, or the name of the affected object if there are no details.
-// The server omits the details if the API token is limited to certain VRFs.
+// The server omits most details if the API token is limited to certain VRFs.
 std::string description_of(const Event& event) {
   std::string text;
   for (const std::string_view key : {"details", "name", "resource"})

@@ -124,7 +124,8 @@ TEST_CASE("what lies in another VRF is not there for a limited token") {
     CAPTURE(target);
     CHECK(two.perform(get(target)).status == 200);
   }
-  CHECK(text_at(two.perform(get("allocations")), "reason") == "FORBIDDEN");
+  CHECK(parsed(two.perform(get("allocations"))).as_array().size() == 3);
+  CHECK(parsed(two.perform(get("allocations?all=true"))).as_array().size() == 4);
   CHECK(parsed(two.perform(get("networks"))).as_array().size() == 3);
   CHECK(parsed(two.perform(get("networks?limit=2"))).as_array().size() == 2);
   CHECK(parsed(two.perform(get("stats"))).as_array().size() == 3);

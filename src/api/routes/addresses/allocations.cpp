@@ -37,11 +37,6 @@ Body list_allocations(const Call& call) {
                             "address of that network, not " +
                             quoted(*text))};
   }
-  if (call.caller.is_limited() && network_count == 0)
-    return Answer{problem(Problem::forbidden,
-                          fmt::format("the token {} is limited to certain VRFs: add the network_id "
-                                      "parameter to list the allocations of one network",
-                                      call.caller.actor))};
   bool has_ended = *all;
   for (const Condition& one : filter->conditions())
     for (const std::string_view ended : {"released", "expired"})
