@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <set>
 #include <type_traits>
 #include <utility>
 
@@ -91,6 +92,14 @@ constexpr ProbedType probed_types[] = {
     {listed::labels, std::nullopt, &MatchProbe::step<ipam::Label>},
     {listed::allocations, ipam::Table::allocations, &MatchProbe::step<ipam::Allocation>}};
 
+std::string_view noun_of_types(unsigned types) {
+  if (types == listed::networks) return "network";
+  if (types == listed::allocations) return "allocation";
+  if (types == listed::reservations) return "reservation";
+  if (types == listed::labels) return "label";
+  return (types & listed::addressed) == 0 ? "VLAN" : "object";
+}
+
 FilterScope scope_in_step(FilterScope scope, const Steps& steps) {
   scope.catalog = &steps.state().catalog();
   return scope;
@@ -148,6 +157,40 @@ class TermReview {
     co_return std::string();
   }
 
+  // Returns the metadata key without which no object can match the term, unless a field defines it.
+  std::optional<std::string> needed_key() const {
+    Filter filter;
+    if (term_.is_word() || add_filter_terms(FilterTerms(1, term_), scope(), filter))
+      return std::nullopt;
+    const Condition& one = filter.conditions().front();
+    if (one.field != object_fields::metadata || one.key == ipam::mac_key ||
+        ipam::is_maintained_key(one.key) || !fields_of_key(scope(), one.key).empty() ||
+        one.admits_value(std::string_view()))
+      return std::nullopt;
+    return one.key;
+  }
+
+  // Returns an empty string if an object has the key, or if there are too many to be sure.
+  Task<std::string> key_warning(const std::string& key) {
+    Filter has_key;
+    const FilterTerm is_set{"metadata." + key, "!=", "", true};
+    if (add_filter_terms(FilterTerms(1, is_set), scope(), has_key)) co_return std::string();
+    is_cut_short_ = false;
+    const bool is_used = co_await finds(has_key, guess_steps_max);
+    if (is_used || is_cut_short_) co_return std::string();
+    const std::string text = fmt::format(
+        "The term '{}{}{}' matches nothing, because no {}{} has the key '{}'.", term_.key,
+        term_.operation, term_.value, review_.scope.is_past ? "current " : "",
+        noun_of_types(review_.scope.types), key);
+    for (const std::string& name : known_names()) {
+      const FilterTerms meant(1, FilterTerm{name, term_.operation, term_.value});
+      if (is_one_typo_apart(base::fold_case(name), base::fold_case(key)) &&
+          filter_of(meant, Filter()))
+        co_return fmt::format("{} Try '{}'.", text, doubt_.corrected(meant));
+    }
+    co_return text + " Check its spelling.";
+  }
+
   // An implicit tag disappears with its last user, so a missing one need not be a mistake.
   // REQUIRES: warning() has returned a text.
   bool excludes_unknown_label() const {
@@ -158,6 +201,16 @@ class TermReview {
 
  private:
   FilterScope scope() const { return scope_in_step(review_.scope, steps_); }
+
+  std::vector<std::string> known_names() const {
+    std::vector<std::string> names;
+    for (const FilterKey* const key : filter_keys_of(review_.scope.types))
+      names.emplace_back(key->name);
+    for (const auto& [id, field] : steps_.state().catalog().custom_fields())
+      if (!fields_of_key(scope(), field.key).empty())
+        names.push_back(filter_name_of_field(scope(), field.key));
+    return names;
+  }
 
   // A filter that finds something may be meant for networks, or for the own metadata of hosts.
   bool may_expect_inheritance() const {
@@ -297,6 +350,7 @@ class TermReview {
         has_more = (probe.*type.step)(steps_.state());
       }
       if (probe.is_found) co_return true;
+      is_cut_short_ = is_cut_short_ || has_more;
     }
     co_return false;
   }
@@ -320,6 +374,7 @@ class TermReview {
   const FilterKey* key_ = find_filter_key(term_.key);
   std::optional<ipam::LabelKind> unknown_label_;
   bool has_similar_label_ = false;
+  bool is_cut_short_ = false;  // finds() ran out of steps.
   std::vector<FilterCorrection> corrections_;
 };
 
@@ -387,9 +442,13 @@ Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterRevie
   const std::vector<FilterDoubt> doubts =
       doubts_about(review.pairs, field_names_in(scope_in_step(review.scope, steps)));
   std::size_t step_visits = 0;
+  std::set<std::string> tried_keys;
   for (const FilterDoubt& doubt : doubts) {
     TermReview term(steps, review, doubt, step_visits);
     std::string warning = co_await term.warning();
+    const auto key = review.has_matches ? std::nullopt : term.needed_key();
+    if (key && warning.empty() && tried_keys.insert(*key).second)
+      warning = co_await term.key_warning(*key);
     if (warning.empty() || std::ranges::count(warnings, warning, &ipam::Warning::text) > 0)
       continue;
     warnings.emplace_back(std::move(warning),

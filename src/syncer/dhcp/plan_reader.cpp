@@ -44,6 +44,7 @@ FindAllocations PlanReader::allocation_finder() {
         query.emplace_back("metadata." + key, values[i]);
       const auto allocations = list("/allocations", std::move(query));
       if (!allocations) return base::fail(allocations.error().message);
+      client_.take_warnings(false);  // It is no mistake if no allocation has the key.
       found.insert(found.end(), allocations->begin(), allocations->end());
     }
     return found;

@@ -127,7 +127,8 @@ def a_mistaken_filter_gets_a_warning_with_its_correction(env):
                     warning_of(read(client, 'search', filter=text)),
                     env.ipam(*COMMANDS[kind], '--where', text, '--output', 'json').stderr]
         if kind != 'vlans':
-            messages.append(warning_of(preview(client, kind, text)))
+            bulk = preview(client, kind, text)  # It refuses to exclude a label that is missing.
+            messages.append(warning_of(bulk) if bulk.status == 200 else bulk.json()['detail'])
         check(all(advice in one if advice else not one for one in messages), f'{text}: {messages}')
     check('hostname~sw-*' in env.ipam('search', 'sw-*').stderr, 'a search with a wildcard')
     check('excludes nothing' in warning_of(preview(client, 'addresses', 'vlan=120 hostname!~p*')),
