@@ -110,7 +110,7 @@ base::Result<Network, cli::CommandError> read_network(cli::Context& context,
 base::Result<std::vector<std::string>, cli::CommandError> matching_cidrs(
     cli::Context& context, const std::string& vrf, std::vector<std::string>& warnings) {
   cli::Query query;
-  TRY_VOID(cli::add_where(context, query));
+  TRY_VOID(cli::add_where(context, "/networks", query));
   // A second value of this parameter would widen the selection.
   if (std::ranges::any_of(query, [](const auto& one) { return one.first == "vrf"; }))
     return base::fail(cli::usage("a scan covers one VRF, so name it with --vrf, not with --where"));

@@ -99,6 +99,13 @@ Task<http::Response> read_verification(Steps& steps) {
 Body list_audit(const Call& call) {
   const auto limit = call.query.whole_number("limit", audit_limit_max, audit_limit_default);
   if (!limit) return Answer{limit.error()};
+  for (const std::string& resource : call.query.all("resource"))
+    if (ipam::parse_address(resource.substr(0, resource.find('/'))))
+      return Answer{invalid_parameter(
+          "resource",
+          fmt::format("resource must be an id such as net-1, not {}. For the changes to an address "
+                      "or a CIDR, use GET /api/v1/history with ip or within",
+                      api::quoted(resource)))};
   ipam::AuditQuery query;
   const auto since = call.query.moment("since");
   if (!since) return Answer{since.error()};

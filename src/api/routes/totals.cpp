@@ -119,7 +119,7 @@ Routes totals_routes() {
                     .summary = "Add up the networks and addresses of each site, tenant or role",
                     .returns = "[]Totals",
                     .problems = {invalid_parameter, invalid_cidr}},
-                   {"vrf", "within", "tag"})};
+                   {"vrf", "within", "tag", "description"})};
 }
 
 }  // namespace api

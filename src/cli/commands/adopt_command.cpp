@@ -29,7 +29,7 @@ using Adoptions = std::span<const boost::json::value>;
 CommandResult check_adopt(const Arguments& arguments) {
   const std::string& target = arguments.positional(0);
   const bool is_address = ipam::parse_address(target).has_value();
-  if (!arguments.has("all") && !is_address && !has_host_bits(target))
+  if (!arguments.has("all") && !is_address && !is_host_with_length(target))
     return base::fail(usage(fmt::format("'{}' is not an IP address; to adopt every unknown host of "
                                         "a network, add --all", target)));
   if (arguments.has("all") && (is_address || target.empty()))

@@ -1,6 +1,7 @@
 // `ipam export`: what the server writes goes to standard output as it comes.
 #include <algorithm>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/place_options.hpp"
@@ -74,7 +75,7 @@ CommandResult export_rows(Context& context) {
   if (arguments.has("boot-settings")) query.emplace_back("boot_settings", "true");
   add_at(arguments, query);
   add_place_filters(arguments, query);
-  if (auto added = add_where(context, query); !added) return added;
+  TRY_VOID(add_where(context, "/export", query));
   std::ostream& out = context.io.out;
   std::string tail;
   const auto streamed = context.client.stream("/export", query, [&](std::string_view bytes) {

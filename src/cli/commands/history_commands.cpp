@@ -107,7 +107,10 @@ CommandResult list_changes(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
   if (!arguments.positionals().empty()) {
-    TRY(const auto subject, plain_address(context, arguments.positional(0)));
+    std::string subject = arguments.positional(0);
+    if (has_host_bits(subject)) {
+      TRY(subject, plain_address(context, subject));
+    }
     const bool is_cidr = subject.find('/') != std::string::npos;
     const bool is_address = subject.find_first_of(".:") != std::string::npos;
     query.emplace_back(is_cidr ? "within" : is_address ? "ip" : "resource", subject);

@@ -24,6 +24,10 @@ CommandResult check_list(const Arguments& arguments) {
   for (const char* const option : {"all", "status", "at", "within"})
     if (arguments.has("subnets") && arguments.has(option))
       return base::fail(usage(fmt::format("--subnets cannot be combined with --{}", option)));
+  for (const char* const option : {"columns", "sort"})
+    for (const std::string& name : names_in(arguments, option))
+      if (arguments.has("at") && (name == "last_seen" || name == "-last_seen"))
+        return base::fail(usage("last_seen has no history, so it cannot be combined with --at"));
   // The server would list the union of the network's block and that of the filter.
   const bool has_network = arguments.has("network-id") || arguments.has("cidr");
   for (const std::string& filter : arguments.all("where"))
@@ -61,7 +65,7 @@ std::vector<Column> host_columns_for_people(const Arguments& arguments, bool is_
     columns.insert(columns.end(),
                    {extra_host_column("MAC", "mac"), extra_host_column("Owner", "owner")});
   if (has_ended) columns.push_back({.title = "Status", .text = field("status"), .is_state = true});
-  if (arguments.has("subnets") || !is_arranged(arguments))  // Otherwise, `vrf` names metadata.
+  if (arguments.has("subnets") || !is_arranged(arguments))  // Otherwise, `vrf` is never blank.
     columns.push_back(
         required({.title = "VRF", .text = text_unless("vrf", "default"), .shrinks = true}));
   if (arguments.has("subnets")) {
@@ -87,7 +91,7 @@ RouteForPeople hosts_by_address(const Arguments& arguments, const ListRequest& r
     if (column.holds_ids) column = secondary({.title = "Network", .text = field("network")});
   if (arguments.has("columns"))  // These members would hide metadata of the same names.
     layout.prepare = [](boost::json::object& host) {
-      for (const char* const key : {"network", "vrf", "observation"}) host.erase(key);
+      for (const char* const key : {"network", "observation"}) host.erase(key);
     };
   const auto is_refusal = [](const CommandError& error) {
     return error.status == 400 || error.status == 403 || error.status == 404;
@@ -121,9 +125,9 @@ CommandResult list_allocations(Context& context) {
   for (const char* option : {"hostname", "owner", "tag", "status", "within"})
     if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
   if (const auto text = context.arguments.get("query")) query.emplace_back("q", *text);
-  if (auto added = add_where(context, query); !added) return added;
-  const ListRequest request =
-      limited_list(context.arguments, has_subnets ? "/addresses" : "/allocations", query);
+  const char* const path = has_subnets ? "/addresses" : "/allocations";
+  if (auto added = add_where(context, path, query); !added) return added;
+  const ListRequest request = limited_list(context.arguments, path, query);
   const Arguments& arguments = context.arguments;
   const ListLayout layout{
       .columns = has_subnets ? piped::address_list_columns() : piped::allocation_columns(),

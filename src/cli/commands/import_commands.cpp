@@ -520,8 +520,10 @@ class Importer {
     }
     std::vector<transfer::ReadError> rows;
     std::size_t existing_count = 0;
+    bool has_existing_network = false;
     const auto add = [&](const Place& place, std::string_view text, bool exists = false) {
       if (exists) ++existing_count;
+      has_existing_network = has_existing_network || (exists && text.starts_with("network "));
       rows.push_back({place.position, with_file_row(text), place.source});
     };
     const bool is_unclean = text_of(*problem, "reason") == "IMPORT_NOT_CLEAN";
@@ -548,6 +550,9 @@ class Importer {
     }
     error.message =
         fmt::format("{} row{} cannot be imported{}", count, count == 1 ? "" : "s", so_far());
+    // An update would overwrite the networks of whoever else uses these addresses.
+    if (has_existing_network && on_conflict_ == "fail" && !context_.arguments.has("vrf"))
+      error.message += ". If these are other networks with the same addresses, give their --vrf";
     if (existing_count > 0 && on_conflict_ == "fail")
       error.message += ". To skip or update existing objects, use --on-conflict skip or update";
     return error;

@@ -238,7 +238,7 @@ base::Result<std::set<std::string>, CommandError> networks_of_moved_hosts(
   std::set<std::string> networks;
   if (context.arguments.has("where")) {
     Query query{{"limit", std::to_string(moved_hosts_max)}};
-    if (auto added = add_where(context, query); !added) return base::fail(added.error());
+    TRY_VOID(add_where(context, "/allocations", query));
     if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
     const auto answer = context.client.get("/allocations", query);
     if (!answer) return base::fail(answer.error());

@@ -190,6 +190,7 @@ ListLayout network_layout() {
   return {.columns = piped::network_columns(),
           .if_empty = "No networks found",
           .fields_of = "network",
+          .named_only = named_network_columns(),
           .for_people = network_overview()};
 }
 
@@ -207,7 +208,7 @@ CommandResult network_list(Context& context) {
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   if (const auto text = context.arguments.get("search")) query.emplace_back("q", *text);
   add_place_filters(context.arguments, query);
-  if (auto added = add_where(context, query); !added) return added;
+  TRY_VOID(add_where(context, "/networks", query));
   return print_networks(context, limited_list(context.arguments, "/networks", std::move(query)));
 }
 

@@ -127,8 +127,6 @@ CommandResult observation_list(Context& context) {
   const std::uint64_t limit = arguments.has("sort") ? UINT64_MAX : limit_or(arguments, UINT64_MAX);
   ListLayout layout{piped::observation_columns(own_id.empty()), "No observations found"};
   layout.for_people.columns = observation_columns_for_people();
-  layout.for_people.named_columns =
-      with_replaced(layout.columns, {{.title = "Status", .text = observation_status}});
   const ListRequest request{(own_id.empty() ? "" : "/networks/" + own_id) + "/observations", query,
                             limit};
   if (!own_id.empty()) return print_own_list(context, own_id, request, std::move(layout));
@@ -136,7 +134,10 @@ CommandResult observation_list(Context& context) {
 }
 
 CommandResult observation_forget(Context& context) {
-  TRY(const auto subject, plain_address(context, context.arguments.positional(0)));
+  std::string subject = context.arguments.positional(0);
+  if (has_host_bits(subject)) {
+    TRY(subject, plain_address(context, subject));
+  }
   std::string within = subject;
   if (const auto address = ipam::parse_address(within))
     within = ipam::to_string(ipam::Prefix{*address, ipam::bits_of(address->family)});

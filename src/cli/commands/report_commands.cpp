@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "base/shell_quoting.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/utilization.hpp"
@@ -11,6 +12,7 @@
 #include "cli/piped/records.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/supplies.hpp"
+#include "ipam/model/address.hpp"
 
 namespace cli {
 
@@ -25,14 +27,12 @@ Column short_address_count(std::string title, const std::string& key) {
   return {.title = std::move(title), .text = text, .right_aligned = true, .sort_text = field(key)};
 }
 
-// A terminal has the same columns as a pipe, but its utilization includes reserved addresses.
 ListLayout stats_layout(const Arguments& arguments) {
   const auto for_people = with_replaced(
       piped::stats_columns(/*in_64s=*/true, /*with_observed=*/true),
       {required(short_address_count("Total IPs", "total_ips")),
        required(short_address_count("Available", "available_ips")),
-       required(short_address_count("Reserved", "reserved_ips")),
-       required({.title = "Utilization", .text = used_share, .right_aligned = true})});
+       required(short_address_count("Reserved", "reserved_ips"))});
   return {.columns = piped::stats_columns(arguments.has("in-64s"), arguments.has("columns")),
           .if_empty = "No networks found",
           .for_people = {.named_columns = for_people, .order = {"Network"}}};
@@ -65,9 +65,8 @@ bool contradicts_usage(const boost::json::object& stats) {
              percent_tolerated;
 }
 
-// Prints what follows the table. `only_row` is empty unless the table has exactly one row.
-CommandResult explain_stats(Context& context, const boost::json::object& only_row,
-                            bool is_misleading, std::uint64_t observed,
+// Prints the notes that follow the table.
+CommandResult explain_stats(Context& context, bool is_misleading, std::uint64_t observed,
                             const std::string& network) {
   // The columns are a promise to users, and leave no room for the usage.
   const auto note_usage = [&] {
@@ -83,29 +82,23 @@ CommandResult explain_stats(Context& context, const boost::json::object& only_ro
                                        "there. `ipam observation list {}` shows them.",
                                        observed, network));
   };
-  return print(context,
-               {.piped = is_arranged(context.arguments) ? "" : piped::used_share_line(only_row),
-                .for_people = std::string(),
-                .notes_for_people = note_usage,
-                .notes = note_observed});
+  return print(context, {.notes_for_people = note_usage, .notes = note_observed});
 }
 
 CommandResult stats_of_all_networks(Context& context) {
-  std::size_t count = 0;
   std::uint64_t observed = 0;
   bool is_misleading = false;
-  boost::json::object first;
+  std::string first_id;
   ListLayout layout = stats_layout(context.arguments);
   layout.prepare = [&](const boost::json::object& row) {
     // The list begins again if its node fails.
-    if (text_of(row, "network_id") == text_of(first, "network_id")) observed = 0;
-    if (++count == 1) first = row;
+    if (first_id.empty()) first_id = text_of(row, "network_id");
+    if (text_of(row, "network_id") == first_id) observed = 0;
     observed += observed_ips_of(row);
     is_misleading = is_misleading || contradicts_usage(row);
   };
   TRY_VOID(print_list(context, {"/stats"}, layout));
-  if (count != 1) first.clear();
-  return explain_stats(context, first, is_misleading, observed, "NETWORK");
+  return explain_stats(context, is_misleading, observed, "NETWORK");
 }
 
 CommandResult stats(Context& context) {
@@ -123,7 +116,7 @@ CommandResult stats(Context& context) {
   TRY_VOID(
       print(context,
             {.json = unarranged_json(context.arguments, *answer), .csv = table, .piped = table}));
-  return explain_stats(context, row, contradicts_usage(row), observed_ips_of(row), *id);
+  return explain_stats(context, contradicts_usage(row), observed_ips_of(row), *id);
 }
 
 CommandResult check_stats(const Arguments& arguments) {
@@ -137,6 +130,11 @@ CommandResult check_stats(const Arguments& arguments) {
 constexpr std::uint64_t audit_limit_default = 100;
 
 CommandResult audit(Context& context) {
+  if (const std::string resource = context.arguments.get("resource").value_or("");
+      ipam::parse_address(resource.substr(0, resource.find('/'))))
+    return base::fail(failed(printable(
+        fmt::format("--resource takes an ID such as net-1. To see the changes to {}, run "
+                    "`ipam history {}`", resource, base::shell_word(resource)))));
   Query query;
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);

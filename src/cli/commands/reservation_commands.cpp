@@ -118,7 +118,7 @@ CommandResult reservation_list(Context& context) {
   if (!path) return base::fail(path.error());
   Query query;
   add_at(context.arguments, query);
-  if (auto added = add_where(context, query); !added) return added;
+  TRY_VOID(add_where(context, "/networks/{id}/reservations", query));
   ListLayout layout{piped::reservation_columns(), "No reservations found"};
   layout.fields_of = "reservation";
   layout.for_people.columns = {{.title = "Start", .text = field("start")},

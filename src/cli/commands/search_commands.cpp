@@ -240,9 +240,10 @@ ListLayout search_layout() {
     return text_of(row, "name").empty() ? "" : description(row);
   };
   ListLayout layout{piped::search_columns()};
+  layout.named_only = {
+      {.title = "Description", .text = description, .shown = Shown::table_only, .shrinks = true}};
   auto& named = layout.for_people.named_columns;
-  named = with_replaced(layout.columns,
-                        {{.title = "Description", .text = description, .shrinks = true}});
+  named = layout.columns;
   named.push_back({.title = "Name", .text = field("name")});  // In --columns, it means the field.
   layout.for_people.columns = {
       {.title = "Address", .text = address},
@@ -272,7 +273,7 @@ CommandResult search(Context& context) {
   Query query = {{"q", search_text(context.arguments.positionals())},
                  {"limit", context.arguments.get("limit").value_or("100")}};
   if (const auto cursor = context.arguments.get("cursor")) query.emplace_back("cursor", *cursor);
-  if (auto added = add_where(context, query); !added) return added;
+  TRY_VOID(add_where(context, "/search", query));
   const Arguments& arguments = context.arguments;
   const auto json = [&]() -> ResponseBody {
     TRY(const auto answer, search_for_program(context, query, /*is_csv=*/false));

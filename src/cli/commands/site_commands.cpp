@@ -24,7 +24,7 @@ CommandResult list_totals(Context& context) {
   std::string key = context.arguments.get("by").value_or("site");
   Query query = {{"by", key}};
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
-  TRY_VOID(add_where(context, query));
+  TRY_VOID(add_where(context, "/stats/totals", query));
   key.front() = static_cast<char>(key.front() - 'a' + 'A');
   ListLayout layout{piped::totals_columns(key), "No networks found"};
   // A terminal omits the utilization, which would contradict the usage of the networks.
@@ -65,6 +65,7 @@ base::Result<boost::json::object, CommandError> read_site(Client& client, const 
 Content site_networks(Context& context, const boost::json::object& site) {
   ListLayout layout{.columns = piped::site_network_columns(),
                     .order = {"cidr", "vrf"},
+                    .named_only = named_network_columns(),
                     .for_people = network_overview()};
   std::erase_if(layout.for_people.columns, [](const Column& one) { return one.title == "Site"; });
   return table_of(context, layout, site.at("networks").as_array());

@@ -132,17 +132,38 @@ CommandResult check_token_list(const Arguments& arguments) {
   return base::Ok{};
 }
 
+// A team without an identity provider names ordinary tokens after its people. Returns the ID of
+// such a token, or an empty string.
+std::string ordinary_token_of(Context& context, const std::string& user) {
+  const auto response = context.client.get("/tokens");
+  if (!response) return "";
+  const auto tokens = context.client.list(*response);
+  if (!tokens) return "";
+  for (const boost::json::value& token : *tokens)
+    if (text_of(token.as_object(), "name") == user) return text_of(token.as_object(), "id");
+  return "";
+}
+
 CommandResult token_list(Context& context) {
-  const auto print = [&context](const ListRequest& request, const std::vector<Column>& columns) {
-    return print_list(context, request,
-                      {.columns = columns,
-                       .for_people = {.columns = token_columns_for_people(columns),
-                                      .if_empty = "No tokens found"}});
+  const auto print = [&context](const ListRequest& request, const std::vector<Column>& columns,
+                                const char* if_empty = "No tokens found") {
+    return print_list(
+        context, request,
+        {.columns = columns,
+         .for_people = {.columns = token_columns_for_people(columns), .if_empty = if_empty}});
   };
   if (context.arguments.has("all"))
     return print({"/tokens", {{"all", "true"}}}, piped::access_columns());
-  if (const auto user = context.arguments.get("user"))
-    return print({"/people/tokens", {{"user", *user}}}, piped::person_token_columns());
+  if (const auto user = context.arguments.get("user")) {
+    auto printed = print({"/people/tokens", {{"user", *user}}}, piped::person_token_columns(),
+                         "No sessions or personal tokens found");
+    if (!printed) return printed;
+    if (const std::string id = ordinary_token_of(context, *user); !id.empty())
+      print_message(context,
+                    fmt::format("Warning: the ordinary token {} also has the name {}, and --user "
+                                "does not list it. To see it, run `ipam token list`.", id, *user));
+    return printed;
+  }
   auto columns = piped::token_columns();
   columns.push_back(piped::account_column());
   return print({"/tokens"}, columns);
@@ -157,19 +178,13 @@ CommandResult check_token_revoke(const Arguments& arguments) {
   return base::Ok{};
 }
 
-// A team without an identity provider names ordinary tokens after its people.
 CommandError with_ordinary_token(Context& context, const std::string& user, CommandError error) {
   if (error.reason != "TOKEN_NOT_FOUND") return error;
-  const auto response = context.client.get("/tokens");
-  if (!response) return error;
-  const auto tokens = context.client.list(*response);
-  if (!tokens) return error;
-  for (const boost::json::value& token : *tokens)
-    if (text_of(token.as_object(), "name") == user)
-      error.message = fmt::format(
-          "nothing was revoked, because {} is the name of an ordinary token, and --user applies "
-          "only to sessions and personal tokens. To revoke it, run `ipam token revoke {}`",
-          user, text_of(token.as_object(), "id"));
+  if (const std::string id = ordinary_token_of(context, user); !id.empty())
+    error.message = fmt::format(
+        "nothing was revoked, because {} is the name of an ordinary token, and --user applies "
+        "only to sessions and personal tokens. To revoke it, run `ipam token revoke {}`",
+        user, id);
   return error;
 }
 

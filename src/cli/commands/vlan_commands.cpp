@@ -200,7 +200,7 @@ CommandResult vlan_list(Context& context) {
   for (const char* filter : {"group", "vid", "name", "status", "tag"})
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   add_place_filters(context.arguments, query);
-  TRY_VOID(add_where(context, query));
+  TRY_VOID(add_where(context, "/vlans", query));
   ListLayout layout = vlan_list_layout();
   layout.fields_of = "vlan";
   return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)), layout);

@@ -7,6 +7,7 @@
 
 #include "base/ascii.hpp"
 #include "cli/common/object_text.hpp"
+#include "cli/shared_options.hpp"
 
 namespace cli {
 namespace {
@@ -25,11 +26,40 @@ void add_field_for_people(std::vector<Column>& columns, Column column, const std
   columns.insert(columns.end() - (ends_with_id ? 1 : 0), secondary(std::move(column)));
 }
 
+bool lies_in_network(const std::string& kind) {
+  return kind == "allocation" || kind == "reservation";
+}
+
+// Returns true if `name` in --columns or --sort stands for this member of a row.
+bool names_member(const std::string& name, std::string_view member) {
+  boost::json::object row;
+  row[member] = true;
+  return value_named(row, name) != nullptr;
+}
+
+std::vector<std::string> arranged_names(const Arguments& arguments) {
+  std::vector<std::string> names = names_in(arguments, "columns");
+  for (const std::string& name : names_in(arguments, "sort"))
+    names.push_back(name.substr(name.starts_with('-') ? 1 : 0));
+  return names;
+}
+
+// Returns false if the name is certainly not that of a custom field.
+bool may_name_field(const std::string& name, const std::vector<Column>& columns) {
+  const auto is_named = [&name](std::string_view member) { return names_member(name, member); };
+  // The columns have other titles for these members of a row, or omit them.
+  constexpr std::string_view members[] = {"network_id", "owner",       "mac",   "allocated_at",
+                                          "expires_at", "released_at", "fence", "revision"};
+  return std::ranges::none_of(columns, is_named, &Column::title) &&
+         std::ranges::none_of(network_value_names, is_named) &&
+         std::ranges::none_of(members, is_named);
+}
+
 }  // namespace
 
 // A host inherits a field even if that is defined only for networks.
 ShownFields shown_fields_of(Context& context, const std::string& kind, bool is_for_people) {
-  const bool inherits = is_for_people && (kind == "allocation" || kind == "reservation");
+  const bool inherits = is_for_people && lies_in_network(kind);
   const auto body = context.client.get("/custom-fields");
   const auto all = context.client.list(body ? *body : "[]");
   ShownFields shown;
@@ -38,9 +68,39 @@ ShownFields shown_fields_of(Context& context, const std::string& kind, bool is_f
     boost::json::object definition = value.as_object();
     const bool is_own = std::ranges::count(split_list(text_of(definition, "kinds")), kind) > 0;
     const bool is_inherited = inherits && text_of(definition, "inherited") == "true";
-    if (is_inherited) shown.inherited_keys.push_back(text_of(definition, "key"));
+    if (is_inherited) shown.from_network.inherited_keys.push_back(text_of(definition, "key"));
     if (is_own || is_inherited) shown.definitions.emplace_back(std::move(definition));
   }
+  return shown;
+}
+
+ShownFields listed_fields_of(Context& context, const std::string& kind, bool is_for_people,
+                             const std::vector<Column>& columns) {
+  std::vector<std::string> names;
+  if (lies_in_network(kind)) names = arranged_names(context.arguments);
+  const auto is_named = [&names](std::string_view member) {
+    return std::ranges::any_of(names, [&](const auto& name) { return names_member(name, member); });
+  };
+  const bool inherits = is_for_people || std::ranges::any_of(names, [&](const std::string& name) {
+                          return may_name_field(name, columns);
+                        });
+  ShownFields shown;
+  if (inherits || context.arguments.has("sort")) shown = shown_fields_of(context, kind, inherits);
+  NetworkValues& values = shown.from_network;
+  const auto is_unnamed = [&](const std::string& key) {
+    return !is_named(key) && !is_named("metadata." + key);
+  };
+  if (!is_for_people) std::erase_if(values.inherited_keys, is_unnamed);
+  for (const std::string_view name : network_value_names) {
+    const auto is_own = [name](const Column& one) { return names_member(one.title, name); };
+    // JSON has no columns, and its rows have a VRF if the table does.
+    const bool is_present = std::ranges::any_of(columns, is_own) &&
+                            (context.format != OutputFormat::json || name == "vrf");
+    if (is_named(name) && !is_present && (kind == "allocation" || name != "last_seen"))
+      values.names.emplace_back(name);
+  }
+  values.is_required =
+      !values.names.empty() || !std::ranges::all_of(values.inherited_keys, is_unnamed);
   return shown;
 }
 
@@ -48,7 +108,7 @@ void add_field_columns(ChosenLayout& layout, const ShownFields& fields) {
   const auto is_taken = [&layout](const std::string& title) {
     return has_column_titled(layout.columns, title);
   };
-  layout.inherited_keys = fields.inherited_keys;
+  layout.from_network = fields.from_network;
   for (const boost::json::value& value : fields.definitions) {
     const std::string key = text_of(value.as_object(), "key");
     const std::string label = text_of(value.as_object(), "label");
@@ -74,7 +134,7 @@ void add_field_columns(ChosenLayout& layout, const ShownFields& fields) {
 boost::json::object with_field_labels(Context& context, const std::string& kind,
                                       boost::json::object object) {
   const ShownFields fields = shown_fields_of(context, kind, /*is_for_people=*/true);
-  IdNames(context, fields.inherited_keys).add_inherited(object, " (inherited)");
+  IdNames(context, fields.from_network).add_inherited(object, " (inherited)");
   boost::json::value* const metadata = object.if_contains("metadata");
   if (metadata == nullptr || !metadata->is_object()) return object;
   boost::json::object shown, defined;

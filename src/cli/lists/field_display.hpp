@@ -10,11 +10,15 @@ namespace cli {
 
 struct ShownFields {
   boost::json::array definitions = {};
-  std::vector<std::string> inherited_keys = {};
+  NetworkValues from_network = {};
 };
 
 // Reads the custom fields of a kind of object, such as "network". A failure counts as no fields.
 ShownFields shown_fields_of(Context& context, const std::string& kind, bool is_for_people);
+// The same for a list. It sends no request if the output needs no fields, and it adds the values of
+// networks that --columns or --sort name. `columns` are the list's own.
+ShownFields listed_fields_of(Context& context, const std::string& kind, bool is_for_people,
+                             const std::vector<Column>& columns);
 
 // Adds the order of their choices for --sort, and for people the fields that are marked as columns.
 void add_field_columns(ChosenLayout& layout, const ShownFields& fields);

@@ -19,10 +19,10 @@ CommandError with_partial_output(CommandError error, const OutputQueue& output) 
 // Chooses the variant of each layout that one command tries.
 class LayoutChooser {
  public:
-  LayoutChooser(Context& context, const std::string& fields_of)
+  LayoutChooser(Context& context, const ListLayout& layout)
       : context_(context), is_for_people_(is_for_terminal(context.io, context.format)) {
-    if (!fields_of.empty() && (is_for_people_ || context.arguments.has("sort")))
-      fields_ = shown_fields_of(context, fields_of, is_for_people_);
+    if (!layout.fields_of.empty())
+      fields_ = listed_fields_of(context, layout.fields_of, is_for_people_, layout.columns);
   }
 
   ChosenLayout choose(const ListLayout& layout) const {
@@ -35,9 +35,10 @@ class LayoutChooser {
     ChosenLayout chosen{.is_for_people = is_for_people_,
                         .columns = either(people.named_columns, layout.columns),
                         .shown_columns = people.columns,
+                        .named_only = layout.named_only,
                         .if_empty = either(people.if_empty, layout.if_empty),
                         .order = either(people.order, layout.order),
-                        .prepare = people.prepare ? people.prepare : layout.prepare};
+                        .prepare = layout.prepare};
     add_field_columns(chosen, fields_);
     return chosen;
   }
@@ -160,7 +161,7 @@ ListRequest limited_list(const Arguments& arguments, std::string path, Query que
 
 CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout,
                          const std::optional<RouteForPeople>& route) {
-  return LayoutChooser(context, layout.fields_of)
+  return LayoutChooser(context, layout)
       .print(request, layout, route, std::bind_front(stream_list, std::ref(context)));
 }
 
@@ -176,13 +177,12 @@ CommandResult print_unpaged_list(Context& context, const ListRequest& request,
                  "Note: the list has reached its --limit, so there may be more rows.");
     return base::Ok{};
   };
-  return LayoutChooser(context, layout.fields_of).print(request, layout, std::nullopt, print_one);
+  return LayoutChooser(context, layout).print(request, layout, std::nullopt, print_one);
 }
 
 CommandResult print_returned_list(Context& context, const std::string& body,
                                   const ListLayout& layout) {
-  return print_received_list(context, body,
-                             LayoutChooser(context, layout.fields_of).choose(layout));
+  return print_received_list(context, body, LayoutChooser(context, layout).choose(layout));
 }
 
 Content table_of(Context& context, ListLayout layout, boost::json::array rows) {

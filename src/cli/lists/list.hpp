@@ -21,7 +21,6 @@ struct LayoutForPeople {
   std::vector<Column> named_columns = {};  // --columns and --sort know these and `columns`.
   std::string if_empty = {};
   std::vector<std::string> order = {};
-  PrepareRow prepare = {};
   Query query = {};                   // These parameters are added to the request.
   std::function<void()> before = {};  // This precedes the request, and may send others.
 };
@@ -33,6 +32,8 @@ struct ListLayout {
   std::vector<std::string> order = {};  // Default sort columns, applied after those of --sort.
   PrepareRow prepare = {};              // print_list() calls this for each row, except for JSON.
   std::string fields_of = {};           // The kind of the rows, if they can have custom fields.
+  // Only --columns and --sort know these, and prefer them. CSV ignores those for tables only.
+  std::vector<Column> named_only = {};
   LayoutForPeople for_people = {};
 };
 

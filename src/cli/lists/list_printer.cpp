@@ -23,11 +23,11 @@ std::vector<std::string> sort_names(const Context& context, const ChosenLayout& 
 
 ListPrinter::ListPrinter(Context& context, const ChosenLayout& layout)
     : context_(context),
-      names_(context, layout.inherited_keys),
-      needs_names_(layout.is_for_people &&
-                   (!layout.inherited_keys.empty() ||
-                    std::ranges::any_of(layout.columns, &Column::holds_ids) ||
+      names_(context, layout.from_network),
+      shows_names_(layout.is_for_people &&
+                   (std::ranges::any_of(layout.columns, &Column::holds_ids) ||
                     std::ranges::any_of(layout.shown_columns, &Column::holds_ids))),
+      needs_names_(shows_names_ || !layout.from_network.is_empty()),
       if_empty_(layout.if_empty),
       chosen_names_(names_in(context.arguments, "columns")),
       known_columns_(nameable_columns(layout)),
@@ -49,7 +49,7 @@ ListPrinter::ListPrinter(Context& context, const ChosenLayout& layout)
 
 std::vector<Column> ListPrinter::columns_with_names(std::vector<Column> columns) {
   for (Column& column : columns)
-    if (needs_names_ && column.holds_ids)
+    if (shows_names_ && column.holds_ids)
       column.text = [this, ids = column.text](const boost::json::object& row) {
         return names_.names_of(ids(row));
       };
@@ -58,7 +58,12 @@ std::vector<Column> ListPrinter::columns_with_names(std::vector<Column> columns)
 
 std::vector<Column> ListPrinter::nameable_columns(const ChosenLayout& layout) {
   if (context_.format == OutputFormat::json) return {};
-  std::vector<Column> columns = layout.columns;
+  std::vector<Column> columns;
+  for (const Column& column : layout.named_only) {
+    if (column.shown == Shown::table_only && context_.format == OutputFormat::csv) continue;
+    columns.emplace_back(column).shown = Shown::always;
+  }
+  columns.insert(columns.end(), layout.columns.begin(), layout.columns.end());
   for (const Column& column : layout.shown_columns)
     if (std::ranges::count(columns, column.title, &Column::title) == 0) columns.push_back(column);
   return columns_with_names(std::move(columns));
@@ -70,7 +75,7 @@ std::vector<Column> ListPrinter::shown_columns(const ChosenLayout& layout) {
   for (const std::string& name : chosen_names_)
     chosen.push_back(column_named(known_columns_, name));
   if (!chosen.empty()) return chosen;
-  if (!layout.is_for_people) return known_columns_;
+  if (!layout.is_for_people) return layout.columns;
   return without_empty_columns(
       columns_with_names(layout.shown_columns.empty() ? layout.columns : layout.shown_columns));
 }
@@ -83,11 +88,14 @@ void ListPrinter::add(const boost::json::object& row) {
     arrange(row);
 }
 
-void ListPrinter::arrange(const boost::json::object& row) {
+void ListPrinter::arrange(const boost::json::object& row, std::string_view received) {
   std::erase_if(unused_names_, [&row](const UnusedName& unused) {
     return value_named(row, unused.name) != nullptr || !unused.column.text(row).empty();
   });
-  encode(row);
+  if (context_.format == OutputFormat::json && chosen_names_.empty() && !received.empty())
+    encoded_ = received;
+  else
+    encode(row);
   if (order_.is_empty())
     emit(encoded_);
   else
@@ -149,7 +157,8 @@ CommandResult ListPrinter::finish() {
     boost::json::value row = client::parse_or_null(*text);
     if (!row.is_object()) return base::fail(unreadable_spool());
     names_.add_inherited(row.get_object());
-    arrange(row.get_object());
+    if (auto read = names_.result(); !read) return read;
+    arrange(row.get_object(), *text);
   }
   if (unnamed.has_failed()) return base::fail(unreadable_spool());
   while (emitted_ < limit_ && !output_.has_failed()) {

@@ -21,12 +21,12 @@ struct ChosenLayout {
   bool is_for_people = false;
   std::vector<Column> columns;             // --columns and --sort can name these.
   std::vector<Column> shown_columns = {};  // The default columns, if they differ from `columns`.
+  std::vector<Column> named_only = {};
   std::string if_empty;
   std::vector<std::string> order;
   std::function<void(boost::json::object&)> prepare;
   ChoiceOrders choices = {};  // Unlike the other members, this also applies to JSON.
-  // A row without a value for one of these metadata keys shows its network's.
-  std::vector<std::string> inherited_keys = {};
+  NetworkValues from_network = {};
 };
 
 class ListPrinter {
@@ -50,7 +50,8 @@ class ListPrinter {
   std::vector<Column> columns_with_names(std::vector<Column> columns);
   std::vector<Column> nameable_columns(const ChosenLayout& layout);
   std::vector<Column> shown_columns(const ChosenLayout& layout);
-  void arrange(const boost::json::object& row);
+  // `received` is the row's JSON before values were added to it, or empty if none were.
+  void arrange(const boost::json::object& row, std::string_view received = {});
   void encode(const boost::json::object& row);
   void emit(std::string_view encoded);
   CommandResult print_table();
@@ -58,6 +59,7 @@ class ListPrinter {
 
   Context& context_;
   IdNames names_;
+  const bool shows_names_;
   // Names cannot be requested while the list arrives, so its rows wait in unnamed_rows_.
   const bool needs_names_;
   Spool unnamed_rows_;

@@ -35,25 +35,39 @@ base::Result<std::vector<std::string>, CommandError> cidrs_of_address(Context& c
   return cidrs;
 }
 
-}  // namespace
-
-bool has_host_bits(std::string_view text) {
+// Reads ADDRESS/LENGTH.
+std::optional<transfer::Interface> address_with_length(std::string_view text) {
   const std::size_t slash = text.find('/');
   if (slash == std::string_view::npos || !ipam::parse_address(text.substr(0, slash)) ||
       text.find_first_not_of("0123456789", slash + 1) != std::string_view::npos)
-    return false;
+    return std::nullopt;
   const auto interface = transfer::read_interface(text);
-  return interface && interface->has_network && interface->address != interface->network.base;
+  if (!interface || slash + 1 == text.size()) return std::nullopt;
+  return *interface;
+}
+
+}  // namespace
+
+bool has_host_bits(std::string_view text) {
+  const auto interface = address_with_length(text);
+  return interface && interface->address != interface->network.base;
+}
+
+bool is_host_with_length(std::string_view text) {
+  const auto interface = address_with_length(text);
+  return interface && (interface->address != interface->network.base ||
+                       interface->network.length + 1 >= ipam::bits_of(interface->address.family));
 }
 
 base::Result<std::string, CommandError> plain_address(Context& context, const std::string& text,
                                                       const AddressScope& scope) {
-  if (!has_host_bits(text)) return text;
+  const auto interface = address_with_length(text);
+  if (!interface) return text;
   for (const char* option : {"count", "all", "keep-offset"})
-    if (context.arguments.has(option)) return base::fail(failed(ipam::parse_prefix(text).error()));
-  const transfer::Interface interface = *transfer::read_interface(text);
-  const std::string ip = ipam::to_string(interface.address);
-  const std::string cidr = ipam::to_string(interface.network);
+    if (context.arguments.has(option) && has_host_bits(text))
+      return base::fail(failed(ipam::parse_prefix(text).error()));
+  const std::string ip = ipam::to_string(interface->address);
+  const std::string cidr = ipam::to_string(interface->network);
   TRY(const auto cidrs, cidrs_of_address(context, ip, scope));
   const auto other = std::ranges::find_if(cidrs, [&](const auto& one) { return one != cidr; });
   if (other == cidrs.end()) return ip;
@@ -67,7 +81,7 @@ base::Result<std::string, CommandError> plain_address(Context& context, const st
 
 CommandResult make_address_plain(Context& context, boost::json::object& body, const char* field,
                                  const AddressScope& scope) {
-  if (!has_host_bits(text_of(body, field))) return base::Ok{};
+  if (!address_with_length(text_of(body, field))) return base::Ok{};
   TRY(const auto ip, plain_address(context, text_of(body, field), scope));
   body[field] = ip;
   return base::Ok{};
@@ -83,6 +97,8 @@ base::Result<std::vector<std::string>, CommandError> plain_range(Context& contex
                                                                  std::vector<std::string> bounds,
                                                                  const AddressScope& scope) {
   for (std::string& bound : bounds) {
+    // A network can stand for a range.
+    if (bounds.size() == 1 ? !has_host_bits(bound) : !is_host_with_length(bound)) continue;
     TRY(bound, plain_address(context, bound, scope));
   }
   // read_range() would ignore a prefix length, and thereby turn a network into one address.

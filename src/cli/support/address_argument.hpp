@@ -13,6 +13,9 @@ namespace cli {
 
 // Returns true for 10.0.0.77/24, and false for 10.0.0.0/24 and 10.0.0.77.
 bool has_host_bits(std::string_view text);
+// Returns true if the text is more likely a host than a network: it has host bits, or is the lower
+// end of a link (10.0.0.0/31) or a loopback (10.0.0.1/32).
+bool is_host_with_length(std::string_view text);
 
 struct AddressScope {
   // An ID or a CIDR. If it is empty, the address belongs to the smallest network that contains it.
@@ -22,7 +25,8 @@ struct AddressScope {
 };
 
 // Turns 10.0.0.77/24 into 10.0.0.77. Fails if the address's network has another length, and with
-// --count, --all or --keep-offset, which suggest that the user meant the network.
+// --count, --all or --keep-offset, which suggest that the user meant the network. 10.0.0.0/31 also
+// becomes an address, so a caller that accepts a network must check has_host_bits() first.
 base::Result<std::string, CommandError> plain_address(Context& context, const std::string& text,
                                                       const AddressScope& scope = {});
 // Applies plain_address() to a field of a request, if the request has that field.

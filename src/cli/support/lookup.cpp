@@ -260,6 +260,8 @@ CommandResult add_block(Context& context, const std::string& name, Query& query)
 FoundObject find_allocation(Context& context, const std::string& name, bool is_release) {
   if (!is_allocation_id(name)) {
     const AddressScope scope{context.arguments.get("network-id").value_or("")};
+    // Somebody who releases 10.0.0.0/24 means the network, for which find_holder() has advice.
+    if (is_release && !is_host_with_length(name)) return find_holder(context, name, is_release);
     TRY(const auto ip, plain_address(context, name, scope));
     return find_holder(context, ip, is_release);
   }

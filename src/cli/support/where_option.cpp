@@ -3,8 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
+#include "api/core/route_table.hpp"
 #include "api/filter/filter_names.hpp"
+#include "api/filter/filter_syntax.hpp"
+#include "base/assert.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
@@ -152,6 +156,49 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
   return send_bulk(context, words, body, std::move(answer));
 }
 
+const api::Route& list_route(std::string_view pattern) {
+  const auto routes = api::route_table();
+  const auto found = std::ranges::find_if(routes, [pattern](const api::Route& route) {
+    return route.method == http::Method::get && route.pattern == pattern;
+  });
+  ASSERT(found != routes.end());
+  return *found;
+}
+
+// Appends the parameters for --where. One for which `is_taken` returns false becomes a term of
+// `filter`. That function gets the name and whether the query has it several times.
+CommandResult append_where(Context& context, Query& query,
+                           const std::function<bool(std::string_view, bool)>& is_taken) {
+  // A failure counts as no field, and the next request reports an outage.
+  const api::IsField is_field = [&context](std::string_view key) {
+    const auto fields = context.client.get("/custom-fields", {{"key", std::string(key)}});
+    if (!fields) return false;
+    const auto list = context.client.list(*fields);
+    return list && !list->empty();
+  };
+  Query all = query;
+  for (const std::string& filter : context.arguments.all("where")) {
+    if (filter.empty()) return base::fail(usage("--where needs a filter, such as site=London"));
+    all.push_back(api::parameter_of_where(filter, is_field));
+  }
+  for (std::size_t i = query.size(); i < all.size(); ++i) {
+    const auto& [name, value] = all[i];
+    if (is_taken(name, std::ranges::count(all, name, &Query::value_type::first) > 1))
+      query.push_back(all[i]);
+    else
+      query.emplace_back(api::filter_parameter, api::filter_text_of({{name, "=", value, true}}));
+  }
+  return base::Ok{};
+}
+
+// POST /bulk takes the filters of the list of its objects.
+bool is_bulk_filter(std::string_view op, std::string_view name) {
+  if (op.starts_with("network.")) return api::is_among(name, list_route("/networks").filters);
+  if (op.starts_with("allocation.")) return api::is_among(name, list_route("/allocations").filters);
+  return name == "network_id" || name == "vrf" || name == "within" ||
+         api::is_among(name, list_route("/networks/{id}/reservations").filters);
+}
+
 }  // namespace
 
 OptionSpec where_option(std::string_view purpose) {
@@ -172,30 +219,20 @@ OptionSpec choosing_where_option(std::string_view network, std::string_view need
   return option;
 }
 
-CommandResult add_where(Context& context, Query& query) {
-  const Arguments& arguments = context.arguments;
-  // A failure counts as no field, and the next request reports an outage.
-  const api::IsField is_field = [&context](std::string_view key) {
-    const auto fields = context.client.get("/custom-fields", {{"key", std::string(key)}});
-    if (!fields) return false;
-    const auto list = context.client.list(*fields);
-    return list && !list->empty();
-  };
-  // Only some routes have the parameter `ip`, so a range and its alternatives go into the filter.
-  const bool has_range = std::ranges::any_of(arguments.all("where"), [](const std::string& one) {
-    return one.starts_with("ip=") && one.find('-') != std::string::npos;
+CommandResult add_where(Context& context, std::string_view list, Query& query) {
+  if (!context.arguments.has("where")) return base::Ok{};
+  const api::Route& route = list_route(list);
+  return append_where(context, query, [&route](std::string_view name, bool is_repeated) {
+    return api::is_among(name, is_repeated ? route.filters : route.parameters);
   });
-  for (const std::string& filter : arguments.all("where")) {
-    if (filter.empty()) return base::fail(usage("--where needs a filter, such as site=London"));
-    if (has_range && filter.starts_with("ip=")) query.emplace_back(api::filter_parameter, filter);
-    else query.push_back(api::parameter_of_where(filter, is_field));
-  }
-  return base::Ok{};
 }
 
 CommandResult put_where(Context& context, boost::json::object& body) {
   Query filters;
-  TRY_VOID(add_where(context, filters));
+  const auto is_taken = [op = text_of(body, "op")](std::string_view name, bool) {
+    return op.empty() || is_bulk_filter(op, name);  // The choice of a network has its own keys.
+  };
+  TRY_VOID(append_where(context, filters, is_taken));
   for (const char* const option : {"vrf", "from-vrf"}) {
     const auto vrf = context.arguments.get(option);
     if (!vrf) continue;
@@ -253,7 +290,7 @@ CommandResult change_matching_vlans(Context& context, boost::json::object fields
   constexpr std::string_view op = "vlan.update";
   warn_of_cut_values(context);
   Query filters;
-  TRY_VOID(add_where(context, filters));
+  TRY_VOID(add_where(context, "/vlans", filters));
   boost::json::object body = bulk_body(context.arguments, op, std::move(fields));
   boost::json::array& ids = body["ids"].emplace_array();
   const auto take = [&ids](boost::json::object& vlan) { ids.emplace_back(text_of(vlan, "id")); };

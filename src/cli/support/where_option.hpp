@@ -14,10 +14,11 @@ namespace cli {
 OptionSpec where_option(std::string_view purpose);
 // Returns the --where option of a command that chooses a network, which takes only KEY=VALUE.
 OptionSpec choosing_where_option(std::string_view network, std::string_view need);
-// Appends the filters of --where to `query`. The server checks and applies them.
-CommandResult add_where(Context& context, Query& query);
+// Appends the filters of --where to the query of the route `list`, such as "/networks". A key that
+// is not a parameter of that route goes into `filter`. The server checks and applies them.
+CommandResult add_where(Context& context, std::string_view list, Query& query);
 // Stores the filters of --where in the `where` field of `body`. If --vrf or --from-vrf is given, it
-// is added as another filter.
+// is added as another filter. REQUIRES: the body of a bulk change has its `op`.
 CommandResult put_where(Context& context, boost::json::object& body);
 
 // Appends three options: --where, --dry-run and --yes. The user gives --where in place of the

@@ -151,8 +151,8 @@ def inherited_values_appear_on_a_terminal(env: Environment) -> None:
     check_equal(on_terminal(env, 'reservation', 'list', 'net-1')[1][-2], 'lab', 'the reservation')
     shown = on_terminal(env, 'allocation', 'show', '10.0.0.1')
     check(['lab', '(inherited)'] in [line[1:] for line in shown], str(shown))
-    check('lab' not in ipam_line(env, 'list --columns=ip,zone').stdout,
-          'a pipe has only own values')
+    check('lab' in ipam_line(env, 'list --columns=ip,zone').stdout, 'the column in a pipe')
+    check('lab' not in ipam_line(env, 'list --output json').stdout, 'JSON has only own values')
 
 
 @test()

@@ -105,7 +105,7 @@ def active_hosts_are_listed_in_address_order(env: Environment) -> None:
         'allocate 10.0.0.7 -k 3 -t a', 'allocate 10.0.0.1', 'release 10.0.0.1')
     check_equal([line.split()[0] for line in view(env, 'list')],
                 ['IP', '10.0.0.7', '10.0.1.9', '10.0.1.10', '2001:db8::1'], 'the order')
-    check_has(view(env, 'list --columns ip,vrf'), '10.0.1.9 mine')
+    check_has(view(env, 'list --columns ip,vrf,metadata.vrf'), '10.0.1.9 default mine')
     for options in ('', '--all', '--at 8', '-t a', '--within 10.0.0.8/29', '--vrf default',
                     '--where status=released', '--where status!=allocated', '--where ip=10.0.0.8',
                     '--where network_id=net-2', '--where ip=10.0.0.8-10.0.1.9'):

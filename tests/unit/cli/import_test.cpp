@@ -201,7 +201,8 @@ TEST_CASE("import says which line of the file was refused") {
       {"position":2,"object":"network 11.0.0.0/8","action":"keep","fields":{}}]})");
   CHECK(world.run(import_prefixes) == 1);
   CHECK(world.err == "row 4: network 11.0.0.0/8 already exists\n"
-                     "Error: 1 row cannot be imported: nothing was imported. To skip or update "
+                     "Error: 1 row cannot be imported: nothing was imported. If these are other "
+                     "networks with the same addresses, give their --vrf. To skip or update "
                      "existing objects, use --on-conflict skip or update\n");
   CHECK(world.raw_requests.back().query == "format=json&on_conflict=skip&dry_run=true");
   world.answer(409, R"({"error":"nothing was imported: at 2: it exists","position":2,

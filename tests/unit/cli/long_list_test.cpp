@@ -111,11 +111,19 @@ TEST_CASE("sort keys order negative numbers, numbers in text and prefixes in bot
 
 TEST_CASE("the last row of a long table still decides its widths") {
   World world;
+  world.answer(200, "[]");  // There are no custom fields.
   world.answer(200, "[" + numbered_rows(many) + R"(,{"id":"a-very-long-id","note":"y"}])");
   CHECK(world.run({"list", "--columns", "id,note"}, 0) == 0);
   CHECK(world.out.starts_with("ID              note\nalloc-0         xxx"));
   CHECK(world.out.ends_with("x\na-very-long-id  y\n"));
   CHECK(std::ranges::count(world.out, '\n') == many + 2);
+}
+
+TEST_CASE("a list that names no value of a network sends a single request") {
+  World world;
+  world.answer(200, R"([{"id":"alloc-1","network_id":"net-1","ip":"10.0.0.1"}])");
+  CHECK(world.run({"list", "--columns", "ip,hostname,owner,network"}, 0) == 0);
+  CHECK(world.requests.size() == 1);
 }
 
 TEST_CASE("a long list is sorted completely before --limit applies") {
