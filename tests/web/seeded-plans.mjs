@@ -17,14 +17,15 @@ function figureOf({plain, named, pool}, taken, hasSubnet) {
     const [used, size] = [hosts.filter((host) => taken.has(host)).length, hosts.length];
     return {kind, used, size, shortage: canWarn ? (10 * used >= 9 * size) + (used === size) : 0};
   };
-  const [{kind, used, size} = count('static', [])] = [
+  const [{kind, used, size}] = [
     {kind: 'subnets', used: 64, size: hasSubnet ? 256 : 0, shortage: 0},
-    count('dhcp', pool, true), count('static', plain, !hasSubnet)]
+    count('dhcp', pool, true), count('static', plain.length > 0 ? plain : named, !hasSubnet)]
       .filter((one) => one.size > 0)
       .sort((a, b) => b.shortage - a.shortage || b.used / b.size - a.used / a.size);
   if (kind !== 'static') return `${kind} ${used} of ${size}`;
   const hosts = count(kind, named).used;
   const vacant = hosts < named.length ? `, ${named.length - hosts} reserved` : '';
+  if (plain.length === 0) return `${kind} ${hosts} of ${hosts}${vacant}`;
   return `${kind} ${used + hosts} of ${size + hosts}${vacant}`;
 }
 

@@ -40,6 +40,8 @@ auto prominence_of(const Supply& supply) {
 
 Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
   const std::uint32_t low_percent = ipam::low_percent_of(network);
+  const bool is_wholly_reserved = use.hosts.size == 0;
+  if (is_wholly_reserved) use.hosts = use.ranges;
   const bool are_hosts_meant_to_fill = use.subnets.size > 0 || use.hosts.size < static_supply_min;
 
   Capacity capacity{.today = use.today, .is_silenced = ipam::is_capacity_silenced(network)};
@@ -57,7 +59,8 @@ Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
   add({SupplyKind::subnets, std::move(use.subnets)}, true);
   // A container allocates no addresses automatically.
   if (network.status() != ipam::NetworkStatus::container) {
-    add({SupplyKind::hosts, std::move(use.hosts)}, are_hosts_meant_to_fill);
+    add({.use = std::move(use.hosts), .is_wholly_reserved = is_wholly_reserved},
+        are_hosts_meant_to_fill);
     capacity.ranges = std::move(use.ranges);
   }
   if (use.pools.size == 0) return capacity;
@@ -131,17 +134,16 @@ const Supply* Capacity::find(SupplyKind kind) const {
 
 std::vector<Supply> Capacity::shown() const {
   std::vector<Supply> figures;
-  figures.reserve(supplies.size() + 1);
+  figures.reserve(supplies.size());
   // The allocations in a pool without a report are a lower bound of its use.
   for (const Supply& one : supplies)
     figures.push_back({one.kind, {one.use.size, one.use.used},
                        one.is_known || (one.state == CapacityState::unknown && one.use.used > 0),
-                       one.can_warn, one.state, one.forecast});
-  if (ranges.size > 0 && find(SupplyKind::hosts) == nullptr) figures.emplace_back();
+                       one.can_warn, one.state, one.forecast, one.is_wholly_reserved});
   std::ranges::sort(figures, std::greater(), prominence_of);
   for (Supply& figure : figures) {
     if (figure.kind != SupplyKind::hosts) continue;
-    figure.is_wholly_reserved = figure.use.size == 0;
+    if (figure.is_wholly_reserved) figure.use = {};
     figure.reserved = ranges.size - ranges.used;
     figure.use.size += ranges.used;
     figure.use.used += ranges.used;

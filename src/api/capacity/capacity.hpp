@@ -39,9 +39,9 @@ struct Supply {
   bool can_warn = false;  // If this is false, the state is `ok`.
   CapacityState state = CapacityState::ok;
   std::optional<Forecast> forecast = {};
-  // Only Capacity::shown() sets these two.
-  ipam::U128 reserved = 0;  // the vacant addresses of named ranges, which `use` leaves out
-  bool is_wholly_reserved = false;
+  bool is_wholly_reserved = false;  // Named ranges hold all static addresses, and form the supply.
+  // Only Capacity::shown() sets this: the vacant addresses of named ranges, which `use` leaves out.
+  ipam::U128 reserved = 0;
 
   // A wholly reserved supply is only as full as its named ranges.
   double share() const;
@@ -54,7 +54,7 @@ struct Capacity {
   ipam::Day today = 0;
   std::vector<Supply> supplies = {};  // The one that decides the state comes first.
   bool is_silenced = false;
-  ipam::SupplyUse ranges = {};  // Named ranges affect only shown(), and never a state.
+  ipam::SupplyUse ranges = {};  // These affect a state only if they form the static supply.
 
   CapacityState state() const { return supplies.empty() ? CapacityState::ok : supplies[0].state; }
   bool is_running_out() const { return state() >= CapacityState::low; }
@@ -63,8 +63,8 @@ struct Capacity {
   const Supply* find(SupplyKind kind) const;
   // Returns the supplies as people see them, without their history. The first one stands for the
   // network: it has the worst shortage, and is the fullest among equals. The hosts of named ranges
-  // do not affect that order. They count in both numbers of the static supply, whose difference is
-  // therefore what can be allocated automatically.
+  // count in both numbers of the static supply, whose difference is therefore what can be allocated
+  // automatically. They affect the order only in a wholly reserved supply.
   std::vector<Supply> shown() const;
   // Is like urgency(), but has the share of the figure that stands for the network.
   std::optional<Urgency> shown_urgency() const;

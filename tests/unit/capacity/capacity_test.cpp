@@ -91,11 +91,11 @@ TEST_CASE("links, parents and small remainders warn only with a threshold") {
   CHECK(world.judged(1) == "unknown, dhcp null/247, static 7/7");
   CHECK(world.judged(2) == "ok, subnets 8/8");
   CHECK(world.judged(3) == "ok, static 2/2");
-  CHECK(world.listed("stats/fullest?order=capacity", "network_id") == "net-1");
+  CHECK(world.listed("stats/fullest", "network_id") == "net-1");
   for (int network = 1; network <= 4; ++network)
     world.must(patch(fmt::format("networks/net-{}", network), R"({"threshold_percent":80})"));
   CHECK(world.listed("networks?filter=capacity%3Dfull") == "net-1 net-2 net-3");
-  CHECK(world.judged(4) == "ok");
+  CHECK(world.judged(4) == "ok, static 0/2 wholly");
 }
 
 TEST_CASE("transit subnets and deprecated networks warn only with a threshold") {
@@ -119,8 +119,7 @@ TEST_CASE("the figure counts the hosts of named ranges in every state") {
   world.report(1, 201, 202, "reply");
   CHECK(world.judged(1) == "ok, static 0/50");
   CHECK(world.judged(1, "shown") == "ok, static 201/251 +2");
-  CHECK(world.listed("stats/fullest?order=capacity", "network_id").empty());
-  CHECK(world.listed("stats/fullest?order=shown", "network_id") == "net-1");
+  CHECK(world.listed("stats/fullest", "network_id") == "net-1");
   world.allocate(1, 44);
   CHECK(world.judged(1, "shown") == "ok, static 245/251 +2");
   world.allocate(1, 1);
@@ -129,7 +128,7 @@ TEST_CASE("the figure counts the hosts of named ranges in every state") {
   CHECK(world.judged(1, "shown") == "full, static 251/251 +2");
 }
 
-TEST_CASE("a wholly reserved LAN has nothing to allocate, and does not hide its pool") {
+TEST_CASE("the reservations of a wholly reserved LAN are its static supply") {
   Planner world;
   for (const char* cidr : {"10.0.1.0/24", "10.0.2.0/24"}) add_network(world, cidr);
   world.reserve(1, 1, 254);
@@ -139,11 +138,32 @@ TEST_CASE("a wholly reserved LAN has nothing to allocate, and does not hide its 
   CHECK(world.judged(2, "shown") == "unknown, dhcp null/155, static 0/0 +99 wholly");
   for (const int network : {1, 2}) world.report(network, 1, 20, "reply");
   world.report(2, 100, 101, "lease");
-  CHECK(world.judged(1) == "ok");
+  CHECK(world.judged(1) == "ok, static 20/254 wholly");
   CHECK(world.judged(1, "shown") == "ok, static 20/20 +234 wholly");
-  CHECK(world.judged(2, "shown") == "ok, dhcp 2/155, static 20/20 +79 wholly");
-  world.report(1, 21, 254, "reply");
-  CHECK(world.judged(1, "shown") == "ok, static 254/254 wholly");
+  CHECK(world.judged(2, "shown") == "ok, static 20/20 +79 wholly, dhcp 2/155");
+  world.report(2, 100, 149, "lease");
+  CHECK(world.judged(2, "shown") == "ok, dhcp 50/155, static 20/20 +79 wholly");
+  world.report(1, 21, 229, "reply");
+  CHECK(world.judged(1) == "low, static 229/254 wholly");
+  world.report(1, 230, 254, "reply");
+  CHECK(world.judged(1, "shown") == "full, static 254/254 wholly");
+  CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-1");
+  CHECK(world.listed("stats/fullest", "network_id") == "net-1 net-2");
+}
+
+TEST_CASE("a wholly reserved supply that is full by design warns only with a threshold") {
+  Planner world;
+  for (const char* cidr : {"10.0.1.0/29", "10.0.2.0/28", "10.0.3.0/27", "10.0.3.16/28"})
+    add_network(world, cidr);
+  world.must(patch("networks/net-2", R"({"status":"deprecated"})"));
+  for (const auto& [network, last] : {std::pair{1, 6}, {2, 14}, {3, 15}}) {
+    world.allocate(network, last);
+    world.reserve(network, 1, last);
+  }
+  CHECK(world.listed("networks?filter=capacity%3Dlow").empty());
+  for (int network = 1; network <= 3; ++network)
+    world.must(patch(fmt::format("networks/net-{}", network), R"({"threshold_percent":100})"));
+  CHECK(world.listed("networks?filter=capacity%3Dfull") == "net-1 net-2 net-3");
 }
 
 TEST_CASE("networks are ranked by the figure that stands for them") {
@@ -270,12 +290,12 @@ TEST_CASE("a forecast of subnets ranks their parent, but does not change its sta
   world.must(post("networks", R"({"cidr":"10.0.0.0/20","status":"container"})"));
   for (int day = 0; day < 9; ++day, world.wait(1))
     add_network(world, fmt::format("10.0.{}.0/24", day));
-  CHECK(world.listed("stats/fullest?order=capacity", "network_id") == "net-1");
+  CHECK(world.listed("stats/fullest", "network_id") == "net-1");
   world.must(patch("networks/net-1", R"({"threshold_percent":80})"));
   CHECK(world.usage("exhaustion_date") == "2024-02-01");
   CHECK(world.judged(1) == "ok, subnets 2304/4096");
   world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":"no"}})"));
-  CHECK(world.listed("stats/fullest?order=capacity", "network_id").empty());
+  CHECK(world.listed("stats/fullest", "network_id").empty());
 }
 
 TEST_CASE("a pool's shortage outlasts weekends, and has one event, from command version 8 on") {
@@ -391,12 +411,11 @@ TEST_CASE("the ranking, its totals, the filter and the map agree, also on a fore
   world.allocate(5, 200);
   for (int day = 0; day < 8; ++day, world.wait(1)) world.allocate(3, 10);
   CHECK(world.judged(3) == "low, static 80/254");
-  CHECK(world.listed("stats/fullest?order=capacity", "network_id") ==
-        "net-4 net-3 net-2 net-5 net-1");
+  CHECK(world.listed("stats/fullest", "network_id") == "net-4 net-3 net-2 net-5 net-1");
   CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-2 net-3 net-4");
   CHECK(world.listed("networks?filter=capacity%3Dunknown") == "net-1");
   const auto totals = [&world](const api::Caller& caller) {
-    const auto top = world.perform(api::route(get("stats/fullest?order=capacity&limit=1"), caller));
+    const auto top = world.perform(api::route(get("stats/fullest?limit=1"), caller));
     return fmt::format("{} {}", *top.header("X-Ipam-Running-Out"),
                        *top.header("X-Ipam-Unknown-Capacity"));
   };
@@ -410,7 +429,7 @@ TEST_CASE("the ranking, its totals, the filter and the map agree, also on a fore
   CHECK(map("cells=4") == "[500,1000,1000,500][0,2,1,0]");
   CHECK(map("cells=2&first=10.0.4.192&last=10.0.5.63") == "[1000,1000][1,0]");
   CHECK(map("cells=1&last=10.0.0.255") == "[0][0]");
-  CHECK(world.perform(get("stats/fullest?order=size")).status == 400);
+  CHECK(world.perform(get("stats/fullest?order=capacity")).status == 400);
   CHECK(world.perform(get("networks?filter=capacity%3Dlow&at=3")).status == 400);
 }
 
