@@ -76,8 +76,8 @@ await flow('a list shows the capacity, and sorts by usage and by the time left',
   }
   const [names, first] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n');
   check(names.startsWith('cidr,description,site,vlan,tenant,used,free,') && names.endsWith(
-      ',capacity_state,capacity_supply,capacity_used,capacity_size,full_in,capacity_shown'), names);
-  check(/,39.4,154,.*,full,dhcp,100,100,[\d-]{10},100 of 100 DHCP addresses$/.test(first), first);
+      ',capacity_state,capacity_supply,capacity_used,capacity_size,full_in'), names);
+  check(/,100 of 100 DHCP addresses,0,.*,full,dhcp,100,100,[\d-]{10}$/.test(first), first);
 }, at('networks?networks.filter=/24'));
 
 await flow('the preview of leases names the command that measures a pool', async (page) => {

@@ -50,7 +50,8 @@ function columnsOf(kind) {
       count('ipv4_available', 'Free IPv4 addresses'),
       count('ipv4_used_percent', 'IPv4 utilization (%)', {isOptional: true}),
       count('ipv6_allocated', 'IPv6 hosts'),
-      count('running_out', 'Running out', {isDerived: true, phone: 'end',
+      count('running_out', 'Running out', {phone: 'end',
+        value: (/** @type {Row} */ {running_out: low}) => (isPast() ? '' : low ?? 0),
         cell: (/** @type {Row} */ {running_out: low}) =>
           (low ? stateBadge('warn', numberText(low)) : quiet(isPast() ? '–' : '0'))}),
       ...[count('ipv4_total', 'IPv4 total'), count('ipv6_networks', 'IPv6 networks')].map(

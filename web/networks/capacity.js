@@ -25,11 +25,11 @@ export const shownSupplies = (/** @type {Capacity} */ capacity) => capacity?.sho
 export const mainSupply = (capacity) => shownSupplies(capacity).at(0);
 
 /**
- * Reads the networks that run out first.
+ * Reads the networks that run out first, unless the query has an order.
  * @param {import('../core/api.js').Query} query
  * @returns {Promise<import('../core/api.js').Answer<Api.FullNetwork[]>>}
  */
-export const readFullest = (query) => read('stats/fullest', {...query, order: 'shown'});
+export const readFullest = (query) => read('stats/fullest', query);
 
 /** Returns the time at which a supply will be full, or 0 if it is. @param {Api.Supply} supply */
 export const fullAt = ({state, exhaustion_date: date}) =>

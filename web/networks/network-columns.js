@@ -55,6 +55,14 @@ const freeText = ofSupply((supply, {cidr}) => {
   return isMeasured(supply) ? unitOf(cidr, kind).amount(BigInt(size) - BigInt(used ?? 0)) : '';
 });
 
+/** Is like freeText(), but a spreadsheet can calculate with a count of addresses. */
+const freeCount = ofSupply((supply, {cidr}) => {
+  if (!isMeasured(supply)) return '';
+  const count = BigInt(supply.size) - BigInt(supply.used ?? 0);
+  const unit = BigInt(unitOf(cidr, supply.kind).size);
+  return unit > 1n ? `${(count + unit - 1n) / unit} /64s` : count;
+});
+
 /** A supply that is already full has today's date, so that a spreadsheet can sort the column. */
 const fullDate = ofSupply(({state, exhaustion_date: date}) =>
   (state === 'full' ? new Date().toISOString().slice(0, 10) : date));
@@ -68,11 +76,11 @@ const fullOrder = ofSupply((supply) => {
   return time < Infinity ? `2 ${time}` : null;
 });
 
-/** The last columns of an export. Its columns `used` and `free` hold the utilization. */
+/** The last columns of an export. */
 export const capacityExport = {
   capacity_state: (/** @type {Api.Network} */ one) => one.stats?.capacity?.state,
   capacity_supply: ofSupply(({kind}) => kind), capacity_used: ofSupply(({used}) => used),
-  capacity_size: ofSupply(({size}) => size), full_in: fullDate, capacity_shown: usageText};
+  capacity_size: ofSupply(({size}) => size), full_in: fullDate};
 
 /**
  * Returns a map from network IDs to their VLANs. It is empty if the user may not list VLANs.
@@ -118,13 +126,12 @@ export const networkColumns = (table, inset) => [
   {...metadataColumn('vlan'), isStandard: true, width: 130,
     cell: (one) => vlanOf(one, table.vlanOf(one.id))},
   {...metadataColumn('tenant'), isStandard: true, widthMin: 70},
-  {key: 'used', label: 'Usage', value: (one) => one.stats?.used_percent, isNumber: true,
+  {key: 'used', label: 'Usage', value: usageText, isNumber: true,
     isBar: true, width: 260, isStandard: true, phone: 'end',
     order: ofSupply((supply) => (supply.used === null ? null :
       percentOf(supply) + (isRunningOut(supply) ? 100 : 0))),
-    copied: usageText,
     cell: (one) => (table.isCompact() ? warningMark(one) : usageOf(one)) || ''},
-  {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
+  {key: 'free', label: 'Free', value: freeCount, isNumber: true,
     width: 124, isStandard: true, isOptional: true, cell: freeText, copied: freeText,
     order: ofSupply((one) => (isMeasured(one) ? Number(one.size) - Number(one.used) : null))},
   {key: 'full_in', label: 'Full in', value: fullDate, order: fullOrder,

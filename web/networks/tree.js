@@ -112,13 +112,12 @@ export class NetworkTable {
     const {filter} = this.table.state;
     // The filters `used` and `free` compare the utilization.
     const isByUtilization = /\b(used|free)\b/i.test(filter);
-    const ranking = {vrf, limit: touchedMax,
+    const ranking = {vrf, limit: touchedMax, order: isByUtilization ? 'used' : 'shown',
       host_networks: /\bholds=hosts\b/i.test(filter) ? 'true' : ''};
     return {path: 'networks', query: {vrf, within: network?.cidr, stats: 'true'},
       keep: (/** @type {Api.Network} */ one) => !network || one.parent_id === network.id,
       fullest: this.dependsOnUsage && !isPast() ? async () =>
-        (await (isByUtilization ? read('stats/fullest', ranking) : readFullest(ranking))).data.map(
-            (/** @type {Api.FullNetwork} */ one) => one.cidr) : undefined};
+        (await readFullest(ranking)).data.map(({cidr}) => cidr) : undefined};
   }
 
   /**

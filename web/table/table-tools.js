@@ -1,6 +1,6 @@
 // The parts of a table that are loaded on first use: the column menu, column resizing, the actions
 // for a selection, and the export.
-import {canWrite, download, read, saveFile, screenOf} from '../core/api.js';
+import {canWrite, download, read, saveFile, screenOf, whyDisabled} from '../core/api.js';
 import {copy, counted, fill, make, say} from '../core/elements.js';
 import {find, objectsMax} from './filter.js';
 import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
@@ -156,13 +156,25 @@ const needToChange = (type) =>
 
 /** Returns a selected allocation that the user could change only as an editor. */
 const findProtected = async (/** @type {Table} */ table) => selectedType(table) === 'allocation' &&
-  (await screenOf('addresses/address-forms')).findProtected(selectedRecords(table), table.element);
+  (await screenOf('addresses/address-forms')).findProtected(selectedRecords(table), table.bulk);
+
+/** Gives the selection's buttons the user's role in its networks. @param {Table} table */
+async function readPermission({bulk, element, selected}) {
+  const idsOf = () => [...selected.values()].map(({id, network_id: network, observation}) =>
+    (id?.startsWith('net-') ? id : network ?? observation?.network_id));
+  const ids = element.hasAttribute('data-permission') ? [] : idsOf();
+  await (await screenOf('core/cards')).setPermission(bulk, ids,
+      () => ids.length === 0 || String(ids) === String(idsOf()));
+}
 
 /** @param {Table} table @param {boolean} isRemoval */
 export async function changeSelected(table, isRemoval) {
   const type = selectedType(table);
   const records = selectedRecords(table);
   if (!canWrite(needToChange(type), table.element)) return;
+  await readPermission(table);
+  const reason = whyDisabled(needToChange(type), table.bulk);
+  if (reason) return void say(reason);
   if (records.length === 0) return void say('The selected hosts are not allocated.');
   if (!type) return void say('Select objects of one type to change them together.');
   const [bulk, held] = await Promise.all([screenOf('table/bulk'), findProtected(table)]);
@@ -205,6 +217,7 @@ export async function showBulk(table) {
   if (table.bulk.dataset.shown === shown) return;
   table.bulk.dataset.shown = shown;
   drawBulk(table, text, needToChange(type));
+  await readPermission(table);
   const held = await findProtected(table);
   if (held && table.bulk.dataset.shown === shown) drawBulk(table, text, 'editor');
 }
@@ -257,7 +270,7 @@ const knownNames = new Set([...plainFields, 'ipam_type', 'vrf', 'cidr', 'ip', 't
   'capacity_shown']);
 // The further names that are known in a file with labels.
 const labelNames = new Set(['slug', 'use_count', 'vlans', 'ipv4_allocated', 'ipv4_available',
-  'ipv4_total', 'ipv4_used_percent', 'ipv6_allocated', 'ipv6_networks']);
+  'ipv4_total', 'ipv4_used_percent', 'ipv6_allocated', 'ipv6_networks', 'running_out']);
 
 /** Tags that contain a separator are written as a JSON array. @param {string[]} tags */
 const tagsText = (tags = []) =>

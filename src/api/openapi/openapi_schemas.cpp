@@ -201,7 +201,7 @@ const SchemaText schemas[] = {
 "used":{"oneOf":[{"$ref":"#/components/schemas/Count"},{"type":"null"}]},
 "reserved":{"description":"Only in shown: the vacant addresses of reservations other than pools",
 "$ref":"#/components/schemas/Count"},
-"wholly_reserved":{"description":"Only in shown: all static addresses are in reservations",
+"wholly_reserved":{"description":"All static addresses are in reservations",
 "type":"boolean"},
 "state":{"type":"string","enum":["ok","unknown","low","full"]},
 "growth_per_day":{"type":["number","null"]},"exhaustion_date":{"type":["string","null"]}}})"},

@@ -28,19 +28,10 @@ std::string supply_title(const boost::json::object& network) {
   return kind == "dhcp" ? "DHCP" : kind;
 }
 
-std::string supply_full_by(const boost::json::object& network) {
-  const ShownSupply supply = main_supply(network).value_or(ShownSupply());
-  if (supply.state == "full") return "now";
-  if (!supply.exhaustion_date.empty()) return supply.exhaustion_date;
-  const auto is_unknown = [](const ShownSupply& one) { return one.state == "unknown"; };
-  return std::ranges::any_of(shown_supplies(network), is_unknown) ? "DHCP unknown" : "";
-}
-
-// Without this hidden column, `--columns capacity` would print the JSON of that field.
+// Without this column, `--columns capacity` would print the JSON of that field.
 Column capacity_column() {
   Column column = usage_column();
   column.title = "Capacity";
-  column.shown = Shown::csv_only;
   return column;
 }
 
@@ -70,20 +61,19 @@ std::string usage_sparkline(const boost::json::object& network) {
   return line;
 }
 
+Column year_column() {
+  return secondary(
+      {.title = "Year", .text = usage_sparkline, .right_aligned = true, .hidden_if_empty = true});
+}
+
 // The hidden columns remain available to --sort and --columns.
 std::vector<Column> capacity_columns() {
   return {{.title = "ID", .text = field("network_id"), .shown = Shown::csv_only},
           {.title = "CIDR", .text = field("cidr")},
           unusual_vrf_column(),
           {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
-          {.title = "Supply", .text = supply_title, .shown = Shown::csv_only},
           usage_column(),
-          capacity_column(),
-          secondary({.title = "Year",
-                     .text = usage_sparkline,
-                     .right_aligned = true,
-                     .hidden_if_empty = true}),
-          {.title = "State", .text = capacity_state_text, .shown = Shown::csv_only},
+          year_column(),
           {.title = "Full by", .text = supply_full_by},
           {.title = "Available",
            .text = field("available_ips"),
@@ -104,14 +94,17 @@ std::vector<Column> capacity_columns() {
 }
 
 CommandResult network_fullest(Context& context) {
-  Query query;
+  Query query = {{"order", "shown"}};
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   if (context.arguments.has("host-networks")) query.emplace_back("host_networks", "true");
   const ListLayout layout{.columns = piped::fullest_columns(),
-                          .if_empty = "No networks with used addresses found",
-                          .for_people = {.named_columns = capacity_columns(),
-                                         .if_empty = "No networks are running out",
-                                         .query = {{"order", "shown"}}}};
+                          .if_empty = "No networks are running out",
+                          .named_only = {usage_column(),
+                                         capacity_column(),
+                                         year_column(),
+                                         {.title = "Supply", .text = supply_title},
+                                         {.title = "State", .text = capacity_state_text}},
+                          .for_people = {.named_columns = capacity_columns()}};
   return print_unpaged_list(context, {"/stats/fullest", query}, fullest_limit_default, layout);
 }
 
@@ -144,17 +137,25 @@ LayoutForPeople network_overview() {
                               {{.title = "VRF", .text = field("vrf"), .shrinks = true},
                                {.title = "Status", .text = field("status")},
                                {.title = "Created", .text = field("created_at")},
-                               {.title = "Updated", .text = field("updated_at")},
-                               capacity_column()});
+                               {.title = "Updated", .text = field("updated_at")}});
   return layout;
+}
+
+// CSV keeps the stored description, because it can be imported.
+std::vector<Column> named_network_columns() {
+  return {usage_column(),
+          capacity_column(),
+          {.title = "Description",
+           .text = description_or_name,
+           .shown = Shown::table_only,
+           .shrinks = true}};
 }
 
 std::vector<Command> utilization_commands() {
   return {{{"network fullest",
-            "List the fullest networks. The list estimates when each will run out of addresses. A "
-            "terminal shows the networks that run out first, and tells static addresses and DHCP "
-            "pools apart. It omits unused networks, and those that are full by design, such as "
-            "links. Other output is ranked by the share of addresses that are not free.",
+            "List the fullest networks. Those that run out first come first, with an estimate of "
+            "the date. The list omits unused networks, and those that are full by design, such as "
+            "links.",
             {},
             {{"vrf", 0, "VRF", "list only networks in this VRF"},
              {"host-networks", 0, "",

@@ -10,6 +10,8 @@ namespace cli {
 
 // Shows networks sorted by address, with their VRF, VLAN, site and usage.
 LayoutForPeople network_overview();
+// Returns the columns of that overview whose names would otherwise mean a field in a pipe.
+std::vector<Column> named_network_columns();
 
 // Returns the option --in-64s, which shows the size of an IPv6 block as a number of /64 subnets.
 // Output on a terminal does this by default.

@@ -32,7 +32,7 @@ CommandResult vrf_list(Context& context) {
       secondary(time_column("Created", "created_at", TimeDetail::day)),
       secondary({.title = "ID", .text = field("id")})};
   // The default VRF has no creation time, which the API reports as the start of 1970.
-  layout.for_people.prepare = [](boost::json::object& vrf) {
+  layout.prepare = [](boost::json::object& vrf) {
     for (const char* time : {"created_at", "updated_at"})
       if (text_of(vrf, time).starts_with("1970-01-01")) vrf.erase(time);
   };

@@ -73,6 +73,12 @@ std::string observation_status(const boost::json::object& observation) {
   return status == "reserved" && !day.empty() ? "released on " + day : status;
 }
 
+std::string address_status(const boost::json::object& address) {
+  const boost::json::value& seen = client::member(address, "observation");
+  if (text_of(address, "status") != "free" || !seen.is_object()) return text_of(address, "status");
+  return text_of(seen, "released_on").empty() ? "unknown host" : "not allocated";
+}
+
 std::string sighting_text(const boost::json::object& observation) {
   std::string text = fmt::format("{}, last seen {}", observation_status(observation),
                                  text_of(observation, "last_seen"));

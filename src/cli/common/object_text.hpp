@@ -40,6 +40,8 @@ std::string vid_ranges_text(const boost::json::object& group, std::string_view k
 std::string observed_host(const boost::json::object& finding);
 // Returns the status of an observation in words. The API calls a released host `reserved`.
 std::string observation_status(const boost::json::object& observation);
+// Returns the status of an address in words. The API calls it `free` even if a host was observed.
+std::string address_status(const boost::json::object& address);
 // Returns a text such as "unknown, last seen 2026-03-02 with 02:00:00:00:00:20".
 std::string sighting_text(const boost::json::object& observation);
 

@@ -3,15 +3,10 @@
 #include <fmt/format.h>
 
 #include "cli/common/table.hpp"
+#include "cli/support/supplies.hpp"
 
 namespace cli::piped {
 namespace {
-
-std::string exhaustion_text(const boost::json::object& network) {
-  const std::string available = text_of(network, "available_ips");
-  const bool is_full = available == "0" || available == text_of(network, "observed_ips");
-  return is_full ? "now" : text_of(network, "exhaustion_date");
-}
 
 Column optional_text(const char* title, const char* key) {
   return {.title = title, .text = field(key), .shrinks = true, .hidden_if_empty = true};
@@ -162,9 +157,11 @@ std::vector<Column> fullest_columns() {
            .text = field("growth_per_day"),
            .right_aligned = true,
            .hidden_if_empty = true},
-          {.title = "Full by", .text = exhaustion_text, .shown = Shown::table_only},
-          {.title = "Full by", .text = field("exhaustion_date"), .shown = Shown::csv_only},
-          optional_text("Description", "description")};
+          {.title = "Full by", .text = supply_full_by},
+          {.title = "Description",
+           .text = description_or_name,
+           .shrinks = true,
+           .hidden_if_empty = true}};
 }
 
 std::vector<Column> site_network_columns() {
@@ -176,16 +173,14 @@ std::vector<Column> site_network_columns() {
       {.title = "Utilization", .text = used_share, .right_aligned = true, .hidden_if_empty = true},
       unusual_value("Status", "status", "active"),
       {.title = "Status", .text = field("status"), .shown = Shown::csv_only},
-      {.title = "Description", .text = field("description"), .shrinks = true},
+      {.title = "Description",
+       .text = description_or_name,
+       .shown = Shown::table_only,
+       .shrinks = true},
+      {.title = "Description", .text = field("description"), .shown = Shown::csv_only},
       secondary(optional_text("Tags", "tags")),
       {.title = "Created", .text = field("created_at"), .shown = Shown::csv_only},
       {.title = "Updated", .text = field("updated_at"), .shown = Shown::csv_only}};
-}
-
-std::string allocated_share(const boost::json::object& stats) {
-  const boost::json::value* value = stats.if_contains("utilization_percent");
-  if (value == nullptr || !value->is_number()) return "";
-  return fmt::format("{:.1f}%", value->to_number<double>());
 }
 
 std::vector<Column> stats_columns(bool in_64s, bool with_observed) {
@@ -201,7 +196,7 @@ std::vector<Column> stats_columns(bool in_64s, bool with_observed) {
       {.title = "Allocated", .text = field("allocated_ips"), .right_aligned = true},
       {.title = "Available", .text = count("available_ips"), .right_aligned = true},
       {.title = "Reserved", .text = count("reserved_ips"), .right_aligned = true},
-      {.title = "Utilization", .text = allocated_share, .right_aligned = true},
+      {.title = "Utilization", .text = used_share, .right_aligned = true},
       {.title = "Network ID", .text = field("network_id"), .shown = Shown::csv_only},
   };
   for (Column& column : columns) column.is_required = true;
@@ -489,7 +484,7 @@ std::vector<Column> vlan_group_columns() {
 std::vector<Column> observation_columns(bool with_networks) {
   std::vector<Column> columns = {
       {.title = "IP", .text = field("ip")},
-      {.title = "Status", .text = field("status")},
+      {.title = "Status", .text = observation_status},
       {.title = "MAC", .text = field("mac")},
       {.title = "Other MAC", .text = field("other_mac"), .hidden_if_empty = true},
       {.title = "Planned MAC", .text = field("planned_mac"), .hidden_if_empty = true},

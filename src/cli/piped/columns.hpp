@@ -1,5 +1,6 @@
-// Frozen: the columns of piped tables and of CSV. Scripts read them, so their titles, order and
-// texts must not change. --columns and --sort know them on a terminal too. This code does no I/O.
+// Frozen: the columns of piped tables and of CSV. Scripts read them, so their titles and order
+// must not change. --columns and --sort know them on a terminal too, where a title has the same
+// value. This code does no I/O.
 #pragma once
 
 #include "cli/common/object_text.hpp"
@@ -12,7 +13,6 @@ std::vector<Column> network_columns();
 std::vector<Column> free_block_columns(bool in_64s);
 std::vector<Column> fullest_columns();
 std::vector<Column> site_network_columns();
-std::string allocated_share(const boost::json::object& stats);
 std::vector<Column> stats_columns(bool in_64s, bool with_observed);
 std::vector<Column> audit_columns();
 std::vector<Column> search_columns();

@@ -65,7 +65,7 @@ std::string released_host(const boost::json::object& host) {
 
 std::string address(const boost::json::object& address, const std::string& inferred_vrf,
                     const boost::json::array& holders, const std::string& others) {
-  std::string text = members(address, {{"IP", "ip"}, {"Status", "status"}});
+  std::string text = line("IP", text_of(address, "ip")) + line("Status", address_status(address));
   if (const auto* const network = client::member(address, "network").if_object())
     text +=
         line("Network", fmt::format("{} ({})", text_of(*network, "id"), text_of(*network, "cidr")));
@@ -125,11 +125,6 @@ std::string misfits_line(const boost::json::object& misfits) {
   std::string text = text_of(misfits, "total");
   if (text != "0") text += fmt::format(" (filter: {})", text_of(misfits, "filter"));
   return line("Objects that do not fit", text);
-}
-
-std::string used_share_line(const boost::json::object& stats) {
-  if (used_share(stats) == allocated_share(stats)) return "";
-  return line("Used (allocated or reserved)", used_share(stats));
 }
 
 std::string new_token(const boost::json::object& token) {

@@ -20,8 +20,6 @@ std::string vrf(const boost::json::object& vrf);
 std::string reservation(const boost::json::object& reservation);
 std::string site(const boost::json::object& site);
 std::string misfits_line(const boost::json::object& misfits);
-// Returns the used share if it differs from the column Utilization.
-std::string used_share_line(const boost::json::object& stats);
 std::string new_token(const boost::json::object& token);
 std::string caller(const boost::json::object& caller, const VrfNames& names,
                    const std::optional<std::string>& network, const std::string& target);

@@ -173,13 +173,8 @@ Card known_host_card(Context& context, const KnownAddress& known, const std::str
 Card unallocated_card(Context& context, const boost::json::object& address,
                       const KnownAddress& known) {
   const std::string ip = text_of(address, "ip");
-  const std::string status = text_of(address, "status");
-  const bool is_seen = status == "free" && !known.seen.empty();
-  const bool is_unknown = is_seen && text_of(known.seen, "released_on").empty();
-  Card card({ip, ip == text_of(known.network, "gateway") ? "gateway" : "",
-             is_unknown ? "unknown host"
-             : is_seen  ? "not allocated"
-                        : status});
+  const std::string status = address_status(address);
+  Card card({ip, ip == text_of(known.network, "gateway") ? "gateway" : "", status});
   if (status == "unmanaged") card.alert("No network contains this address.");
   if (status == "unusable") card.alert("No host can have this address of its network.");
   add_host_network(context, card, known.reservation, known.network, status != "unusable");
@@ -191,7 +186,7 @@ Card unallocated_card(Context& context, const boost::json::object& address,
   if (!known.reservation.empty())
     add_entered_facts(context, card, "reservation", known.reservation);
   const std::string vrf = text_unless("vrf", "default")(known.network);
-  if (is_unknown && text_of(known.seen, "status") == "unknown")
+  if (status == "unknown host" && text_of(known.seen, "status") == "unknown")
     card.note("To allocate the address to this host, run:",
               context.hints.command("adopt " + ip + (vrf.empty() ? "" : shell_option("vrf", vrf))));
   return card;

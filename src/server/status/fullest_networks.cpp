@@ -6,11 +6,6 @@
 
 namespace server {
 
-double allocated_part(const ipam::NetworkStats& stats) {
-  return stats.total == 0 ? 0
-                          : static_cast<double>(stats.allocated) / static_cast<double>(stats.total);
-}
-
 double used_part(const ipam::NetworkStats& stats) {
   return stats.total == 0 ? 0
                           : static_cast<double>(stats.used()) / static_cast<double>(stats.total);

@@ -47,7 +47,6 @@ class FullestNetworks {
 };
 
 // 0 to 1.
-double allocated_part(const ipam::NetworkStats& stats);
 double used_part(const ipam::NetworkStats& stats);
 
 }  // namespace server

@@ -285,11 +285,6 @@ void write_plan(TextWriter& page, const NodeReadings& readings, FullestNetworks&
     if (const ipam::Network* network = plan.network(id))  // it may be gone since
       rows.push_back({ipam::to_string(id), ipam::to_string(network->prefix),
                       plan.context(*network).vrf, plan.stats(id)});
-  page.family("ipam_network_utilization_ratio", Type::gauge,
-              "Fraction of usable addresses that are allocated; only for the fullest networks");
-  for (const Row& row : rows)
-    page.sample(allocated_part(row.stats),
-                {{"network", row.network}, {"cidr", row.cidr}, {"vrf", row.vrf}});
   page.family("ipam_network_used_ratio", Type::gauge,
               "Fraction of usable addresses that are no longer free; only for the fullest "
               "networks");

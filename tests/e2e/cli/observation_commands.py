@@ -173,7 +173,8 @@ def everyday_commands_show_observed_hosts(env):
             check(text in env.ipam('address', 'show', ip).stdout, f'{ip} lacks {text}')
             check_equal([row[:3] for row in in_pipe(env, 'search', text)[1:]],
                         [['observation', ip, name]], f'the search for {text}')
-    check(['Status:', 'free'] in in_pipe(env, 'address', 'show', '10.7.0.20'), 'in a pipe')
+    check_equal(in_pipe(env, 'address', 'show', '10.7.0.20')[1], ['Status:', 'unknown', 'host'],
+                'in a pipe')
     check_equal(on_terminal(env, 'address', 'show', '10.7.0.20')[0],
                 ['10.7.0.20', 'unknown', 'host'], 'on a terminal')
     check('--limit' in env.ipam('search', 'host', '--limit', '1').stderr, 'the omitted host')
@@ -198,10 +199,12 @@ def released_hosts_are_shown_as_released_and_not_adopted(env):
                                              'evidence': 'cache'} for n in (5, 6)]}, expect=200)
     for command in (('observation', 'list', NETWORK), ('address', 'show', '10.7.0.5'),
                     ('search', hex_mac(5))):
-        text = terminal_output(env, command, 160)
-        check('released on 2' in text and 'reserved' not in text, text)
-    check_equal(in_pipe(env, 'observation', 'list', NETWORK)[1][:3],
-                ['10.7.0.5', 'reserved', hex_mac(5)], 'the piped row')
+        for text in terminal_output(env, command, 160), env.ipam(*command).stdout:
+            check('released on 2' in text and 'reserved' not in text, text)
+    check('10.7.0.5,released on 2' in env.ipam('observation', 'list', NETWORK, '-o', 'csv').stdout,
+          'the row of CSV')
+    check_equal(in_pipe(env, 'address', 'show', '10.7.0.5')[1], ['Status:', 'not', 'allocated'],
+                'the piped status')
     env.ipam('adopt', NETWORK, '--all')
     check_equal(statuses(env), {5: 'reserved', 6: 'ok'}, 'after the adoption')
 

@@ -22,14 +22,14 @@ def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
     check_equal([row[0] for row in piped[1:]], ['net-1', 'net-2'], 'order')
     check_equal(on_terminal(env, 'stats', '10.0.10.0/28')[1][-1], '100.0%', 'stats')
     check_equal([row[-1] for row in in_pipe(env, 'stats', '10.0.10.0/28')[1:]],
-                ['28.6%', '100.0%'], 'piped stats')
+                ['100.0%'], 'piped stats')
     shown = on_terminal(env, 'network', 'show', '10.0.10.0/28')
     for line in (['Site', 'London'], ['VLAN', '120'], 'Static 4 of 4, 10 reserved'.split()):
         check(line in shown, f'{line} is not in {shown}')
     check(['rack', '7'] in on_terminal(env, 'allocation', 'show', 'alloc-1'), 'metadata')
-    check('1970' not in str(on_terminal(env, 'vrf', 'list')), 'the default VRF has a date')
-    check_equal(in_pipe(env, 'network', 'fullest')[1],
-                ['net-1', '10.0.10.0/28', 'default', '100.0%', '0', 'now'], 'fullest')
+    for view in (on_terminal, in_pipe):
+        check('1970' not in str(view(env, 'vrf', 'list')), 'the default VRF has a date')
+    check_equal(env.ipam('network', 'fullest').stdout, 'No networks are running out\n', 'fullest')
     env.ipam('release', '10.0.10.1')
     ended = json.loads(env.ipam('allocation', 'show', 'alloc-1', '--output=json').stdout)
     check_equal(on_terminal(env, 'address', 'show', '10.0.10.1')[-2:],
@@ -111,7 +111,9 @@ def terminal_shows_the_capacity_of_each_supply(env):
     check_equal(lines('fullest', '--sort', 'available', '--columns', 'id,vrf')[1], 'net-2 default',
                 'columns of the piped table')
     check_equal([row[0] for row in in_pipe(env, 'network', 'fullest')[1:]],
-                ['net-3', 'net-2', 'net-1', 'net-4'], 'the order in a pipe')
+                ['net-1', 'net-2', 'net-4'], 'the order in a pipe')
+    check_equal(in_pipe(env, 'network', 'fullest')[1],
+                ['net-1', '10.0.1.0/24', 'default', '5.5%', '240', 'now'], 'the piped row')
 
 
 @test()

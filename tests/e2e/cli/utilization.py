@@ -2,6 +2,7 @@
 from cli.steps import start_with_plan
 from harness import check, check_equal, test
 from harness.commands import ipam_json
+from harness.servers import start_server
 from harness.terminal import in_pipe, on_terminal
 
 
@@ -21,3 +22,30 @@ def full_links_can_be_omitted_and_ipv6_is_counted_in_64s(env):
     check_equal(in_pipe(env, 'stats', '2001:db8::/48', '--in-64s')[1][1:8],
                 ['65536', '/64s', '0', '65280', '/64s', '256', '/64s'], 'the statistics')
     check(any(row[-2:] == ['(32768', '/64s)'] for row in on_terminal(env, 'tree')), 'tree')
+
+
+@test()
+def piped_tables_name_a_network_without_a_description(env):
+    start_server(env)
+    env.ipam('network', 'add', '10.0.0.0/24', '--site', 'York', '--metadata', 'name=Office')
+    env.ipam('allocate', '10.0.0.0/24')
+    for line in ('network list', 'network list --columns description', 'network fullest',
+                 'site show York', 'search 10.0.0.0/24 --columns description'):
+        for view in (on_terminal, in_pipe):
+            check(any('Office' in row for row in view(env, *line.split())), f'{line} lacks it')
+    check('Office' not in env.ipam('network', 'list', '--columns', 'cidr,description', '-o',
+                                   'csv').stdout, 'an import of this CSV would store the name')
+
+
+@test()
+def import_ignores_the_figures_in_exports_of_the_web_ui(env):
+    _, client = start_server(env)
+    for text in ('cidr,used,free,ipam_type,capacity_shown\n'
+                 '10.0.1.0/24,52.4,121,network,57 of 60 DHCP addresses\n',
+                 'cidr,used,free,ipam_type\n10.0.2.0/24,57 of 60 DHCP addresses,3,network\n',
+                 'name,networks,running_out,ipam_type,ipam_kind\nYork,2,1,label,site\n'):
+        with open(env.path('export.csv'), 'w', encoding='utf-8') as file:
+            file.write(text)
+        env.ipam('import', 'export.csv', '--strict')
+    stored = client.get('/networks').json() + client.get('/labels?kind=site').json()
+    check_equal([one.get('metadata', {}) for one in stored], [{}, {}, {}], 'the metadata')

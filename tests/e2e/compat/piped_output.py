@@ -15,6 +15,13 @@ from harness.releases import install, released_program
 Result = tuple[int, str, str]  # The exit code, standard output and standard error.
 FORMATS = ('', '--output json', '--output csv')
 COLUMNS = ('--columns id,name,cidr,ip,network,status,description', '--sort -id --columns id,time')
+# The command lines whose output has changed on purpose, with the reasons.
+INTENDED = {
+    r'network fullest': 'it ranks by capacity, as a terminal does',
+    r'stats (?!.*(json|--columns))': 'the utilization includes reserved addresses',
+    r'vrf list (?!.*(json|--columns))': 'the default VRF has no times',
+    r'address show 10\.10\.20\.150 $': 'an observed address is not free',
+}
 
 
 def run_piped(env: Environment, line: str) -> Result:
@@ -54,7 +61,12 @@ def check_same_output(env: Environment, new: dict[str, Result], old: dict[str, R
 @test(seconds_max=400)
 def piped_output_equals_that_of_the_previous_release(env: Environment) -> None:
     old = results_of(env, released_program(env))
-    check_same_output(env, results_of(env, env.binary), old)
+    new = results_of(env, env.binary)
+    for pattern, reason in INTENDED.items():
+        changed = [line for line in old if re.match(pattern, line) and old[line] != new[line]]
+        check(changed, f'no output has changed because {reason}')
+        old.update({line: (old[line][0], *new[line][1:]) for line in changed})
+    check_same_output(env, new, old)
 
 
 @test()

@@ -23,6 +23,14 @@ from harness.stored_data import (Alone, Answers, answers_of, cluster_of,
 PREVIOUS_RELEASE = os.path.join(RELEASES, PREVIOUS)
 KILLED_STARTS = 6
 BREAKS_SHOWN = 40
+# These requests get their recorded response if they follow the upgrade notes.
+UPGRADED = {
+    '/stats/fullest': '/stats/fullest?order=used',
+    'GET /stats/fullest?limit=3': 'GET /stats/fullest?limit=3&order=used',
+    'GET /stats/fullest?host_networks=true&limit=3':
+        'GET /stats/fullest?host_networks=true&limit=3&order=used',
+    'GET /stats/fullest?order=capacity&limit=3': 'GET /stats/fullest?limit=3',
+}
 
 
 def read_lines(path: str) -> List[Any]:
@@ -61,8 +69,8 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
             # responses still match the recording.
             conversation.request(('DELETE /networks/net-999999', None, {}))
             continue
-        yield from replay.answer_differences(row['answer'], conversation.answer(row['asked']),
-                                             place)
+        asked = (UPGRADED.get(row['asked'][0], row['asked'][0]), *row['asked'][1:])
+        yield from replay.answer_differences(row['answer'], conversation.answer(asked), place)
     yield from document_breaks(read_json(f'{release}/openapi.json'),
                                client.get('/openapi.json').json())
     series = replay.metric_names(client.get('/metrics').body.decode())
@@ -113,7 +121,8 @@ def alone_breaks(env: Any, facts: Any) -> Iterator[Difference]:
 
 
 def server_breaks(server: Any, answers: Answers, where: str) -> Iterator[Difference]:
-    yield from stored.answer_breaks(answers, answers_of(server, list(answers)), where)
+    now = answers_of(server, [UPGRADED.get(path, path) for path in answers])
+    yield from stored.answer_breaks(answers, dict(zip(answers, now.values())), where)
     client = server.client()
     check(client.get('/audit/verify').json()['intact'], f'{where}: not intact')
     again = replay.Conversation(client).request(stored.KEYED)

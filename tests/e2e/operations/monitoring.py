@@ -37,7 +37,7 @@ def metrics_count_what_happened_and_the_examples_fit_them(env):
     result = 'ipam_allocations_requested_total{result="%s"}'
     check_equal(value(pages[follower], result % 'ok'), 6, result)
     check_equal(value(pages[follower], result % 'NETWORK_FULL'), 2, result)
-    full = f'ipam_network_utilization_ratio{{network="{network}",cidr="10.0.0.0/29",vrf="default"}}'
+    full = f'ipam_network_used_ratio{{network="{network}",cidr="10.0.0.0/29",vrf="default"}}'
     for node, page in pages.items():
         check_equal(value(page, full), 1, full)
         check_equal(value(page, 'ipam_raft_is_leader'), node is leader, 'leads')

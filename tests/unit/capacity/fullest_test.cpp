@@ -91,7 +91,7 @@ TEST_CASE("the fullest networks include reservations, and only growth gives a da
     lease = text_at(world.perform(post("allocations", R"({"network_id":"net-1","count":50})")),
                     "id");
   }
-  const auto list = parsed(world.perform(get("stats/fullest"))).as_array();
+  const auto list = parsed(world.perform(get("stats/fullest?order=used"))).as_array();
   REQUIRE(list.size() == 3);
   CHECK(list[0].at("cidr") == "10.0.3.0/28");
   CHECK(list[0].at("used_percent") == 100);
@@ -103,7 +103,8 @@ TEST_CASE("the fullest networks include reservations, and only growth gives a da
   CHECK(text_at(world.perform(get("networks/net-3/stats")), "used_percent") == "100");
 
   world.state.usage().set_retention(2 * one_day);
-  CHECK(parsed(world.perform(get("stats/fullest"))).at(1).at("exhaustion_date").is_null());
+  const auto later = parsed(world.perform(get("stats/fullest?order=used")));
+  CHECK(later.at(1).at("exhaustion_date").is_null());
 }
 
 TEST_CASE("a forecast counts the days on which nobody wrote") {
@@ -139,7 +140,8 @@ TEST_CASE("the fullest networks are ranked in steps and within the caller's VRFs
   CHECK(top[0].at("network_id") == "net-1200");
   CHECK(steps > 0);
   const api::Caller blue{.vrfs = {ipam::VrfId(2)}};
-  const auto own = parsed(world.perform(api::route(get("stats/fullest"), blue))).as_array();
+  const auto own =
+      parsed(world.perform(api::route(get("stats/fullest?order=used"), blue))).as_array();
   REQUIRE(own.size() == 1);
   CHECK(own[0].at("vrf") == "blue");
   CHECK(world.perform(api::route(get("stats/fullest?vrf=default"), blue)).status == 404);
@@ -156,7 +158,7 @@ TEST_CASE("observed hosts fill their own network, and each address counts once")
       hosts += fmt::format(R"({}{{"ip":"10.0.{}.{}"}})", host == 0 ? "" : ",", block, host);
     REQUIRE(world.perform(post("observations", R"({"hosts":[)" + hosts + "]}")).status == 200);
   }
-  const auto list = parsed(world.perform(get("stats/fullest"))).as_array();
+  const auto list = parsed(world.perform(get("stats/fullest?order=used"))).as_array();
   REQUIRE(list.size() == 2);
   CHECK(list[0].at("network_id") == "net-2");
   CHECK(list[0].at("available_ips") == 2046 - 5);

@@ -22,7 +22,7 @@ const std::string block =
     R"("expires_at":null,"released_at":null})";
 const std::string stats_fields =
     R"("total_ips":254,"allocated_ips":45,"available_ips":209,"reserved_ips":0,)"
-    R"("utilization_percent":17.7,"first_available":"192.168.1.46",)"
+    R"("utilization_percent":17.3,"used_percent":17.7,"first_available":"192.168.1.46",)"
     R"("last_allocated":"192.168.1.45"})";
 
 using command_rows::check;
@@ -599,7 +599,7 @@ TEST_CASE("stats shows counts over 2^53 and whole percentages") {
   World world;
   world.answer(200, R"([{"network_id":"net-1","cidr":"::/64","total_ips":"18446744073709551615",)"
                     R"("allocated_ips":0,"available_ips":"18446744073709551615","reserved_ips":0,)"
-                    R"("utilization_percent":0}])");
+                    R"("used_percent":0}])");
   CHECK(world.run({"stats"}) == 0);
   CHECK(world.out.find("::/64   18446744073709551615") != std::string::npos);
   CHECK(world.out.find(" 0.0%\n") != std::string::npos);

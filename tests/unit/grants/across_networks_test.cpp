@@ -200,8 +200,8 @@ TEST_CASE("totals count each address once, and the fullest networks can omit lin
   CHECK(world.listed("stats/totals", world.blue(), "name") == "Hull");
   CHECK(world.perform(get("stats/totals?by=rack")).status == 400);
 
-  CHECK(world.listed("stats/fullest?limit=1", admin, "network_id") == "net-4");
-  CHECK(world.listed("stats/fullest?host_networks=true", admin, "network_id") ==
+  CHECK(world.listed("stats/fullest?order=used&limit=1", admin, "network_id") == "net-4");
+  CHECK(world.listed("stats/fullest?order=used&host_networks=true", admin, "network_id") ==
         "net-2 net-3 net-6 net-5");
 }
 

@@ -114,7 +114,21 @@ TEST_CASE("reserved addresses count for the fullest networks and their used rati
   const std::string page = server::metrics_page(metrics, readings_of(plan), fullest);
   const std::string labels = R"({network="net-1",cidr="10.0.0.0/24",vrf="default"})";
   CHECK(has_line(page, "ipam_network_used_ratio" + labels + " 1"));
-  CHECK(has_line(page, "ipam_network_utilization_ratio" + labels + " 0"));
+}
+
+TEST_CASE("a wholly reserved network has the series of a static supply") {
+  Plan plan;
+  plan.add_network(0, 254);
+  plan.apply(ipam::CreateReservation{ipam::NetworkId(1), *ipam::parse_address("10.0.0.1"),
+                                     *ipam::parse_address("10.0.0.254"), "pods"});
+  server::NodeMetrics metrics;
+  server::FullestNetworks fullest;
+  const std::string page = server::metrics_page(metrics, readings_of(plan), fullest);
+  const std::string labels =
+      R"({network="net-1",cidr="10.0.0.0/24",vrf="default",supply="static"})";
+  CHECK(has_line(page, "ipam_network_capacity_state" + labels + " 3"));
+  CHECK(has_line(page, "ipam_network_capacity_used_ratio" + labels + " 1"));
+  CHECK(has_line(page, "ipam_networks_running_out 1"));
 }
 
 TEST_CASE("networks that run out keep their series, and the total counts the others") {
@@ -177,7 +191,7 @@ TEST_CASE("a network that is gone is not on the page") {
   page();
   page();
   constexpr std::string_view line =
-      R"(ipam_network_utilization_ratio{network="net-1",cidr="10.0.0.0/24",vrf="default"})";
+      R"(ipam_network_used_ratio{network="net-1",cidr="10.0.0.0/24",vrf="default"})";
   CHECK(page().find(line) != std::string::npos);
   plan.apply(ipam::Release{ipam::AllocationId(1)});
   plan.apply(ipam::DeleteNetwork{ipam::NetworkId(1)});
@@ -230,7 +244,7 @@ TEST_CASE("the metrics page counts requests, writes and members") {
   CHECK(has_line(page, R"(ipam_raft_member{member="2",addr="b:\"2",role="follower"} 1)"));
   CHECK(has_line(page, R"(ipam_raft_snapshot_sent_bytes{member="2"} 10)"));
   CHECK(has_line(page, "ipam_allocations 1"));
-  CHECK(has_line(page, "ipam_network_utilization_ratio{network=\"net-1\",cidr=\"10.0.0.0/24\","
+  CHECK(has_line(page, "ipam_network_used_ratio{network=\"net-1\",cidr=\"10.0.0.0/24\","
                        "vrf=\"default\"} 0.5"));
   CHECK(has_line(page, "ipam_network_threshold_reached{network=\"net-1\",cidr=\"10.0.0.0/24\","
                        "vrf=\"default\"} 1"));

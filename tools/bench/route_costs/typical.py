@@ -81,7 +81,7 @@ GET /networks/$pool/usage
 GET /networks/$ranged_pool/stats
 GET /stats
 GET /stats/fullest?limit=10&vrf=default&host_networks=true
-GET /stats/fullest?limit=10&vrf=default&order=shown
+GET /stats/fullest?limit=10&vrf=default&order=used
 GET /stats/totals?by=site
 GET /stats/totals?by=role&site=$site
 GET /fields?type=network&limit=5

@@ -1,4 +1,4 @@
-// GET /stats/fullest lists the networks with the highest utilization, or those that run out first.
+// GET /stats/fullest lists the networks that run out first, or those with the highest utilization.
 #include <algorithm>
 #include <utility>
 
@@ -22,8 +22,7 @@ struct WantedFullest {
   std::optional<ipam::VrfReference> vrf;
   std::size_t limit = 0;
   bool is_of_host_networks = false;
-  bool is_by_capacity = false;
-  bool is_as_shown = false;  // The capacity is ranked by the figures that people see.
+  bool is_by_capacity = true;
 };
 
 struct FullNetwork {
@@ -85,7 +84,7 @@ class FullestRanking {
     if (is_left_out(network, capacity.find(SupplyKind::subnets) == nullptr)) return std::nullopt;
     if (capacity.is_running_out()) ++running_out_count_;
     if (capacity.state() == CapacityState::unknown) ++unknown_count_;
-    return wanted_.is_as_shown ? capacity.shown_urgency() : capacity.urgency();
+    return capacity.shown_urgency();
   }
 
   bool is_left_out(const ipam::Network& network, bool holds_hosts) const {
@@ -172,12 +171,11 @@ Body list_fullest(const Call& call) {
   const auto host_networks = call.query.boolean("host_networks");
   if (!host_networks) return Answer{host_networks.error()};
   const std::string* const order = call.query.find("order");
-  const bool is_as_shown = order != nullptr && *order == "shown";
-  const bool is_by_capacity = is_as_shown || (order != nullptr && *order == "capacity");
-  if (order != nullptr && !is_by_capacity && *order != "used")
-    return Answer{invalid_parameter(
-        "order", "order must be used, capacity or shown, not " + api::quoted(*order))};
-  const WantedFullest wanted{call.caller, vrf, *limit, *host_networks, is_by_capacity, is_as_shown};
+  const bool is_by_capacity = order == nullptr || *order == "shown";
+  if (!is_by_capacity && *order != "used")
+    return Answer{
+        invalid_parameter("order", "order must be shown or used, not " + api::quoted(*order))};
+  const WantedFullest wanted{call.caller, vrf, *limit, *host_networks, is_by_capacity};
   return Run{call.consistency, [wanted](Steps& steps) { return read_fullest(steps, wanted); }};
 }
 
