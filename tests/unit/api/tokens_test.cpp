@@ -194,9 +194,8 @@ TEST_CASE("every route, with no, a wrong, an expired and a revoked token, and on
     const bool is_for_viewers = answer(of_role[1]).status != 403;
     CHECK((answer(of_role[4]).status != 403) ==
           (is_for_viewers || route.pattern == "/cluster/backup"));
-    const bool needs_network = route.pattern == "/allocations" && route.method == Method::get;
     CHECK((answer(limited).status == 403) ==
-          (needs_network || !route.access.for_limited ||
+          (!route.access.for_limited ||
            (route.access.role && !ipam::includes(ipam::Role::editor, *route.access.role))));
   }
   for (const http::Request& elsewhere :
