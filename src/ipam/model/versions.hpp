@@ -185,6 +185,7 @@ struct Rules {
   bool audit_marks_zone_imports = version >= 12;
   // An import refuses a row of another host, and warns of a subnet that divides a LAN.
   bool imports_respect_hosts_and_lans = version >= 12;
+  bool pool_peaks_lose_former_clients = version >= 12;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

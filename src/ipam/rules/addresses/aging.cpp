@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/host_macs.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
@@ -58,6 +59,33 @@ void record_departures(Decision& decision, VrfId vrf, const Address& address,
                        const std::vector<MacNumber>& macs) {
   for (std::size_t at = 0; at < std::min(macs.size(), departures_per_address_max); ++at)
     record_departure(decision, {vrf, address, macs[at], decision.plan.today(), decision.revision});
+}
+
+// Takes the `left` clients that are no longer in a pool out of the network's peaks. Clients come
+// and go, so a peak stays as high as the observations in the remaining pools can explain.
+void lower_pool_peaks(Decision& decision, const NetworkState& state, const Reservation& pool,
+                      const Reservation* rest, std::uint64_t left) {
+  std::vector<const Reservation*> pools;
+  if (rest != nullptr) pools.push_back(rest);
+  if (state.withheld)
+    for (const auto& [begin, other] : state.withheld->reservations)
+      if (other->id != pool.id && is_dhcp_pool(*other)) pools.push_back(&*other);
+  if (pools.empty()) return;  // The peaks are not shown, and an undo needs them again.
+  std::uint64_t stayed = 0;
+  for (const Reservation* const one : pools)
+    if (stayed < observe_sightings_max)
+      stayed +=
+          observations_between(decision, state.network.vrf, one->first, one->last.value).size();
+  if (stayed >= observe_sightings_max) return;
+  AddressPlan& plan = decision.plan;
+  PoolUse use = plan.pool_use(pool.network_id);
+  for (PoolPeak* const peak : {&use.latest, &use.earlier})
+    peak->count =
+        std::max(peak->count - std::min(peak->count, left), std::min(peak->count, stayed));
+  if (use == plan.pool_use(pool.network_id)) return;
+  plan.note_pools(state);
+  plan.put_pool_use(use);
+  decision.changes.emplace_back(PoolUsePut{use});
 }
 
 }  // namespace
@@ -126,17 +154,25 @@ void note_move(Decision& decision, const Network& network, const Allocation& end
 void note_former_clients(Decision& decision, const Reservation& pool, const Reservation* rest) {
   if (!decision.rules.discovery_follows_devices) return;
   const NetworkState& state = *decision.plan.network(pool.network_id);
+  std::uint64_t left = 0;
   const auto leave = [&](U128 first, U128 last) {
     for (Observation& seen :
-         observations_between(decision, state.network.vrf, {pool.first.family, first}, last))
+         observations_between(decision, state.network.vrf, {pool.first.family, first}, last)) {
+      ++left;
       if (!state.first_allocation_in(seen.address.value, seen.address.value) &&
           state.network.gateway() != seen.address)
         record_leaving(decision, std::move(seen));
+    }
   };
   const U128 first = pool.first.value, last = pool.last.value;
-  if (rest == nullptr) return leave(first, last);
-  if (pool.first < rest->first) leave(first, std::min(last, rest->first.value - 1));
-  if (rest->last < pool.last) leave(std::max(first, rest->last.value + 1), last);
+  if (rest == nullptr) {
+    leave(first, last);
+  } else {
+    if (pool.first < rest->first) leave(first, std::min(last, rest->first.value - 1));
+    if (rest->last < pool.last) leave(std::max(first, rest->last.value + 1), last);
+  }
+  if (left > 0 && decision.rules.pool_peaks_lose_former_clients)
+    lower_pool_peaks(decision, state, pool, rest, left);
 }
 
 void note_replacement(Decision& decision, const Allocation& before, const Allocation& after) {
