@@ -9,9 +9,9 @@ import {listenToKeys} from './shell/keyboard.js';
 import {followAll, followChanges, noteMissedRead} from './shell/live.js';
 import {actions, followLink} from './shell/navigation.js';
 import * as networkPage from './networks/network-page.js';
-import {go, linkTo, listedVrf, place} from './core/place.js';
+import {go, isNetworkView, linkTo, listedVrf, place} from './core/place.js';
 import {screenAt, titleAt} from './shell/screens.js';
-import {followUrl} from './table/table.js';
+import {failOutdated, followUrl} from './table/table.js';
 
 /**
  * @typedef {import('./core/place.js').Place} Place
@@ -37,6 +37,8 @@ let current = null;
 let drawn = null;
 /** @type {import('./addresses/sheet.js').Sheet | null} */
 let sheet = null;
+/** The VRFs that the user may read. @type {Api.Vrf[]} */
+let vrfs = [];
 
 /**
  * Shows the screen that the URL names.
@@ -54,7 +56,9 @@ async function show(changes) {
   const isMoved = changes !== null || drawn !== shown ||
     ['vrf', 'vrfs', 'at', 'view', 'cidr', 'by', 'draft', 'zoom', 'q', 'from', 'to'].some(
         (part) => wanted[part] !== shown[part]);
-  const listing = (wanted.vrf !== shown.vrf || changes === 'all') && readVrfs();
+  const known = vrfs.find((one) => one.name === wanted.vrf);
+  const listing = (wanted.vrf !== shown.vrf || changes === 'all' || !known) &&
+    readVrfs().then((list) => (vrfs = list));
   const isJump = isMoved && sheet && wanted.sel && wanted.sel !== shown.sel;
   shown = wanted;
   readAt(wanted.at);
@@ -70,12 +74,10 @@ async function show(changes) {
   // After a jump, the user is waiting for the address, so drawing its network must not delay it.
   const showing = Promise.all([isJump ? panel.finally(nextPaint).then(draw, draw) : draw(), panel,
     changes === 'all' && followDefinitions()]);
-  const [vrfs] = await Promise.allSettled([listing, showing]);
+  const [listed, result] = await Promise.allSettled([listing, showing]);
   if (shown !== wanted) return undefined;
-  // A user who may not see the default VRF starts in the first one that is visible.
-  const names = ((vrfs.status === 'fulfilled' && vrfs.value) || []).map((one) => one.name);
-  if (wanted.vrf === 'default' && names.length > 0 && !names.includes('default'))
-    return location.replace(linkTo({vrf: names[0], view: 'net', cidr: ''}));
+  if (listed.status === 'fulfilled' && !vrfs.some((one) => one.name === wanted.vrf) &&
+      (!wanted.at || result.status === 'rejected')) return leaveVrf(wanted, known);
   await Promise.all([showing, listing]);
   const isNavigation = drawn !== null && drawn !== wanted;
   drawn = wanted;
@@ -85,13 +87,35 @@ async function show(changes) {
 }
 
 /**
- * Returns the place that shows all networks, or null if the VRF `default` does.
- * @param {Api.Vrf[]} vrfs
+ * Handles a place whose VRF does not exist for this user.
+ * @param {Place} wanted
+ * @param {Api.Vrf} [known] the VRF that had this name before
  */
-function homeOf(vrfs) {
-  const used = vrfs.filter((one) => Number(one.network_count) > 0);
-  return used.every(({name}) => name === 'default') ? null :
-    {vrf: used[0].name, vrfs: used.length > 1 ? 'all' : ''};
+function leaveVrf({vrf, view, cidr, sel}, known) {
+  const renamed = vrfs.find(({id}) => id === known?.id);
+  if (renamed) return document.querySelector('dialog[open]') ? undefined :
+    location.replace(linkTo({...shown, vrf: renamed.name}));
+  // A link without a VRF means the default one, which the user may not be allowed to read.
+  if (vrf === 'default' && vrfs.length > 0 && !sel && !(cidr && isNetworkView(view)))
+    return location.replace(linkTo({...shown, vrf: vrfs[0].name}));
+  tree.hidden = true;
+  [shown, drawn] = [{...shown}, null]; // The reads in flight must not draw.
+  return fill(holder, make('div', {class: 'welcome', role: 'alert'},
+      make('h1', {}, `VRF ${vrf} is not available`),
+      make('p', {}, 'It does not exist, or you may not read it. Ask an administrator for access.'),
+      vrfs.length > 0 && make('a', {class: 'do first',
+        href: linkTo({vrf: vrfs[0].name, view: 'net', cidr: ''})}, `Open VRF ${vrfs[0].name}`)));
+}
+
+/**
+ * Returns the place that shows all networks, or null if the VRF `default` does.
+ * @param {Api.Vrf[]} list
+ */
+function homeOf(list) {
+  const used = list.filter((one) => Number(one.network_count) > 0);
+  const shownVrfs = used.length > 0 ? used : list.slice(0, 1);
+  return shownVrfs.every(({name}) => name === 'default') ? null :
+    {vrf: shownVrfs[0].name, vrfs: used.length > 1 ? 'all' : ''};
 }
 
 /**
@@ -122,7 +146,11 @@ async function showScreen(wanted, changes) {
     if (changes) changes = 'all';
   }
   if (changes instanceof Set && screen.follows === 'plan') return;
-  await code.show(current.element, contextOf(wanted, changes));
+  const [{element}, begin] = [current, performance.now()];
+  await code.show(element, contextOf(wanted, changes)).catch((error) => {
+    if (error instanceof Refusal && shown === wanted) failOutdated(element, error, begin);
+    throw error;
+  });
 }
 
 const nextPaint = () => new Promise((done) => window.requestAnimationFrame(() => setTimeout(done)));

@@ -22,6 +22,7 @@ page_files = files(
   '../../web/core/elements.js',
   '../../web/core/focus.js',
   '../../web/core/menu.js',
+  '../../web/core/names.js',
   '../../web/core/panel.js',
   '../../web/core/place.js',
   '../../web/core/widgets.js',

@@ -143,15 +143,38 @@ export async function signInBy(name) {
   shared = null;
 }
 
+/** The secret of a token for each VRF. */
+const limitedTokens = new Map();
+
+/** Repeats a flow with a token of only its VRF. It fails if the server refuses a request. */
+async function repeatLimited(name, act, options) {
+  const vrf = /^#\/vrf\/([^/?]+)/.exec(options.hash ?? '')?.[1] ?? 'default';
+  if (!limitedTokens.has(vrf))
+    limitedTokens.set(vrf,
+        (await api('tokens', {name: `only-${vrf}`, role: 'editor', vrfs: [vrf]})).secret);
+  const storage = {cookies: [], origins: [{origin: new URL(url).origin,
+    localStorage: [{name: tokenName, value: limitedTokens.get(vrf)}]}]};
+  await flow(`${name}, limited to one VRF`, act,
+      {...options, storageState: storage, allowsRefusals: false});
+}
+
+/**
+ * Runs a flow that changes nothing. On a server with tokens, a user who is limited to the flow's
+ * VRF runs it at the same time.
+ */
+export const readingFlow = (name, act, options = {}) => Promise.all([flow(name, act, options),
+  way.token && !way.user && repeatLimited(name, act, options)]);
+
 /**
  * @param {string} name
  * @param {(page: import('playwright-core').Page, noise: string[]) => Promise<void>} act
- * @param {{hash?: string, start?: string, isAlone?: boolean, waitUntil?: string}} options `hash` is
- *   the URL fragment at which the flow starts, and `waitUntil` is passed to that navigation. With
- *   `isAlone`, the flow gets its own page. All other options are passed to the browser context.
+ * @param {{hash?: string, start?: string, isAlone?: boolean, waitUntil?: string,
+ *   allowsRefusals?: boolean}} options `hash` is the URL fragment at which the flow starts, and
+ *   `waitUntil` is passed to that navigation. With `isAlone`, the flow gets its own page. All other
+ *   options are passed to the browser context.
  */
 export async function flow(name, act, {hash = '', start = url, isAlone = false, waitUntil,
-  ...options} = {}) {
+  allowsRefusals = true, ...options} = {}) {
   if (!name.includes(servers.flow ?? '')) return;
   ++flowCount;
   const begin = Date.now();
@@ -160,6 +183,9 @@ export async function flow(name, act, {hash = '', start = url, isAlone = false, 
   if (isShared) shared ??= await newPage({}, noise);
   const page = isShared ? shared : await newPage(options, noise, start);
   noise.length = 0;
+  if (!allowsRefusals)
+    page.on('response', (response) => response.status() >= 400 && response.status() < 500 &&
+      noise.push(`${response.status()} for ${response.url()}`));
   let isGood = true;
   try {
     await page.goto(`${start}/${hash}`, {waitUntil});

@@ -1,5 +1,5 @@
 // Observations in the map, the table, the address panel and the overview, and their adoption.
-import {api, check, flow, heading, until, way} from './browser.mjs';
+import {api, check, flow, heading, readingFlow, until, way} from './browser.mjs';
 import {checkAccessible, checkEqual, checkFitsPhone, pane, press, submit, visit} from './steps.mjs';
 
 const vrf = 'discovery';
@@ -52,7 +52,8 @@ await observe(...[[1, 1], [2, 2, 'printer'], [3, 3], [4, 4, 'camera'], [10, 10],
   [20, 22], [50, 50, 'laptop'], [60, 60]].map(([host, number, hostname]) =>
   ({ip: ip(host), mac: mac(number), hostname, seen_at: now})));
 
-await flow('the map, the table and the panel mark what differs from the plan', async (page) => {
+await readingFlow('the map, the table and the panel mark what differs from the plan',
+    async (page) => {
   for (const [host, status] of [[2, 'unknown'], [11, 'mismatch'], [13, 'stale'], [20, 'conflict']])
     await marked(page, ip(host), status);
   for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)],
@@ -72,7 +73,7 @@ await flow('the map, the table and the panel mark what differs from the plan', a
   await checkAccessible(page, '#network, aside');
 }, at(office, '?addresses.columns=name,description,last_seen,observed_mac'));
 
-await flow('the filter covers observations', async (page) => {
+await readingFlow('the filter covers observations', async (page) => {
   await press(page, '3 unknown');
   await listed(page, 2, 3, 4);
   for (const [filter, ...hosts] of [['discovery=mismatch', 11], ['camera', 4],
@@ -83,7 +84,7 @@ await flow('the filter covers observations', async (page) => {
   }
 }, at(office));
 
-await flow('the overview counts what needs attention and links to it', async (page) => {
+await readingFlow('the overview counts what needs attention and links to it', async (page) => {
   for (const text of [`Two devices use ${ip(20)}`, `${office} has 3 unknown hosts`,
     `${ip(11)} responds with another MAC address`, 'It belongs to pc-11'])
     await attention(page).getByText(text).waitFor();
@@ -104,7 +105,7 @@ if (way.viewer)
     checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
   }, {...at(office, `?sel=${ip(2)}`), storageState: {cookies: [], origins: []}});
 
-await flow('an earlier time shows no observations', async (page) => {
+await readingFlow('an earlier time shows no observations', async (page) => {
   await sheet(page).getByText(mac(2)).waitFor();
   await page.getByRole('button', {name: '3 unknown'}).waitFor();
   await page.evaluate(() => (location.hash += '&at=2999-01-01T00:00'));
@@ -173,11 +174,11 @@ await flow('the search lists observed hosts, and released ones are not adopted',
   await observe(...[30, 31, 32].map((host) =>
     ({ip: ip(host), mac: mac(host), hostname: `cached-${host}`, evidence: 'cache'})));
   await page.reload();
-  await line(page, ip(30)).getByText('Released').click();
+  await line(page, ip(30)).getByText('Vacated').click();
   await sheet(page).getByText('This host was released on').waitFor();
   checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
   await page.getByRole('combobox', {name: 'Search'}).fill('cached-');
-  await page.getByRole('option', {name: 'cached-30 · seen by discovery · released'}).waitFor();
+  await page.getByRole('option', {name: 'cached-30 · seen by discovery · vacated'}).waitFor();
   await page.getByRole('option', {name: 'Show all results'}).click();
   await page.getByText('The search covers all VRFs').waitFor();
   await select(page, 30, 31, 32);

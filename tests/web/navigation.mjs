@@ -1,5 +1,5 @@
 // The bar, the menus, the layout of pages, links to objects, and the search box.
-import {api, check, flow, heading, live, row, url} from './browser.mjs';
+import {api, check, flow, heading, live, readingFlow, row, url} from './browser.mjs';
 import {boxOf, checkAccessible, checkEqual, pick, press, untilEqual, visit} from './steps.mjs';
 
 const vrf = 'navigation';
@@ -23,7 +23,7 @@ const currentPage = (page, name) =>
 const searchBox = (page) => page.getByRole('combobox', {name: 'Search'});
 const options = (page) => page.getByRole('listbox').getByRole('option');
 
-await flow('the bar leads to six pages, and only a network has the tree', async (page) => {
+await readingFlow('the bar leads to six pages, and only a network has the tree', async (page) => {
   checkEqual((await boxOf(page.locator('#bar'))).height, 44);
   await row(page, phones).waitFor();
   checkEqual((await boxOf(page.locator('#plan'))).width, 272);
@@ -103,7 +103,7 @@ await flow('the menu of the address panel stays open until the address changes',
   await page.getByRole('menu').waitFor({state: 'detached'});
 }, {hash: `${home}/net/${phones}`});
 
-await flow('only HTTP URLs and mail addresses in a text become links', async (page) => {
+await readingFlow('only HTTP URLs and mail addresses in a text become links', async (page) => {
   await heading(page, 'Overview');
   checkEqual(await page.evaluate(async (text) => {
     const {withLinks} = await import(new URL('core/widgets.js', document.scripts[0].src));
@@ -113,16 +113,16 @@ await flow('only HTTP URLs and mail addresses in a text become links', async (pa
   [true, 'https://example.com/a?b=c', 'mailto:noc@example.com']);
 }, {hash: home});
 
-await flow('the search box finds "VLAN 3971", which only a network names', async (page) => {
+await readingFlow('the search box finds "VLAN 3971", which only a network names', async (page) => {
   await searchBox(page).fill('VLAN 3971');
   await options(page).filter({hasText: phones}).click();
   await heading(page, phones);
   await searchBox(page).fill('voice');
   await options(page).filter({hasText: 'VLAN 3971'}).click();
   await currentPage(page, 'VLANs');
-});
+}, {hash: home});
 
-await flow('the search box leads to the page of a site, whatever its name', async (page) => {
+await readingFlow('the search box leads to the page of a site, whatever its name', async (page) => {
   await searchBox(page).fill(site.replace('Bergen', 'bergen'));
   await options(page).first().getByText(site, {exact: true}).click();
   await heading(page, site);
@@ -130,7 +130,8 @@ await flow('the search box leads to the page of a site, whatever its name', asyn
   await heading(page, site);
 }, {hash: home});
 
-await flow('a search for an address lists the objects that mention it last', async (page) => {
+await readingFlow('a search for an address lists the objects that mention it last',
+    async (page) => {
   const found = async (text, last) => {
     await searchBox(page).fill(text);
     await options(page).filter({hasText: last}).waitFor();
@@ -160,7 +161,7 @@ await flow('the search box lists the addresses that begin with the text first', 
   await found('172.29.', 2);
 }, {hash: home});
 
-await flow('a phone shows one pane, with the pages at the bottom', async (page) => {
+await readingFlow('a phone shows one pane, with the pages at the bottom', async (page) => {
   const checkFits = (name) => untilEqual(async () => [name, await page.evaluate(() =>
     [...document.querySelectorAll('html, #bar, main, .page, aside')].filter((one) =>
       one.scrollWidth > 360).map((one) => one.id || one.className))], [name, []]);

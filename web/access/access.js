@@ -182,7 +182,8 @@ const askForToken = () => ask('New token', 'Create', [...halves(
       hint: ({role}) => roleHints[role] ?? ''},
     {name: 'vrfs', label: 'Limit to VRFs', hint: 'Separate names with commas.'},
     {name: 'groups', label: 'Groups', hint: 'Their grants add to the role.'}),
-{name: 'days', label: 'Days until expiry', type: 'number', hint: 'By default, it never expires.'},
+{name: 'days', member: 'ttl', label: 'Days until expiry', type: 'number',
+  hint: 'By default, it never expires.'},
 ], async ({name, role, vrfs, groups, days}) => (await write('POST', 'tokens', {name, role,
   ...(vrfs && {vrfs: namesIn(vrfs)}), ...(groups && {groups: groupsIn(groups)}),
   ...(days && {ttl: Number(days) * 86_400})}, {key: ''})).data, {writes: true});

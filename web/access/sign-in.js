@@ -147,8 +147,9 @@ function tokenForm(isFirst, done) {
   () => tryToken(secret.value.trim(), keep.checked).then(done), '',
   make('label', {class: 'secret'}, make('b', {}, 'Token'), secret),
   make('p', {id: 'token-help', class: 'quiet small'},
-      'Ask an administrator for one. To create the first token, run this on the server, with ',
-      'access to its data directory: ', make('code', {}, 'ipam token create NAME --role admin')),
+      'Ask an administrator for one. To create the first token, run this on the server, where ',
+      'DIR is its data directory: ',
+      make('code', {}, 'ipam token create NAME --role admin --db DIR')),
   make('label', {class: 'line'}, keep, 'Stay signed in on this browser'));
 }
 

@@ -14,7 +14,7 @@ const list = make('div', {class: 'personal-tokens'});
 // replayed response could not contain the secret.
 const askForToken = () => ask('New personal token', 'Create', [
   {name: 'name', label: 'Name', required: true},
-  {name: 'days', label: 'Days until expiry', type: 'number',
+  {name: 'days', member: 'ttl', label: 'Days until expiry', type: 'number',
     hint: 'Leave it empty for the longest time allowed.'},
   {name: 'isReadOnly', label: 'Read-only', type: 'checkbox'},
 ], async ({name, days, isReadOnly}) => (await write('POST', path, {name,

@@ -1,13 +1,18 @@
 // The Activity screen, which filters the list of changes, and the History tab of a network.
 import {formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
-import {read, screenOf} from '../core/api.js';
+import {read, readNext, screenOf} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {earlierTimeAction, exportButton, pageHeader} from '../core/widgets.js';
 
-const {showChanges, withoutRenewals} = await screenOf('activity/changes');
+const [{showChanges, showFailure, showInstead, withoutRenewals}, {isId, nameOfId, nounOfId}] =
+  await Promise.all([screenOf('activity/changes'), screenOf('core/names')]);
 
 const namesakesMax = 6; // the maximum number of allocations that are read for one hostname
+const candidatesMax = 1000;
+// The history has no index of former names or of the spellings of a user, so its newest entries
+// are examined.
+const examinedMax = 5000;
 
 /**
  * Returns the history filter for an ID, an address, a CIDR, or a term such as `site=Leeds`. Returns
@@ -38,25 +43,79 @@ function startOf(day, daysLater = 0) {
 }
 
 /**
- * Returns the history query for the filters in the URL. For a hostname, the query selects the
- * newest allocation with that name, if possible in this VRF, and `earlier` lists this VRF's older
- * ones. The query is null if no allocation ever had the hostname.
+ * The results of findEntry(), which live updates reuse.
+ * @type {Map<string, Api.HistoryItem | undefined>}
+ */
+const searches = new Map();
+
+/**
+ * Returns the newest entry of the history that `isWanted` accepts.
+ * @param {string} key identifies the search
+ * @param {import('../core/api.js').Query} query
+ * @param {(entry: Api.HistoryItem) => unknown} isWanted
+ */
+async function findEntry(key, query, isWanted) {
+  if (searches.has(key)) return searches.get(key);
+  let page = await read('history', {...query, limit: candidatesMax});
+  for (let count = candidatesMax; ; count += candidatesMax) {
+    const entry = page.data.find(isWanted);
+    if (entry || !page.next || count >= examinedMax) return searches.set(key, entry).get(key);
+    page = await readNext(page.next);
+  }
+}
+
+/** @typedef {{id: string, ip?: string}} Host */
+
+/**
+ * Returns the allocations with a hostname, its first label or a display name, newest first and if
+ * possible in this VRF. If there are none, it returns the one that had the name last.
+ * @param {string} text
+ * @param {string} vrf
+ * @returns {Promise<Host[]>}
+ */
+async function hostsNamed(text, vrf) {
+  const wanted = text.toLowerCase().replace(/\.$/, '');
+  const isName = (/** @type {unknown} */ name) => typeof name === 'string' &&
+    `${name.toLowerCase()}.`.startsWith(`${wanted}.`);
+  const word = wanted.replaceAll('"', ' ').trim();
+  for (const where of [vrf, ''])
+    for (const query of [{hostname: text}, word && {filter: `"${word}"`}]) {
+      /** @type {Api.Allocation[]} */
+      const found = query ? (await read('allocations',
+          {...query, vrf: where, all: 'true', sort: '-id', limit: candidatesMax})).data : [];
+      const hosts = found.filter(({hostname, name}) => isName(hostname) || isName(name));
+      if (hosts.length > 0) return hosts.slice(0, namesakesMax);
+    }
+  const renamed = await findEntry(`host ${text}`, {action: 'allocation_updated'}, ({changes}) =>
+    changes?.some(({field, old}) => ['hostname', 'name'].includes(field) && isName(old)));
+  return renamed ? [{id: renamed.resource}] : [];
+}
+
+/** Returns the name of a user in the spelling of the history. @param {string} text */
+async function userNamed(text) {
+  for (const actor of new Set([text, text.toLowerCase()]))
+    if (!actor || (await read('history', {actor, limit: 1})).data.length > 0) return actor;
+  const entry = await findEntry(`user ${text}`, {group: 'write'}, ({user}) =>
+    user.toLowerCase() === text.toLowerCase());
+  return entry?.user ?? text;
+}
+
+/**
+ * Returns the history query for the filters in the URL. For a host's name, the query selects the
+ * first of `hostsNamed()`, and `earlier` lists the others. The query is null if there is none.
  * @param {import('../core/place.js').Place} place
  */
 async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
   const filter = filterFor(about, vrf);
-  /** @type {(query: import('../core/api.js').Query) => Promise<Api.Allocation[]>} */
-  const named = async (query) => (filter ? [] :
-    (await read('allocations', {hostname: about, all: 'true', sort: '-id', ...query})).data);
-  const here = await named({vrf, limit: namesakesMax});
-  const [newest, ...earlier] = here.length > 0 ? here : await named({limit: 1});
+  const [[newest, ...earlier], actor] =
+    await Promise.all([filter ? [] : hostsNamed(about, vrf), userNamed(by)]);
   // `until` is exclusive. It is therefore set just after the last day, or just after the time of a
   // point-in-time view.
   const end = Math.min(startOf(to, 1) || Infinity, Date.parse(at) + 1 || Infinity);
   const [since, until] = [startOf(from), end].map((time) =>
     (Number.isFinite(time) ? new Date(time).toISOString() : undefined));
   return {earlier, query: filter || newest ?
-    {...filter ?? {resource: newest.id}, actor: by, q, since, until} : null};
+    {...filter ?? {resource: newest.id}, actor, q, since, until} : null};
 }
 
 /** @param {'csv' | 'xlsx'} format */
@@ -73,8 +132,11 @@ function filterForm() {
       make('input', {name, autocomplete: 'off', spellcheck: 'false', ...attributes}));
   const form = make('form', {class: 'activity-filter', onsubmit: (/** @type {Event} */ event) => {
     event.preventDefault();
-    go(Object.fromEntries([...new FormData(form)].map(([name, text]) =>
-      [name, String(text).trim()])));
+    // An unchanged input can show the name of an object whose ID is in the URL.
+    const edited = [...form.querySelectorAll('input')].filter(
+        ({value, defaultValue}) => value !== defaultValue);
+    for (const input of edited) input.value = input.defaultValue = input.value.trim();
+    go(Object.fromEntries(edited.map(({name, value}) => [name, value])));
   }}, field('About', 'cidr', {placeholder: 'Address, CIDR, hostname or site=NAME'}),
   field('User', 'by'), field('Message', 'q'), field('From', 'from', {type: 'date'}),
   field('To', 'to', {type: 'date'}), make('button', {class: 'do'}, icon('filter'), 'Show'),
@@ -83,21 +145,31 @@ function filterForm() {
 }
 
 /** @param {HTMLElement} element @param {import('../shell/screens.js').Context} context */
-export async function show(element, {place, isCurrent}) {
+export async function show(element, {place, changes, isCurrent}) {
   if (!element.firstChild)
     fill(element, pageHeader({title: 'Activity', others: [earlierTimeAction]}), filterForm(),
         make('p', {class: 'activity-note quiet'}), make('div', {class: 'card activity'}));
-  if (!element.querySelector('form:focus-within'))
-    for (const input of element.querySelectorAll('input')) input.value = place[input.name];
-  const [, , note, rows] = element.children;
-  const {query, earlier} = await queryFor(place);
+  const [, form, note, rows] = element.children;
+  const about = isId(place.cidr) ? await nameOfId(place.cidr) || nounOfId(place.cidr) : place.cidr;
+  if (!isCurrent()) return;
+  // A live update keeps what the user has typed.
+  for (const input of form.querySelectorAll('input')) {
+    const text = input.name === 'cidr' ? about : place[input.name];
+    if (text !== input.defaultValue || (!changes && !form.matches(':focus-within')))
+      input.value = input.defaultValue = text;
+  }
+  if (!changes) searches.clear();
+  const {query, earlier} = await queryFor(place).catch((error) => {
+    if (!isCurrent()) throw error;
+    return showFailure(rows, error);
+  });
   if (!isCurrent()) return;
   fill(note, ...earlier.flatMap(({id, ip}, i) => [i > 0 ? ', ' : 'Other addresses with this name: ',
     make('a', {class: 'mono', href: linkTo({cidr: id})}, ip)]));
   const isFiltered = place.cidr || place.by || place.q;
   if (!isFiltered) fill(note, 'To see lease renewals, filter by address or user.');
   if (query) await showChanges(rows, isFiltered ? query : {...query, ...withoutRenewals});
-  else fill(rows, make('p', {class: 'changes quiet'}, `No host is named ${place.cidr}.`));
+  else showInstead(rows, `No host has the name ${place.cidr}, and none had it in recent edits.`);
 }
 
 /**

@@ -1,14 +1,17 @@
 // A list of changes, newest first. Each write is one row with its user, its message and a button
 // that undoes it. A write that changed several objects can be expanded.
-import {Refusal, isPast, read, readNext, reload, screenOf, write} from '../core/api.js';
-import {attributeName} from '../core/custom-fields.js';
-import {counted, duration, fill, icon, localTime, make, unbroken} from '../core/elements.js';
+import {Refusal, hasSeveralRoles, isPast, read, readNext, reload, screenOf, write}
+  from '../core/api.js';
+import {attributeName, labelOf} from '../core/custom-fields.js';
+import {counted, duration, fill, hostName, icon, localTime, make, unbroken}
+  from '../core/elements.js';
 import {hasSeveralVrfs, linkTo} from '../core/place.js';
 import {timeAgo, withLinks} from '../core/widgets.js';
 
-const [{ask, previewUndo, undoWarnings, warningLines}, {ago, numberText, quiet},
-  {briefAllocation, holderIn, withoutFields}] = await Promise.all(
-    [screenOf('forms/dialogs'), screenOf('core/cards'), screenOf('activity/released-text')]);
+const [{ask, previewUndo, undoWarnings, warningLines}, {ago, numberText, quiet, setPermission},
+  {briefAllocation, withoutFields, withoutNewId}, {nameOfId, nounOfId}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('core/cards'), screenOf('activity/released-text'),
+      screenOf('core/names')]);
 
 const pageSize = 50;
 const entriesPageSize = 100; // entries on one page of an expanded write
@@ -45,19 +48,27 @@ const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address']
   ['custom_field', 'field']]);
 
 /**
- * Returns whether the action is a split or a merge. Such an action is the main change of its write,
- * although the write also creates and deletes networks.
+ * Returns whether the action is a split, a merge or the edit of a label. Such an action is the main
+ * change of its write, although the write also changes networks.
  */
-const isReshaping = (/** @type {{name: string}} */ {name}) => /^network_(split|merged)$/.test(name);
+const isMain = (/** @type {{name: string}} */ {name}) =>
+  /^(network_split|network_merged|label_updated)$/.test(name);
 
-/** @typedef {Api.HistoryItem & {movedFrom?: string}} Item `movedFrom` is a host's old address */
+/**
+ * @typedef {Api.HistoryItem & {movedFrom?: string, holder?: string, isRename?: boolean}} Item
+ *   `movedFrom` is the old address of a host that the write has moved, and `holder` is its name
+ */
 
-/** The form labels of the fields whose API names are different. */
-const fieldLabels = new Map([['expires_at', 'lease ends'], ['quarantine_seconds', 'quarantine'],
-  ['threshold_percent', 'warning threshold (%)']]);
+/** Returns an element that shows the name of an object as soon as it is known. */
+function nameLater(/** @type {string} */ id) {
+  const element = make('span', {}, '…');
+  void nameOfId(id).then((name) => fill(element, name.replace(/^VRF /, '') || nounOfId(id)));
+  return element;
+}
 
 /** @param {string} field @param {unknown} value */
 function textOf(field, value) {
+  if (field === 'vrf_id' || field === 'network_id') return nameLater(String(value));
   if (field === 'expires_at') return localTime(String(value)).slice(0, 16);
   if (field === 'quarantine_seconds') return duration(Number(value));
   return Array.isArray(value) ? value.join(', ') : String(value);
@@ -75,7 +86,7 @@ function differences({action, changes, details, kind}) {
     (one.field === 'name' && details?.includes(String(one.new ?? one.old))))).map((change) => {
     const [had, has] = [change.old, change.new].map((value) => value !== null && value !== '');
     return make('span', {class: 'difference'},
-        quiet(`${fieldLabels.get(change.field) ?? attributeName(kind, change.field)}: `),
+        quiet(`${attributeName(kind, change.field)}: `),
         had && make('del', {}, textOf(change.field, change.old)), had && ' → ',
         has ? make('ins', {}, textOf(change.field, change.new)) : '(empty)');
   });
@@ -84,15 +95,27 @@ function differences({action, changes, details, kind}) {
 const objectLink = (/** @type {{resource: string, name?: string}} */ {resource, name}) =>
   make('a', {class: !resource.startsWith('vlan') && 'mono', href: `#/find/${resource}`}, name);
 
+/** Describes an entry that has no `details`. @param {Item} entry */
+function plainSentence({action, name, changes}) {
+  const [, noun, verb] = /^(.+)_(.+)$/.exec(action) ?? ['', '', action];
+  const host = action === 'ip_allocated' && ['hostname', 'name'].map(
+      (field) => changes?.find((one) => one.field === field)?.new).find(Boolean);
+  const isNamed = ['ip', 'allocation', 'vlan', 'vrf', 'label'].includes(noun);
+  return [labelOf(verb), !(isNamed && name) && noun.replaceAll('_', ' '), name,
+    host && `for ${host}`].filter(Boolean).join(' ');
+}
+
 /**
  * Describes one entry in a sentence that links to its object.
  * @param {Item} entry
  * @param {boolean} isBrief leaves out the network of an address and the domain of its hostname
  */
-function sentence({action, name, resource, details, changes}, isBrief = false) {
-  let text = details || `${action.replaceAll('_', ' ')}: ${name || resource}`;
+function sentence(entry, isBrief = false) {
+  const {action, name, resource, details, changes} = entry;
+  let text = details || plainSentence(entry);
   if (isBrief && resource.startsWith('alloc-')) text = briefAllocation(text);
   if (details && action.endsWith('_updated') && changes?.length) text = withoutFields(text);
+  if (name && action === 'restored') text = withoutNewId(text);
   const at = name && /^(net|alloc|vlan)-/.test(resource) ? text.indexOf(name) : -1;
   if (at < 0 || !name) return unbroken(text);
   return [text.slice(0, at), objectLink({resource, name}),
@@ -104,7 +127,7 @@ function objectActions({action, actions = {[action]: 1}}) {
   return [...nouns].flatMap(([prefix, noun]) => Object.entries(actions)
       .filter(([name]) => name.startsWith(`${prefix}_`))
       .map(([name, count]) => ({name, noun, verb: name.slice(prefix.length + 1),
-        count: Number(count)}))).sort((a, b) => Number(isReshaping(b)) - Number(isReshaping(a)));
+        count: Number(count)}))).sort((a, b) => Number(isMain(b)) - Number(isMain(a)));
 }
 
 const sumOf = (/** @type {{count: number}[]} */ actions) =>
@@ -114,17 +137,22 @@ const sumOf = (/** @type {{count: number}[]} */ actions) =>
 function summary(/** @type {Item} */ item, isBrief = false) {
   const actions = objectActions(item);
   const isUndo = Boolean(item.actions?.write_undone);
-  if (Number(item.count ?? 1) === 1 || actions.length === 0) return sentence(item, isBrief);
+  if (Number(item.count ?? 1) === 1 || actions.length === 0 || item.isRename)
+    return sentence(item, isBrief);
   if (isUndo && sumOf(actions) === 1 && actions[0].name === item.action)
     return ['Undid a change: ', ...sentence(item, isBrief)];
-  if (item.movedFrom)
-    return [`Moved ${holderIn(item)} from `, make('span', {class: 'mono'}, item.movedFrom), ' to ',
+  if (item.movedFrom) {
+    const [{count}] = actions;
+    const what = count > 1 ? `${counted(count, 'host')}, including ${item.holder || 'one'}` :
+      item.holder || 'a host';
+    return [`Moved ${what} from `, make('span', {class: 'mono'}, item.movedFrom), ' to ',
       objectLink(item)];
+  }
   // The item is one of the write's history entries. If that entry is the main change, the summary
   // uses the entry's own sentence.
   const isNamed = !isUndo && actions[0].name === item.action && actions[0].count === 1;
-  const phrases = actions.slice(isNamed ? 1 : 0, phrasesMax).map(({verb, noun, count}) =>
-    `${verb} ${counted(count, noun).replace(/sss$/, 'sses')}`);
+  const phrases = actions.slice(isNamed ? 1 : 0, phrasesMax).map(({verb, noun, count}, i, all) =>
+    (verb === all[i - 1]?.verb ? '' : `${verb} `) + counted(count, noun).replace(/sss$/, 'sses'));
   if (actions.length > phrasesMax)
     phrases.push(`made ${counted(sumOf(actions.slice(phrasesMax)), 'other change')}`);
   const text = [...(isNamed ? [''] : []), ...phrases].join(', ').replace(/, (?!.*, )/, ' and ');
@@ -136,6 +164,29 @@ function summary(/** @type {Item} */ item, isBrief = false) {
 }
 
 /**
+ * Returns the item as a move if its write has released the same hosts that it has allocated.
+ * @param {Item} item
+ * @param {import('../core/api.js').Query} query
+ * @returns {Promise<Item>}
+ */
+async function asMove(item, query) {
+  /** @type {(Item & {after: Api.Allocation})[][]} */
+  const [made, ended] = await Promise.all(['ip_allocated', 'ip_released'].map(async (action) =>
+    (await read('history', {...query, revision: item.revision, action, objects: 'true',
+      limit: entriesPageSize})).data));
+  const identityOf = (/** @type {{after: Api.Allocation | null}} */ {after: host}) =>
+    (host ? hostName(host) || host.metadata?.mac || host.description : null);
+  const [now, before] = [made, ended].map((list) => list.map(identityOf));
+  // A host without a name or a MAC address has moved only if its allocation came first.
+  const isUnknown = now.includes(null) || (now.includes('') && item.action !== 'ip_allocated');
+  if (now.length === 0 || isUnknown || String(now.toSorted()) !== String(before.toSorted()))
+    return item;
+  const {resource, name} = made[made.length - 1];
+  const holder = now.at(-1) ?? '';
+  return {...item, resource, name, holder, movedFrom: ended[before.lastIndexOf(holder)].name};
+}
+
+/**
  * Returns the item with the history entry of the write's main object, so that the summary can name
  * that object. The API represents a write by its first entry, which is not always the main one. For
  * example, the deletion of a network begins with entries for its hosts.
@@ -144,12 +195,17 @@ function summary(/** @type {Item} */ item, isBrief = false) {
  * @returns {Promise<Item>}
  */
 async function withMainEntry(item, query) {
-  const {actions, count, revision} = item;
+  const {actions, count, revision, changes} = item;
   if (actions?.write_undone) return item;
-  if (count === 2 && item.action === 'ip_allocated' && actions?.ip_released && holderIn(item)) {
-    const {data: [released]} = await read('history', {...query, revision, action: 'ip_released'});
-    return released && holderIn(released) === holderIn(item) ?
-      {...item, movedFrom: released.name} : item;
+  if (actions?.ip_allocated === actions?.ip_released && count === 2 * Number(actions?.ip_released))
+    return asMove(item, query);
+  // A filter can hide the entry of a renamed label, and leave those of the objects that use it.
+  if (objectActions(item).every(({verb}) => verb === 'updated') && (actions?.label_updated ||
+      changes?.some(({field}) => /^(tags|metadata\.(site|tenant|role|vlan_group))$/.test(field)))) {
+    /** @type {Item[]} */
+    const labels = (await read('history', {revision, action: 'label_updated', limit: 2})).data;
+    if (labels.length === 1 && labels[0].changes?.some(({field}) => field === 'name'))
+      return {...item, ...labels[0], undoable: item.undoable, isRename: true};
   }
   const [main] = objectActions(item);
   if (main?.count !== 1 || main.name === item.action) return item;
@@ -195,9 +251,10 @@ async function explainConflicts(conflicts) {
     const [{revision, fields}] = group;
     const [later] = revision ? (await read('history', {revision, limit: 1})).data : [];
     if (!later) return group.map((one) => [one.summary]);
+    const labels = fields.map((field) => attributeName(undefined, field));
     const names = group.map(({name}) => name).join(', ');
     return [[`${names} ${group.length > 1 ? 'were' : 'was'} changed again` +
-      (fields.length > 0 ? ` (${fields.join(', ')}).` : '.'),
+      (fields.length > 0 ? ` (${labels.join(', ')}).` : '.'),
     quiet(`Last change: ${originOf(later)}`)]];
   })).then((lines) => lines.flat());
 }
@@ -219,12 +276,15 @@ async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revisi
   });
 }
 
+/** @param {Api.Count} revision @returns {Promise<Api.HistoryItem[]>} */
+const entriesOf = async (revision) =>
+  (await read('history', {revision, objects: 'true', limit: entriesPageSize})).data;
+
 /** Names the VRFs in which a write has changed something. @param {Api.Count} revision */
 async function vrfsOfWrite(revision) {
   if (!hasSeveralVrfs()) return '';
-  /** @type {[{data: Api.HistoryItem[]}, {data: Api.Vrf[]}]} */
-  const [{data: entries}, {data: vrfs}] = await Promise.all(
-      [read('history', {revision, objects: 'true', limit: entriesPageSize}), read('vrfs')]);
+  /** @type {[Api.HistoryItem[], {data: Api.Vrf[]}]} */
+  const [entries, {data: vrfs}] = await Promise.all([entriesOf(revision), read('vrfs')]);
   const ids = entries.flatMap(({network, before, after}) =>
     [network, before, after].map((/** @type {any} */ one) => one?.vrf_id));
   return vrfs.filter(({id}) => ids.includes(id)).map(({name}) => name).join(', ');
@@ -281,13 +341,14 @@ function undoButton(item, isWhole) {
   const button = make('button', {class: 'plain revert', 'data-writes': needToUndo(item),
     onclick: () => undo(item, verb)}, icon('undo'),
   count > 1 && isWhole ? `${verb} ${numberText(count)}` : verb);
-  if (isWhole) return button;
-  // Each row needs a request, so only the rows that come into view send one.
+  // Each row can need requests, so only the rows that come into view send them.
   const observer = new IntersectionObserver(async (entries) => {
     if (!entries.some(({isIntersecting}) => isIntersecting)) return;
     observer.disconnect();
-    const whole = await wholeOf(item);
-    if (sumOf(objectActions(whole)) > 1) button.replaceWith(undoButton(whole, true));
+    const whole = isWhole ? null : await wholeOf(item);
+    if (whole && sumOf(objectActions(whole)) > 1) button.replaceWith(undoButton(whole, true));
+    else if (await hasSeveralRoles())
+      await setPermission(button, (await entriesOf(item.revision)).map((one) => one.network?.id));
   });
   observer.observe(button);
   return button;
@@ -358,6 +419,20 @@ function row(item, query, isBrief) {
       cell('end', item.undoable && !isBrief && !isPast() && undoButton(item, isWhole)));
 }
 
+/** Replaces the list of changes with a message. @param {Element} element @param {string} text */
+export function showInstead(element, text) {
+  element.removeAttribute('data-wanted');
+  element.querySelector('.changes')?.remove();
+  element.append(make('p', {class: 'changes quiet', role: 'status'}, text));
+}
+
+/** Shows why the list could not be read, and throws that error. @returns {never} */
+export function showFailure(/** @type {Element} */ element, /** @type {unknown} */ error) {
+  if (error instanceof Refusal)
+    showInstead(element, `This list could not be loaded: ${error.message}`);
+  throw error;
+}
+
 /**
  * Shows the changes that match a query. New ones are added at the top, and the rows that are
  * already shown stay in place, so an expanded write stays open.
@@ -372,7 +447,11 @@ export async function showChanges(element, query, {at = '', limit} = {}) {
   element.setAttribute('data-wanted', key);
   const until = at && new Date(Date.parse(at) + 1).toISOString(); // The time `at` is included.
   /** @type {import('../core/api.js').Answer<Item[]>} */
-  const answer = await read('history', {until, ...query, limit: limit ?? pageSize, group: 'write'});
+  const answer = await read('history', {until, ...query, limit: limit ?? pageSize, group: 'write'})
+      .catch((error) => {
+        if (element.getAttribute('data-wanted') !== key) throw error;
+        return showFailure(element, error);
+      });
   if (element.getAttribute('data-wanted') !== key) return;
   const draw = (/** @type {Item} */ item) => row(item, query, Boolean(limit));
   const old = element.querySelector('.changes');

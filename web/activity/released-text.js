@@ -1,8 +1,8 @@
 // Shortens the sentences of audit entries for display. The hash chain covers these sentences, so
 // their wording is fixed. No other file of the web UI may depend on it.
 
-/** Returns the host's name in an entry about an allocation. @param {Api.HistoryItem} entry */
-export const holderIn = ({details}) => / for (.+)$/.exec(details ?? '')?.[1];
+/** Removes the ID of a restored object. @param {string} details */
+export const withoutNewId = (details) => details.replace(/ as [a-z]+-\d+$/, '');
 
 /** Removes the network of an address and the domain of its hostname. @param {string} details */
 export const briefAllocation = (details) => details.replace(/ in [\da-f.:]+\/\d+/, '')

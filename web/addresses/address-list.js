@@ -3,7 +3,7 @@
 // ranges. An observed host without an allocation is represented by an object without an `id`.
 import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRange}
   from '../core/addresses.js';
-import {isPast, read, readNext, screenOf} from '../core/api.js';
+import {isPast, read, readNext, screenOf, shownTime} from '../core/api.js';
 import {inheritedFields} from '../core/custom-fields.js';
 import {counted, hostName, localTime, make, reservationName, timeLeft} from '../core/elements.js';
 import {countStates, nameOfState} from '../map/map.js';
@@ -87,7 +87,7 @@ function columnsOf(scope) {
         cidr && networkLink({cidr, vrf})}] : []),
     {key: 'owner', label: 'Owner', value: (one) => one.owner},
     {key: 'lease', label: 'Lease', value: (one) => one.expires_at, width: 84,
-      cell: (one) => timeLeft(one.expires_at)},
+      cell: (one) => timeLeft(one.expires_at, shownTime())},
     tagsColumn,
     {key: 'allocated_at', label: 'Allocated', value: (one) => one.allocated_at, width: 140,
       cell: (one) => one.allocated_at && localTime(one.allocated_at), isOptional: true},
@@ -241,6 +241,7 @@ export class AddressList {
     // GET /addresses includes the observation of each allocation.
     const query = {vrf, within: network?.cidr};
     return {path: 'addresses', query, version,
+      explain: (filter, count) => observations.explainSilent(query, filter, count),
       others: {path: 'observations', query: {...query, status: 'conflict,unknown,reserved'},
         keep: (one) => !one.allocation_id},
       join: async (allocations, hosts) => {

@@ -52,7 +52,8 @@ function networksNear({cidr, vrf}) {
 
 /**
  * @param {Api.Allocation[]} selected
- * @param {Source} [given] the network that supplies the VRF and completes short addresses
+ * @param {Source} [given] the network that supplies the VRF and completes short addresses. The
+ *   default, also for a list of all addresses, is the network of the first host.
  * @param {string} [filter] of the hosts' table
  * @returns {Promise<{ip: string, cidr: string} | null>} the first host's new address and network.
  *   `ip` is empty if the response was lost.
@@ -62,7 +63,7 @@ export async function moveHosts(selected, given, filter) {
   if (!previewed) return null;
   const hosts = /** @type {Api.Allocation[]} */ (previewed.objects);
   /** @type {Source} */
-  const source = given ?? (await read(`networks/${hosts[0].network_id}`)).data;
+  const source = given?.cidr ? given : (await read(`networks/${hosts[0].network_id}`)).data;
   const isOne = hosts.length === 1;
   const what = () => (isOne ? hostName(previewed.objects[0]) || hosts[0].ip :
     counted(previewed.objects.length, 'host'));

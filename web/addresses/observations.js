@@ -10,6 +10,7 @@ import {vrfsOf} from '../core/place.js';
 import {actionButton, pairs, stateBadge} from '../core/widgets.js';
 
 const poolTag = 'dhcp';
+const protectedDays = 30; // how long a vacated address stays reserved
 const numberWidthMin = 28; // the minimum cell width in pixels for a symbol and a number
 
 /**
@@ -31,9 +32,14 @@ export const findingNames = [...findings.keys()];
 
 const findingOf = (/** @type {string} */ status) =>
   findings.get(/** @type {'conflict'} */ (status));
-/** Whether only a cache or a lease still shows a host whose allocation has ended. */
-const isReleased = (/** @type {Api.Observation | null | undefined} */ one) =>
+/** Whether a host is still seen although its allocation has ended or its DHCP pool has shrunk. */
+const isVacated = (/** @type {Api.Observation | null | undefined} */ one) =>
   one?.status === 'reserved' && Boolean(one.released_on);
+
+/** Whether a vacated address was never allocated to its host. @param {Api.AddressInfo} data */
+const isFormerClient = ({observation, history}) => isVacated(observation) &&
+  !history.some(({released_at: end}) =>
+    !end || daysSince(end) <= daysSince(observation?.released_on ?? '') + protectedDays);
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 const dayOf = (/** @type {string | null | undefined} */ time) => time?.slice(0, 10);
 
@@ -134,6 +140,23 @@ export class Observations {
         .sort((a, b) => Number(a.value - b.value)).map(({object}) => object);
   }
 
+  /**
+   * Says why a list of silent hosts lacks some that did not respond.
+   * @param {import('../core/api.js').Query} query
+   * @param {string} filter
+   * @param {number} count of the hosts that match it
+   */
+  async explainSilent(query, filter, count) {
+    const wider = filter.replace(/\bdiscovery=silent\b/i, 'discovery=unseen discovery=stale');
+    if (wider === filter) return [];
+    const {total} = await read('addresses', {...query, filter: wider, count: 'true', limit: 1});
+    const missing = Number(total) - count;
+    return missing <= 0 ? [] : [`This list lacks ${counted(missing, 'host')} that did not ` +
+      'respond. A host counts as silent only after a complete scan on a later UTC day than the ' +
+      'last change of the host and of its network. To list them all, filter by ' +
+      'discovery=unseen discovery=stale.'];
+  }
+
   /** Adds the columns about observations to those of allocations. @param {Column[]} columns */
   columnsWith([address, name, mac, description, ...others]) {
     // In a list of several networks, `observation` is null if the address's network is never
@@ -148,7 +171,7 @@ export class Observations {
       const text = status === 'stale' ? `Stale, ${daysSince(seen ?? '')} d` : labelOf(status);
       if (finding) return stateBadge(finding.tone, text, finding.icon);
       return make('span', {class: 'quiet', title: `discovery=${status}`},
-          isReleased(one.observation) ? 'Released' :
+          isVacated(one.observation) ? 'Vacated' :
           status === 'unseen' ? 'Never seen' : daysAgo(seen).replace(/^(?=[a-z])/, 'Seen '));
     };
     /** @type {Column[]} */
@@ -161,7 +184,7 @@ export class Observations {
         cell: (one) => (one.id ? name.cell?.(one) : make('i', {}, nameOf(one)))},
       {key: 'discovery', label: 'Discovery', value: statusOf, width: 100, isKept: true,
         order: (one) => `${rankOf({status: statusOf(one)})} ${statusOf(one)}`, cell: statusCell},
-      {...mac, measured: () => mac.label, // Observed hosts fill it, but are not in the sample.
+      {...mac, isFilled: true, // Observed hosts fill it, but are not in the sample.
         cell: (one) => (one.id ? mac.cell?.(one) :
           make('i', {class: 'quiet'}, one.observation.mac))},
       description, ...others,
@@ -259,7 +282,7 @@ let isAdopting = false; // true during an adoption, so that a double click does 
 
 /**
  * Returns the operations that allocate the observed hosts. A reserved address in a DHCP pool is
- * allocated with `force`. Other reserved addresses are skipped.
+ * allocated with `force`, and so is one that has left a pool. Other reserved addresses are skipped.
  * @param {Api.Network} network
  * @param {Api.Observation[]} observations
  */
@@ -277,7 +300,8 @@ async function operationsFor(network, observations) {
   const isReserved = (/** @type {Api.Observation} */ one) => one.status === 'reserved' ||
     (one.status === 'conflict' && (one.ip === network.gateway || isIn(reservations, one.ip)));
   return observations.filter((one) =>
-    !isReserved(one) || (one.ip !== network.gateway && isIn(pools, one.ip)))
+    !isReserved(one) || (one.ip !== network.gateway &&
+      (isIn(pools, one.ip) || (isVacated(one) && !isIn(reservations, one.ip)))))
       .map((one) => ({op: 'allocation.create', network_id: network.id, ip: one.ip, adopt: true,
         ...(one.mac && {mac: one.mac}),
         ...(one.hostname && {hostname: one.hostname, unique_hostname: true}),
@@ -336,7 +360,11 @@ export async function adopt(network, observations) {
   isAdopting = true;
   let isRetried = false;
   try {
-    const present = observations.filter((one) => !isReleased(one));
+    const present = [];
+    for (const one of observations)
+      if (!isVacated(one) || isFormerClient(
+          (await read(`addresses/${one.ip}`, {vrf: vrfsOf([one], network?.vrf)})).data))
+        present.push(one);
     const [{announce, ask, warningLines}, operations] =
       await Promise.all([screenOf('forms/dialogs'), operationsForAll(network, present)]);
     const released = observations.length - present.length;
@@ -364,7 +392,9 @@ export async function adopt(network, observations) {
     return true;
   } catch (error) {
     const isUnknown = error instanceof Refusal && (error.status < 400 || error.status >= 500);
-    if (isUnknown && isRetried) error.message += ' The hosts may or may not have been adopted.';
+    if (isUnknown && isRetried)
+      error.message = 'The server did not confirm the change. The hosts may or may not have been ' +
+        'adopted.';
     else if (error instanceof Refusal)
       error.message = `Nothing was adopted: ${error.message}` +
         (error.problem.can_force ? '. Open the address to allocate it anyway.' : '');
@@ -428,11 +458,14 @@ export function noteOf({ip, network, observation, allocation}, needs, changed) {
  * @param {Api.AddressInfo} data
  * @param {() => Promise<void>} adopted
  */
-export function sectionOf({ip, observation, allocation, network, reservation, status}, adopted) {
+export function sectionOf(data, adopted) {
+  const {ip, observation, allocation, network, reservation, status} = data;
   if (!observation) return null;
+  const hasLeftPool = isFormerClient(data);
+  const isReleased = isVacated(observation) && !hasLeftPool;
   const isInPool = reservation?.tags.includes(poolTag) && ip !== network?.gateway;
-  const canAdopt = canWrite('allocator') && !allocation && !isReleased(observation) &&
-    (status === 'free' || isInPool);
+  const canAdopt = canWrite('allocator') && !allocation && !isReleased &&
+    (status === 'free' || isInPool || (hasLeftPool && !reservation && ip !== network?.gateway));
   const mac = (/** @type {string | null | undefined} */ text) =>
     text && !allocation && make('span', {class: 'mono'}, text);
   const both = allocation && observation.other_mac &&
@@ -444,13 +477,16 @@ export function sectionOf({ip, observation, allocation, network, reservation, st
             `${observation.mac} ${observation.other_mac}`) : mac(observation.mac)],
         ['Also with', mac(observation.other_mac)],
         ['Seen as', observation.hostname !== allocation?.hostname && observation.hostname]]),
-      isReleased(observation) && make('p', {class: 'small quiet'},
+      hasLeftPool && make('p', {class: 'small quiet'},
+          `This address left its DHCP pool on ${observation.released_on}. Automatic allocation ` +
+          'skips it while the client may still use it.'),
+      isReleased && make('p', {class: 'small quiet'},
           `This host was released on ${observation.released_on}. Automatic allocation skips the ` +
           'address while a neighbor cache or a DHCP lease still shows the host.'),
       observation.status === 'unseen' &&
         make('p', {class: 'small quiet'}, 'Only the former holder of this address was seen.'),
       canAdopt && make('button', {class: 'do first adopt',
-        'data-writes': status === 'free' ? 'allocator' : 'editor',
+        'data-writes': status === 'free' && !hasLeftPool ? 'allocator' : 'editor',
         title: 'Allocate this address with the observed MAC address and hostname',
         onclick: async () => await adopt(network, [observation]) && adopted()}, 'Adopt this host'));
 }

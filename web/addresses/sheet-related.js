@@ -3,6 +3,7 @@
 // has opened, so it does not delay the panel.
 import {maskOf} from '../core/addresses.js';
 import {Refusal, isPast, read} from '../core/api.js';
+import {attributeName} from '../core/custom-fields.js';
 import {copy, fill, hostName, localTime, make} from '../core/elements.js';
 import {lastHealth} from '../shell/health.js';
 import {prefixOfNetwork} from '../networks/network-columns.js';
@@ -17,7 +18,7 @@ const keptMs = 10_000; // Live updates reuse the data of an unchanged address fo
 /** @typedef {Api.Allocation & {network?: string, vrf: string}} Other */
 
 /** @param {Api.Allocation} one */
-export const holderName = (one) => hostName(one) || one.description || one.owner || one.id;
+export const holderName = (one) => hostName(one) || one.description || one.owner || 'Unnamed host';
 
 /**
  * Returns the list from a read, or an empty list if the read is refused.
@@ -43,6 +44,28 @@ async function readOthers(vrf, allocation) {
     (query ? listOf(read('addresses', {...query, limit: othersMax + 1})) : [])));
   return [...new Map(lists.flat().map((one) => [one.id, one])).values()]
       .filter((one) => one.id !== id).slice(0, othersMax);
+}
+
+/**
+ * Reads the changes of an address. Those of its host count too if they were made in another VRF.
+ * @param {string} vrf
+ * @param {Api.AddressInfo} data
+ * @returns {Promise<(Api.HistoryItem & {isElsewhere?: boolean})[]>}
+ */
+async function readChanges(vrf, {ip, allocation, history}) {
+  const host = allocation ?? history[0];
+  const query = {objects: 'true', limit: changesMax};
+  // The changes of enclosing networks would displace those of a host.
+  /** @type {Api.HistoryItem[]} */
+  const here = await listOf(
+      read('history', {ip, vrf, enclosing: allocation ? undefined : 'true', ...query}));
+  if (!host || here.some((one) => one.resource === host.id && one.action === 'ip_allocated'))
+    return here;
+  /** @type {Api.HistoryItem[]} */
+  const own = await listOf(read('history', {resource: host.id, ...query}));
+  return [...here, ...own.filter(({event_id: id}) => !here.some((one) => one.event_id === id))
+      .map((one) => ({...one, isElsewhere: true}))]
+      .sort((a, b) => Number(b.revision) - Number(a.revision)).slice(0, changesMax);
 }
 
 /** Returns the `dhcp.dns` that an IPv4 network has or inherits. @param {Api.Network} network */
@@ -117,8 +140,7 @@ function phraseOf({action, kind, name, changes}) {
   const verb = action.replace(/^[a-z]+_/, '').replaceAll('_', ' ');
   if (kind === 'reservation') return `${verb} a reservation`;
   const fields = (changes ?? []).map(({field}) =>
-    field.replace(/^metadata\./, '').replace('expires_at', 'lease')
-        .replace(/^mac$/, 'MAC address'));
+    (field === 'expires_at' ? 'lease' : attributeName(kind, field)));
   if (verb === 'updated' && fields.length > 0)
     return `changed the ${fields.join(', ')}${kind === 'network' ? ` of ${name}` : ''}`;
   if (verb === 'expired') return 'ended the lease';
@@ -140,7 +162,7 @@ export class Related {
     this.element = make('div', {class: 'related'});
     this.key = '';
     this.readAt = 0;
-    /** @type {Promise<[Other[], Api.HistoryItem[], string]>} */
+    /** @type {Promise<[Other[], Awaited<ReturnType<typeof readChanges>>, string]>} */
     this.reading = Promise.resolve([[], [], '']);
     /** @type {(() => Promise<void>) | null} */
     this.redraw = null;
@@ -157,11 +179,8 @@ export class Related {
     if (!this.key.startsWith(JSON.stringify([vrf, ip]).slice(0, -1))) fill(this.element);
     if (key !== this.key || Date.now() > this.readAt + keptMs) {
       [this.key, this.readAt] = [key, Date.now()];
-      // The changes of enclosing networks would displace those of a host.
-      const enclosing = allocation ? undefined : 'true';
-      this.reading = Promise.all([readOthers(vrf, host), isPast() ? [] : listOf(
-          read('history', {ip, vrf, enclosing, objects: 'true', limit: changesMax})),
-      network ? readNameServers(network) : '']);
+      this.reading = Promise.all([readOthers(vrf, host), isPast() ? [] : readChanges(vrf, data),
+        network ? readNameServers(network) : '']);
     }
     this.redraw = () => this.draw(vrf, data, host);
     await this.redraw();
@@ -179,6 +198,7 @@ export class Related {
       make('div', {class: 'line'}, make('span', {class: 'cut', title: title || null}, what),
           make('span', {class: 'push quiet small state'}, note));
     const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 10) : '');
+    const about = changes.some((one) => one.isElsewhere) ? host.id : ip;
     const fresh = make('div', {}, network && settings(ip, network, nameServers),
         section(allocation ? 'Other addresses of this host' : 'The last holder now has',
             others.map((one) => line(addressLink(one.ip, one.vrf), one.vrf !== vrf ?
@@ -193,7 +213,8 @@ export class Related {
           line(holderName(one),
               `${day(one.allocated_at)} – ${day(one.released_at)}`))),
         (allocation || history.length > 0 || changes.length > 0 || isPast()) && make('a',
-            {class: 'all', href: linkTo({vrf, view: 'activity', cidr: ip})}, 'Show all changes'));
+            {class: 'all', href: linkTo({vrf, view: 'activity', cidr: about})},
+            'Show all changes'));
     // Unchanged links stay in place, so that they keep the focus.
     if (fresh.textContent !== this.element.textContent) fill(this.element, ...fresh.children);
   }

@@ -1,6 +1,6 @@
 // The address panel, which shows the holder of an address, its observations and the available
 // actions.
-import {isPast, missingRole, permissionIn, read, screenOf} from '../core/api.js';
+import {isPast, missingRole, permissionIn, read, screenOf, shownTime} from '../core/api.js';
 import {customField, customFields, fieldEntries, fieldLabel, inheritedFields, isInvalid, labelOf,
   metadataValue, valueText} from '../core/custom-fields.js';
 import {copy, fill, hostName, localTime, make, reservationName, tagList, timeLeft}
@@ -175,7 +175,7 @@ export class Sheet extends Panel {
       entry('Reservation', reservation && [reservationName(reservation),
         `${reservation.start} – ${reservation.end}`].filter(Boolean).join(', ')),
       ['Lease', allocation.expires_at &&
-        `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`],
+        `${timeLeft(allocation.expires_at, shownTime())}, until ${day(allocation.expires_at)}`],
       ['Tags', allocation.tags.length > 0 && tagList(allocation.tags)],
       ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)],
       ...fieldEntries(customFields('allocation').filter((one) => one !== inHead), allocation),

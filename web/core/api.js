@@ -26,6 +26,8 @@ export class Refusal extends Error {
     this.problem = problem;
     this.status = status;
     this.reason = reason;
+    /** Whether the server or its cluster is unavailable, so that a later request may succeed. */
+    this.isOutage = reason === 'NO_ANSWER' || status >= 500;
   }
 }
 
@@ -57,6 +59,8 @@ export function readAt(at) {
   moment = at;
 }
 export const isPast = () => moment !== '';
+/** The time of the data on the screen. */
+export const shownTime = () => Math.min(Date.parse(moment) || Infinity, Date.now());
 
 /**
  * @typedef {'allocator' | 'editor' | 'catalog' | 'admin'} Need the role that an action requires.
@@ -64,7 +68,8 @@ export const isPast = () => moment !== '';
  */
 
 /** The roles `viewer` and `backup` have the lowest rank. */
-const rankOf = (/** @type {string} */ role) => ['allocator', 'editor', 'admin'].indexOf(role);
+export const rankOf = (/** @type {string} */ role) =>
+  ['allocator', 'editor', 'admin'].indexOf(role);
 
 /**
  * `role` is the role that the user has in all readable VRFs. `highest` is the highest role that the
@@ -72,6 +77,16 @@ const rankOf = (/** @type {string} */ role) => ['allocator', 'editor', 'admin'].
  * @type {{role: string, highest: string, hasAllVrfs: boolean} | null}
  */
 let caller = null;
+
+/** Whether the user's role is higher in some networks than in others. */
+export const hasSeveralRoles = async () => {
+  if (!caller) await identify();
+  return caller?.role !== caller?.highest;
+};
+
+/** Whether the user may read only some VRFs. This also works without a quorum. */
+export const isLimited = async () => (caller ? !caller.hasAllVrfs :
+  (await readOnce(stale('whoami'))).data.vrfs.length > 0);
 
 /**
  * Returns a sentence that names the role which the user lacks, or an empty string if the user has
@@ -371,20 +386,34 @@ async function send(method, path, headers, body, signal, sender = ask) {
     throw noAnswer();
   }
   traffic.bytes += text.length;
-  if (!response.ok) throw refusalOf(response, text);
+  if (!response.ok) throw await withNames(refusalOf(response, text), text, path, body);
   const isJson = (response.headers.get('Content-Type') ?? '').includes('json');
   const data = isJson && text ? JSON.parse(text) : text;
   const header = (/** @type {string} */ name) => response.headers.get(name);
   revision ||= header('X-Ipam-Revision') ?? '';
   const link = /<([^>]*)>/.exec(header('Link') ?? '');
   const total = header('X-Total-Count');
-  return {data, etag: header('ETag'), next: link && link[1], total: total ? Number(total) : null,
-    revision: header('X-Ipam-Undo-Revision'), header,
+  const answer = {data, etag: header('ETag'), next: link && link[1],
+    total: total ? Number(total) : null, revision: header('X-Ipam-Undo-Revision'), header,
     warningReasons: Object.fromEntries(
         header('X-Ipam-Warning-Reason')?.split(',').map((one) => one.trim().split('=')) ?? []),
     warnings: [...(header('Warning') ?? '').matchAll(/"((?:\\.|[^"\\])*)"/g)]
         .map(([, one]) => one.replace(/\\(?:u([\da-f]{4})|(.))/g,
             (_, code, plain) => plain ?? String.fromCharCode(parseInt(code, 16))))};
+  return withNames(answer, `${answer.warnings} ${data?.warnings}`, path, body);
+}
+
+/**
+ * Replaces the IDs in the messages of a response with the addresses or names of their objects.
+ * @template {Answer | Refusal} Result
+ * @param {Result} result
+ * @param {string} text contains its messages
+ * @param {string} path @param {unknown} body of the request
+ */
+async function withNames(result, text, path, body) {
+  if (/\b(net|alloc|res|vrf|vlan|label)-\d/.test(text) && !path.startsWith('history?resource'))
+    await screenOf('core/names').then(({nameObjects}) => nameObjects(result, path, body), () => {});
+  return result;
 }
 
 /** Sends a GET request that does not fall back to a stale read. */

@@ -1,6 +1,6 @@
 // Helpers that the overview, the site page and the System screen share. They build simple tables,
 // send reads that may be refused, and redraw elements without losing the focus or the selection.
-import {Refusal, read, readNext} from './api.js';
+import {Refusal, hasSeveralRoles, permissionIn, rankOf, read, readNext} from './api.js';
 import {fill, localTime, make} from './elements.js';
 import {linkTo} from './place.js';
 import {timeAgo} from './widgets.js';
@@ -8,6 +8,7 @@ import {timeAgo} from './widgets.js';
 /** @typedef {import('./elements.js').Child} Child */
 
 const pageSize = 1000;
+const examinedMax = 32; // The server judges the further networks when it gets the write.
 
 export const numberText = (/** @type {number | string} */ count) =>
   Number(count).toLocaleString('en');
@@ -92,6 +93,23 @@ export async function readAll(path, query = {}, warnings = []) {
     items.push(...answer.data);
   }
   return items;
+}
+
+/**
+ * Gives an element the lowest role that the user has in some networks, which its buttons follow.
+ * @param {Element} element
+ * @param {(string | undefined)[]} ids of the networks, which may have been deleted
+ */
+export async function setPermission(element, ids, isCurrent = () => true) {
+  const terms = [...new Set(ids)].filter(Boolean).slice(0, examinedMax).map((id) => `id=${id}`);
+  /** @type {Api.Network[]} */
+  const networks = terms.length > 0 && await hasSeveralRoles() ?
+    (await read('networks', {filter: terms.join(' ')})).data : [];
+  const [role] = (await Promise.all(networks.map(permissionIn)))
+      .sort((a, b) => rankOf(a) - rankOf(b));
+  if (!isCurrent()) return;
+  if (role) element.setAttribute('data-permission', role);
+  else element.removeAttribute('data-permission');
 }
 
 /** Calls `act` at an interval while the tab is visible. It stops when `element` is removed. */

@@ -78,14 +78,22 @@ export const labelOf = (name) =>
 /** @param {Api.CustomField} field */
 export const fieldLabel = ({key, label}) => label || labelOf(key);
 
+/** The labels of the fields whose names in the API are different. */
+const attributeLabels = new Map(Object.entries({expires_at: 'lease ends', ttl: 'lease duration',
+  quarantine_seconds: 'quarantine', threshold_percent: 'warning threshold (%)', vrf_id: 'VRF',
+  network_id: 'network', strategy: 'allocation order', ip: 'address', end_ip: 'last address',
+  start: 'first address', end: 'last address', cidr: 'CIDR', vid: 'VID', mac: 'MAC address',
+  'metadata.mac': 'MAC address', 'metadata.vlan': 'VLAN', 'metadata.vlan_group': 'VLAN group',
+  'metadata.vlan_name': 'VLAN name', vlan: 'VLAN'}));
+
 /**
- * Returns what a list of changes calls an attribute such as `owner` or `metadata.warranty`.
+ * Returns what the web UI calls an attribute such as `owner` or `metadata.warranty`.
  * @param {string | undefined} kind
  * @param {string} name
  */
 export const attributeName = (kind, name) =>
   customFields(kind).find(({key}) => name === `metadata.${key}`)?.label ||
-  name.replace(/^metadata\./, '').replaceAll('_', ' ');
+  attributeLabels.get(name) || name.replace(/^metadata\./, '').replaceAll('_', ' ');
 
 /** @param {Described} object @param {string} key */
 export const metadataValue = ({metadata}, key) =>

@@ -217,9 +217,9 @@ export function localTime(text) {
 }
 
 /** Formats the remaining time of a lease, such as "42 min", "1 h 10 min" or "6 d". */
-export function timeLeft(/** @type {string | null} */ end) {
+export function timeLeft(/** @type {string | null} */ end, /** @type {number} */ now) {
   if (!end) return '';
-  const minutes = Math.round((Date.parse(end) - Date.now()) / 60_000);
+  const minutes = Math.round((Date.parse(end) - now) / 60_000);
   if (minutes <= 0) return 'expiring';
   if (minutes < 60) return `${minutes} min`;
   if (minutes < 24 * 60) return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;

@@ -17,6 +17,7 @@ export const typingPauseMs = 150; // the pause after which previews and outcomes
  *
  * @typedef {object} Field
  * @property {string} name
+ * @property {string} [member] its name in the request, if that is different
  * @property {string} label
  * @property {string} [value]
  * @property {string | ((values: Values) => string | Node)} [hint] is shown below the input

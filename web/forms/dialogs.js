@@ -10,6 +10,7 @@ const [{controlOf, lockControls, readable, typingPauseMs}, {errorText}, {awaitRe
   {guards, unlessKept}] = await Promise.all([screenOf('forms/controls'),
   screenOf('forms/error-text'), screenOf('forms/reading'), screenOf('forms/unsaved')]);
 
+const retryPreviewMs = 3000;
 const namedMax = 4; // "More options" names at most this many fields.
 
 /**
@@ -91,7 +92,7 @@ export const undoWarnings = (/** @type {import('../core/api.js').Answer} */ {war
 
 /** Returns the paragraphs that show the warnings of a dry run. */
 export const warningLines = (/** @type {string[]} */ warnings) =>
-  warnings.map((text) => make('p', {class: 'warn'}, text));
+  [...new Set(warnings)].map((text) => make('p', {class: 'warn'}, text));
 
 /**
  * Returns the warnings of a write's dry run. An error is left to the write, which can retry.
@@ -340,6 +341,7 @@ function livePreview(draw, inputs) {
       if (run === runs) shownRun = run;
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
+      if (error.isOutage) setTimeout(() => run === runs && void update(), retryPreviewMs);
       const refused = inputs.refusedBy(error);
       node = make('p', {class: 'quiet'}, refused?.get() === '' ?
         `Fill in "${refused.field.label}" to see a preview.` :
@@ -418,8 +420,10 @@ export function form({button, fields, version, current, said, back, act, done, d
     submit.focus();
     element.requestSubmit();
   });
-  /** @param {Refusal} error */
-  const showError = (error) => fill(problem, inputs.describe(error),
+  /** The last attempt's "nothing was changed" need not hold for the earlier ones. */
+  const showError = (/** @type {Refusal} */ error) => fill(problem,
+      isRepeat && error.status >= 500 ? 'The server could not confirm the change.' :
+        inputs.describe(error),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
       error instanceof Objection && make('div', {class: 'anyway'}, error.remedy,
           error.alternative &&
@@ -445,14 +449,15 @@ export function form({button, fields, version, current, said, back, act, done, d
 
   /** The reasons, or else the texts, of the warnings of the last dry run. @type {string[]} */
   let reviewed = [];
+  const previewText = () => [outlook?.element.textContent,
+    element.closest('dialog')?.querySelector('.text')?.textContent].join(' ');
   /** @type {Once['review']} */
   const review = ({warnings, warningReasons: reasons, data}) => {
     reviewed = warnings.map((text, i) => reasons[i] ?? text);
     // An alternative takes effect only if its question comes up again.
     const settled =
       overridden.filter(({reason, answer}) => reason === answer || accepted.has(answer));
-    const shown = [...settled.map(({subject}) => subject), outlook?.element.textContent,
-      element.closest('dialog')?.querySelector('.text')?.textContent].join(' ');
+    const shown = [...settled.map(({subject}) => subject), previewText()].join(' ');
     const subjectOf = (/** @type {string} */ text) => lastingPartOf(text, JSON.stringify(data ?? ''));
     const news = warnings.filter((text, i) =>
       !shown.includes(text) && !shown.includes(subjectOf(text)) &&
@@ -511,7 +516,7 @@ export function form({button, fields, version, current, said, back, act, done, d
       // Omit a warning that the user has already seen.
       const known = [...accepted, ...reviewed];
       const warnings = (answer?.warnings ?? []).filter((one, index) =>
-        !known.includes(answer?.warningReasons[index] ?? one));
+        !known.includes(answer?.warningReasons[index] ?? one) && !previewText().includes(one));
       const text = [said?.(result), ...warnings, !element.isConnected ?
         'The change was applied because it was sent before you canceled.' :
         times > 1 && 'The request succeeded after a retry. It was applied only once.',

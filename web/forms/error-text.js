@@ -1,37 +1,45 @@
-// Rewords the API's errors for a form, which shows neither IDs nor the names of JSON fields. The
+// Rewords the API's errors for a form, which shows labels instead of the names of JSON fields. The
 // result is only displayed, so an unknown wording does no harm.
-import {localTime} from '../core/elements.js';
+import {screenOf} from '../core/api.js';
+import {attributeName} from '../core/custom-fields.js';
+import {counted, duration, localTime} from '../core/elements.js';
 
-/** Phrases whose sentence names the object in another way too. @type {[RegExp, string][]} */
-const idPhrases = [
-  [/\bnet-\d+ \(([\da-f.:]+\/\d+)\)/g, '$1'],
-  [/: alloc-\d+ holds it|, after the end of alloc-\d+| by res-\d+/g, ''],
-  [/: alloc-\d+ uses it for/, ' at'],
-  [/\bres-\d+, which reserves/, 'the reservation'],
-  [/(already exists[^:;]*?) as [a-z]+-\d+/, '$1'],
-  [/ not found(?: in net-\d+)?: [a-z]+-\d+$/, ' not found. Someone else may have deleted it.']];
+await screenOf('core/names'); // Errors need it even if the server has become unavailable.
 
-/** @type {Record<string, string>} */
-const nouns = {alloc: 'the allocation', res: 'the reservation', net: 'the network'};
+const daySeconds = 86_400;
+/** The fields that the API counts in seconds. */
+const durations = ['ttl', 'quarantine_seconds'];
+
+/**
+ * Converts the limits of a duration to the unit of its input.
+ * @param {string} text
+ * @param {boolean} isInDays whether the input takes a number of days
+ */
+const withUnits = (text, isInDays) => text.replace(
+    /(?<=at most |at least |from |\d to )(\d+)(?: seconds)?\b/g, (_, digits) =>
+      (!isInDays ? duration(Number(digits)) : digits === '1' ? digits :
+        counted(Math.floor(Number(digits) / daySeconds), 'day')));
 
 /**
  * @param {import('../core/api.js').Refusal} error
  * @param {import('./controls.js').Control[]} controls of the form
  */
-export function errorText({message, status}, controls) {
+export function errorText({message, status, problem}, controls) {
+  if (status !== 400) return message.replace(/\b\d{4}-\d\d-\d\dT[\d:.]+Z/g, localTime);
   const isTyped = (/** @type {string} */ word) => controls.some(({get}) => get().includes(word));
-  // Quotation marks and parentheses hold people's own words, which may look like an ID.
-  const text = idPhrases.reduce((rest, [from, to]) => rest.replace(from, to), message).replace(
-      /"[^"]*"|\([^)]*\)|(^| )((alloc|res|net)-\d+)(?=[ ,:;]|$)/g,
-      (all, space, id, kind) => (!id || isTyped(id) ? all : space + nouns[kind]));
-  if (status !== 400) return text.replace(/\b\d{4}-\d\d-\d\dT[\d:.]+Z/g, localTime);
+  const fieldOf = (/** @type {string} */ name) => controls.find(({field}) =>
+    [name, `metadata.${name}`].includes(field.member ?? field.name))?.field;
+  const refused = problem.field ?? message.split(' ')[0];
+  const text = durations.includes(refused) ?
+    withUnits(message, fieldOf(refused)?.type === 'number') : message;
   // A field is the subject of "must", or has an underscore in its name.
   return text.replace(/"([\w.]+)"(?= must )|^(\w+)(?= must )|"[^"]*"|\b([a-z]+(?:_[a-z]+)+)\b/g,
       (all, quoted, bare, other) => {
         const name = quoted ?? bare ?? other;
-        const label = controls.find(({field}) =>
-          [name, `metadata.${name}`].includes(field.name))?.field.label;
+        if (!name) return all;
+        const label = fieldOf(name)?.label;
         if (label) return `"${label}"`;
-        return name?.includes('_') && !isTyped(name) ? name.replaceAll('_', ' ') : all;
+        return name === refused || (name.includes('_') && !isTyped(name)) ?
+          attributeName(undefined, name) : all;
       });
 }

@@ -1,6 +1,6 @@
 // The VLAN field of a network. It holds a VID, which the server looks up in the network's group or
 // site, or names a VLAN elsewhere, as in "50 in Campus" or "50 without a group".
-import {read, screenOf} from '../core/api.js';
+import {isLimited, read, screenOf} from '../core/api.js';
 import {icon, make} from '../core/elements.js';
 
 const [{bodyOf, invalid, patchOf, readOptional, suggestionsMax, vidOf},
@@ -47,8 +47,13 @@ export async function withVlan(body, stored) {
   /** @type {Api.Vlan[]} */
   const vlans = (await read('vlans', {vid, group})).data;
   const vlan = vlans.find((one) => one.group === group);
-  if (!vlan) throw invalid(`There is no VLAN ${body.vlan}. To create a VLAN, enter only its VID.`);
-  return {...body, vlan: vlan.id};
+  if (vlan) return {...body, vlan: vlan.id};
+  if (!await isLimited())
+    throw invalid(`There is no VLAN ${body.vlan}. To create a VLAN, enter only its VID.`);
+  // This user sees only the VLANs that the networks of their VRFs use, so the server must look.
+  const {site} = {...stored?.metadata, ...body.metadata};
+  const own = group !== (site ?? '') ? {vlan_group: group} : stored && {vlan_group: null};
+  return {...body, vlan: vid, metadata: {...body.metadata, ...own}};
 }
 
 /**
@@ -122,7 +127,8 @@ function suggester(isBulk) {
   return async (values) => {
     const group = values['metadata.vlan_group'] || values['metadata.site'] || '';
     const vid = /^\d{1,4}\b/.exec(values.vlan)?.[0];
-    const [groups, own, ...others] = await Promise.all([group ? list('vlan-groups', {group}) : [],
+    const [groups, own, ...others] = await Promise.all([
+      group && !await isLimited() ? list('vlan-groups', {group}) : [],
       group ? vlans({group}) : [], vlans({filter: 'group=""'}), vid ? vlans({vid}) : []]);
     /** @type {Api.VidRange[]} */
     const ranges = groups[0]?.free ?? [];

@@ -20,6 +20,7 @@ const lineFormats = ['csv', 'prefixes', 'markdown', 'phpipam', 'hosts', 'zone', 
 const encodings = ['auto', 'windows-1250', 'windows-1251', 'windows-1252', 'ibm850', 'macintosh',
   'shift_jis', 'gb18030', 'big5', 'euc-kr'];
 const macInLine = /^[^#\n]*\s(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}\.){2}[0-9a-f]{4})\s/im;
+const retryMs = 3000;
 const editDelayMs = 150; // Edits in quick succession share one dry run.
 
 /**
@@ -165,8 +166,7 @@ export class Preview {
       return {...data, warnings: [...warnings.map((detail) => ({detail})), ...data.warnings ?? []]};
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      const {errors} = error.problem;
-      const isOutage = error.status === 0 || error.status >= 500;
+      const {isOutage, problem: {errors}} = error;
       return {...error.problem, isOutage, failure: !errors ? error.message :
         `The file has ${counted(errors.length, 'error')}. Nothing can be imported.`,
       rows: errors?.map((/** @type {Row} */ one) =>
@@ -243,7 +243,10 @@ export class Preview {
     const report = await (this.running = this.describe(() => run === this.runs));
     const lines =
       !report.tables && lineFormats.includes(report.format) ? await linesOf(this.file) : [];
-    if (run === this.runs) this.show(report, lines);
+    if (run !== this.runs) return;
+    this.show(report, lines);
+    if (report.isOutage)
+      setTimeout(() => run === this.runs && this.element.isConnected && this.update(), retryMs);
   }
 
   /** Repeats the dry run before the import. If the result differs, it is shown and this throws. */

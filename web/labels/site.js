@@ -13,8 +13,8 @@ import {labelOf} from '../core/custom-fields.js';
 import {card, networkLink, pageHeader, pairs, siteLink, tenantLink, vlanLink, withLinks}
   from '../core/widgets.js';
 
-const [{cardLink, countTag, figures, filterTerm, numberText, quiet, redraw, table, unlessRefused},
-  {showChanges, refreshTimes}, labels] =
+const [{cardLink, countTag, figures, filterTerm, numberText, quiet, readAll, redraw, table,
+  unlessRefused}, {showChanges, refreshTimes}, labels] =
   await Promise.all([screenOf('core/cards'), screenOf('activity/changes'),
     screenOf('labels/labels')]);
 
@@ -153,6 +153,8 @@ class LabelPage {
   constructor(kind, name) {
     this.kind = kind;
     this.name = name;
+    /** @type {string | undefined} */
+    this.id = undefined;
     this.head = make('div', {class: 'cards'});
     this.space = make('div', {class: 'cards'});
     this.networks = make('div', {class: 'cards'});
@@ -204,6 +206,7 @@ class LabelPage {
   async show(data, context) {
     const {kind, name} = this;
     const {label, alike, networks, totals} = data;
+    this.id = label?.id;
     redraw(this.head, headerOf(kind, name, data, context),
         alike.length > 1 && labels.caseNotice(alike, context.actions.changed));
     this.showSpace(networks);
@@ -232,6 +235,13 @@ export async function showLabel(element, context, kind, name) {
   if (!context.isCurrent()) return;
   element.classList.remove('fills');
   if (!data.label && data.count === 0 && data.vlans.length === 0) {
+    // A dialog that has renamed the label opens the result itself.
+    const id = context.changes && page?.kind === kind && page.name === name &&
+      !document.querySelector('dialog[open]') && page.id;
+    const renamed = id && (await readAll('labels', {kind})).find(
+        (/** @type {Api.Label} */ one) => one.id === id);
+    if (!context.isCurrent()) return;
+    if (renamed) return void location.replace(linkTo(labels.placeOf(kind, renamed.name)));
     const noun = labels.nounOf(kind);
     return void fill(element, make('div', {class: 'welcome'},
         make('h1', {}, `There is no ${noun} named ${name}`),

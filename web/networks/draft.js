@@ -220,10 +220,13 @@ export function place(needs, free, drafts) {
           b.length - a.length ||
         (a.value < b.value ? -1 : 1));
       const block = room.find((one) => one.length <= length);
-      if (!block)
+      if (!block) {
+        const beside = taken.length > i ? ' beside the other subnets of the draft' : '';
         throw new Error(`There is no room for ${count > 1 ? `${count} × ` : ''}/${length}. ` +
-          (room.length > 0 ? `The largest free block is a /${room.at(-1)?.length}.` :
-              'This network has no free space.'));
+          (i > 0 ? `Only ${i} of them ${i > 1 ? 'fit' : 'fits'}${beside}.` :
+          room.length > 0 ? `The largest free block${beside} is a /${room.at(-1)?.length}.` :
+          `This network has no free space${beside}.`));
+      }
       const prefix = {...block, length};
       placed = [...placed.filter((one) => !contains(one.prefix, prefix)),
         {kind: 'new', prefix, note, length: 0}];

@@ -1,6 +1,6 @@
 // The Networks page, including its Addresses tab. This module also shows the page of a single
 // network with the network tree beside it.
-import {permissionIn, read, screenOf} from '../core/api.js';
+import {isPast, permissionIn, read, screenOf} from '../core/api.js';
 import {fill, make} from '../core/elements.js';
 import {actions} from '../shell/navigation.js';
 import {NetworkPane} from './network.js';
@@ -72,16 +72,40 @@ export const poll = async () => (await pane.hasNewObservations() ||
   (pane.map.element.isConnected && pane.scope.network?.children_count) ?
   [pane.scope.network?.id ?? 'all addresses'] : []);
 
+const isInPane = (/** @type {string} */ vrf, /** @type {string} */ cidr) =>
+  pane.scope.vrf === vrf && pane.scope.network?.cidr === cidr;
+
+/**
+ * Returns the network that has replaced one that was resized, moved, merged or split.
+ * @param {Api.Network} gone
+ * @param {Api.Network} [outer] the network that contains its range now
+ * @returns {Promise<Api.Network | undefined>}
+ */
+async function successorOf({id, vrf, cidr, parent_id: parent, children_count: subnets}, outer) {
+  const [same] = (await read('networks', {filter: `id=${id}`})).data;
+  if (same || (outer && outer.id !== parent)) return same ?? outer;
+  return subnets ? undefined : (await read('networks', {vrf, within: cidr, limit: 1})).data[0];
+}
+
 /** @param {HTMLElement} element @param {Context} context */
 async function showNetwork(element, context) {
   const {place: {vrf, cidr, view}, changes, isCurrent} = context;
   /** @type {[{data: Api.Network[]}, unknown]} */
   const [{data}] = await Promise.all([read('networks', {vrf, contains: cidr, stats: 'true'}),
-    readTree(context, /** @type {Element} */ (document.getElementById('plan')))]);
+    readTree(context, /** @type {Element} */ (document.getElementById('plan')))]).catch((error) => {
+    // The previous network must not pass for this one.
+    if (isCurrent() && !isInPane(vrf, cidr)) fill(element);
+    throw error;
+  });
   if (!isCurrent()) return undefined;
   const length = (/** @type {Api.Network} */ network) => Number(network.cidr.split('/')[1]);
   data.sort((a, b) => length(a) - length(b));
   const network = data.at(-1);
+  // A dialog that has changed the network opens the result itself.
+  const successor = network?.cidr !== cidr && changes && isInPane(vrf, cidr) && !isPast() &&
+    !document.querySelector('dialog[open]') && await successorOf(pane.network, network);
+  if (!isCurrent()) return undefined;
+  if (successor) return location.replace(linkTo({vrf: successor.vrf, cidr: successor.cidr}));
   if (network?.cidr !== cidr)
     return fill(element, make('div', {class: 'welcome'},
         make('h1', {}, `Network ${cidr} does not exist`),

@@ -54,7 +54,8 @@ function proposing(network, direction) {
 }
 
 const lengthField = (/** @type {string} */ hint) =>
-  ({name: 'length', label: 'New prefix length', type: 'number', required: true, hint});
+  ({name: 'length', member: 'prefix_length', label: 'New prefix length', type: 'number',
+    required: true, hint});
 
 /** @param {Api.Network} network @returns {Promise<Api.Network | null>} */
 export function resize(network) {

@@ -5,7 +5,7 @@ import {listedVrf} from '../core/place.js';
 import {card, earlierTimeAction, importAction, pageHeader} from '../core/widgets.js';
 
 const [{Attention}, {readRanking, capacityCard}, {refreshTimes, showChanges},
-  {cardLink, figures, redraw, unlessRefused}] =
+  {cardLink, figures, redraw}] =
   await Promise.all([screenOf('overview/attention'), screenOf('overview/running-out'),
     screenOf('activity/changes'), screenOf('core/cards')]);
 
@@ -27,10 +27,8 @@ function headerOf({place: {vrf}, actions}, note) {
 
 /** @param {Element} element @param {string} vrf @param {Api.Vrf[]} vrfs */
 async function showTotals(element, vrf, vrfs) {
-  // A count is undefined if it is refused, which can happen to a token that is limited to certain
-  // VRFs.
   const count = async (/** @type {string} */ path, query = {}) =>
-    (await unlessRefused(read(path, {...query, count: 'true', limit: 1})))?.total;
+    (await read(path, {...query, count: 'true', limit: 1})).total;
   const [networks, addresses, sites, vlans] = await Promise.all([
     isPast() ? count('networks', {vrf}) :
       vrfs.filter(({name}) => !vrf || name === vrf)

@@ -1,7 +1,7 @@
 // The health badge in the top bar, and the banner that appears if the cluster has no quorum. A
 // visible page polls for the state of the cluster and of the services, because the change stream
 // reports neither.
-import {Refusal, onReadTimeout, readOnce, setReadOnly} from '../core/api.js';
+import {Refusal, isLimited, onReadTimeout, readOnce, setReadOnly} from '../core/api.js';
 import {counted, fill, icon, make} from '../core/elements.js';
 import {linkTo, place} from '../core/place.js';
 
@@ -94,7 +94,8 @@ export async function checkHealth(withServices = true) {
   const [health, services] =
     await Promise.all([readHealth(), withServices ? readIfPossible('services') : null]);
   if (services) [state.services, servicesReadAt] = [services, Date.now()];
-  const cluster = health?.cluster_mode ? await readIfPossible('cluster/status') : null;
+  const cluster = health?.cluster_mode && !await isLimited().catch(() => false) ?
+    await readIfPossible('cluster/status') : null;
   clearTimeout(overdue);
   showCheck(check,
       health && cluster !== undefined ? {health, cluster, readAt: Date.now()} : {health: null});

@@ -90,7 +90,7 @@ function observedResult(observation) {
   const {ip, vrf, network, hostname, status} = observation;
   return {id: '', type: 'observation', isMention: false, observation, ip, vrf, network, tags: [],
     text: ip, title: hostname ?? '',
-    match: `seen by discovery · ${isFormer(observation) ? 'released' : status}`};
+    match: `seen by discovery · ${isFormer(observation) ? 'vacated' : status}`};
 }
 
 /**
@@ -186,13 +186,13 @@ function open(one, actions) {
 }
 
 /**
- * Reads a list. The list is empty if the server rejects the query as invalid or denies access.
+ * Reads a list. The list is empty if the server rejects the query as invalid.
  * @param {string} path
  * @param {import('../core/api.js').Query} query
  * @param {AbortSignal} signal
  */
 const readList = (path, query, signal) => read(path, query, signal).catch((error) => {
-  if (error instanceof Refusal && [400, 403].includes(error.status)) return {data: []};
+  if (error instanceof Refusal && error.status === 400) return {data: []};
   throw error;
 });
 

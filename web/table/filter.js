@@ -148,7 +148,9 @@ async function readMatches({list, objects: given, columns}, filter, max, isObsol
   const [own, others] = await Promise.all([readOrUpdate(source, filter, max, isObsolete),
     source.others && readList(source.others, filter, max, isObsolete)]);
   const objects = await source.join?.(own.objects, others?.objects ?? []) ?? own.objects;
-  return {filter, objects: sorted(objects, columns[0], 1), hints: filter ? own.hints : [],
+  const notes = filter && !own.warning && await source.explain?.(filter, own.objects.length) || [];
+  return {filter, objects: sorted(objects, columns[0], 1),
+    hints: filter ? [...own.hints, ...notes] : [],
     total: filter || own.warning ? undefined : own.objects.length,
     warning: own.warning || others?.warning || ''};
 }

@@ -21,6 +21,7 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   width?: number, widthMin?: number, widthMax?: number, extraWidth?: number, grows?: boolean,
  *   isMono?: boolean, isNumber?: boolean, isBar?: boolean, isStandard?: boolean,
  *   isOptional?: boolean, isKept?: boolean, isDerived?: boolean, metadata?: string,
+ *   isFilled?: boolean,
  *   phone?: 'below' | 'end', phoneWidth?: number, isRequested?: boolean,
  *   measured?: (object: any) => string, copied?: (object: any) => string | undefined}} Column
  *   `value` is exported. `cell`, `order`, `measured` and `copied` replace it for display, sorting,
@@ -33,6 +34,7 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   appears only if room is left.
  *   `isKept`: the column is added to the user's choice, unless that choice contains `-KEY`.
  *   `isDerived`: the column is not exported.
+ *   `isFilled`: the column has values even if the sample has none.
  *   `phone`: the column also appears on narrow screens.
  * @typedef {{column: Column, width: number, isEmpty: boolean}} Measured
  * @typedef {import('./table.js').State} State
@@ -157,7 +159,7 @@ export class Layout {
       const widest = column.width ?? (column.extraWidth ?? 0) + Math.max(column.widthMin ?? 0,
           ...[longest, ...texts].map((text) => widthOf(text, column.isMono)));
       const most = column.width ?? column.widthMax ?? (i === 0 || column.grows ? 420 : 200);
-      return {column, isEmpty: longest === '', width:
+      return {column, isEmpty: longest === '' && !column.isFilled, width:
         Math.ceil(Math.max(Math.min(widest, most), widthOf(column.label) + 8) + cellPadding)};
     });
   }

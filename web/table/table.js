@@ -1,7 +1,7 @@
 // The table of networks, addresses, VLANs and search results. It has a filter, a column menu,
 // sorting, multiple selection and export, and it keeps its state in the URL. Only the visible rows
 // are DOM elements, so rendering time does not depend on the number of rows.
-import {screenOf} from '../core/api.js';
+import {Refusal, screenOf} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {Layout, textOf} from './table-layout.js';
@@ -28,7 +28,9 @@ const paper = matchMedia('print');
  * @typedef {{filter: string, sort: string, columns: string, free: string}} State
  * @typedef {{path: string, query: import('../core/api.js').Query, keep?: (object: any) => boolean,
  *   fullest?: () => Promise<string[]>, others?: List, version?: string,
+ *   explain?: (filter: string, count: number) => Promise<string[]>,
  *   join?: (objects: any[], others: any[]) => Promise<any[]>}} List
+ *   `explain` returns hints about a filter's result.
  *   `others` is read with the same filter, and `join` combines the two results. A list of
  *   allocations keeps its `version` while the history names all of its changes.
  * @typedef {{name: string, label: string, noun: string, type?: string, columns: Column[],
@@ -57,6 +59,15 @@ const tables = new Map();
 export const followUrl = () => Promise.all([...tables.values()].map((table) =>
   table.element.isConnected && table.follow()));
 
+/**
+ * Shows an error in the tables inside an element that have not been read since a time.
+ * @param {Element} element @param {Refusal} error @param {number} since from `performance.now()`
+ */
+export function failOutdated(element, error, since) {
+  for (const table of tables.values())
+    if (element.contains(table.element) && table.readAt < since) table.fail(error);
+}
+
 /** Returns the table that contains an element. */
 export const tableAround = (/** @type {Element} */ element) =>
   [...tables.values()].find((table) => table.element.contains(element));
@@ -78,7 +89,9 @@ export class Table {
     this.isCompact = false;
     this.chosen = '';
     this.active = 0;
-    this.ticket = 0;
+    this.ticket = this.readAt = 0;
+    /** Why the rows could not be read. */
+    this.failure = '';
     this.top = this.width = 0;
     /** The range of rows that currently have DOM elements, and the data from which they were
      * drawn. */
@@ -208,6 +221,7 @@ export class Table {
     ++this.ticket;
     this.selected.clear();
     this.rows = [];
+    fill(this.count);
     this.layout.sample = null;
     this.filter.value = this.readState().filter;
     this.chosen = '';
@@ -235,11 +249,14 @@ export class Table {
       else found = await (await screenOf('table/filter')).find(this, () => ticket !== this.ticket);
       const objects = sample ? !this.isCompact && await sample() : found?.all;
       if (objects && ticket === this.ticket) this.layout.sample = objects;
+    } catch (error) {
+      if (error instanceof Refusal && ticket === this.ticket) this.fail(error);
+      throw error;
     } finally {
       if (ticket === this.ticket) this.grid.removeAttribute('aria-busy');
     }
     if (ticket !== this.ticket) return;
-    this.found = found;
+    [this.found, this.failure, this.readAt] = [found, '', performance.now()];
     const shown = this.rows;
     if (isOther) {
       this.rows = [];
@@ -251,6 +268,13 @@ export class Table {
     this.mark();
   }
 
+  /** Replaces the rows and their count with an error. @param {Refusal} error */
+  fail({message}) {
+    [this.found, this.failure] = [null, message];
+    this.selected.clear();
+    this.update();
+  }
+
   keyOf = (/** @type {any} */ object) => this.options.keyOf?.(object) ?? object.id;
 
   /** Rebuilds the rows from the loaded data, and keeps the visible rows at their position. */
@@ -259,7 +283,10 @@ export class Table {
     const first = Math.floor(this.grid.scrollTop / this.rowHeight);
     const [activeKey, firstKey] = [this.active, first].map((at) => this.rows[at]?.key);
     /** @type {Row[]} */
-    const rows = this.found?.objects.map((object) => ({key: this.keyOf(object), object})) ??
+    const rows = this.failure ? [{key: 'failure', kind: 'refused',
+      text: `This list could not be loaded: ${this.failure}`,
+      action: () => make('button', {class: 'link', onclick: this.options.changed}, 'Try again')}] :
+      this.found?.objects.map((object) => ({key: this.keyOf(object), object})) ??
       browse?.rows().filter((row) => this.showsFree || row.kind !== 'gap') ?? [];
     const plural = `${noun}s`;
     const refusal = this.found?.refusal;
@@ -280,7 +307,7 @@ export class Table {
       rows.filter((row) => row.object).length - others.length : all;
     const numbers = this.state.filter && all !== undefined ? [matches, all] : [matches];
     const hasMore = all === undefined && rows.some(({kind, load}) => load || kind === 'link');
-    fill(this.count, refusal ? 'Invalid filter' :
+    fill(this.count, this.failure ? 'Not loaded' : refusal ? 'Invalid filter' :
       make('span', {}, numbers.map((one) => one.toLocaleString('en')).join(' of '),
           `${hasMore ? '+' : ''} ${numbers.at(-1) === 1 ? noun : plural}`,
           othersText ? `, ${othersText}` : null));

@@ -1,6 +1,6 @@
 // The VLAN screen: the groups on the left, and a table of VLANs on the right. Choosing a group
 // filters the table and shows its used and free VIDs. A VLAN opens in the side panel.
-import {isPast, read, screenOf} from '../core/api.js';
+import {isLimited, isPast, read, screenOf} from '../core/api.js';
 import {customFields, fieldEntries} from '../core/custom-fields.js';
 import {fill, icon, make, tagList} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
@@ -131,7 +131,7 @@ class VlanScreen {
   }
 
   async showGroups() {
-    this.groups = (await unlessRefused(read('vlan-groups')))?.data ?? [];
+    this.groups = await isLimited() ? [] : (await read('vlan-groups')).data;
     this.drawGroups();
   }
 
