@@ -28,6 +28,16 @@ std::string supply_title(const boost::json::object& network) {
   return kind == "dhcp" ? "DHCP" : kind;
 }
 
+std::string supply_full_by(const boost::json::object& network) {
+  const ShownSupply supply = main_supply(network).value_or(ShownSupply());
+  if (supply.state == "full") return "now";
+  if (!supply.exhaustion_date.empty()) return supply.exhaustion_date;
+  const auto is_unknown = [](const ShownSupply& one) { return one.state == "unknown"; };
+  return std::ranges::any_of(shown_supplies(network), is_unknown) ? "DHCP unknown" : "";
+}
+
+Column full_by_column() { return {.title = "Full by", .text = supply_full_by}; }
+
 // Without this column, `--columns capacity` would print the JSON of that field.
 Column capacity_column() {
   Column column = usage_column();
@@ -74,7 +84,7 @@ std::vector<Column> capacity_columns() {
           {.title = "VRF", .text = field("vrf"), .shown = Shown::csv_only},
           usage_column(),
           year_column(),
-          {.title = "Full by", .text = supply_full_by},
+          full_by_column(),
           {.title = "Available",
            .text = field("available_ips"),
            .shown = Shown::csv_only,
@@ -97,7 +107,7 @@ CommandResult network_fullest(Context& context) {
   Query query = {{"order", "shown"}};
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   if (context.arguments.has("host-networks")) query.emplace_back("host_networks", "true");
-  const ListLayout layout{.columns = piped::fullest_columns(),
+  const ListLayout layout{.columns = piped::fullest_columns(full_by_column()),
                           .if_empty = "No networks are running out",
                           .named_only = {usage_column(),
                                          capacity_column(),

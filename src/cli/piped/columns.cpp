@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "cli/common/table.hpp"
-#include "cli/support/supplies.hpp"
 
 namespace cli::piped {
 namespace {
@@ -146,7 +145,7 @@ std::vector<Column> free_block_columns(bool in_64s) {
   return columns;
 }
 
-std::vector<Column> fullest_columns() {
+std::vector<Column> fullest_columns(Column full_by) {
   return {{.title = "ID", .text = field("network_id")},
           {.title = "CIDR", .text = field("cidr")},
           {.title = "VRF", .text = field("vrf")},
@@ -157,7 +156,7 @@ std::vector<Column> fullest_columns() {
            .text = field("growth_per_day"),
            .right_aligned = true,
            .hidden_if_empty = true},
-          {.title = "Full by", .text = supply_full_by},
+          std::move(full_by),
           {.title = "Description",
            .text = description_or_name,
            .shrinks = true,

@@ -11,7 +11,7 @@ std::vector<Column> allocation_columns();
 std::vector<Column> address_list_columns();
 std::vector<Column> network_columns();
 std::vector<Column> free_block_columns(bool in_64s);
-std::vector<Column> fullest_columns();
+std::vector<Column> fullest_columns(Column full_by);
 std::vector<Column> site_network_columns();
 std::vector<Column> stats_columns(bool in_64s, bool with_observed);
 std::vector<Column> audit_columns();

@@ -97,14 +97,6 @@ std::optional<ShownSupply> measured_main_supply(const boost::json::object& netwo
   return std::nullopt;
 }
 
-std::string supply_full_by(const boost::json::object& network) {
-  const ShownSupply supply = main_supply(network).value_or(ShownSupply());
-  if (supply.state == "full") return "now";
-  if (!supply.exhaustion_date.empty()) return supply.exhaustion_date;
-  const auto is_unknown = [](const ShownSupply& one) { return one.state == "unknown"; };
-  return std::ranges::any_of(shown_supplies(network), is_unknown) ? "DHCP unknown" : "";
-}
-
 Column usage_column() {
   return {.title = "Usage", .text = usage_cell, .hidden_if_empty = true,
           .sort_text = usage_sort_text, .narrow_text = narrow_usage_cell};

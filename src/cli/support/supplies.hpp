@@ -38,8 +38,6 @@ std::vector<ShownSupply> shown_supplies(const boost::json::object& network);
 std::optional<ShownSupply> main_supply(const boost::json::object& network);
 // Returns the same supply without the hosts of named ranges, which have no history.
 std::optional<ShownSupply> measured_main_supply(const boost::json::object& network);
-// Returns "now", the date on which the main supply runs out, "DHCP unknown" or nothing.
-std::string supply_full_by(const boost::json::object& network);
 // Shows the figure of the main supply, and sorts by its shortage and then by its share.
 Column usage_column();
 

@@ -349,6 +349,8 @@ def hints_of_the_api_name_the_route_for_an_address(env: Environment) -> None:
 @test()
 def wide_output_is_the_view_of_a_terminal(env: Environment) -> None:
     add_networks(env)
+    env.ipam('network', 'add', '10.99.0.0/24')
+    env.ipam('allocate', '10.99.0.0/24')
     for line in ('network list', 'list', 'network show net-1', 'network fullest', 'stats',
                  'address show 10.0.10.1', 'history 10.0.10.1'):
         words = line.split()

@@ -155,11 +155,11 @@ TEST_CASE("a wholly reserved supply that is full by design warns only with a thr
   Planner world;
   for (const char* cidr : {"10.0.1.0/29", "10.0.2.0/28", "10.0.3.0/27", "10.0.3.16/28"})
     add_network(world, cidr);
-  world.must(patch("networks/net-2", R"({"status":"deprecated"})"));
   for (const auto& [network, last] : {std::pair{1, 6}, {2, 14}, {3, 15}}) {
     world.allocate(network, last);
     world.reserve(network, 1, last);
   }
+  world.must(patch("networks/net-2", R"({"status":"deprecated"})"));
   CHECK(world.listed("networks?filter=capacity%3Dlow").empty());
   for (int network = 1; network <= 3; ++network)
     world.must(patch(fmt::format("networks/net-{}", network), R"({"threshold_percent":100})"));
