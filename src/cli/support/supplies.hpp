@@ -1,4 +1,4 @@
-// Words the server's figures of how full a network is, for all views on a terminal. The web UI does
+// Words the server's figures of how full a network is, for all views of the CLI. The web UI does
 // the same in web/networks/capacity.js. This code does no I/O.
 #pragma once
 
