@@ -326,7 +326,7 @@ void AddressOracle::check_waits(const Step& step, const Claim& claim, const std:
   // the host may have taken the address first.
   const bool was_in_pool = claim.overrides.reservation && just_left_pool_.contains(spot);
   if (const Wait* const wait = running(pool_quarantines_);
-      wait && !claim.overrides.quarantine && !was_in_pool)
+      wait && !claim.overrides.quarantine && !was_in_pool && !claim.is_dhcp_lease)
     throw Violation("address of a former pool allocated", detail(*wait));
   if (const Wait* const wait = running(observations_); wait && !claim.overrides.observation)
     throw Violation("observed address allocated", detail(*wait));

@@ -487,7 +487,8 @@ Parts bulk_change(Draw& draw) {
 
 // Returns a line of a lease file. Another program wrote it, so it may not shorten a lease.
 std::string lease_line(Draw& draw, const ipam::Address& address) {
-  const std::string hostname = draw.claim({address, of_stated_address});
+  const std::string hostname =
+      draw.claim({.address = address, .overrides = of_stated_address, .is_dhcp_lease = true});
   return fmt::format("{} 02:00:00:00:00:01 {} {} *\n", draw.future() / 1000, to_string(address),
                      hostname);
 }

@@ -25,6 +25,7 @@ struct Claim {
   ipam::Overrides overrides = {};
   std::string owner = {};
   std::optional<ipam::Strategy> strategy = {};
+  bool is_dhcp_lease = false;
 };
 
 // A successful write, with the revision that its response had in X-Ipam-Revision.
