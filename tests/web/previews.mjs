@@ -141,7 +141,7 @@ await flow('the import preview shows new values and complete menus', async (page
       '10.61.1.9,till,0200.0000.6109,C-17\n'], 'hosts.csv'));
     document.body.dispatchEvent(new window.DragEvent('drop', {dataTransfer, bubbles: true}));
   });
-  for (const text of ['hostname: till', 'mac: 02:00:00:00:61:09', 'number: C-17'])
+  for (const text of ['hostname: till', 'MAC address: 02:00:00:00:61:09', 'number: C-17'])
     await dialog(page).getByText(text).waitFor();
   const isCut = await dialog(page).getByLabel('Customer reference number').evaluate((menu) => {
     const context = document.createElement('canvas').getContext('2d');
