@@ -113,7 +113,7 @@ await readingFlow('only HTTP URLs and mail addresses in a text become links', as
   [true, 'https://example.com/a?b=c', 'mailto:noc@example.com']);
 }, {hash: home});
 
-await readingFlow('the search box finds "VLAN 3971", which only a network names', async (page) => {
+await flow('the search box finds "VLAN 3971", which only a network names', async (page) => {
   await searchBox(page).fill('VLAN 3971');
   await options(page).filter({hasText: phones}).click();
   await heading(page, phones);
