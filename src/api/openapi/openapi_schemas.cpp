@@ -367,9 +367,9 @@ const SchemaText schemas[] = {
 "result":{"type":"string","enum":["creates","unknown"]}}}},
 "objects":{"description":"The matching objects, in a dry run and after a move","type":"array",
 "items":{"type":"object","required":["name"],"properties":{"id":{"type":"string"},
-"title":{"type":"string"},"vrf":{"type":"string"},"name":{"type":"string"},"new_id":{"type":"string"},
-"new_ip":{"type":"string"},"updated_at":{"$ref":"#/components/schemas/Time"},
-"revision":{"type":"integer"}}}}}})"},
+"title":{"type":"string"},"vrf":{"type":"string"},"name":{"type":"string"},
+"new_id":{"type":"string"},"new_ip":{"type":"string"},
+"updated_at":{"$ref":"#/components/schemas/Time"},"revision":{"type":"integer"}}}}}})"},
     {"InvalidObjects", R"({"type":"object","required":["filter","total","counts"],"properties":{
 "filter":{"type":"string","description":"The filter that lists the objects"},
 "total":{"type":"integer"},"counts":{"type":"object","additionalProperties":{"type":"integer"},
