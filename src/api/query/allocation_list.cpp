@@ -27,6 +27,7 @@ struct AllocationSource {
   std::optional<ipam::Address> from;
   bool has_ended = false;
   bool from_memory = false;  // Only the allocations that have since changed come from state.db.
+  bool hides_former_vrfs = false;  // A limited caller reads an earlier revision.
   ipam::Revision at = {};
   // These are set if the filter has exactly one, so that the list need not visit all allocations.
   std::optional<ipam::NetworkId> network_id = {};
@@ -44,12 +45,15 @@ struct AllocationSource {
   // Makes `pinned` and `plan` valid again after a suspension.
   Task<> refresh(Steps& steps) {
     if (pinned && !pinned->is_valid()) pinned.reset();
-    if (!pinned && filter.needs_network()) plan = co_await plan_at(steps, at);
+    if (!pinned && (filter.needs_network() || hides_former_vrfs))
+      plan = co_await plan_at(steps, at);
   }
 
-  // The network's present VRF decides, even for an ended allocation or an earlier revision.
+  // The network's present VRF decides, even for an ended allocation. At an earlier revision, its
+  // VRF of that time must be visible too, or a filter would reveal what the network was there.
   bool may_show(const ipam::StateMachine& state, const ipam::Allocation& allocation) const {
     if (!caller.is_limited()) return true;
+    if (hides_former_vrfs && !caller.network(*plan, allocation.network_id)) return false;
     return (pinned ? caller.network(*pinned, allocation.network_id)
                    : caller.network(state, allocation.network_id)) != nullptr;
   }
@@ -416,7 +420,8 @@ Body allocation_list(const Call& call, const Filter& filter, std::optional<ipam:
                           .caller = call.caller,
                           .from = from,
                           .has_ended = has_ended,
-                          .from_memory = !has_ended && !moment};
+                          .from_memory = !has_ended && !moment,
+                          .hides_former_vrfs = moment && call.caller.is_limited()};
   if (const auto ids = filter.network_ids(); ids.size() == 1) source.network_id = ids.front();
   const auto held = filter.required<WantedAddresses>(object_fields::addresses, Comparison::covers);
   if (held.size() == 1) source.ip = held.front().prefix.base;

@@ -196,11 +196,13 @@ Task<std::optional<std::uint64_t>> count_hosts_at(Steps& steps, const Filter& fi
   if (!answer.is_known) co_return std::nullopt;
   // Without such a condition, the id is all that is needed of a network.
   PlanAt plan;
-  if (!filter.without(object_fields::network_id).is_empty()) plan = co_await plan_at(steps, at);
+  if (caller.is_limited() || !filter.without(object_fields::network_id).is_empty())
+    plan = co_await plan_at(steps, at);
   ipam::Network only_id;
   std::uint64_t total = 0;
   for (const auto& [id, count] : answer.counts) {
-    if (caller.is_limited() && caller.network(steps.state(), id) == nullptr) continue;
+    if (caller.is_limited() && !(caller.network(steps.state(), id) && caller.network(*plan, id)))
+      continue;
     only_id.id = id;
     const ipam::Network* const network = plan ? plan->network(id) : &only_id;
     const auto is_admitted = network != nullptr ? admits_hosts_of(filter, *network) : std::nullopt;

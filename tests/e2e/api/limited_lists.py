@@ -43,15 +43,15 @@ def a_limited_token_lists_only_the_allocations_of_its_present_networks(env: Envi
 
     active, released = ['arrives', 'own'], ['old-arrives', 'old-own']
     for time, expected in (('', active), ('all=true', active + released),
-                           ('status=released', released), (f'at={before}', active + released),
-                           (f'at={before}&all=true', active + released)):
+                           ('status=released', released), (f'at={before}', ['old-own', 'own']),
+                           (f'at={before}&all=true', ['old-own', 'own'])):
         for more in ('', 'sort=-id', 'owner=ops', 'tag=x', 'within=10.0.0.0/8', 'q=ops',
                      'filter=site!%3DYork', 'filter=network_id!%3Dnet-99', 'filter=ops'):
             query = f'{time}&{more}'.strip('&')
             check_equal(hostnames(red, query), sorted(expected), query)
             check(len(hostnames(admin, query)) > len(expected), f'the admin sees more of {query}')
         for hidden in ('hostname=foreign', 'hostname=old-leaves', 'hostname=deleted', 'ip=10.1.0.1',
-                       'ip=10.2.0.2', 'within=10.4.0.0/24', 'vrf=blue&hostname=foreign'):
+                       'ip=10.2.0.2', 'within=10.4.0.0/24', 'vrf=blue'):
             check_equal(hostnames(red, f'{time}&{hidden}'.strip('&')), [], f'{time} {hidden}')
         for network in ('net-2', 'net-3', 'net-5'):
             red.get(f'/allocations?network_id={network}&{time}', 404)
