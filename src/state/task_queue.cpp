@@ -9,6 +9,8 @@ namespace state {
 namespace {
 
 constexpr std::size_t tasks_per_yield = 8;
+// With this many changes waiting, the thread stops yielding, so that a query waits only briefly.
+constexpr std::size_t yielding_changes_max = 16'384;
 
 // Only a job weighs nothing, because an append without changes still moves the position.
 std::size_t weight(const Worker::Task& task) {
@@ -56,8 +58,7 @@ void ThreadQueue::run() {
   ::pthread_setname_np(::pthread_self(), "state.db");  // as `top -H` and the bench show it
   std::deque<Worker::Task> tasks;
   while (take_tasks(tasks)) {
-    // Under a heavy load, yielding would only empty the processor's caches.
-    const bool is_light = queued_changes_ < changes_per_wake;
+    const bool is_light = queued_changes_ < yielding_changes_max;
     for (std::size_t performed = 0; Worker::Task& task : tasks) {
       const std::size_t taken = weight(task);
       worker_->perform(std::move(task), begin_step());
@@ -75,7 +76,7 @@ void ThreadQueue::run() {
 // Clients wait for the io and raft.db threads, which may need this core. Lowering this thread's
 // priority instead would starve it on a busy machine, and the systemd units forbid that call.
 void ThreadQueue::yield_unless_awaited() const {
-  if (queued_jobs_ == 0 && queued_changes_ < changes_per_wake) std::this_thread::yield();
+  if (queued_jobs_ == 0 && queued_changes_ < yielding_changes_max) std::this_thread::yield();
 }
 
 Moment ThreadQueue::begin_step() {
