@@ -503,7 +503,8 @@ std::uint64_t StateMachine::digest() const {
         digest.add(observation);
         return true;
       });
-  for (const auto& [key, one] : implementation_->plan.departures().all()) digest.add(one);
+  for (const auto& [place, departures] : implementation_->plan.departures().by_address())
+    for (const Departure& departure : departures) digest.add(departure);
   for (const auto& [id, use] : implementation_->plan.pool_uses()) digest.add(use);
   return digest.value();
 }

@@ -25,7 +25,7 @@ LAYERS = {
     'raft/transport': {'raft/core', 'net', 'asio'},
     'raft/node': {'raft/core', 'raft/storage', 'raft/transport', 'raft/node', 'asio'},
     'raft/replica': {'raft/core', 'raft/storage', 'raft/transport', 'raft/node', 'sqlite', 'asio'},
-    'src/ipam': set(),
+    'src/ipam': {'boost/unordered'},
     'src/state': {'ipam', 'sqlite', 'sqlite3'},
     'src/transfer': {'ipam', 'boost/json'},
     'src/http': {'net', 'asio'},

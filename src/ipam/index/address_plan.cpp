@@ -586,8 +586,7 @@ const Quarantine* AddressPlan::first_quarantine_in(NetworkId id, U128 first, U12
 }
 
 const LastHeld* AddressPlan::last_held(NetworkId id, const std::string& owner) const {
-  const auto it = last_held().find({id, owner});
-  return it == last_held().end() ? nullptr : &it->second;
+  return former_owners_.find({id, owner});
 }
 
 const LastHeld* AddressPlan::any_last_held(NetworkId id) const {

@@ -304,7 +304,7 @@ class AddressPlan {
   using Quarantines = std::map<std::pair<NetworkId, U128>, Quarantine>;
   const Quarantines& quarantines() const { return quarantines_; }
   const std::set<QuarantineEnd>& quarantine_ends() const { return quarantine_ends_; }
-  const std::map<OwnerKey, LastHeld>& last_held() const { return former_owners_.all(); }
+  const auto& last_held() const { return former_owners_.all(); }
 
  private:
   // Must be called before anything changes the network, its statistics or its number of children.

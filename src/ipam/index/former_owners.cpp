@@ -22,6 +22,10 @@ bool FormerOwners::ByAddress::operator()(const LastHeld* one, const LastHeld* ot
                                         : one->address < other->address;
 }
 
+std::uint64_t FormerOwners::KeyHash::operator()(const OwnerKey& key) const {
+  return std::hash<std::string>()(key.second) + key.first.value() * 0x9e3779b97f4a7c15;
+}
+
 const LastHeld* FormerOwners::surplus(NetworkId id) const {
   const auto found = networks_.find(id);
   if (found == networks_.end() || found->second.count <= former_owners_kept) return nullptr;
@@ -29,31 +33,35 @@ const LastHeld* FormerOwners::surplus(NetworkId id) const {
 }
 
 void FormerOwners::put(LastHeld held) {
-  const auto [it, is_new] = all_.try_emplace({held.network_id, held.owner});
-  if (!is_new) unlink(it->second);
-  it->second = std::move(held);
-  link(it->second);
+  OwnerKey key(held.network_id, held.owner);
+  Record* const known = all_.find(key);
+  if (known != nullptr) unlink(*known);
+  Record& record = known != nullptr ? *known : all_.insert(std::move(key));
+  static_cast<LastHeld&>(record) = std::move(held);
+  link(record);
 }
 
 LastHeld FormerOwners::remove(const OwnerKey& key) {
-  auto node = all_.extract(key);
-  ASSERT(!node.empty());
-  unlink(node.mapped());
-  return std::move(node.mapped());
+  Record* const record = all_.find(key);
+  ASSERT(record != nullptr);
+  unlink(*record);
+  LastHeld removed = std::move(static_cast<LastHeld&>(*record));
+  all_.erase(key);
+  return removed;
 }
 
-void FormerOwners::link(const LastHeld& held) {
-  by_age_.insert(by_age_.end(), &held);
+void FormerOwners::link(Record& held) {
+  held.age = by_age_.insert(by_age_.end(), &held);
   OfNetwork& network = networks_[held.network_id];
   ++network.count;
   if (!network.by_address.empty()) return network.index(held);
   if (network.count <= former_owners_kept) return;
-  auto next = all_.lower_bound({held.network_id, std::string()});
+  auto next = all().lower_bound({held.network_id, std::string()});
   for (std::size_t i = 0; i < network.count; ++i, ++next) network.index(next->second);
 }
 
-void FormerOwners::unlink(const LastHeld& held) {
-  by_age_.erase(&held);
+void FormerOwners::unlink(const Record& held) {
+  by_age_.erase(held.age);
   const auto network = networks_.find(held.network_id);
   if (!network->second.by_address.empty()) network->second.unindex(held);
   if (--network->second.count == 0) networks_.erase(network);

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "ipam/index/hashed_map.hpp"
 #include "ipam/model/model.hpp"
 
 namespace ipam {
@@ -20,12 +21,23 @@ using OwnerKey = std::pair<NetworkId, std::string>;
 bool was_released_before(const LastHeld& one, const LastHeld& other);
 
 class FormerOwners {
+  // Released commands depend on this order within a revision.
+  struct ByRevision {
+    bool operator()(const LastHeld* one, const LastHeld* other) const;
+  };
+  using ByAge = std::set<const LastHeld*, ByRevision>;
+
  public:
+  struct Record : LastHeld {
+    ByAge::const_iterator age;  // This saves the search when the record is replaced.
+  };
+
   FormerOwners() = default;
   FormerOwners(FormerOwners&&) = default;
   FormerOwners& operator=(FormerOwners&&) = default;
 
-  const std::map<OwnerKey, LastHeld>& all() const { return all_; }
+  const std::map<OwnerKey, Record>& all() const { return all_.ordered(); }
+  const LastHeld* find(const OwnerKey& key) const { return all_.find(key); }
   // REQUIRES: there is a record.
   const LastHeld& oldest() const { return **by_age_.begin(); }
   // If the network has more than former_owners_kept records, returns the oldest one whose address
@@ -38,9 +50,8 @@ class FormerOwners {
   LastHeld remove(const OwnerKey& key);
 
  private:
-  // Released commands depend on this order within a revision.
-  struct ByRevision {
-    bool operator()(const LastHeld* one, const LastHeld* other) const;
+  struct KeyHash {
+    std::uint64_t operator()(const OwnerKey& key) const;
   };
   struct ByAddress {
     bool operator()(const LastHeld* one, const LastHeld* other) const;
@@ -50,17 +61,17 @@ class FormerOwners {
   struct OfNetwork {
     std::size_t count = 0;
     std::set<const LastHeld*, ByAddress> by_address;  // Each address ends with its latest owner.
-    std::set<const LastHeld*, ByRevision> superseded;
+    ByAge superseded;
 
     void index(const LastHeld& held);
     void unindex(const LastHeld& held);
   };
 
-  void link(const LastHeld& held);
-  void unlink(const LastHeld& held);
+  void link(Record& held);
+  void unlink(const Record& held);
 
-  std::map<OwnerKey, LastHeld> all_;
-  std::set<const LastHeld*, ByRevision> by_age_;
+  HashedMap<OwnerKey, Record, KeyHash> all_;
+  ByAge by_age_;
   std::map<NetworkId, OfNetwork> networks_;
 };
 

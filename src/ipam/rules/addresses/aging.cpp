@@ -27,7 +27,7 @@ void record_departure(Decision& decision, const Departure& departure) {
   else if (earlier.size() == departures_per_address_max)
     forget_departure(plan, decision.changes,
                      *std::ranges::min_element(earlier, {}, &Departure::revision));
-  else if (plan.departures().all().size() == departures_max)
+  else if (plan.departures().size() == departures_max)
     forget_departure(plan, decision.changes, plan.departures().oldest());
   plan.add_departure(departure);
   decision.changes.emplace_back(DeparturePut{departure});
@@ -217,11 +217,11 @@ void note_remaining_host(Decision& decision, VrfId vrf, const Allocation& ended)
 }
 
 void copy_departures(Decision& decision, const Network& network, VrfId to) {
-  const auto& all = decision.plan.departures().all();
-  const auto end = all.upper_bound({network.vrf, network.prefix.last(), mac_number_max});
+  const auto& all = decision.plan.departures().by_address();
+  const auto end = all.upper_bound({network.vrf, network.prefix.last()});
   std::vector<Departure> copies;
-  for (auto it = all.lower_bound({network.vrf, network.prefix.base, 0}); it != end; ++it)
-    copies.emplace_back(it->second).vrf = to;
+  for (auto it = all.lower_bound({network.vrf, network.prefix.base}); it != end; ++it)
+    for (const Departure& departure : it->second) copies.emplace_back(departure).vrf = to;
   decision.plan.note_steps(copies.size());
   for (const Departure& copy : copies) record_departure(decision, copy);
 }
@@ -229,7 +229,7 @@ void copy_departures(Decision& decision, const Network& network, VrfId to) {
 void forget_outdated(AddressPlan& plan, std::vector<Change>& changes) {
   const DepartureTable& departures = plan.departures();
   for (std::size_t count = 0; count < observations_pruned_max; ++count) {
-    if (departures.all().empty()) break;
+    if (departures.size() == 0) break;
     const Day day = departures.oldest().day;
     if (day <= plan.today() && is_recent(day, plan.today())) break;
     forget_departure(plan, changes, departures.oldest());
