@@ -185,7 +185,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The dates of new records differ from the clock of {{ $labels.instance }}"
-          description: "Check NTP on all nodes. If the clocks are right, finish the upgrade of the cluster, so that it can set its time back."
+          description: "Check NTP on all nodes."
 
       - alert: IpamSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(ipam_raft_log_write_duration_seconds_bucket[5m]))) > 0.25
