@@ -281,6 +281,11 @@ void Connection::sync() {
 }
 
 void Connection::scan(std::string_view table, std::string_view where, const RowVisitor& visit) {
+  scan(table, where, {}, visit);
+}
+
+void Connection::scan(std::string_view table, std::string_view where,
+                      std::span<const KeyRange> ranges, const RowVisitor& visit) {
   struct Scan {
     const RowVisitor& visit;
     std::vector<Statement::Value> values;
@@ -302,7 +307,10 @@ void Connection::scan(std::string_view table, std::string_view where, const RowV
   require_ok(sqlite3_create_function(handle(), "visit_row", -1, SQLITE_UTF8 | SQLITE_DIRECTONLY,
                                      &scan, nullptr, step, [](sqlite3_context*) {}));
   try {
-    execute(fmt::format("SELECT visit_row({}) FROM {} NOT INDEXED {}", columns, table, where));
+    Statement rows =
+        prepare(fmt::format("SELECT visit_row({}) FROM {} NOT INDEXED {}", columns, table, where));
+    if (ranges.empty()) rows.run();
+    for (const auto& [from, to] : ranges) rows.run(from, to);
   } catch (const Error&) {
     if (!scan.failure) throw;
   }

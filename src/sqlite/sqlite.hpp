@@ -12,6 +12,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -150,6 +151,10 @@ class Connection {
   // during the call. An aggregate function receives them, which is faster than a Statement.
   using RowVisitor = std::function<void(std::span<const Statement::Value>)>;
   void scan(std::string_view table, std::string_view where, const RowVisitor& visit);
+  // Repeats the scan for each range, whose ends are bound to the two parameters of `where`.
+  using KeyRange = std::pair<std::int64_t, std::int64_t>;
+  void scan(std::string_view table, std::string_view where, std::span<const KeyRange> ranges,
+            const RowVisitor& visit);
   // Makes later reads come from the file instead of SQLite's cache.
   void forget_cached_pages();
   // Resets every statement, such as one that an exception has left in the middle of its rows.

@@ -42,6 +42,8 @@ state_sources = files(
   'history/host_heads.cpp',
   'history/past_hosts.cpp',
   'tables/directory_rows.cpp',
+  'tables/end_rows.cpp',
+  'database/database_hosts.cpp',
 )
 state_lib = static_library('state', state_sources,
   dependencies: [busy, base, ipam, sqlite_wrapper, threads])

@@ -11,6 +11,7 @@
 #include "ipam/model/audit_chain.hpp"
 #include "state/history/versions.hpp"
 #include "state/tables/discovery_rows.hpp"
+#include "state/tables/end_rows.hpp"
 #include "state/tables/grant_rows.hpp"
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
@@ -31,6 +32,7 @@ void check_by_reading(const Row& row) {
 constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck>>({
     {"allocations", check_by_reading<read_allocation>},
     {"old_allocations", check_by_reading<Versions<ipam::Allocation>::read>},
+    {"allocation_ends", check_by_reading<read_end>},
     {"networks", check_by_reading<read_network>},
     {"old_networks", check_by_reading<Versions<ipam::Network>::read>},
     {"vrfs", check_by_reading<read_vrf>},
@@ -74,7 +76,7 @@ std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "partial_observations" || table == "observation_evidence" || table == "departures" ||
       table == "pool_uses" || table == "former_terms" || table == "ended_ranges" ||
       table == "host_counts" || table == "token_accounts" || table == "unknown_groups" ||
-      table == "directory_meta")
+      table == "directory_meta" || table == "history_partitions")
     return 0;
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;

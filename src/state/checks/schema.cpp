@@ -98,10 +98,12 @@ Schema expected_schema(Migrations applied) {
 void run_last_migration(sqlite::Connection& connection, Migrations migrations) {
   // A rewritten row gets a new checksum, which would hide earlier damage. Therefore every table
   // that the migration changes or drops is verified first.
-  const std::vector<Table> after = expected_schema(migrations).tables;
-  std::vector<Table> changed = expected_schema(migrations.first(migrations.size() - 1)).tables;
-  std::erase_if(changed, [&](const Table& table) { return std::ranges::count(after, table) > 0; });
-  RowScan(std::move(changed)).step(connection, std::numeric_limits<std::size_t>::max());
+  if (!migrations.back().keeps_checksums) {
+    const std::vector<Table> after = expected_schema(migrations).tables;
+    std::vector<Table> changed = expected_schema(migrations.first(migrations.size() - 1)).tables;
+    std::erase_if(changed, [&](const Table& one) { return std::ranges::count(after, one) > 0; });
+    RowScan(std::move(changed)).step(connection, std::numeric_limits<std::size_t>::max());
+  }
 
   execute_migration(connection, migrations.back());
   connection.execute(fmt::format("PRAGMA user_version={}", format_first + std::ssize(migrations)));

@@ -39,8 +39,8 @@ void skip_numbers(Database& database, Position& last, std::uint64_t size, std::s
 // Returns the number of leases that were extended.
 std::uint64_t extend_leases(Database& database, Position& last, const ipam::GracePeriod& grace) {
   sqlite::Statement rows = database.connection().prepare(
-      "SELECT * FROM allocations WHERE id > ? AND status = 1 AND expires_at < ? ORDER BY id "
-      "LIMIT ?");
+      "SELECT * FROM allocations WHERE id > ? AND status = 1 AND expires_at < ? AND "
+      "id NOT IN (SELECT id FROM allocation_ends) ORDER BY id LIMIT ?");
   std::uint64_t count = 0;
   for (ipam::AllocationId after;;) {
     std::vector<ipam::Allocation> batch;

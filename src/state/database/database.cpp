@@ -69,6 +69,18 @@ std::uint32_t crc_of(const Position& position, const ipam::Counters& counters,
   return base::crc32c(bytes);
 }
 
+sqlite::Connection with_table_of_ends(sqlite::Connection connection) {
+  if (connection.integer("PRAGMA user_version") < format_with_ends) create_empty_ends(connection);
+  return connection;
+}
+
+Partitions read_partitions(sqlite::Connection& connection) {
+  sqlite::Statement row = connection.prepare("SELECT * FROM history_partitions");
+  if (!row.step()) throw Damage("the record that describes the partitions is missing");
+  check_row("history_partitions", row, 3);
+  return {row.number(1), row.number(2)};
+}
+
 }  // namespace
 
 base::Result<std::unique_ptr<Database>, std::string> Database::open(sqlite::FileSystem& files,
@@ -126,7 +138,7 @@ Database::Database(sqlite::FileSystem& files, fs::path path, sqlite::Connection 
     : files_(files),
       path_(std::move(path)),
       is_copy_(is_copy),
-      connection_(std::move(connection)),
+      connection_(with_table_of_ends(std::move(connection))),
       migrations_(migrations),
       migrated_(static_cast<std::size_t>(connection_.integer("PRAGMA user_version") -
                                          format_first)),
@@ -174,7 +186,8 @@ void Database::prepare_statements() {
       "next_allocation=?, next_audit=?, next_vrf=?, next_reservation=?, next_token=?, now=?, "
       "digest=?, "
       "oldest_known=?, audit_hash=?, crc=? WHERE id=1");
-  select_allocation_ = connection_.prepare("SELECT * FROM allocations WHERE id=?");
+  select_allocation_ =
+      connection_.prepare(fmt::format("SELECT * FROM allocations {} WHERE id=?", join_ends_sql));
   const std::string of_cover =
       "SELECT * FROM allocations INDEXED BY ended_allocations_by_cover WHERE status <> 1 AND "
       "cover = ? AND ";
@@ -185,12 +198,13 @@ void Database::prepare_statements() {
   if (format() >= format_with_observations) observations_.emplace(connection_);
   if (format() >= format_with_evidence) discovery_.emplace(connection_);
   if (format() >= format_with_keys) keys_.emplace(connection_);
-  if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_);
+  if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_, partitions_);
   if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
   if (format() >= format_with_access) grants_->open_creators();
   if (format() >= format_with_directory) grants_->open_directory();
   if (format() >= format_with_messages && !messages_) messages_.emplace(connection_);
   if (format() >= format_with_past_hosts) past_hosts_.open_indexes();
+  if (format() >= format_with_ends) ends_.emplace(connection_);
 }
 
 void Database::read_meta() {
@@ -221,6 +235,7 @@ void Database::read_meta() {
     counters_.requires_authentication = auth.step();
     if (counters_.requires_authentication) check_row("auth_meta", auth, 1);
   }
+  if (ends_) partitions_ = read_partitions(connection_);
   last_network_ = counters_.next_network - 1;
   last_allocation_ = counters_.next_allocation - 1;
 }
@@ -285,7 +300,7 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
 std::optional<ipam::Allocation> Database::allocation_of(ipam::AllocationId id) {
   std::optional<ipam::Allocation> found;
   select_allocation_.start(id.value());
-  if (select_allocation_.step()) found = read_allocation(select_allocation_);
+  if (select_allocation_.step()) found = read_host(select_allocation_);
   select_allocation_.reset();
   return found;
 }
@@ -317,12 +332,20 @@ std::vector<ipam::Allocation> Database::holders_of(const ipam::AddressQuery& que
     while (holders.size() - of_others < query.limit && select.step()) add(read_allocation(select));
     select.reset();
   }
+  const std::size_t of_covers = holders.size();
+  past_hosts_.visit_ended_at(query, [&](std::uint64_t id) {
+    auto ended = allocation_of(ipam::AllocationId(id));
+    if (ended && ended->status != ipam::AllocationStatus::allocated) add(*std::move(ended));
+    return holders.size() - of_covers < query.limit;
+  });
   for (const ipam::AllocationId id : query.held_by) {  // one for each VRF at most
     if (id.value() >= before || id.value() < from) continue;
     if (auto held = allocation_of(id)) add(*std::move(held));
   }
   std::sort(holders.begin(), holders.end(),
             [&](const auto& a, const auto& b) { return query.from ? a.id < b.id : a.id > b.id; });
+  const auto repeated = std::ranges::unique(holders, {}, &ipam::Allocation::id);
+  holders.erase(repeated.begin(), repeated.end());
   holders.resize(std::min<std::size_t>(holders.size(), query.limit));
   return holders;
 }
@@ -370,6 +393,7 @@ void Database::migrate(ipam::CommandVersion version) {
     begin();
     flush();
     if (keys_) keys_->flush();
+    if (format() + 1 == format_with_ends) drop_empty_ends(connection_);
     run_last_migration(connection_, migrations_.first(migrated_ + 1));
     ++migrated_;
     prepare_statements();
@@ -378,6 +402,7 @@ void Database::migrate(ipam::CommandVersion version) {
     if (format() == format_with_audit_tables) audit_->begin(counters_.next_audit);
     if (format() == format_with_row_counts) row_counts_->begin();
     if (format() == format_with_past_hosts) past_hosts_.build_indexes(oldest_known_);
+    if (format() == format_with_ends) partitions_ = read_partitions(connection_);
   }
 }
 
@@ -432,9 +457,12 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                  [&](const ipam::AllocationPut& put_) {
                    const ipam::Allocation& allocation = put_.allocation;
                    const bool is_new = allocation.id.value() >= counters_.next_allocation;
+                   const bool has_ended = allocation.status != ipam::AllocationStatus::allocated;
+                   if (ends_ && has_ended && !is_new && allocation.first == allocation.last)
+                     return write_end(allocation, revision);
                    new_allocations_.flush_around(allocation.id.value());
                    write_allocation(allocation, revision);
-                   if (!is_new || allocation.status == ipam::AllocationStatus::allocated) return;
+                   if (!is_new || !has_ended) return;
                    new_allocations_.flush_around(allocation.id.value());
                    allocation_versions_.note_brief(allocation.id.value(), revision);
                  },
@@ -516,6 +544,13 @@ void Database::write_network(const ipam::Network& network) {
   if (id <= last_network_) return put(put_network_, network);
   put(new_networks_, network);
   last_network_ = id;
+}
+
+// An allocation ends with the values that it had, so its row need not be read.
+void Database::write_end(const ipam::Allocation& allocation, std::uint64_t revision) {
+  past_hosts_.note(allocation, revision, HostHeads::Head{allocation.network_id.value(), true});
+  count_rows(RowCounts::Table::allocations, -1);
+  ends_.value().write(allocation);
 }
 
 void Database::write_allocation(const ipam::Allocation& allocation, std::uint64_t revision) {

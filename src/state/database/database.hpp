@@ -22,9 +22,11 @@
 #include "state/history/audit_messages.hpp"
 #include "state/history/audit_tables.hpp"
 #include "state/history/catalog_tables.hpp"
+#include "state/history/partitions.hpp"
 #include "state/history/past_hosts.hpp"
 #include "state/history/versions.hpp"
 #include "state/tables/discovery_rows.hpp"
+#include "state/tables/end_rows.hpp"
 #include "state/tables/grant_rows.hpp"
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
@@ -125,6 +127,7 @@ class Database {
   void count_rows(RowCounts::Table table, std::int64_t rows);
   void write_last_held(const ipam::LastHeld& held);
   void write_network(const ipam::Network& network);
+  void write_end(const ipam::Allocation& allocation, std::uint64_t revision);
   void write_allocation(const ipam::Allocation& allocation, std::uint64_t revision);
 
   sqlite::FileSystem& files_;
@@ -137,7 +140,8 @@ class Database {
   Versions<ipam::Vrf> vrf_versions_;
   Versions<ipam::Network> network_versions_;
   Versions<ipam::Allocation> allocation_versions_;
-  PastHosts past_hosts_{connection_, allocation_versions_};
+  Partitions partitions_;
+  PastHosts past_hosts_{connection_, allocation_versions_, partitions_};
   std::optional<CatalogTables> catalog_;  // from format 9 on
   std::optional<DiscoveryRows> discovery_;
   std::optional<ObservationRows> observations_;  // from format 10 on
@@ -146,6 +150,7 @@ class Database {
   std::optional<GrantRows> grants_;  // from format 13 on
   std::optional<AuditMessages> messages_;  // from format 14 on
   std::optional<RowCounts> row_counts_;  // from format 17 on, except in a copy
+  std::optional<EndRows> ends_;  // from format 21 on
   RowWriter new_networks_, new_allocations_, new_audit_;
   sqlite::Statement begin_, commit_, put_vrf_, delete_vrf_, put_network_, delete_network_,
       put_quarantine_, delete_quarantine_, delete_quarantines_of_, put_last_held_,

@@ -9,7 +9,7 @@
 #include "sqlite/files.hpp"
 #include "sqlite/structure_check.hpp"
 #include "state/database/database.hpp"
-#include "state/database/ordered_worker.hpp"
+#include "state/database/number_check.hpp"
 #include "state/history/audit_query.hpp"
 #include "state/tables/row_checksum.hpp"
 #include "state/tables/row_counts.hpp"
@@ -19,46 +19,6 @@ namespace state {
 namespace {
 
 namespace fs = std::filesystem;
-
-// What is read at the start goes to the other thread in pieces of so many.
-constexpr std::size_t rows_per_block = 256;
-
-// Selects the allocations that may be active, and the ended ones that forecasts need. One that
-// ended on its first day changed no daily sum.
-//
-// SQLite filters before any checksum is verified, so a row counts as ended only if two columns
-// agree. Verifying ended rows was rejected, because they are never deleted, and damaged history
-// must not prevent a start.
-std::string loaded_allocations_sql(ipam::TimeMs now) {
-  constexpr ipam::TimeMs one_day_ms = 86'400'000;
-  return fmt::format(
-      "WHERE released_at IS NULL OR (status IS NOT 2 AND status IS NOT 3) OR "
-      "(released_at >= {0} AND allocated_at / {1} <> released_at / {1})",
-      now - ipam::usage_days_max * one_day_ms, one_day_ms);
-}
-
-// The numbers of a table's rows, as they are read in their order. One from the counter on would be
-// handed out again; one that comes twice is of a damaged tree, in which the reader may go round for
-// ever.
-class NumberCheck {
- public:
-  NumberCheck(std::string_view table, std::uint64_t next) : table_(table), next_(next) {}
-
-  void see(std::uint64_t number) {
-    if (number == 0 || number >= next_) fail(number, "has an id that was never assigned");
-    if (number <= last_) fail(number, "is duplicated or out of order");
-    last_ = number;
-  }
-
- private:
-  [[noreturn]] void fail(std::uint64_t number, std::string_view what) const {
-    throw Damage(fmt::format("row {} of table {} {}", number, table_, what));
-  }
-
-  const std::string_view table_;
-  const std::uint64_t next_;
-  std::uint64_t last_ = 0;
-};
 
 // The rows of a table, in the order of their numbers.
 template <class Visit>
@@ -107,25 +67,6 @@ void load_observations(sqlite::Connection& connection, std::int32_t format,
     observation.partial_days = static_cast<ipam::Day>(row.number(row.columns() - 1));
     machine.load_observation(observation);
   }
-}
-
-// Compares the columns `status` and `released_at`, as loaded_allocations_sql() does.
-bool is_ended_row(const Row& row) {
-  return (row.integer(7) == 2 || row.integer(7) == 3) && !row.is_null(10);
-}
-
-void load_usage(const Row& row, ipam::UsageIndex& usage) {
-  const auto first = ipam::parse_address(row.text(2));
-  const auto last = row.is_null(3) ? first : ipam::parse_address(row.text(3));
-  if (!first || !last) return;
-  ipam::Allocation ended;
-  ended.network_id = ipam::NetworkId(row.number(1));
-  ended.first = *first;
-  ended.last = *last;
-  ended.allocated_at = row.integer(8);
-  ended.released_at = row.integer(10);
-  ended.revision = ipam::Revision(row.number(11));
-  usage.note_ended(ended);
 }
 
 }  // namespace
@@ -253,29 +194,6 @@ void Database::poll_structure_check(bool is_closing) {
   std::ranges::replace(found, '\n', ' ');
   if (found != "ok") throw Damage(found);
   connection_.checkpoint_on_close(true);
-}
-
-// REQUIRES: the reservations are loaded, because the usage of a pool is counted separately.
-void Database::load_allocations(ipam::StateMachine& machine) {
-  NumberCheck numbers("allocations", counters_.next_allocation);
-  OrderedWorker<RowBlock> worker([&](const RowBlock& rows) {
-    rows.for_each([&](const Row& row) {
-      if (is_ended_row(row)) {
-        load_usage(row, machine.usage());
-      } else {
-        numbers.see(row.number(0));
-        machine.load_allocation(read_allocation(row));
-      }
-    });
-  });
-  RowBlock block;
-  const std::string wanted = loaded_allocations_sql(counters_.now);
-  connection_.scan("allocations", wanted, [&](std::span<const Row::Value> row) {
-    block.add(row);
-    if (block.size() == rows_per_block) worker.give(std::exchange(block, block.empty_like()));
-  });
-  worker.give(std::move(block));
-  worker.finish();
 }
 
 }  // namespace state

@@ -20,6 +20,7 @@ constexpr std::int64_t kind_of_fields = 10;
 constexpr std::int64_t kind_of_ipv4 = 100;
 constexpr std::int64_t kind_of_ipv6 = 200;
 constexpr int prefix_bits_max = 64;
+constexpr std::int64_t kinds_per_partition = 512;
 // The prefix length of a region is a multiple of this, so up to 64 networks of one size share it.
 constexpr int region_step_bits = 6;
 // If more networks of a prefix share a block, so many of its entries match that it is cheaper to
@@ -64,8 +65,9 @@ AuditKey AuditKey::of_value(ipam::AuditField field, std::string_view value) {
           static_cast<std::int64_t>(digest.value()), 0};
 }
 
-AuditPlaces::AuditPlaces(sqlite::Connection& connection)
+AuditPlaces::AuditPlaces(sqlite::Connection& connection, const Partitions& partitions)
     : connection_(connection),
+      partitions_(partitions),
       insert_(connection.prepare("INSERT OR IGNORE INTO audit_places VALUES(?,?,?,?,?,?)")),
       replace_(connection.prepare("INSERT OR REPLACE INTO audit_places VALUES(?,?,?,?,?,?)")),
       select_(connection.prepare("SELECT * FROM audit_places WHERE kind=? AND value=? AND "
@@ -82,7 +84,12 @@ AuditPlaces::AuditPlaces(sqlite::Connection& connection)
           "(value >= (?4 & (-1 << (?3 - kind))) OR kind=?2)")),
       delete_(connection.prepare("DELETE FROM audit_places WHERE block < ?")) {}
 
-void AuditPlaces::add(ipam::AuditId entry, const AuditKey& place) {
+std::int64_t AuditPlaces::kind_offset(std::uint64_t entry) const {
+  return partitions_.of_entry(entry) * kinds_per_partition;
+}
+
+void AuditPlaces::add(ipam::AuditId entry, AuditKey place) {
+  place.kind += kind_offset(entry.value());
   const std::uint64_t block = entry.value() / AuditBlock::size;
   if (waiting_.empty() || waiting_.back().block != block) block_begin_ = waiting_.size();
   const auto rows = std::span(waiting_).subspan(block_begin_);
@@ -130,7 +137,7 @@ void AuditPlaces::forget_before(std::uint64_t entry) {
 AuditBlocks AuditPlaces::find(const AuditKey& place, std::uint64_t highest, std::size_t count) {
   ASSERT(waiting_.empty());
   AuditBlocks blocks;
-  select_.start(place.kind, place.value, place.network_id, std::uint64_t{0},
+  select_.start(place.kind + kind_offset(highest), place.value, place.network_id, std::uint64_t{0},
                 highest / AuditBlock::size);
   while (blocks.size() < count && select_.step()) {
     check_row("audit_places", select_, place_checksum_column);
@@ -143,18 +150,20 @@ AuditBlocks AuditPlaces::find(const AuditKey& place, std::uint64_t highest, std:
 
 AuditBlock AuditPlaces::find_in_block(std::uint64_t block, const ipam::Prefix& prefix,
                                       const std::function<bool(const AuditKey&)>& is_wanted) {
-  const auto kind_of = [&prefix](int length) {
-    return AuditKey::of_network({}, {prefix.base, length}).kind;
+  const std::uint64_t last = (block + 1) * AuditBlock::size - 1;
+  const std::int64_t offset = kind_offset(last);
+  const auto kind_of = [&](int length) {
+    return offset + AuditKey::of_network({}, {prefix.base, length}).kind;
   };
   sqlite::Statement& rows = select_in_block_;
   rows.start(block, kind_of(0), kind_of(ipam::bits_of(prefix.base.family)),
              leading_bits(prefix.base), leading_bits(prefix.last()));
   std::vector<AuditKey> places;
-  while (places.size() <= block_networks_max && rows.step())
-    if (const AuditKey place{rows.integer(0), rows.integer(1), rows.integer(2)}; is_wanted(place))
-      places.push_back(place);
+  while (places.size() <= block_networks_max && rows.step()) {
+    const AuditKey place{rows.integer(0) - offset, rows.integer(1), rows.integer(2)};
+    if (is_wanted(place)) places.push_back(place);
+  }
   rows.reset();
-  const std::uint64_t last = (block + 1) * AuditBlock::size - 1;
   if (places.size() > block_networks_max) return AuditBlock::ending_at(last);
   AuditBlock found{block, 0};
   for (const AuditKey& place : places)
@@ -163,6 +172,7 @@ AuditBlock AuditPlaces::find_in_block(std::uint64_t block, const ipam::Prefix& p
 }
 
 std::optional<std::vector<AuditKey>> AuditPlaces::networks_around(const ipam::Prefix& prefix,
+                                                                  std::uint64_t entry,
                                                                   std::size_t count_max) {
   std::vector<AuditKey> places;
   const int length_max = std::min(ipam::bits_of(prefix.base.family), prefix_bits_max);
@@ -171,7 +181,7 @@ std::optional<std::vector<AuditKey>> AuditPlaces::networks_around(const ipam::Pr
     lowest.base.value &= lowest.mask();
     const std::int64_t highest = leading_bits(prefix.last());
     for (AuditKey from = AuditKey::of_network({}, lowest);; ++from.network_id) {
-      select_next_.start(from.kind, from.value, from.network_id);
+      select_next_.start(from.kind + kind_offset(entry), from.value, from.network_id);
       const bool is_found = select_next_.step() && select_next_.integer(0) <= highest;
       if (is_found) from = {from.kind, select_next_.integer(0), select_next_.integer(1)};
       select_next_.reset();

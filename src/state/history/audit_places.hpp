@@ -2,7 +2,8 @@
 // is an address, a network, a VRF or a value of an AuditField. Each row of `audit_places` covers
 // one place and one block of 64 consecutive audit entries. The row has one bit for each entry,
 // which is set if the entry concerns the place. So 64 allocations in one network need one row
-// instead of 64. Only Database uses this index.
+// instead of 64. The stored `kind` also contains the partition of the block (partitions.hpp).
+// Only Database uses this index.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +16,7 @@
 #include "ipam/model/model.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/history/audit_search.hpp"
+#include "state/history/partitions.hpp"
 
 namespace state {
 
@@ -47,25 +49,28 @@ struct AuditKey {
 
 class AuditPlaces {
  public:
-  explicit AuditPlaces(sqlite::Connection& connection);
+  // Both arguments outlive this object.
+  AuditPlaces(sqlite::Connection& connection, const Partitions& partitions);
 
+  const Partitions& partitions() const { return partitions_; }
   // Buffers the entry in memory. Call flush() before a commit or a search.
-  void add(ipam::AuditId entry, const AuditKey& place);
+  void add(ipam::AuditId entry, AuditKey place);
   // Writes the buffered rows in the order of the index, so that each page is visited once.
   void flush();
   // Deletes the blocks that lie completely before this entry.
   void forget_before(std::uint64_t entry);
 
-  // Returns the newest `count` blocks in which the place has an entry up to `highest`.
+  // Returns the newest `count` blocks in which the place has an entry up to `highest`, within the
+  // partition of that entry.
   AuditBlocks find(const AuditKey& place, std::uint64_t highest, std::size_t count);
   // Returns the entries of a block that concern a wanted network or region that overlaps the
   // prefix. If there are many such networks, it returns the whole block.
   AuditBlock find_in_block(std::uint64_t block, const ipam::Prefix& prefix,
                            const std::function<bool(const AuditKey&)>& is_wanted);
-  // Returns the networks and regions that have ever overlapped the prefix, or nullopt if there are
-  // more than `count_max`.
+  // Returns the networks and regions that overlap the prefix in the partition of this entry, or
+  // nullopt if there are more than `count_max`.
   std::optional<std::vector<AuditKey>> networks_around(const ipam::Prefix& prefix,
-                                                       std::size_t count_max);
+                                                       std::uint64_t entry, std::size_t count_max);
 
  private:
   struct WaitingRow {
@@ -76,9 +81,12 @@ class AuditPlaces {
     friend auto operator<=>(const WaitingRow&, const WaitingRow&) = default;
   };
 
+  // Returns what is added to the kinds in this entry's partition.
+  std::int64_t kind_offset(std::uint64_t entry) const;
   std::uint64_t stored_bits(const AuditKey& place, std::uint64_t block);
 
   sqlite::Connection& connection_;
+  const Partitions& partitions_;
   sqlite::Statement insert_, replace_, select_, select_next_, select_in_block_, delete_;
   std::vector<WaitingRow> waiting_;
   std::size_t block_begin_ = 0;  // The rows of the latest entry's block begin at this position.

@@ -49,9 +49,11 @@ std::uint64_t AuditIds::newest(std::uint64_t highest) {
   return heads_.empty() ? 0 : heads_.top().first;
 }
 
+bool AuditSearch::is_at_limit() const { return rows_ > searched_rows_max; }
+
 std::uint64_t AuditSearch::next() {
   for (std::size_t agreeing = 0; !is_paused_ && highest_ >= begin_;) {
-    is_paused_ = rows_ > searched_rows_max;
+    is_paused_ = is_at_limit();
     if (is_paused_ || agreeing == sets_.size()) return highest_--;
     const std::uint64_t id = sets_[agreeing].newest(highest_);
     agreeing = id == highest_ ? agreeing + 1 : 0;

@@ -65,6 +65,7 @@ class AuditSearch {
   void require(AuditIds set) { sets_.push_back(std::move(set)); }
   // Counts work toward the limit of one search. The unit is the reading of one row of the index.
   void charge(std::size_t rows) { rows_ += rows; }
+  bool is_at_limit() const;
 
   // Returns the next id, or 0 at the end.
   std::uint64_t next();

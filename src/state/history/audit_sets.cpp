@@ -35,14 +35,15 @@ AuditSets::AuditSets(sqlite::Connection& connection, AuditTables& tables, ipam::
                                       "SELECT vrf_id FROM old_networks WHERE id=?1")) {
   tables_.places().flush();
   for (const ipam::AuditCondition& condition : wanted.conditions) {
-    AuditIds values;
+    std::vector<AuditKey> values;
     for (const std::string& value : condition.any_of)
-      values.add(of_key(AuditKey::of_value(condition.field, value)));
-    require(std::move(values));
+      values.push_back(AuditKey::of_value(condition.field, value));
+    require(of_keys(std::move(values)));
   }
-  AuditIds vrfs, resources;
-  for (const ipam::VrfId vrf : wanted.vrfs) vrfs.add(of_key(AuditKey::of_vrf(vrf)));
-  if (!wanted.vrfs.empty()) require(std::move(vrfs));
+  std::vector<AuditKey> vrfs;
+  for (const ipam::VrfId vrf : wanted.vrfs) vrfs.push_back(AuditKey::of_vrf(vrf));
+  if (!vrfs.empty()) require(of_keys(std::move(vrfs)));
+  AuditIds resources;
   for (const std::string& resource : wanted.resources) resources.add(of_resource(resource));
   if (!wanted.resources.empty()) search_.require(std::move(resources));
   if (wanted.network) require(of_network(wanted.network));
@@ -52,14 +53,43 @@ AuditSets::AuditSets(sqlite::Connection& connection, AuditTables& tables, ipam::
 
 // An entry may pass any filter if its place is unknown, or if it has not been indexed yet.
 void AuditSets::require(AuditIds ids) {
-  ids.add(of_key(AuditKey()));
+  ids.add([unknown = of_keys({AuditKey()})](std::uint64_t highest, std::size_t) mutable {
+    return AuditBlocks{AuditBlock::of(unknown.newest(highest))};
+  });
   ids.add([this](std::uint64_t highest, std::size_t) {
     return AuditBlocks{AuditBlock::ending_at(std::min(highest, tables_.indexed_from() - 1))};
   });
   search_.require(std::move(ids));
 }
 
-AuditIds::Source AuditSets::of_key(const AuditKey& key) {
+// Audit ids have no gaps, so the search goes from each partition to the one before it.
+AuditIds AuditSets::of_partitions(PartitionIds in_partition) {
+  AuditIds all;
+  all.add([this, in_partition = std::move(in_partition), ids = AuditIds(),
+           begin = ipam::number_max](std::uint64_t highest, std::size_t) mutable {
+    while (true) {
+      if (highest < begin) {
+        begin = tables_.places().partitions().begin_of_entry(highest);
+        ids = in_partition(highest);
+      }
+      if (const std::uint64_t id = ids.newest(highest)) return AuditBlocks{AuditBlock::of(id)};
+      if (begin <= search_.begin()) return AuditBlocks();
+      highest = begin - 1;
+      if (search_.is_at_limit()) return AuditBlocks{AuditBlock::of(highest)};
+    }
+  });
+  return all;
+}
+
+AuditIds AuditSets::of_keys(std::vector<AuditKey> keys) {
+  return of_partitions([this, keys = std::move(keys)](std::uint64_t) {
+    AuditIds ids;
+    for (const AuditKey& key : keys) ids.add(of_key_in_partition(key));
+    return ids;
+  });
+}
+
+AuditIds::Source AuditSets::of_key_in_partition(const AuditKey& key) {
   return [this, key](std::uint64_t highest, std::size_t count) {
     AuditBlocks blocks = tables_.places().find(key, highest, count);
     search_.charge(key_lookup_cost + blocks.size());
@@ -80,12 +110,13 @@ AuditIds::Source AuditSets::of_resource(std::string resource) {
 }
 
 AuditIds AuditSets::of_network(ipam::NetworkId id) {
-  AuditIds ids;
+  std::vector<AuditKey> keys;
   sqlite::Statement cidrs = connection_.prepare(
       "SELECT cidr FROM networks WHERE id=?1 UNION SELECT cidr FROM old_networks WHERE id=?1");
   for (cidrs.start(id.value()); cidrs.step();)
     if (const auto prefix = ipam::parse_prefix(cidrs.text(0)))
-      ids.add(of_key(AuditKey::of_network(id, *prefix)));
+      keys.push_back(AuditKey::of_network(id, *prefix));
+  AuditIds ids = of_keys(std::move(keys));
   // Also search by the network's id. This finds the audit entries about the network itself even
   // after its rows in `old_networks` have been deleted, and those that are indexed by region.
   ids.add(of_resource(ipam::to_string(id)));
@@ -93,8 +124,9 @@ AuditIds AuditSets::of_network(ipam::NetworkId id) {
 }
 
 AuditIds AuditSets::of_address(const ipam::Address& address) {
-  AuditIds ids;
-  for (const std::uint64_t cover : covers_of(address)) ids.add(of_key(AuditKey::of_cover(cover)));
+  std::vector<AuditKey> covers;
+  for (const std::uint64_t cover : covers_of(address)) covers.push_back(AuditKey::of_cover(cover));
+  AuditIds ids = of_keys(std::move(covers));
   ids.add([this, address](std::uint64_t highest, std::size_t count) {
     AuditBlocks creations;
     sqlite::Statement row = connection_.prepare("SELECT newest_allocation FROM audit WHERE id=?");
@@ -116,21 +148,27 @@ AuditIds AuditSets::of_address(const ipam::Address& address) {
 }
 
 AuditIds AuditSets::of_prefix(const ipam::Prefix& prefix) {
-  if (auto narrow = of_networks_around(prefix, narrow_networks_max)) return *std::move(narrow);
-  AuditIds ids;
-  ids.add([this, prefix](std::uint64_t highest, std::size_t) {
-    return AuditBlocks{newest_in_wide_prefix(prefix, highest)};
+  return of_partitions([this, prefix](std::uint64_t entry) {
+    if (auto narrow = of_networks_around(prefix, entry, narrow_networks_max))
+      return *std::move(narrow);
+    empty_blocks_ = 0;
+    quiet_networks_.reset();
+    AuditIds ids;
+    ids.add([this, prefix](std::uint64_t highest, std::size_t) {
+      return AuditBlocks{newest_in_wide_prefix(prefix, highest)};
+    });
+    return ids;
   });
-  return ids;
 }
 
 std::optional<AuditIds> AuditSets::of_networks_around(const ipam::Prefix& prefix,
-                                                      std::size_t count_max) {
-  const auto keys = tables_.places().networks_around(prefix, count_max);
+                                                      std::uint64_t entry, std::size_t count_max) {
+  const auto keys = tables_.places().networks_around(prefix, entry, count_max);
+  search_.charge(audit_query_cost + (keys ? keys->size() : count_max));
   if (!keys) return std::nullopt;
   AuditIds ids;
   for (const AuditKey& key : *keys)
-    if (may_be_in_vrfs(key)) ids.add(of_key(key));
+    if (may_be_in_vrfs(key)) ids.add(of_key_in_partition(key));
   return ids;
 }
 
@@ -141,15 +179,17 @@ AuditBlock AuditSets::newest_in_wide_prefix(const ipam::Prefix& prefix, std::uin
     search_.charge(key_lookup_cost);
     return may_be_in_vrfs(key);
   };
+  const std::uint64_t begin =
+      std::max(search_.begin(), tables_.places().partitions().begin_of_entry(highest));
   while (!quiet_networks_) {
     search_.charge(block_lookup_cost);
     const AuditBlock block =
         tables_.places().find_in_block(highest / AuditBlock::size, prefix, is_wanted);
     const std::uint64_t first = block.number * AuditBlock::size;
-    if (block.newest(highest) != 0 || first <= search_.begin()) return block;
+    if (block.newest(highest) != 0 || first <= begin) return block;
     highest = first - 1;
     if (++empty_blocks_ == quiet_blocks_min)
-      quiet_networks_ = of_networks_around(prefix, quiet_networks_max);
+      quiet_networks_ = of_networks_around(prefix, highest, quiet_networks_max);
     else if (empty_blocks_ % quiet_blocks_min == 0)
       return AuditBlock::of(highest);  // The search can pause here.
   }

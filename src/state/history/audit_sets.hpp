@@ -27,14 +27,20 @@ class AuditSets {
   AuditSets& operator=(const AuditSets&) = delete;
 
  private:
+  // Returns the ids of a filter within the partition of this entry.
+  using PartitionIds = std::function<AuditIds(std::uint64_t entry)>;
+
   void require(AuditIds ids);
-  AuditIds::Source of_key(const AuditKey& key);
+  AuditIds of_partitions(PartitionIds in_partition);
+  AuditIds of_keys(std::vector<AuditKey> keys);
+  AuditIds::Source of_key_in_partition(const AuditKey& key);
   AuditIds::Source of_resource(std::string resource);
   AuditIds of_network(ipam::NetworkId id);
   AuditIds of_address(const ipam::Address& address);
   AuditIds of_prefix(const ipam::Prefix& prefix);
-  // Returns nullopt if more than `count_max` networks have overlapped the prefix.
-  std::optional<AuditIds> of_networks_around(const ipam::Prefix& prefix, std::size_t count_max);
+  // Returns nullopt if more than `count_max` networks overlap the prefix in the entry's partition.
+  std::optional<AuditIds> of_networks_around(const ipam::Prefix& prefix, std::uint64_t entry,
+                                             std::size_t count_max);
   AuditBlock newest_in_wide_prefix(const ipam::Prefix& prefix, std::uint64_t highest);
   // Returns false if the key's network has never been in one of the wanted VRFs.
   bool may_be_in_vrfs(const AuditKey& key);
@@ -47,6 +53,7 @@ class AuditSets {
   AuditSearch& search_;
   sqlite::Statement select_vrfs_;
   std::unordered_map<std::int64_t, bool> is_in_vrfs_;  // The key is the id of a network.
+  // These describe a wide prefix in the partition that the search has reached.
   std::size_t empty_blocks_ = 0;
   std::optional<AuditIds> quiet_networks_;
 };

@@ -68,8 +68,8 @@ struct AuditTables::NewObjects {
   }
 };
 
-AuditTables::AuditTables(sqlite::Connection& connection)
-    : connection_(connection), places_(connection) {}
+AuditTables::AuditTables(sqlite::Connection& connection, const Partitions& partitions)
+    : connection_(connection), places_(connection, partitions) {}
 
 void AuditTables::begin(std::uint64_t next_entry) {
   indexed_from_ = next_entry;

@@ -26,7 +26,7 @@ namespace state {
 
 class AuditTables {
  public:
-  explicit AuditTables(sqlite::Connection& connection);
+  AuditTables(sqlite::Connection& connection, const Partitions& partitions);
 
   // Initializes the new tables. Call this once, in the transaction that migrates to format 12.
   void begin(std::uint64_t next_entry);

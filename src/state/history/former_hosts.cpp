@@ -1,8 +1,12 @@
 #include "state/history/former_hosts.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <map>
+#include <queue>
 #include <utility>
 
 #include "base/crc32c.hpp"
@@ -16,6 +20,9 @@ namespace {
 
 // The migration sorts this many rows (96 MiB) before it inserts them.
 constexpr std::size_t sorted_terms_max = 4 << 20;
+
+// A term is a signed 32-bit number, so those of one partition lie around its multiple of this.
+constexpr std::int64_t terms_per_partition = std::int64_t{1} << 32;
 
 using HostTerms = std::vector<std::int64_t>;
 
@@ -55,13 +62,27 @@ std::int64_t former_term(std::string_view key, std::string_view value) {
   return static_cast<std::int32_t>(base::crc32c(normal, base::crc32c(key)));
 }
 
-FormerHosts::FormerHosts(sqlite::Connection& connection)
+std::int64_t address_term(std::string_view ip) {
+  return static_cast<std::int32_t>(base::crc32c(ip));
+}
+
+FormerHosts::FormerHosts(sqlite::Connection& connection, const Partitions& partitions)
     : connection_(connection),
+      partitions_(partitions),
       select_replaced_(connection.prepare(
           "SELECT hostname, owner, metadata FROM old_allocations WHERE id=? AND until=?")),
       put_term_(connection.prepare("INSERT OR REPLACE INTO former_terms VALUES(?,?,?,?)")),
       select_range_(connection.prepare("SELECT * FROM ended_ranges WHERE network_id=?")),
-      put_range_(connection.prepare("INSERT OR REPLACE INTO ended_ranges VALUES(?,?,?,?)")) {}
+      put_range_(connection.prepare("INSERT OR REPLACE INTO ended_ranges VALUES(?,?,?,?)")),
+      select_partition_(connection.prepare("SELECT min(term) FROM former_terms WHERE term>=?")),
+      select_upward_(connection.prepare(
+          "SELECT * FROM former_terms WHERE term=? AND id>=? AND id<? AND until>? ORDER BY id")),
+      select_downward_(connection.prepare("SELECT * FROM former_terms WHERE term=? AND id>=? AND "
+                                          "id<? AND until>? ORDER BY id DESC")) {}
+
+std::int64_t FormerHosts::stored_term(std::int64_t term, std::uint64_t until) const {
+  return term + partitions_.of_revision(until) * terms_per_partition;
+}
 
 void FormerHosts::build() {
   build_terms();
@@ -128,11 +149,13 @@ void FormerHosts::note(const ipam::Allocation& allocation, std::uint64_t revisio
     for (const std::int64_t term : own) std::erase(lost, term);
   } else {  // An allocation ends with the values that it had, so its old row adds nothing.
     lost = std::move(own);
+    if (partitions_.size > 0) lost.push_back(address_term(ipam::to_string(allocation.first)));
     widen_range(allocation.network_id.value(), range_key(allocation.first),
                 range_key(allocation.last));
   }
   for (const std::int64_t term : lost)
-    waiting_.push_back({term, static_cast<std::int64_t>(id), static_cast<std::int64_t>(revision)});
+    waiting_.push_back({stored_term(term, revision), static_cast<std::int64_t>(id),
+                        static_cast<std::int64_t>(revision)});
 }
 
 void FormerHosts::widen_range(std::uint64_t network, std::string first, std::string last) {
@@ -149,27 +172,40 @@ void FormerHosts::widen_range(std::uint64_t network, std::string first, std::str
   put_row(put_range_, "ended_ranges", network, sqlite::Blob{first}, sqlite::Blob{last});
 }
 
-std::set<std::uint64_t> FormerHosts::forget_terms(std::uint64_t oldest, std::size_t rows_max) {
+std::set<std::uint64_t> FormerHosts::forget_terms(std::uint64_t oldest, std::size_t rows_max,
+                                                  const std::vector<AllocationEnd>& ends) {
   if (!waiting_.empty() && std::cmp_less_equal(waiting_.front().back(), oldest)) flush();
-  sqlite::Statement old = connection_.prepare(
-      "SELECT hostname, owner, metadata, network_id, id FROM old_allocations "
-      "INDEXED BY old_allocations_by_until WHERE until<=? LIMIT ?");
-  sqlite::Statement ended = connection_.prepare(
-      "SELECT hostname, owner, metadata, network_id FROM allocations "
-      "WHERE id=? AND status<>1 AND revision<=?");
+  const auto select = [this](std::string_view until, std::string_view from_where) {
+    return connection_.prepare(fmt::format(
+        "SELECT hostname, owner, metadata, network_id, id, ip, {} FROM {}", until, from_where));
+  };
+  sqlite::Statement old =
+      select("until", "old_allocations INDEXED BY old_allocations_by_until WHERE until<=? LIMIT ?");
+  sqlite::Statement ended =
+      select("revision", "allocations WHERE id=? AND status<>1 AND revision<=?");
+  sqlite::Statement before_end = select("?2", "allocations WHERE id=?1");
   sqlite::Statement erase =
       connection_.prepare("DELETE FROM former_terms WHERE term=? AND id=? AND until<=?");
   std::set<std::uint64_t> networks;
-  for (old.start(oldest, std::uint64_t{rows_max}); old.step();) {
-    HostTerms terms = terms_of_row(old);
-    networks.insert(old.number(3));
-    ended.start(old.number(4), oldest);
-    if (ended.step()) {
-      networks.insert(ended.number(3));
-      for (const std::int64_t term : terms_of_row(ended))
-        if (std::ranges::count(terms, term) == 0) terms.push_back(term);
+  // A version may have ended before the partitions began.
+  const auto forget = [&](const sqlite::Statement& row, bool has_ended) {
+    networks.insert(row.number(3));
+    HostTerms terms = terms_of_row(row);
+    if (has_ended) terms.push_back(address_term(row.text(5)));
+    const std::uint64_t until = row.number(6);
+    for (const std::int64_t term : terms) {
+      erase.run(stored_term(term, until), row.number(4), until);
+      if (connection_.changes() == 0) erase.run(term, row.number(4), until);
     }
-    for (const std::int64_t term : terms) erase.run(term, old.number(4), oldest);
+  };
+  for (old.start(oldest, std::uint64_t{rows_max}); old.step();) {
+    forget(old, false);
+    ended.start(old.number(4), oldest);
+    if (ended.step()) forget(ended, true);
+  }
+  for (const AllocationEnd& end : ends) {
+    before_end.start(end.id, end.revision.value());
+    if (before_end.step()) forget(before_end, true);
   }
   return networks;
 }
@@ -179,6 +215,46 @@ void FormerHosts::forget_ranges(const std::set<std::uint64_t>& networks) {
       "DELETE FROM ended_ranges WHERE network_id=?1 AND "
       "NOT EXISTS (SELECT 1 FROM allocations WHERE network_id=?1)");
   for (const std::uint64_t network : networks) erase.run(network);
+}
+
+// Returns partition 0, and those from `first` on that have rows.
+std::vector<std::int64_t> FormerHosts::partitions_from(std::int64_t first) {
+  std::vector<std::int64_t> found{0};
+  const std::int64_t last = partitions_.of_revision(ipam::number_max);
+  for (std::int64_t next = std::max<std::int64_t>(first, 1); next <= last;) {
+    select_partition_.start(next * terms_per_partition - terms_per_partition / 2);
+    if (!select_partition_.step() || select_partition_.is_null(0)) break;
+    const std::int64_t half = select_partition_.integer(0) / (terms_per_partition / 2);
+    next = std::clamp((half + 1) / 2, next, last);  // The bounds matter only for a damaged row.
+    found.push_back(next++);
+  }
+  select_partition_.reset();
+  return found;
+}
+
+// Merges the partitions, and reads each only as far as its ids are needed.
+void FormerHosts::visit(const Search& search, const Visit& each) {
+  flush();
+  sqlite::Statement& rows = search.is_descending ? select_downward_ : select_upward_;
+  // This has the next id of each partition, negated if the lowest comes first, and its term.
+  std::priority_queue<std::pair<std::int64_t, std::int64_t>> heads;
+  const auto read = [&](std::int64_t term, std::uint64_t from, std::uint64_t to) {
+    rows.start(term, from, to, search.after);
+    if (rows.step()) {
+      check_row("former_terms", rows, 3);
+      heads.emplace(search.is_descending ? rows.integer(1) : -rows.integer(1), term);
+    }
+    rows.reset();
+  };
+  for (const std::int64_t partition : partitions_from(partitions_.of_revision(search.after)))
+    read(search.term + partition * terms_per_partition, search.from, search.to);
+  for (std::uint64_t previous = 0; !heads.empty();) {
+    const auto id = static_cast<std::uint64_t>(std::abs(heads.top().first));
+    const std::int64_t term = heads.top().second;
+    heads.pop();
+    if (id != std::exchange(previous, id) && !each(id)) return;
+    read(term, search.is_descending ? search.from : id + 1, search.is_descending ? id : search.to);
+  }
 }
 
 void FormerHosts::find_networks(const ipam::Prefix& prefix,

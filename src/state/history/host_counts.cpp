@@ -110,7 +110,10 @@ HostCounts::Tally HostCounts::advanced(Tally tally, std::uint64_t revision) {
   };
   sqlite::Statement replaced = connection_.prepare(
       "SELECT id, network_id, status, revision FROM old_allocations "
-      "INDEXED BY old_allocations_by_until WHERE until>? AND until<=?");
+      "INDEXED BY old_allocations_by_until WHERE until>?1 AND until<=?2 UNION ALL "
+      "SELECT id, network_id, status, revision FROM allocation_ends "
+      "INDEXED BY allocation_ends_by_revision CROSS JOIN allocations USING(id) "
+      "WHERE end_revision>?1 AND end_revision<=?2");
   for (replaced.start(tally.stored_at, revision); replaced.step();) {
     if (replaced.number(3) > tally.stored_at) {
       ++tally.changes;

@@ -16,7 +16,8 @@ std::uint64_t nearest_id(sqlite::Statement& select, std::uint64_t id, std::uint6
 
 HostHeads::HostHeads(sqlite::Connection& connection)
     : select_head_(connection.prepare(
-          "SELECT network_id, status, revision FROM allocations WHERE id=?1 AND revision<=?2 "
+          "SELECT network_id, iif(end_revision<=?2, end_status, status), revision FROM allocations "
+          "LEFT JOIN allocation_ends USING(id) WHERE id=?1 AND revision<=?2 "
           "UNION ALL SELECT * FROM (SELECT network_id, status, revision FROM old_allocations "
           "WHERE id=?1 AND until>?2 ORDER BY until LIMIT 1)")),
       select_from_(connection.prepare("SELECT id FROM allocations WHERE id>=? ORDER BY id")),

@@ -107,10 +107,13 @@ std::vector<ipam::ObjectId> ObjectVersions::query(const ipam::SupersededQuery& q
   ipam::PlanKinds::for_each([&]<class Record>() {
     constexpr ipam::ObjectKind kind = ipam::object_kind<Record>();
     if (kind < query.after.kind || ids.size() >= query.limit || of<Record>() == nullptr) return;
-    sqlite::Statement rows = connection.prepare(
-        fmt::format("SELECT id FROM old_{0} INDEXED BY old_{0}_by_until WHERE until = ? AND id > ? "
-                    "ORDER BY id LIMIT ?",
-                    Versioned<Record>::table));
+    constexpr std::string_view ends =
+        "UNION SELECT id FROM allocation_ends INDEXED BY allocation_ends_by_revision "
+        "WHERE end_revision = ?1 AND id > ?2";
+    sqlite::Statement rows = connection.prepare(fmt::format(
+        "SELECT id FROM old_{0} INDEXED BY old_{0}_by_until WHERE until = ?1 AND id > ?2 {1} "
+        "ORDER BY id LIMIT ?3",
+        Versioned<Record>::table, kind == ipam::ObjectKind::allocation ? ends : ""));
     const std::uint64_t after = kind == query.after.kind ? query.after.number : 0;
     rows.start(query.revision.value(), after, std::uint64_t{query.limit - ids.size()});
     while (rows.step()) ids.push_back({kind, rows.number(0)});

@@ -47,20 +47,21 @@ struct PastHosts::Window {
     return true;
   }
 
-  // Adds the ids of `rows`, except those of `skipped`, which is a subset in the same order.
+  // Adds the ids of `rows`, except those whose second column is true and those of `skipped`, which
+  // is a subset in the same order.
   void add_rows(sqlite::Statement& rows, sqlite::Statement* skipped) {
     const auto next_skipped = [&] { return skipped && skipped->step() ? skipped->number(0) : 0; };
     std::size_t count = 0;
     for (std::uint64_t unwanted = next_skipped(); rows.step();) {
       const std::uint64_t id = rows.number(0);
       if (id < from || id >= to) return;
-      if (id != unwanted) {
+      if (id != unwanted && rows.integer(1) == 0) {
         add(id);
-      } else if (++count < scanned_ids_max) {
-        unwanted = next_skipped();
-      } else {
+      } else if (++count == scanned_ids_max) {
         end_before(id);
         std::erase_if(ids, [this](std::uint64_t one) { return one < from || one >= to; });
+      } else if (id == unwanted) {
+        unwanted = next_skipped();
       }
     }
   }
@@ -72,12 +73,13 @@ struct PastHosts::Window {
   }
 };
 
-PastHosts::PastHosts(sqlite::Connection& connection, Versions<ipam::Allocation>& versions)
-    : connection_(connection), versions_(versions), heads_(connection) {}
+PastHosts::PastHosts(sqlite::Connection& connection, Versions<ipam::Allocation>& versions,
+                     const Partitions& partitions)
+    : connection_(connection), versions_(versions), partitions_(partitions), heads_(connection) {}
 
 void PastHosts::open_indexes() {
   if (former_) return;
-  former_.emplace(connection_);
+  former_.emplace(connection_, partitions_);
   counts_.emplace(connection_, heads_);
 }
 
@@ -108,12 +110,27 @@ void PastHosts::end_entry(std::uint64_t revision) {
 
 bool PastHosts::forget(std::uint64_t oldest, std::size_t rows_max) {
   if (!former_) return versions_.forget(oldest, rows_max);
-  const std::set<std::uint64_t> networks = former_->forget_terms(oldest, rows_max);
+  const std::vector<AllocationEnd> ends = ends_by(connection_, oldest, rows_max);
+  const bool has_more_ends = ends.size() == rows_max;
+  // An older version shares its terms with the end, so it must not go before the end does.
+  const std::uint64_t until = has_more_ends ? ends.back().revision.value() - 1 : oldest;
+  const std::set<std::uint64_t> networks = former_->forget_terms(until, rows_max, ends);
   if (networks.empty()) return false;
   counts_->forget(oldest);
-  const bool has_more = versions_.forget(oldest, rows_max);
+  const bool has_more = versions_.forget(until, rows_max) || has_more_ends;
+  delete_ended(connection_, ends);
   former_->forget_ranges(networks);
   return has_more;
+}
+
+void PastHosts::visit_ended_at(const ipam::AddressQuery& query, const FormerHosts::Visit& visit) {
+  if (partitions_.size == 0) return;
+  const ipam::AllocationId to(ipam::number_max);
+  former_->visit({.term = address_term(ipam::to_string(query.address)),
+                  .from = query.from.value_or(ipam::AllocationId(1)).value(),
+                  .to = (query.from ? to : query.before.value_or(to)).value(),
+                  .is_descending = !query.from},
+                 visit);
 }
 
 ipam::HostCountsAt PastHosts::query(const ipam::HostCountsQuery& query) {
@@ -138,7 +155,8 @@ ipam::PieceAt<ipam::Allocation> PastHosts::query(const ipam::HostsQuery& query) 
 
   // Two columns must agree that a row has ended, so that damage to one cannot hide it.
   sqlite::Statement rows = connection_.prepare(
-      all.ordered("SELECT * FROM allocations WHERE "
+      all.ordered("SELECT * FROM allocations LEFT JOIN allocation_ends USING(id) WHERE "
+                  "(end_revision IS NULL OR end_revision>?3) AND "
                   "(status NOT IN (2, 3) OR released_at IS NULL OR revision>?3)"));
   std::size_t bytes = 0;
   // Returns false if the piece is full.
@@ -149,7 +167,7 @@ ipam::PieceAt<ipam::Allocation> PastHosts::query(const ipam::HostsQuery& query) 
         return false;
       }
       auto then = rows.number(allocation_revision_column) <= at
-                      ? std::optional(read_allocation(rows))
+                      ? std::optional(read_host(rows, query.at))
                       : versions_.find(rows.number(0), query.at);
       if (!then) continue;
       bytes += ipam::text_bytes(*then);
@@ -197,43 +215,46 @@ bool PastHosts::find_ids(const ipam::HostsQuery& query, const ipam::HostSource& 
   if (source.has_changed) {
     if (query.has_ended) return false;
     sqlite::Statement rows = connection_.prepare(
-        "SELECT id FROM old_allocations INDEXED BY old_allocations_by_until WHERE until>? "
-        "LIMIT -1 OFFSET ?");
+        fmt::format("SELECT id FROM {} WHERE until>? LIMIT -1 OFFSET ?", replaced_hosts_sql));
     rows.start(query.at.value(), changed_ids_max);
     if (rows.step()) return false;
     for (rows.start(query.at.value(), std::uint64_t{0}); rows.step();) window.add(rows.number(0));
   }
   for (const ipam::AllocationId id : source.ids) window.add(id.value());
-  for (const ipam::HostTerm& term : source.terms) {
-    former_->flush();
-    sqlite::Statement rows = connection_.prepare(
-        window.ordered("SELECT * FROM former_terms WHERE term=?3 AND until>?4"));
-    rows.start(window.from, window.to, former_term(term.key, term.value),
-               query.has_ended ? 0 : query.at.value());
-    while (rows.step() && window.add(rows.number(1))) check_row("former_terms", rows, 3);
-  }
-  if (networks.empty()) return true;
-  const auto select = [&](std::string_view from_where) {
-    return connection_.prepare(window.ordered(fmt::format("SELECT id FROM {}", from_where)));
+  for (const ipam::HostTerm& term : source.terms)
+    former_->visit({former_term(term.key, term.value), window.from, window.to, window.is_descending,
+                    query.has_ended ? 0 : query.at.value()},
+                   [&window](std::uint64_t id) { return window.add(id); });
+  if (!networks.empty()) add_networks(query, networks, window);
+  return true;
+}
+
+// Most rows of a busy pool had ended by then. They are scattered over `allocations`, so they are
+// skipped without reading that table.
+void PastHosts::add_networks(const ipam::HostsQuery& query,
+                             const std::vector<ipam::NetworkId>& networks, Window& window) {
+  const auto select = [&](std::string_view sql) {
+    return connection_.prepare(window.ordered(sql));
   };
-  sqlite::Statement own =
-      select("allocations INDEXED BY allocations_by_network WHERE network_id=?3");
-  sqlite::Statement moved =
-      select("moved_allocations INDEXED BY moved_allocations_by_network WHERE network_id=?3");
-  // Most rows of a busy pool had ended by then, and they are scattered over the table.
+  sqlite::Statement own = select(
+      "SELECT id, end_revision<=?4 FROM allocations INDEXED BY allocations_by_network "
+      "LEFT JOIN allocation_ends USING(id) WHERE network_id=?3");
+  sqlite::Statement moved = select(
+      "SELECT id, 0 FROM moved_allocations INDEXED BY moved_allocations_by_network "
+      "WHERE network_id=?3");
+  const std::uint64_t ended_by = query.has_ended ? 0 : query.at.value();
   std::optional<sqlite::Statement> ended;
   if (former_ && !query.has_ended)
     ended = select(
-        "allocations INDEXED BY ended_allocations_by_network "
+        "SELECT id FROM allocations INDEXED BY ended_allocations_by_network "
         "WHERE status <> 1 AND network_id=?3 AND revision<=?4");
   for (const ipam::NetworkId network : networks) {
-    if (ended) ended->start(window.from, window.to, network.value(), query.at.value());
-    own.start(window.from, window.to, network.value());
+    if (ended) ended->start(window.from, window.to, network.value(), ended_by);
+    own.start(window.from, window.to, network.value(), ended_by);
     window.add_rows(own, ended ? &*ended : nullptr);
     moved.start(window.from, window.to, network.value());
     window.add_rows(moved, nullptr);
   }
-  return true;
 }
 
 }  // namespace state

@@ -14,8 +14,9 @@ namespace state {
 
 class PastHosts {
  public:
-  // Both arguments outlive this object.
-  PastHosts(sqlite::Connection& connection, Versions<ipam::Allocation>& versions);
+  // The arguments outlive this object.
+  PastHosts(sqlite::Connection& connection, Versions<ipam::Allocation>& versions,
+            const Partitions& partitions);
 
   // REQUIRES: the file has format 19.
   void open_indexes();
@@ -36,16 +37,22 @@ class PastHosts {
 
   ipam::PieceAt<ipam::Allocation> query(const ipam::HostsQuery& query);
   ipam::HostCountsAt query(const ipam::HostCountsQuery& query);
+  // Visits the ids of the address's holders that have a row in `allocation_ends`, and possibly
+  // others, in the order of the query.
+  void visit_ended_at(const ipam::AddressQuery& query, const FormerHosts::Visit& visit);
 
  private:
   struct Window;
 
   // Returns false if no index can serve the source.
   bool find_ids(const ipam::HostsQuery& query, const ipam::HostSource& source, Window& window);
+  void add_networks(const ipam::HostsQuery& query, const std::vector<ipam::NetworkId>& networks,
+                    Window& window);
   std::optional<Window> narrowest(const ipam::HostsQuery& query, const Window& all);
 
   sqlite::Connection& connection_;
   Versions<ipam::Allocation>& versions_;
+  const Partitions& partitions_;
   HostHeads heads_;
   std::optional<FormerHosts> former_;
   std::optional<HostCounts> counts_;

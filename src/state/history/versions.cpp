@@ -37,17 +37,21 @@ bool is_wanted(const ipam::AtQuery<Object>& query, const Object& object) {
 template <class Object>
 Versions<Object>::Versions(sqlite::Connection& connection) : connection_(connection) {
   const auto prepare = [&](std::string_view sql) {
-    return connection.prepare(fmt::format(fmt::runtime(sql), Versioned<Object>::table));
+    constexpr bool has_ends = Versioned<Object>::is_never_deleted;
+    const std::string old = fmt::format("old_{}", Versioned<Object>::table);
+    return connection.prepare(fmt::format(fmt::runtime(sql), Versioned<Object>::table,
+                                          has_ends ? join_ends_sql : "",
+                                          has_ends ? replaced_hosts_sql : old));
   };
   select_head_ = prepare(Versioned<Object>::is_never_deleted
                              ? "SELECT revision, crc, network_id, status FROM {0} WHERE id=?"
                              : "SELECT revision, crc FROM {0} WHERE id=?");
   // OR FAIL saves a statement journal, as in row_writer.cpp.
   insert_ = prepare("INSERT OR FAIL INTO old_{0} SELECT *, ?, ? FROM {0} WHERE id=?");
-  select_rows_ = prepare("SELECT * FROM {0} WHERE id>=? AND id<? ORDER BY id LIMIT ?");
+  select_rows_ = prepare("SELECT * FROM {0} {1} WHERE id>=? AND id<? ORDER BY id LIMIT ?");
   if constexpr (Versioned<Object>::is_never_deleted)
     select_rows_of_network_ =
-        prepare("SELECT * FROM {0} INDEXED BY {0}_by_network "
+        prepare("SELECT * FROM {0} INDEXED BY {0}_by_network {1} "
                 "WHERE id>=? AND id<? AND network_id=? ORDER BY id LIMIT ?");
   seek_ = prepare("SELECT * FROM old_{0} WHERE (id, until) > (?, ?) ORDER BY id, until LIMIT 1");
   select_forgotten_ = prepare(
@@ -61,8 +65,13 @@ Versions<Object>::Versions(sqlite::Connection& connection) : connection_(connect
         "WHERE network_id=? AND id>=? AND id<? ORDER BY id LIMIT ?");
     delete_moved_ = prepare("DELETE FROM moved_{0} WHERE id=? AND until=?");
     delete_ended_ = prepare("DELETE FROM {0} WHERE id=? AND status<>1 AND revision<=?");
+    select_ends_ = prepare(
+        "SELECT id, end_revision FROM allocation_ends WHERE id>=? AND id<? ORDER BY id LIMIT ?");
+    select_recent_ends_ = prepare(
+        "SELECT id, end_revision FROM allocation_ends INDEXED BY allocation_ends_by_revision "
+        "WHERE id>=? AND id<? AND end_revision>?");
   }
-  count_recent_ = prepare("SELECT count(*) FROM (SELECT 1 FROM old_{0} WHERE until > ? LIMIT ?)");
+  count_recent_ = prepare("SELECT count(*) FROM (SELECT 1 FROM {2} WHERE until > ? LIMIT ?)");
   select_recent_ = prepare("SELECT * FROM old_{0} INDEXED BY old_{0}_by_until WHERE until > ?");
 }
 
@@ -114,6 +123,12 @@ Object Versions<Object>::read(const Row& row) {
 }
 
 template <class Object>
+Object Versions<Object>::read_latest(const Row& row, ipam::Revision at) {
+  if constexpr (Versioned<Object>::is_never_deleted) return read_host(row, at);
+  else return Versioned<Object>::read(row);
+}
+
+template <class Object>
 bool Versions<Object>::forget(std::uint64_t oldest, std::size_t rows_max) {
   std::vector<std::pair<std::uint64_t, std::uint64_t>> rows;  // id, until
   select_forgotten_.start(oldest, std::uint64_t{rows_max});
@@ -140,6 +155,7 @@ ipam::PieceAt<Object> Versions<Object>::at(const Query& query) {
   if (!by_rows || !Versioned<Object>::is_never_deleted) {
     if (few) add_recent(query, piece);
     else add_superseded(query, piece);
+    if (Versioned<Object>::is_never_deleted) add_ended(query, piece, few);
   } else if (query.network_id) {
     add_moved(query, piece);
   }
@@ -165,14 +181,18 @@ void Versions<Object>::add_rows(const Query& query, Piece& piece) {
   std::size_t visits = 0;
   std::size_t bytes = 0;
   for (; bytes < piece_bytes_max && rows.step(); ++visits) {
-    Object object = Versioned<Object>::read(rows);
+    const Row row(rows);
+    Object object = read_latest(row, query.at);
     if constexpr (requires { ipam::text_bytes(object); }) bytes += ipam::text_bytes(object);
     piece.next = object.id + 1;
-    const bool is_superseded = object.revision > query.at;
+    bool is_superseded = object.revision > query.at;
+    if constexpr (Versioned<Object>::is_never_deleted)
+      if (const auto end = read_joined_end(row)) is_superseded = end->revision > query.at;
     // Where rows are deleted, the callers look at all that is superseded.
     if (is_superseded && !Versioned<Object>::is_never_deleted) continue;
     if (!is_superseded && query.only_superseded) continue;
-    auto then = as_of(std::move(object), query.at);
+    auto then = object.revision <= query.at ? std::optional(std::move(object))
+                                            : find_old(row.number(0), query.at);
     if (then && is_wanted(query, *then)) piece.objects.push_back(*std::move(then));
   }
   rows.reset();
@@ -182,13 +202,18 @@ void Versions<Object>::add_rows(const Query& query, Piece& piece) {
 template <class Object>
 std::optional<Object> Versions<Object>::as_of(Object object, ipam::Revision at) {
   if (object.revision <= at) return object;
+  if constexpr (Versioned<Object>::is_never_deleted)
+    if (object.released_at) return find(object.id.value(), at);
+  return find_old(object.id.value(), at);
+}
+
+template <class Object>
+std::optional<Object> Versions<Object>::find_old(std::uint64_t id, ipam::Revision at) {
   std::optional<Object> then;
-  seek_.start(object.id.value(), at.value());
-  if (seek_.step() && seek_.number(0) == object.id.value()) {
-    Object old = read(seek_);
-    if (old.revision <= at) then = std::move(old);
-  }
+  seek_.start(id, at.value());
+  if (seek_.step() && seek_.number(0) == id) then = read(seek_);
   seek_.reset();
+  if (then && then->revision > at) then.reset();
   return then;
 }
 
@@ -200,7 +225,7 @@ std::optional<Object> Versions<Object>::find(std::uint64_t id, ipam::Revision at
   seek_.reset();
   if (!found) {
     select_rows_.start(id, id + 1, std::uint64_t{1});
-    if (select_rows_.step()) found = Versioned<Object>::read(select_rows_);
+    if (select_rows_.step()) found = read_latest(select_rows_, at);
     select_rows_.reset();
   }
   if (found && found->revision > at) found.reset();
@@ -220,6 +245,26 @@ void Versions<Object>::add_recent(const Query& query, Piece& piece) {
   select_recent_.reset();
 }
 
+// Adds the allocations whose only change since then is a row of `allocation_ends`.
+template <class Object>
+void Versions<Object>::add_ended(const Query& query, Piece& piece, bool are_few) {
+  sqlite::Statement& ends = are_few ? select_recent_ends_ : select_ends_;
+  ends.start(query.from.value(), piece.next.value(),
+             are_few ? query.at.value() : std::uint64_t{query.visits_max});
+  for (std::size_t visits = 1; ends.step(); ++visits) {
+    const std::uint64_t id = ends.number(0);
+    if (!are_few && visits == query.visits_max) cut(piece, Id(id + 1));
+    if (ends.number(1) <= query.at.value()) continue;
+    select_rows_.start(id, id + 1, std::uint64_t{1});
+    if (!select_rows_.step()) continue;
+    Object object = read_latest(select_rows_, query.at);
+    if (object.revision <= query.at && is_wanted(query, object))
+      piece.objects.push_back(std::move(object));
+  }
+  select_rows_.reset();
+  ends.reset();
+}
+
 // What was in the network and is in another now: as it was then. What has changed since and was
 // in it then has a version that says so.
 template <class Object>
@@ -236,13 +281,8 @@ void Versions<Object>::add_moved(const Query& query, Piece& piece) {
         select_head_.step() && select_head_.number(2) == query.network_id->value();
     select_head_.reset();
     if (is_back) continue;  // add_rows() has seen it
-    seek_.start(id, query.at.value());
-    if (seek_.step() && seek_.number(0) == id) {
-      Object object = read(seek_);
-      if (object.revision <= query.at && is_wanted(query, object))
-        piece.objects.push_back(std::move(object));
-    }
-    seek_.reset();
+    auto then = find_old(id, query.at);
+    if (then && is_wanted(query, *then)) piece.objects.push_back(*std::move(then));
   }
 }
 

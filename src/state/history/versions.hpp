@@ -5,6 +5,7 @@
 //
 // A row that is new costs nothing here; one that is replaced is copied by SQLite. The index of the
 // allocations of a network has those that are in it now; `moved_allocations` has those that were.
+// The last active version of an allocation may also be its row of NAME (end_rows.hpp).
 #pragma once
 
 #include <cstdint>
@@ -14,6 +15,7 @@
 #include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/history/host_heads.hpp"
+#include "state/tables/end_rows.hpp"
 #include "state/tables/record_rows.hpp"
 #include "state/tables/rows.hpp"
 
@@ -99,11 +101,16 @@ class Versions {
   // Ends the piece before this id.
   static void cut(Piece& piece, Id next);
   void add_recent(const Query& query, Piece& piece);
+  void add_ended(const Query& query, Piece& piece, bool are_few);
+  // Reads a row of select_rows_, without an end that came after `at`.
+  static Object read_latest(const Row& row, ipam::Revision at);
+  // Returns the version of old_NAME that was current at the revision.
+  std::optional<Object> find_old(std::uint64_t id, ipam::Revision at);
 
   sqlite::Connection& connection_;
   sqlite::Statement select_head_, insert_, select_rows_, select_rows_of_network_, seek_,
       count_recent_, select_recent_, select_forgotten_, delete_version_, delete_ended_, put_moved_,
-      select_moved_, delete_moved_, select_before_;
+      select_moved_, delete_moved_, select_before_, select_ends_, select_recent_ends_;
 };
 
 }  // namespace state

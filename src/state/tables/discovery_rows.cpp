@@ -8,8 +8,8 @@ namespace state {
 
 DiscoveryRows::DiscoveryRows(sqlite::Connection& connection)
     : put_departure_(connection.prepare("INSERT INTO departures VALUES(?,?,?,?,?,?)")),
-      delete_departure_(
-          connection.prepare("DELETE FROM departures WHERE vrf_id=? AND ip=? AND mac=?")),
+      delete_departure_(connection.prepare(
+          "DELETE FROM departures WHERE vrf_id=? AND ip=? AND mac=? AND revision=?")),
       put_pool_use_(connection.prepare("INSERT OR REPLACE INTO pool_uses VALUES(?,?,?,?,?,?,?,?)")),
       delete_pool_use_(connection.prepare("DELETE FROM pool_uses WHERE network_id=?")) {}
 
@@ -21,7 +21,7 @@ void DiscoveryRows::write(const ipam::Departure& departure) {
 void DiscoveryRows::erase(const ipam::Departure& departure) {
   const std::string ip = ipam::to_string(departure.address);
   const std::string mac = ipam::mac_text(departure.mac);
-  delete_departure_.run(departure.vrf.value(), ip, mac);
+  delete_departure_.run(departure.vrf.value(), ip, mac, departure.revision.value());
 }
 
 void DiscoveryRows::write(const ipam::PoolUse& use) {

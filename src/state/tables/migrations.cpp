@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 12> migration_table = {{
+constexpr std::array<Migration, 13> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -154,6 +154,32 @@ constexpr std::array<Migration, 12> migration_table = {{
                               crc INTEGER NOT NULL);
   INSERT INTO row_counts SELECT column1, 0, row_checksum('row_counts', column1, 0)
     FROM (VALUES ('token_accounts'), ('unknown_groups'), ('directory_meta'));)"},
+    // Format 21 adds the tables of end_rows.hpp and partitions.hpp. It orders `departures` by
+    // revision, so that a release appends its row. SQLite checks the free pages only if no view
+    // comes first in its hash table of names, so a test checks where the view's name falls.
+    {12, R"(
+  CREATE TABLE allocation_ends(id INTEGER PRIMARY KEY, end_status INTEGER NOT NULL,
+                               ended_at INTEGER NOT NULL, end_revision INTEGER NOT NULL,
+                               days INTEGER NOT NULL, crc INTEGER NOT NULL);
+  CREATE INDEX allocation_ends_by_revision ON allocation_ends(end_revision);
+  CREATE VIEW allocations_with_status AS
+    SELECT id, network_id, ip, end_ip, hostname, description, tags,
+           coalesce(end_status, status) AS status, allocated_at, expires_at,
+           coalesce(ended_at, released_at) AS released_at,
+           coalesce(end_revision, revision) AS revision, owner, metadata
+    FROM allocations LEFT JOIN allocation_ends USING(id);
+  CREATE TABLE history_partitions(id INTEGER PRIMARY KEY CHECK(id = 1), size INTEGER NOT NULL,
+                                  first_entry INTEGER NOT NULL, crc INTEGER NOT NULL);
+  INSERT INTO history_partitions SELECT *, row_checksum('history_partitions', id, size, first)
+    FROM (SELECT 1 AS id, 65536 AS size, (coalesce(max(id), 0) / 64 + 1) * 64 AS first FROM audit);
+  CREATE TEMP TABLE copied_departures AS SELECT * FROM departures;
+  DROP TABLE departures;
+  CREATE TABLE departures(vrf_id INTEGER NOT NULL, ip TEXT NOT NULL, mac TEXT NOT NULL,
+                          day INTEGER NOT NULL, revision INTEGER NOT NULL, crc INTEGER NOT NULL,
+                          PRIMARY KEY(revision, vrf_id, ip, mac)) WITHOUT ROWID;
+  INSERT OR IGNORE INTO departures SELECT * FROM copied_departures ORDER BY revision;
+  DROP TABLE copied_departures;)",
+     true},
 }};
 
 // The highest command version whose released binaries can open only format_first.

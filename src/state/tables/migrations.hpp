@@ -26,6 +26,7 @@ inline constexpr std::int32_t format_with_row_counts = 17;    // row_counts.hpp
 inline constexpr std::int32_t format_with_evidence = 18;      // discovery_rows.hpp
 inline constexpr std::int32_t format_with_past_hosts = 19;    // past_hosts.hpp
 inline constexpr std::int32_t format_with_directory = 20;     // directory_rows.hpp
+inline constexpr std::int32_t format_with_ends = 21;          // end_rows.hpp, partitions.hpp
 
 // Returns the first format that has the table for a kind of record. The argument's type selects
 // the table, and its value is unused.
@@ -38,6 +39,8 @@ struct Migration {
   // The SQL statements of the migration, without BEGIN or COMMIT. A statement that writes rows must
   // compute the checksum column with row_checksum('table', value, ...).
   std::string_view sql;
+  // The SQL copies rows together with their checksums, so it cannot hide damage.
+  bool keeps_checksums = false;
 };
 
 // A list of migrations in order. The first one migrates a file to format_first + 1, the second to

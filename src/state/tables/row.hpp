@@ -21,7 +21,7 @@ class Row {
  public:
   using Type = sqlite::Statement::Type;
   using Value = sqlite::Statement::Value;
-  static constexpr int columns_max = 20;
+  static constexpr int columns_max = 21;
 
   // Of the statement's current row. Implicit: a reader of rows takes either.
   Row(const sqlite::Statement& statement) : columns_(statement.columns()) {

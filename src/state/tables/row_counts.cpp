@@ -56,8 +56,10 @@ void count_row_function(sqlite3_context* context, int count, sqlite3_value** val
 std::int64_t actual_count(sqlite::Connection& connection, std::string_view table) {
   const std::int64_t all = connection.integer(fmt::format("SELECT count(*) FROM {}", table));
   if (table != "allocations") return all;
-  return all - connection.integer("SELECT count(*) FROM allocations INDEXED BY "
-                                  "ended_allocations_by_cover WHERE status <> 1");
+  const bool has_ends = connection.integer("PRAGMA user_version") >= format_with_ends;
+  return all - (has_ends ? connection.integer("SELECT count(*) FROM allocation_ends") : 0) -
+         connection.integer("SELECT count(*) FROM allocations INDEXED BY "
+                            "ended_allocations_by_cover WHERE status <> 1");
 }
 
 std::int64_t stored_count(sqlite::Statement& select, std::string_view table) {

@@ -20,7 +20,8 @@ namespace state {
 // address, `owner`, `metadata`, `gateway` and `threshold_percent` where there is none. `cover` is
 // the number (cover_key()) of the longest prefix that contains all of it: who held an address has
 // one of the 33 or 129 prefixes that contain the address as its cover, so an index finds them,
-// blocks too. The index has those that have ended; who holds an address now is in memory.
+// blocks too. The index has those that have ended; who holds an address now is in memory. From
+// format 21 on, most ends are stored in another table (end_rows.hpp).
 //
 // `metadata` has their later fields beside it, where they have any: `pool`, `name`, `comments`
 // (tags.hpp). No program that does not know them gets such a row: they come with a version of

@@ -14,6 +14,7 @@ node_simulation_mutants = declare_dependency(link_with: node_mutants_lib,
   dependencies: [node_simulator, raft_core_mutants])
 
 test('simulation of nodes', executable('test_node_simulation', 'node_simulation_test.cpp',
-  'migration_test.cpp', 'simulated_disk_test.cpp', 'busy_commits_test.cpp', 'paced_writes_test.cpp',
+  'migration_test.cpp', 'allocation_ends_test.cpp',
+  'simulated_disk_test.cpp', 'busy_commits_test.cpp', 'paced_writes_test.cpp',
   dependencies: [usual, unit, node_simulation]),
   timeout: 300, priority: 1)

@@ -70,6 +70,9 @@ int SimulatedDisk::write(Inode& inode, std::uint64_t offset, const char* bytes, 
   // A killed process cannot tear a write within one sector. Only lose_power() tears sectors.
   if (cut && done < size && sectors_of(offset + size) == offset / sector_bytes + 1) done = 0;
   const bool grows = offset + size > inode.cached.size();
+  const std::uint64_t growth = grows ? offset + size - inode.cached.size() : 0;
+  full_ = full_ || growth > room_;
+  room_ -= std::min(growth, room_);
   if (full_ && grows) {
     done = std::min<std::size_t>(done, random_.chance(50) ? random_.below(size + 1) : 0);
     ++errors_;

@@ -78,6 +78,8 @@ class SimulatedDisk {
   }
   void fail_sync(std::uint64_t call) { failing_sync_ = call; }  // the n-th sync: EIO, once
   void set_full(bool full) { full_ = full; }
+  // The disk becomes full once the files have grown by this much.
+  void set_room(std::uint64_t bytes) { room_ = bytes; }
   // Syncs of these files lie from now on; others keep their word. What they lied about before is
   // written at last.
   void lie_about(std::vector<std::string> names);
@@ -119,6 +121,7 @@ class SimulatedDisk {
   bool off_ = false;
   bool cutting_ = false;  // the admitted call is the last one
   bool full_ = false;
+  std::uint64_t room_ = size_bytes;
   std::vector<std::string> lying_;
   std::string failing_file_;  // empty: any
   std::uint64_t power_calls_ = 0, failing_call_ = 0, failing_sync_ = 0;  // 0: none

@@ -444,7 +444,8 @@ TEST_CASE("entries from before the index are found at once, and are indexed in t
   {
     sqlite::Connection file(store.directory.path() / "state.db", sqlite::OpenMode::existing);
     file.execute("DELETE FROM audit_places");
-    state::AuditTables tables(file);
+    const state::Partitions partitions;
+    state::AuditTables tables(file, partitions);
     tables.begin(next);
     tables.flush();
   }

@@ -62,9 +62,9 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
   check_refusal(directory.path(),
-                "has format version 99, but this ipam binary supports only versions 8 to 20",
+                "has format version 99, but this ipam binary supports only versions 8 to 21",
                 "newer");
-  sql(directory.path(), "PRAGMA user_version=20");
+  sql(directory.path(), "PRAGMA user_version=21");
   Loop loop;
   auto store = open(directory.path(), loop);
   check_refusal(directory.path(), "is in use by another process", "Stop that process");
@@ -185,7 +185,8 @@ TEST_CASE("content that no node can have written is refused") {
   refused("UPDATE reservations SET ip='192.0.2.1', end_ip=NULL", "not a range inside its");
   refused("UPDATE reservations SET id=100000 WHERE id=(SELECT max(id) FROM reservations)",
           "was never assigned");
-  refused("DELETE FROM allocations WHERE id=(SELECT min(id) FROM allocations WHERE status=1)",
+  refused("DELETE FROM allocations WHERE id="
+          "(SELECT min(id) FROM allocations_with_status WHERE status=1)",
           "rows are missing from table allocations");
   refused("DELETE FROM reservations", "rows are missing from table reservations");
   refused("DELETE FROM row_counts", "the row count of table allocations is missing");
@@ -214,7 +215,7 @@ TEST_CASE("a damaged column cannot hide a row from the start") {
   for (const char* change : {"status=0", "status=2", "status=3", "status='x'", "released_at=1",
                              "status=4, released_at=1"})
     refused("allocations", fmt::format("UPDATE allocations SET {} WHERE id=(SELECT min(id) FROM "
-                                       "allocations WHERE status=1)", change));
+                                       "allocations_with_status WHERE status=1)", change));
   refused("allocations", "UPDATE allocations SET status=1");
   refused("audit", "UPDATE audit SET id=0 WHERE id=1");
   // No lookup by id finds these rows.

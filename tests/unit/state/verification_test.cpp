@@ -117,6 +117,10 @@ TEST_CASE("what somebody changes by SQL is found") {
         "of table networks: its checksum is wrong");
   finds("UPDATE old_allocations SET until=until+1 WHERE id=(SELECT min(id) FROM old_allocations)",
         "of table old_allocations: its checksum is wrong");
+  finds("UPDATE allocation_ends SET ended_at=ended_at+1", "of table allocation_ends: its checksum");
+  finds("DELETE FROM allocation_ends", "is damaged");
+  finds("UPDATE former_terms SET until=until+1", "of table former_terms: its checksum is wrong");
+  finds("UPDATE history_partitions SET size=64", "of table history_partitions: its checksum");
   finds("UPDATE moved_allocations SET network_id=network_id+1",
         "of table moved_allocations: its checksum is wrong");
   finds("UPDATE old_networks SET description='other'", "of table networks: its checksum is wrong");

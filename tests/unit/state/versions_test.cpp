@@ -118,7 +118,8 @@ TEST_CASE("what was there at a revision is what a model says that keeps every st
   }
   store.reset();
   sqlite::Connection connection(directory.path() / "state.db", sqlite::OpenMode::existing);
-  CHECK(connection.integer("SELECT count(*) FROM old_allocations") > 1000);
+  CHECK(connection.integer("SELECT count(*) FROM old_allocations") > 500);
+  CHECK(connection.integer("SELECT count(*) FROM allocation_ends") > 200);
   CHECK(connection.integer("SELECT count(*) FROM old_networks") > 100);
   CHECK(connection.integer("SELECT count(*) FROM moved_allocations") > 100);
   for (const char* table : {"old_reservations", "old_vlans", "old_labels"})
@@ -166,7 +167,7 @@ TEST_CASE("history that is too old goes, and what was there since stays known") 
   store.reset();
   CHECK(count("old_allocations", old) > 0);
   CHECK(count("moved_allocations", old) > 0);
-  CHECK(count("allocations", ended) > 0);
+  CHECK(count("allocations_with_status", ended) > 0);
   store = open(directory.path(), loop);
   (void)store->take_loaded();
   store->keep_history(kept);
@@ -192,7 +193,8 @@ TEST_CASE("history that is too old goes, and what was there since stays known") 
   store.reset();
   for (const char* table : {"old_vrfs", "old_networks", "old_allocations", "moved_allocations"})
     CHECK(count(table, old) == 0);
-  CHECK(count("allocations", ended) == 0);
+  CHECK(count("allocations_with_status", ended) == 0);
+  CHECK(count("allocation_ends", fmt::format("end_revision <= {}", oldest.value())) == 0);
   store = open(directory.path(), loop);
   check_equal(store->take_loaded(), node);
   CHECK(known({ipam::Revision(5)}).oldest == oldest);
