@@ -1,5 +1,4 @@
 transfer_sources = files(
-  'text/code_pages.cpp',
   'text/encoding.cpp',
   'text/formula_escaping.cpp',
   'text/html_entities.cpp',

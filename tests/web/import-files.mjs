@@ -61,6 +61,8 @@ await flow('task: import a workbook or a Windows CSV file', async (page) => {
   await submit(page, 'Import');
   await upload(page, 'sites.csv',
       Buffer.from('Subnet;Description\r\n10.12.0.0/24;Zürich\r\n', 'latin1'));
+  await page.getByRole('alert').getByText('Line 2 is not UTF-8 text').waitFor();
+  await choose(page, 'Read as', 'windows-1252');
   await submit(page, 'Import');
   checkEqual((await api('networks?within=10.12.0.0/16')).map(({description}) => description).sort(),
       ['Genève', 'Zürich']);

@@ -17,8 +17,8 @@ const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', '
   'mikrotik', 'openwrt', 'neighbors', 'nmap'];
 // The formats in which a row's `position` is a line number.
 const lineFormats = ['csv', 'prefixes', 'markdown', 'phpipam', 'hosts', 'zone', 'dnsmasq', 'dhcpd'];
-const encodings = ['auto', 'windows-1250', 'windows-1251', 'windows-1252', 'ibm850', 'macintosh',
-  'shift_jis', 'gb18030', 'big5', 'euc-kr'];
+const encodings = ['UTF-8', 'windows-1250', 'windows-1251', 'windows-1252', 'ibm850', 'macintosh',
+  'shift_jis', 'gb18030', 'big5', 'euc-kr', 'utf-16le', 'utf-16be'];
 const macInLine = /^[^#\n]*\s(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}\.){2}[0-9a-f]{4})\s/im;
 const retryMs = 3000;
 const editDelayMs = 150; // Edits in quick succession share one dry run.
@@ -71,7 +71,8 @@ export class Preview {
     this.isReady = false;
     this.file = file;
     this.vrf = vrf;
-    this.options = {format: 'auto', encoding: 'auto', conflict: 'skip', clears: false, subnets: ''};
+    this.options =
+      {format: 'auto', encoding: 'UTF-8', conflict: 'skip', clears: false, subnets: ''};
     this.columns = new Columns(() => void this.update());
     this.omissions = new Omissions();
     /** The last report that described the file. @type {Report} */
@@ -109,12 +110,13 @@ export class Preview {
         make('span', {}, 'Blank cells clear existing values'));
     const format = option('Format', formats, 'format');
     this.formatMenu = /** @type {HTMLSelectElement} */ (format.lastChild);
+    const encoding = option('Encoding', encodings, 'encoding');
+    this.encodingMenu = /** @type {HTMLSelectElement} */ (encoding.lastChild);
     this.status = make('p', {class: 'quiet push', role: 'status'});
     this.result = make('div', {class: 'result', tabindex: -1});
     this.sheets = new Sheets(this);
     this.element = make('div', {class: 'import'}, make('div', {class: 'toolbar'},
-        this.conflictMenu, this.clearsLabel,
-        format, option('Encoding', encodings, 'encoding'), this.status), this.result);
+        this.conflictMenu, this.clearsLabel, format, encoding, this.status), this.result);
   }
 
   /** Only an update can clear values, so this selects that mode too. */
@@ -129,7 +131,7 @@ export class Preview {
   path(more = {}) {
     const {format, encoding, conflict, clears, subnets} = this.options;
     return withQuery('import', {format, vrf: this.vrf, create_subnets: subnets,
-      encoding: encoding === 'auto' ? '' : encoding,
+      encoding: encoding === 'UTF-8' ? '' : encoding,
       on_conflict: conflict === 'stop' ? 'fail' : conflict,
       clear_empty: clears && conflict === 'update' ? 'true' : '',
       omit: this.omissions.values(),
@@ -287,8 +289,26 @@ export class Preview {
   notesOn = (table) =>
     [this.columns.guessNotice(table), ...nameOffers(this, this.report.advice ?? [], table)];
 
+  /** Asks for the encoding in place of the server's advice. @param {Row} error */
+  encodingNotice({position}) {
+    const {encoding} = this.options;
+    return make('div', {class: 'notice bad toolbar'},
+        make('span', {role: 'alert'}, `Line ${position} is not ${encoding} text. Save the file ` +
+          'as UTF-8 (in Excel: CSV UTF-8), or choose its encoding.'),
+        menu('Read as', encodings, encoding, (value) => {
+          this.encodingMenu.value = value;
+          this.encodingMenu.dispatchEvent(new Event('change', {bubbles: true}));
+        }, 'encoding'));
+  }
+
   showReport() {
     const {report} = this;
+    const undecoded = report.rows?.find(({reason}) => reason === 'WRONG_ENCODING');
+    if (undecoded) {
+      this.sheets.element.remove();
+      return keepingFocus(this.result, this.result,
+          () => fill(this.result, this.encodingNotice(undecoded)));
+    }
     const {rows = [], failure, format, advice = [], unused_groups: groups} = report;
     const {sheets, otherRecords, otherWarnings} = joinRows(this.known.tables ?? [], report);
     const hasSheets = sheets.length > 0;

@@ -334,7 +334,7 @@ const FieldText parameters[] = {
      R"("enum":["json","csv","xlsx","hosts","zone","ansible","kea","dnsmasq","dhcpd"]})",
      "The file format", R"("json")"},
     {"encoding", R"({"type":"string"})",
-     "The character encoding of a non-Unicode file, by any name that iconv knows",
+     "The character encoding of a file that is not UTF-8, by any name that iconv knows",
      R"("windows-1252")"},
     {"/import format", import_format_schema,
      "The file format. auto detects the format from the content. Only the CLI reads xls",

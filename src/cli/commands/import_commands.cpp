@@ -749,7 +749,7 @@ std::vector<Command> import_commands() {
           "format of the file, which ipam detects by default: " + transfer::format_names(),
           transfer::format_choices()},
          {"encoding", 0, "NAME",
-          "character encoding of a non-Unicode file, such as windows-1252; any encoding that iconv "
+          "encoding of a file that is not UTF-8, such as windows-1252; any encoding that iconv "
           "supports is accepted"},
          {.name = "column",
           .value_name = "HEADER=FIELD",

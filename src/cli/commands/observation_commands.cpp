@@ -182,7 +182,7 @@ std::vector<Command> observation_commands() {
        fmt::format("format of the file: {}. The default, auto, detects the format. Use neighbors "
                    "for an ARP or IPv6 neighbor table", fmt::join(formats, ", ")),
        formats},
-      {"encoding", 0, "NAME", "character encoding of a non-Unicode file, such as windows-1252"}};
+      {"encoding", 0, "NAME", "encoding of a file that is not UTF-8, such as windows-1252"}};
   for (OptionSpec& option : report_options()) import_options.push_back(std::move(option));
   return {
       {{"observation import",

@@ -96,15 +96,15 @@ void Findings::refuse(std::uint64_t position, std::string text) {
   is_over_ = ++error_count_ == errors_max;
 }
 
-void Findings::refuse_file(std::uint64_t position, std::string text) {
+void Findings::refuse_file(std::uint64_t position, std::string text, std::string reason) {
   if (is_over_) return;
   has_file_error_ = true;
-  errors_.push_back({position, std::move(text), source_});
+  errors_.push_back({position, std::move(text), source_, std::move(reason)});
   is_over_ = ++error_count_ == errors_max;
 }
 
-void Findings::stop(std::uint64_t position, std::string text) {
-  refuse_file(position, std::move(text));
+void Findings::stop(std::uint64_t position, std::string text, std::string reason) {
+  refuse_file(position, std::move(text), std::move(reason));
   is_over_ = true;
 }
 

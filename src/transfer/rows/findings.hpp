@@ -32,7 +32,8 @@ struct ReadError {
   // The message, which is a sentence without an initial capital or a full stop.
   std::string text;
   std::string source = {};  // The sheet or included file, like Row::source.
-  // A warning that stops a strict import has a reason, such as "ADDRESS_UNPROTECTED".
+  // A warning that stops a strict import has a reason, such as "ADDRESS_UNPROTECTED". Among
+  // errors, only "WRONG_ENCODING" has one.
   std::string reason = {};
   ipam::WarningKind kind = ipam::WarningKind::other;
   std::string column = {};  // The heading of the column that a warning is about.
@@ -121,9 +122,9 @@ class Findings {
   void count_column_name(std::uint64_t position, std::size_t bytes);
   void refuse(std::uint64_t position, std::string text);
   // Reports an error that remains even if its row is omitted.
-  void refuse_file(std::uint64_t position, std::string text);
+  void refuse_file(std::uint64_t position, std::string text, std::string reason = {});
   // Reports an error after which the rest of the file cannot be read.
-  void stop(std::uint64_t position, std::string text);
+  void stop(std::uint64_t position, std::string text, std::string reason = {});
   void ignore(std::string kind, std::uint64_t count = 1);
   // Adds a warning about something that was imported, but possibly not as the user intended. A
   // repeated warning is reported only once. After errors_max warnings, a final warning says that

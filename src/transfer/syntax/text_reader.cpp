@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "base/unicode.hpp"
-#include "transfer/text/code_pages.hpp"
 #include "transfer/text/invisible.hpp"
 
 namespace transfer {
@@ -16,88 +16,40 @@ namespace {
 // A line up to this size is decoded at once. A longer one, as in a JSON document, is decoded in
 // pieces.
 constexpr std::size_t piece_bytes_max = 64 * 1024;
-constexpr std::size_t word_bytes_max = 60;
 constexpr std::string_view fence = "```";
 
-constexpr std::string_view utf32_mark("\xff\xfe\0\0", 4);
-
-bool is_ascii(std::string_view text) {
-  return std::none_of(text.begin(), text.end(), [](char c) { return (c & 0x80) != 0; });
-}
-
-// Returns the characters around the first invalid UTF-8 byte, so that the user can find the place
-// in the file.
-std::string_view around_wrong_byte(std::string_view line) {
-  std::size_t at = 0;
-  while (at < line.size()) {
-    const std::size_t bytes = base::utf8_sequence_bytes(line.substr(at));
-    if (bytes == 0) break;
-    at += bytes;
-  }
-  const auto is_end = [](char c) { return c == ' ' || c == ',' || c == ';' || c == '"'; };
-  std::size_t first = at, last = at;
-  while (first > 0 && at - first < word_bytes_max && !is_end(line[first - 1])) --first;
-  while (last < line.size() && last - at < word_bytes_max && !is_end(line[last])) ++last;
-  return line.substr(first, last - first);
-}
-
-// Returns whether the line is typical of XML or of a router's configuration, which can contain
-// passwords.
-bool is_configuration_line(std::string_view line) {
-  line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));
-  return line.starts_with('<') || line.starts_with('/') || line.starts_with("config ") ||
-         line.starts_with("option ") || line.find('=') != std::string_view::npos;
-}
-
-std::string not_utf8(std::string_view line, bool may_quote) {
-  const std::string_view word = around_wrong_byte(line);
-  std::string text = "this is not UTF-8";
-  const auto readings = readings_of(word);
-  if (!has_only_accents(word))
-    return text + ", and its encoding cannot be detected: save the file as UTF-8 (in Excel: CSV "
-                  "UTF-8), or specify the encoding (--encoding in the CLI, encoding in the API), "
-                  "such as windows-1251 for Cyrillic, windows-1253 for Greek, windows-1255 for "
-                  "Hebrew, gbk for Chinese or shift_jis for Japanese";
-  for (const PageReading& reading : readings)
-    if (may_quote)
-      text += fmt::format("{} \"{}\" by {}", &reading == readings.data() ? ", but" : " or",
-                          reading.text, reading.page);
-  return text + ": save the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding "
-                "(--encoding in the CLI, encoding in the API)";
-}
+// The mark of UTF-32 comes first, because it begins with that of UTF-16.
+constexpr std::size_t mark_bytes_max = 4;
+constexpr auto byte_order_marks = std::to_array<std::pair<std::string_view, std::string_view>>(
+    {{{"\xff\xfe\0\0", mark_bytes_max}, "utf-32le"},
+     {"\xff\xfe", "utf-16le"},
+     {"\xfe\xff", "utf-16be"},
+     {base::byte_order_mark, "utf-8"}});
 
 }  // namespace
 
 void TextReader::feed(std::string_view bytes, std::string& text, Findings& findings) {
-  if (width_ != Width::unknown) return take_encoded(bytes, text, findings);
+  if (has_begun_) return take_encoded(bytes, text, findings);
   start_ += bytes;
-  if (start_.size() >= utf32_mark.size()) begin(text, findings);
+  if (start_.size() >= mark_bytes_max) begin(text, findings);
 }
 
 void TextReader::begin(std::string& text, Findings& findings) {
-  const std::string start = std::exchange(start_, {});
-  std::string_view bytes = start;
-  const bool is_detected = encoding_.name.empty();
-  width_ = Width::bytes;
-  if (bytes.starts_with(utf32_mark)) {
-    encoding_.name = "utf-32le";
-    bytes.remove_prefix(utf32_mark.size());
-  } else if (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff")) {
-    encoding_ = {};
-    width_ = bytes.starts_with('\xff') ? Width::utf16_le : Width::utf16_be;
-    bytes.remove_prefix(2);
-  } else if (bytes.starts_with(base::byte_order_mark)) {
-    encoding_ = {};
-    bytes = base::without_byte_order_mark(bytes);
-  } else if (is_detected && bytes.size() > 1 && (bytes[0] == '\0') != (bytes[1] == '\0')) {
-    width_ = bytes[1] == '\0' ? Width::utf16_le : Width::utf16_be;
+  has_begun_ = true;
+  std::string_view bytes = start_;
+  for (const auto& [mark, name] : byte_order_marks) {
+    if (!bytes.starts_with(mark)) continue;
+    bytes.remove_prefix(mark.size());
+    encoding_.name = name;
+    has_mark_ = true;
+    break;
   }
-  if (!encoding_.name.empty()) decoder_.emplace(encoding_);
+  if (!encoding_.name.empty() && encoding_.name != "utf-8") decoder_.emplace(encoding_);
   take_encoded(bytes, text, findings);
+  start_ = {};
 }
 
 void TextReader::take_encoded(std::string_view bytes, std::string& text, Findings& findings) {
-  if (width_ != Width::bytes) return take_utf16(bytes, text, findings);
   if (!decoder_) return take(bytes, text, findings);
   std::string decoded;
   const bool is_valid = decoder_->feed(bytes, decoded);
@@ -106,51 +58,28 @@ void TextReader::take_encoded(std::string_view bytes, std::string& text, Finding
 }
 
 void TextReader::stop_at_invalid_byte(Findings& findings) const {
-  findings.stop(line_, fmt::format("this line is not valid {}: check the encoding of the file",
-                                   encoding_.name));
+  if (has_mark_)
+    return findings.stop(line_, fmt::format("this line is not valid {}, which the file's byte order "
+                                            "mark names: correct the line, and save the file again",
+                                            encoding_.name));
+  findings.stop(line_,
+                fmt::format("this line is not {} text: save the file as UTF-8 (in Excel: CSV UTF-8), "
+                            "or specify its encoding (--encoding in the CLI, encoding in the API), "
+                            "such as windows-1252 or utf-16le",
+                            encoding_.name.empty() ? "UTF-8" : encoding_.name),
+                "WRONG_ENCODING");
 }
 
 void TextReader::finish(std::string& text, Findings& findings) {
-  if (width_ == Width::unknown) begin(text, findings);
+  if (!has_begun_) begin(text, findings);
   if (decoder_) {
     std::string rest;
     if (!decoder_->finish(rest)) stop_at_invalid_byte(findings);
     take(rest, text, findings);
   }
-  if (!odd_.empty() || high_surrogate_ != 0)
-    findings.refuse(line_, "the file ends in the middle of a UTF-16 character; check whether it is "
-                           "truncated");
   if (unfinished_.empty()) return;
   const std::string last = std::exchange(unfinished_, {});
   end_line(last, text, findings);
-}
-
-void TextReader::take_utf16(std::string_view bytes, std::string& text, Findings& findings) {
-  std::string decoded;
-  for (const char byte : bytes) {
-    odd_ += byte;
-    if (odd_.size() < 2) continue;
-    const bool is_little = width_ == Width::utf16_le;
-    const auto low = static_cast<unsigned char>(odd_[is_little ? 0 : 1]);
-    const auto high = static_cast<unsigned char>(odd_[is_little ? 1 : 0]);
-    odd_.clear();
-    const auto unit = static_cast<char16_t>(high << 8 | low);
-    const bool is_low_half = unit >= 0xdc00 && unit < 0xe000;
-    if (high_surrogate_ != 0 && is_low_half) {
-      base::append_utf8(decoded, 0x10000 + ((high_surrogate_ - 0xd800u) << 10) + (unit - 0xdc00u));
-      high_surrogate_ = 0;
-      continue;
-    }
-    if (high_surrogate_ != 0 || is_low_half) {
-      high_surrogate_ = 0;
-      return findings.stop(line_, "the file is not valid UTF-16");
-    }
-    if (unit >= 0xd800 && unit < 0xdc00)
-      high_surrogate_ = unit;
-    else
-      base::append_utf8(decoded, unit);
-  }
-  take(decoded, text, findings);
 }
 
 void TextReader::take(std::string_view bytes, std::string& text, Findings& findings) {
@@ -200,38 +129,11 @@ void TextReader::end_line(std::string_view line, std::string& text, Findings& fi
 }
 
 void TextReader::append(std::string_view piece, std::string& text, Findings& findings) {
-  is_configuration_ = is_configuration_ || is_configuration_line(piece);
-  if (is_ascii(piece)) {
-    text += piece;
-    return;
-  }
-  if (base::is_utf8(piece)) {
-    if (page_line_ != 0)
-      findings.refuse(line_, fmt::format("this line is UTF-8, but line {} is not: the file mixes "
-                                         "two encodings; save all of it as UTF-8",
-                                         page_line_));
-    utf8_line_ = line_;
-    text += piece;
-    return;
-  }
-  // The piece is not valid UTF-8. This can happen even after conversion with iconv, because iconv
-  // accepts code points beyond the Unicode range.
-  if (decoder_) return stop_at_invalid_byte(findings);
-  const auto readings = readings_of(piece);
-  if (utf8_line_ != 0 || readings.size() != 1 || (readings.front().pages & pages_) == 0 ||
-      !has_only_accents(piece)) {
-    findings.refuse(line_, not_utf8(piece, !is_configuration_));
-    text += decode_windows_1252(piece);  // Decoding continues so that later errors are also found.
-    return;
-  }
-  if (page_line_ == 0)
-    findings.warn(line_, fmt::format("the file is not UTF-8, so its accented letters were read "
-                                     "with a Windows code page, {} in this line. If they are "
-                                     "wrong, specify the encoding (--encoding in the CLI, encoding "
-                                     "in the API)", readings.front().page));
-  page_line_ = line_;
-  pages_ &= readings.front().pages;
-  text += readings.front().text;
+  // Without a byte order mark, UTF-16 can pass as UTF-8 with NUL bytes. The output of iconv is
+  // checked too, because iconv accepts code points beyond the Unicode range.
+  const bool may_be_utf16 = encoding_.name.empty() && piece.find('\0') != std::string_view::npos;
+  if (may_be_utf16 || !base::is_utf8(piece)) return stop_at_invalid_byte(findings);
+  text += piece;
 }
 
 base::Result<std::string, std::string> decode_file(std::string_view bytes,

@@ -1,5 +1,4 @@
-// Converts an encoding that the user names to UTF-8, with the C library's iconv. This code does no
-// I/O.
+// Converts other encodings to UTF-8, with the C library's iconv. This code does no I/O.
 #pragma once
 
 #include <memory>

@@ -81,7 +81,7 @@ REMEDIES = [
            '"ip":"10.0.0.17"', (',10.0.0.9', '\n10.0.0.9')),
     Remedy('begin the file with a line such as $ORIGIN', '$TTL 60\na IN A 10.0.0.9\n',
            '"a.example.com"', (r'\A', '$ORIGIN example.com.\n')),
-    Remedy('specify the encoding', 'ip,description\n10.0.0.9,B\xfcro\n', 'B\xfcro',
+    Remedy('specify its encoding', 'ip,description\n10.0.0.9,B\xfcro\n', 'B\xfcro',
            options='--encoding windows-1252'),
 ]
 

@@ -139,23 +139,13 @@ TEST_CASE("invisible characters do not invalidate a value, and free text keeps t
   CHECK(read(Format::json, "{\"ip\":\"::2\"}\n\ufeff{\"ip\":\"::3\"}\n").rows.size() == 2);
 }
 
-TEST_CASE("an encoding that cannot be told apart is not guessed") {
-  const std::string hebrew = "\xf9\xf8\xfa \xf7\xe1\xf6\xe9\xed";
-  CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8," + hebrew + "\n")
-            .starts_with("2: this is not UTF-8, and its encoding cannot be detected"));
-  CHECK(description_in("windows-1255", hebrew) == "שרת קבצים");
-  Reader reader(Format::csv);
-  reader.feed("cidr,description\n10.0.0.0/8,B\xfcro\n");
-  reader.finish();
-  CHECK(reader.findings().warnings().at(0).text.starts_with("the file is not UTF-8"));
-}
-
 TEST_CASE("an encoding can have any name that iconv knows") {
   CHECK(description_in("GBK", "\xb4\xf2\xd3\xa1\xbb\xfa") == "打印机");
   CHECK(description_in("shift_jis", "\x8c\x6f\x97\x9d\\~") == "経理\\~");
+  CHECK(description_in("windows-1255", "\xf9\xf8\xfa \xf7\xe1\xf6\xe9\xed") == "שרת קבצים");
   CHECK(description_in("koi8-r", "\xd3\xc5\xd4\xd8") == "сеть");
-  CHECK(description_in("utf-8", "B\xfcro").starts_with("this line is not valid utf-8"));
-  CHECK(description_in("gbk", "\xb4").starts_with("this line is not valid gbk"));
+  CHECK(description_in("utf-8", "B\xfcro").starts_with("this line is not utf-8 text"));
+  CHECK(description_in("gbk", "\xb4").starts_with("this line is not gbk text"));
   for (const char* name : {"", "-", "utf-9", "gbk//IGNORE"}) CHECK_FALSE(find_encoding(name));
 }
 

@@ -37,8 +37,7 @@ TEST_CASE("a byte order mark, UTF-16 and any line ends give the rows of the plai
     REQUIRE_FALSE(plain.rows.empty());
     for (const std::string& same :
          {"\xef\xbb\xbf" + text, replaced(text, "\n", "\r\n"), replaced(text, "\n", "\r"),
-          utf16(text, true, true), utf16(text, false, true), utf16(text, true, false),
-          utf16(text, false, false), "```\n" + text + "```\n"})
+          utf16(text, true, true), utf16(text, false, true), "```\n" + text + "```\n"})
       for (const std::size_t piece : {1u, 2u, 3u, 1u << 20}) {
         Read got = read(format, same, piece);
         if (same.starts_with("```"))
@@ -48,52 +47,41 @@ TEST_CASE("a byte order mark, UTF-16 and any line ends give the rows of the plai
   }
 }
 
-TEST_CASE("a code page is read where only one text of words comes of it") {
-  const Read german = read(Format::csv, "cidr,description\n10.0.0.0/8,B\xfcro K\xf6ln\n");
-  CHECK(german.only<NetworkRow>().description == "Büro Köln");
-  CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,Gen\xe8ve\n") ==
-        "2: this is not UTF-8, but \"Genève\" by windows-1252 or \"Genčve\" by windows-1250: save "
-        "the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding "
-        "(--encoding in the CLI, encoding in the API)\n");
-  // The first sample is Polish. The second is Korean, which no supported code page decodes to
-  // words.
-  CHECK(read(Format::csv,
-             "cidr,description\n10.0.0.0/8,\xa3\xf3"
-             "d\x9f\n")
-            .only<NetworkRow>()
-            .description == "Łódź");
-  CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,\xb6\xdd\xb2\xd7\xb2\xbc \xb9\xe9\n")
-            .starts_with("2: this is not UTF-8, and its encoding cannot be detected"));
-  const Encoding western{"cp1252"};
-  Reader reader(Format::csv, 10, &western);
-  reader.feed("cidr,description\n10.0.0.0/8,Gen\xe8ve\n");
-  reader.finish();
-  REQUIRE(reader.findings().rows().size() == 1);
-  CHECK(std::get<NetworkRow>(reader.findings().rows()[0].object).description == "Genève");
+TEST_CASE("a file that is not UTF-8 gets one error, which names its line and quotes nothing") {
+  const std::string error =
+      ": this line is not UTF-8 text: save the file as UTF-8 (in Excel: CSV UTF-8), or specify its "
+      "encoding (--encoding in the CLI, encoding in the API), such as windows-1252 or utf-16le\n";
+  const std::string start = "cidr,description\n10.0.0.0/8,";
+  for (const char* const rest : {"B\xfcro\n", "Gen\xe8ve", "\x83W\x83M\n11.0.0.0/8,B\xfcro\n",
+                                 "B\xfcro\n11.0.0.0/8,Büro\n", "\xed\xa0\x80\n"})
+    CHECK(errors_of(Format::automatic, start + rest) == "2" + error);
+  CHECK(errors_of(Format::csv, start + "Büro\n11.0.0.0/8,B\xfcro\n") == "3" + error);
+  CHECK(errors_of(Format::csv, start + 'a' + '\0' + "b\n") == "2" + error);
+  for (const bool is_little : {true, false})
+    CHECK(errors_of(Format::automatic, utf16(start + "a\n", is_little, false)) == "1" + error);
 }
 
-TEST_CASE("an encoding error does not quote a configuration, which can contain passwords") {
-  const std::string errors =
-      errors_of(Format::automatic, "/ppp secret\nadd name=a password=\\\n    Gen\xe8ve\n");
-  CHECK(errors.starts_with("3: this is not UTF-8: save"));
-  CHECK(errors.find("Gen") == std::string::npos);
-}
-
-TEST_CASE("a file of two encodings, or one that is cut off, is refused by its line") {
-  const std::string japanese = "\x83W\x83M\x83Q\x83J";
-  CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8," + japanese + "\n")
-            .starts_with("2: this is not UTF-8"));
-  CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,Büro\n11.0.0.0/8,B\xfcro\n")
-            .starts_with("3: this is not UTF-8"));
-  CHECK(errors_of(Format::csv, "cidr,description\n10.0.0.0/8,B\xfcro\n11.0.0.0/8,Büro\n")
-            .starts_with("3: this line is UTF-8, but line 2 is not"));
+TEST_CASE("a byte order mark wins over the named encoding") {
+  const std::string start = "cidr,description\n10.0.0.0/8,";
+  const std::pair<Encoding, std::string> files[] = {
+      {{"cp1252"}, start + "Gen\xe8ve\n"},
+      {{"cp1252"}, "\xef\xbb\xbf" + start + "Genève\n"},
+      {{"cp1251"}, utf16(start + "Gen\xe8ve\n", false, true)},
+      {{"utf-16le"}, utf16(start + "Gen\xe8ve\n", true, false)}};
+  for (const auto& [encoding, bytes] : files) {
+    Reader reader(Format::csv, 10, &encoding);
+    reader.feed(bytes);
+    reader.finish();
+    REQUIRE(reader.findings().rows().size() == 1);
+    CHECK(std::get<NetworkRow>(reader.findings().rows()[0].object).description == "Genève");
+  }
   CHECK(errors_of(Format::prefixes, utf16("10.0.0.0/8", true, true) + "x")
-            .starts_with("1: the file ends in the middle of a UTF-16 character"));
+            .starts_with("1: this line is not valid utf-16le, which the file's byte order mark"));
 }
 
 TEST_CASE("colours of a terminal, NULs at the end and no-break spaces are no part of a text") {
   const Read read_text =
-      read(Format::csv, std::string("cidr,description\n10.0.0.0/8,\x1b[32mB\xc2\xa0"
+      read(Format::csv, "\xef\xbb\xbf" + std::string("cidr,description\n10.0.0.0/8,\x1b[32mB\xc2\xa0"
                                     "1\x1b[0m\0\n",
                                     43));
   CHECK(read_text.only<NetworkRow>().description == "B 1");
