@@ -6,7 +6,7 @@ case ${1:-} in
   -h | --help)
     cat <<'TEXT'
 Usage: scripts/bench.sh [WHAT] [OPTION...]    run one benchmark (see build/tools/bench --help)
-       scripts/bench.sh --all [OPTION...]     run every benchmark three times, which takes hours
+       scripts/bench.sh --all [OPTION...]     run every benchmark three times
        scripts/bench.sh --document FILE...    update the tables in docs/design/performance.md
                                               and tools/bench/README.md from files of --json FILE
 
@@ -28,15 +28,11 @@ TEXT
 esac
 [ $# -gt 0 ] || set -- writes --clients 64
 scripts/setup.sh build
+kind=ordinary
+scripts/build.sh build src/server/ipam tools/bench
 if [ "$1" = all ]; then
-  # The tool measures the engine in its own process, so published figures need it at -O2.
-  build="build-bench" kind=optimized
-  [ -f $build/build.ninja ] || meson setup $build -Dtests=true -Dunity=on -Dunity_size=100
-  scripts/build.sh $build tools/bench
+  kind=optimized
   scripts/build.sh --optimized
-else
-  build=build kind=ordinary
-  scripts/build.sh $build src/server/ipam tools/bench
 fi
 command -v etcd >/dev/null || set -- "$@" --etcd none
 # Debian and Ubuntu keep the PostgreSQL server outside PATH. The newest version is used.
@@ -45,4 +41,4 @@ if [ -x "$initdb" ] && [[ " $*" != *" --postgres"* ]]; then
   set -- "$@" --postgres "$(dirname "$initdb")"
 fi
 commit=$(git describe --always --dirty 2>/dev/null || true)
-$build/tools/bench "$@" --ipam ./ipam ${commit:+--commit "$commit ($kind build)"}
+build/tools/bench "$@" --ipam ./ipam ${commit:+--commit "$commit ($kind build)"}

@@ -5,13 +5,10 @@ slow_disk = shared_module('slow_disk', 'bench/slow_disk_library.cpp', name_prefi
   include_directories: include_directories('.'), dependencies: threads,
   link_args: '-Wl,--exclude-libs,ALL')
 executable('bench', 'bench/main.cpp', 'bench/bare_server.cpp', 'bench/clusters.cpp',
-  'bench/cpu_times.cpp', 'bench/engine.cpp', 'bench/entries.cpp', 'bench/failover.cpp',
-  'bench/fixture.cpp', 'bench/growth.cpp', 'bench/guard.cpp', 'bench/http_load.cpp',
-  'bench/machine.cpp', 'bench/measurements.cpp', 'bench/processes.cpp', 'bench/rejoin.cpp',
-  'bench/report.cpp', 'bench/size.cpp', 'bench/steady.cpp', 'bench/workloads.cpp',
-  'bench/filters.cpp', 'bench/observations.cpp', 'bench/pgbench_log.cpp', 'bench/postgres.cpp',
-  'bench/latency_growth.cpp', 'bench/random_keys.cpp', 'bench/retries.cpp', 'bench/writes.cpp',
-  'bench/control_sync.cpp', 'bench/host_turnover.cpp', 'bench/sustained.cpp',
-  'bench/slow_disk.cpp', link_depends: slow_disk,
+  'bench/cpu_times.cpp', 'bench/failover.cpp', 'bench/fixture.cpp', 'bench/guard.cpp',
+  'bench/http_load.cpp', 'bench/machine.cpp', 'bench/measurements.cpp', 'bench/processes.cpp',
+  'bench/report.cpp', 'bench/size.cpp', 'bench/workloads.cpp', 'bench/observations.cpp',
+  'bench/pgbench_log.cpp', 'bench/postgres.cpp', 'bench/random_keys.cpp', 'bench/writes.cpp',
+  'bench/host_turnover.cpp', 'bench/sustained.cpp', 'bench/slow_disk.cpp', link_depends: slow_disk,
   include_directories: include_directories('.'),
   dependencies: [usual, ipam, http, cli, asio, boost_json, fmt])

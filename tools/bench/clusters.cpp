@@ -240,22 +240,6 @@ std::string IpamCluster::data_of(std::size_t node) const {
   return fmt::format("{}/ipam{}", folder_, node + 1);
 }
 
-std::size_t IpamCluster::start_new() {
-  std::string members;
-  for (std::size_t i = 0; i < nodes_.size(); ++i)
-    members += fmt::format("{}{}:127.0.0.1:{}", i == 0 ? "" : ",", i + 1, raft_ports_[i]);
-  const std::vector<std::uint16_t> both = free_ports(2);
-  raft_ports_.push_back(both[0]);
-  ports_.push_back(both[1]);
-  start(nodes_.size(), members);
-  return nodes_.size() - 1;
-}
-
-void IpamCluster::add(std::size_t node) {
-  ask_for(204, ports_[leader()], "POST", "/api/v1/cluster/nodes",
-          fmt::format(R"({{"node_id":{},"addr":"127.0.0.1:{}"}})", node + 1, raft_ports_[node]));
-}
-
 // ---- etcd, and both ----
 
 std::unique_ptr<Cluster> start_etcd(const std::string& binary, const std::string& folder,

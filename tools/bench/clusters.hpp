@@ -80,9 +80,6 @@ class IpamCluster : public Cluster {
   void wait_until_written(std::size_t node) const;
   bool is_ready(std::size_t node) const;  // by /health
   std::string data_of(std::size_t node) const;
-  // One more node with an empty folder, started, which the cluster does not know yet: see add().
-  std::size_t start_new();
-  void add(std::size_t node);  // POST /cluster/nodes; throws where it is refused
 
  private:
   void secure();

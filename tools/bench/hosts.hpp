@@ -5,9 +5,6 @@
 
 #include <cstdint>
 #include <string>
-#include <utility>
-
-#include "ipam/model/commands/addresses.hpp"
 
 namespace bench {
 
@@ -27,19 +24,6 @@ inline Host numbered_host(std::uint64_t number) {
                       mac >> 8 & 255, mac & 255),
           fmt::format("team-web-{:03}", number % 200),
           fmt::format("Production web server, asset {:08}", number)};
-}
-
-// Returns the command that allocates an address for the host in the first network.
-inline ipam::Allocate allocate_command(Host host) {
-  ipam::AllocateOptions options;
-  options.owner = std::move(host.owner);
-  options.metadata["mac"] = std::move(host.mac);
-  ipam::Allocate command;
-  command.network = ipam::NetworkId(1);
-  command.hostname = std::move(host.hostname);
-  command.description = std::move(host.description);
-  command.options.set(std::move(options));
-  return command;
 }
 
 }  // namespace bench

@@ -30,25 +30,13 @@ constexpr Measurement measurements[] = {
      bench::measure_sustained},
     {"writes", "allocations with and without idempotency keys, compared with PostgreSQL and etcd",
      bench::measure_writes},
-    {"retries", "checks that a retry gets its first response after load, a restart and a snapshot",
-     bench::measure_retries},
     {"reads", "address, allocation and network reads, compared with a bare server",
      bench::measure_reads},
-    {"batches", "transactions of 1,000 allocations", bench::measure_batches},
-    {"nodes", "allocations with 1, 3, 5 and 7 nodes", bench::measure_nodes},
     {"failover", "downtime after kill -9, SIGTERM and a leadership transfer, compared with etcd",
      bench::measure_failover},
     {"idle", "CPU and memory use of idle nodes", bench::measure_idle},
-    {"import", "import of a million prefixes (--file)", bench::measure_import},
-    {"catchup", "time for a follower to catch up on --entries, from the log and from a snapshot",
-     bench::measure_catchup},
     {"memory", "memory per host and startup time, with --records realistic hosts",
      bench::measure_memory},
-    {"snapshot", "time to send --records allocations to a new node", bench::measure_snapshot},
-    {"growth", "latency with 10,000 to --records allocations, with 1 to --networks networks",
-     bench::measure_growth},
-    {"steady", "open-loop load for --minutes, at 70% of the maximum rate measured each minute",
-     bench::measure_steady},
 };
 
 std::string what_help() {
@@ -60,9 +48,7 @@ std::string what_help() {
     out += row(std::string(one.name), std::string(one.what));
   return out + row("all", "all of these") +
          row("guard", "cost of an allocation and a read; exits with 1 if it is too high") +
-         row("filters", "filtered lists with --networks and --records, without a server") +
-         row("observations", "allocation rate with --records observations (at most 1000000)") +
-         row("engine", "in-memory components, without starting servers");
+         row("observations", "allocation rate with --records observations (at most 1000000)");
 }
 
 const cli::CommandSpec& spec() {
@@ -71,8 +57,7 @@ const cli::CommandSpec& spec() {
       "Measures the performance of ipam on clusters that it starts on this machine.",
       {{"WHAT", "one of the measurements below"}},
       {{"ipam", 0, "FILE", "ipam binary (default ./ipam)"},
-       {"baseline", 0, "FILE", "another ipam binary to compare with in sustained, writes, memory "
-                               "and import"},
+       {"baseline", 0, "FILE", "another binary to compare with in sustained, writes and memory"},
        {"etcd", 0, "FILE", "etcd binary to compare with, or none (default etcd)"},
        {"postgres", 0, "DIR", "directory of the PostgreSQL binaries to compare with, or none "
                               "(default none)"},
@@ -86,7 +71,6 @@ const cli::CommandSpec& spec() {
                               "many megabytes per second"},
        {"history", 0, "S", "after each round of sustained, read the history for this time beside "
                            "300 writes per second"},
-       {"retry-after", 0, "S", "duration of the load in retries (default 120)"},
        {"folder", 0, "DIR", "data directory, on the disk to be measured (default /var/tmp)"},
        {"nodes", 0, "N", "number of nodes in each cluster (default 3)"},
        {"clients", 0, "N,N", "numbers of client connections (default 1,16,64,256); sustained "
@@ -97,19 +81,12 @@ const cli::CommandSpec& spec() {
        {"tries", 0, "N", "number of kills in failover, which also makes a third as many "
                          "leadership transfers of each kind (default 30)"},
        {"server-options", 0, "TEXT", "space-separated options for `ipam server`"},
-       {"records", 0, "N", "number of allocations for engine, filters, memory, snapshot and "
-                           "growth (default 10000000)"},
-       {"networks", 0, "N", "number of networks for growth and filters (default 1000000)"},
-       {"entries", 0, "N", "log entries that the follower misses in catchup (default 1000000)"},
-       {"minutes", 0, "N", "duration of steady (default 30)"},
-       {"file", 0, "FILE", "prefix file for import (default: a generated file)"},
+       {"records", 0, "N", "number of hosts in memory (default 10000000), or of observations"},
        {"burden", 0, "N", "multiply the work per request, to test that guard fails (default 1)"},
        {"json", 0, "FILE", "write the results, machine details and command line to FILE"},
        {"commit", 0, "TEXT", "commit to record in the --json file"},
-       {"probes", 0, "N", "operations per measurement in engine and observations "
-                          "(default 1000000)"}},
-      {"bench writes --clients 64 --seconds 5", "bench all --json results.json",
-       "bench engine --records 1000000"}};
+       {"probes", 0, "N", "operations per measurement in observations (default 1000000)"}},
+      {"bench writes --clients 64 --seconds 5", "bench all --json results.json"}};
   return spec;
 }
 
@@ -157,7 +134,6 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
   if (const std::string folder = arguments.get("postgres").value_or("none"); folder != "none")
     out.postgres = std::filesystem::absolute(folder).string();
   out.is_leader_only = arguments.has("leader-only");
-  out.retry_delay = std::chrono::seconds(number(arguments, "retry-after", 120, 1, 3600));
   out.parent = arguments.get("folder").value_or("/var/tmp");
   out.nodes = number(arguments, "nodes", out.nodes, 1, 9);
   if (const auto text = arguments.get("clients")) {
@@ -180,12 +156,7 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
   // They are made by whole transactions.
   out.records = number(arguments, "records", out.records, records_min, 16'000'000) /
                 bench::operations_per_transaction * bench::operations_per_transaction;
-  out.networks = number(arguments, "networks", out.networks, 1, 2'000'000);
-  out.entries = number(arguments, "entries", out.entries, 1000, 9'000'000);
-  out.minutes = number(arguments, "minutes", out.minutes, 1, 24 * 60);
   out.burden = number(arguments, "burden", out.burden, 1, 1000);
-  if (const auto file = arguments.get("file"))
-    out.file = std::filesystem::absolute(*file).string();
   out.sustained = sustained_of(arguments, out);
   return out;
 }
@@ -205,15 +176,10 @@ boost::json::object about(const cli::Arguments& arguments, const std::string& co
 
 int run(const cli::Arguments& arguments, const std::string& command) {
   const std::string& what = arguments.positional(0);
-  if (what == "engine")
-    return bench::measure_engine(
-        number(arguments, "records", 10'000'000, records_min, 1'000'000'000),
-        number(arguments, "probes", 1'000'000, 1, 1'000'000'000));
   if (what == "observations")
     return bench::measure_observations(number(arguments, "records", 1'000'000, 1, 1'000'000),
                                        number(arguments, "probes", 1'000'000, 1, 10'000'000));
   const bench::Settings settings = settings_of(arguments);
-  if (what == "filters") return bench::measure_filters(settings.networks, settings.records);
   const std::string json = arguments.get("json").value_or("");
   bench::Report report(json, json.empty() ? boost::json::object()
                                           : about(arguments, command, settings));

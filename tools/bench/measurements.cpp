@@ -64,40 +64,6 @@ void measure_reads(const Settings& settings, Report& report) {
   for (const ReadKind& kind : kinds) measure_reads_of(kind, settings, report, bed);
 }
 
-void measure_batches(const Settings& settings, Report& report) {
-  Bed bed(settings);
-  const std::size_t leader = bed.ipam.leader();
-  AllocateMany many(bed.network, operations_per_transaction);
-  report.begin_rounds("batches",
-                      fmt::format("Transactions of {} allocations, {} nodes: addresses a second",
-                                  operations_per_transaction, settings.nodes));
-  for (const std::size_t clients : {std::size_t{1}, std::size_t{4}, std::size_t{16}}) {
-    Rounds rounds;
-    for (std::size_t round = 0; round < settings.rounds; ++round)
-      run_round(rounds, load_of(settings, bed.ipam.port(leader), clients), many,
-                {bed.ipam, leader});
-    report.add("transaction, " + connections(clients), "ipam", rounds, operations_per_transaction);
-  }
-}
-
-void measure_nodes(const Settings& settings, Report& report) {
-  constexpr std::size_t clients = 64;
-  report.begin_rounds("nodes", fmt::format("Durable writes at the leader by the number of nodes, "
-                                           "{} connections", clients));
-  for (const std::size_t nodes : {std::size_t{1}, std::size_t{3}, std::size_t{5},
-                                  std::size_t{7}}) {
-    Bed bed(settings, nodes);
-    Allocate allocate(bed.network);
-    Rounds rounds;
-    for (std::size_t round = 0; round < settings.rounds; ++round) {
-      const std::size_t leader = bed.ipam.leader();
-      run_round(rounds, load_of(settings, bed.ipam.port(leader), clients), allocate,
-                {bed.ipam, leader});
-    }
-    report.add(fmt::format("allocate, {} node{}", nodes, nodes == 1 ? "" : "s"), "ipam", rounds);
-  }
-}
-
 void measure_idle(const Settings& settings, Report& report) {
   Bed bed(settings);
   report.begin("idle", fmt::format("Idle for {} s with one network, {} nodes", idle_time.count(),

@@ -2,8 +2,6 @@
 // give all to the report.
 #pragma once
 
-#include <time.h>
-
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -12,13 +10,6 @@
 namespace bench {
 
 class Report;
-
-// Processor time of the thread that asks.
-inline std::int64_t thread_ns() {
-  timespec time{};
-  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return time.tv_sec * std::int64_t{1'000'000'000} + time.tv_nsec;
-}
 
 struct SustainedSettings {
   std::size_t networks = 500;
@@ -46,13 +37,8 @@ struct Settings {
   std::size_t tries = 30;  // `failover` kills the leader this many times.
   std::vector<std::string> server_options;  // for `ipam server`
   std::uint64_t records = 10'000'000;       // allocations at the most
-  std::uint64_t networks = 1'000'000;       // at the most
-  std::uint64_t entries = 1'000'000;        // of the log, that a follower missed
-  std::size_t minutes = 30;                 // of the steady load
-  std::string file;                         // to import; empty: one that is made
   std::size_t burden = 1;                   // of the guard: each request asks for so much
   bool is_leader_only = false;              // `writes` skips the requests to a follower.
-  std::chrono::seconds retry_delay{120};    // `retries` runs its load for this time.
   SustainedSettings sustained;
 };
 
@@ -61,50 +47,22 @@ void measure_sustained(const Settings& settings, Report& report);
 // Measures allocations with and without idempotency keys, at the leader and at a follower. The
 // rounds alternate with those of PostgreSQL and etcd.
 void measure_writes(const Settings& settings, Report& report);
-// Retries a request after a full load, after a restart and on a node that received a snapshot.
-// Throws if a retry does not get the original response.
-void measure_retries(const Settings& settings, Report& report);
 // Addresses, allocations and networks, linearizable and stale, at the leader and a follower; beside
 // a bare server.
 void measure_reads(const Settings& settings, Report& report);
-// Transactions of 1,000 allocations.
-void measure_batches(const Settings& settings, Report& report);
-// Allocations with 1, 3, 5 and 7 nodes.
-void measure_nodes(const Settings& settings, Report& report);
 // CPU and memory of nodes that nobody asks anything.
 void measure_idle(const Settings& settings, Report& report);
 
 // How long nothing is acknowledged around the death of a leader, its SIGTERM, or a hand-over.
 void measure_failover(const Settings& settings, Report& report);
-// A follower that was away for `entries`: by the log, and by a snapshot.
-void measure_catchup(const Settings& settings, Report& report);
-// A new node gets a state of `records` allocations.
-void measure_snapshot(const Settings& settings, Report& report);
-
-// `minutes` at 70 % of the highest load: allocations and releases.
-void measure_steady(const Settings& settings, Report& report);
 // Memory for each of `records` allocations; how long a start with them takes.
 void measure_memory(const Settings& settings, Report& report);
-// The latency of one client as allocations or networks are added, compared with a small cluster.
-void measure_growth(const Settings& settings, Report& report);
-// `ipam import` of a file of prefixes.
-void measure_import(const Settings& settings, Report& report);
 
 // The guard of CI: what an allocation and a stale read cost, as multiples of what the bare server's
 // answer costs in the same run. False: one of them is above its bound.
 bool keeps_its_cost(const Settings& settings, Report& report);
 
-// `bench filters`: filtered lists, and the memory of tags.
-int measure_filters(std::uint64_t networks, std::uint64_t records);
-
 // `bench observations`: the allocation rate with and without observations, and their memory.
 int measure_observations(std::uint64_t records, std::uint64_t probes);
-
-// `bench engine`: the pure parts.
-int measure_engine(std::uint64_t records, std::uint64_t probes);
-// The part of it that no number of records changes: each kind of entry of the log, `count` times.
-void measure_entries(std::uint64_t count);
-// And what it does change, up to so many records.
-void measure_engine_growth(std::uint64_t records);
 
 }  // namespace bench

@@ -109,7 +109,6 @@ Report::Report(std::string file, boost::json::object about)
 void Report::begin(std::string measurement, const std::string& title) {
   measurement_ = std::move(measurement);
   title_ = title;
-  series_.clear();
   fmt::print("\n{}\n", title);
   std::fflush(stdout);
 }
@@ -177,21 +176,6 @@ void Report::add(const std::string& work, const std::string& system, const std::
   fmt::print("\n");
   save({{"work", work}, {"system", system}, {"unit", unit},
         {"values", boost::json::value_from(values)}});
-}
-
-void Report::add_row(const std::string& series, const std::vector<std::string>& columns,
-                     const std::vector<double>& row) {
-  if (series_ != series) {
-    for (const std::string& column : columns) fmt::print("{:>16}", column);
-    fmt::print("\n");
-    series_ = series;
-  }
-  for (const double value : row)
-    fmt::print("{:>16}", value == std::floor(value) ? fmt::format("{:.0f}", value)
-                                                    : fmt::format("{:.3f}", value));
-  fmt::print("\n");
-  save({{"series", series}, {"columns", boost::json::value_from(columns)},
-        {"row", boost::json::value_from(row)}});
 }
 
 void Report::save(boost::json::object result) {

@@ -71,9 +71,6 @@ class Report {
   // One number, measured as often as there are values.
   void add(const std::string& work, const std::string& system, const std::string& unit,
            std::vector<double> values);
-  // A row of a table whose first column is time or size; the columns name their units.
-  void add_row(const std::string& series, const std::vector<std::string>& columns,
-               const std::vector<double>& row);
 
  private:
   void save(boost::json::object result);
@@ -82,7 +79,6 @@ class Report {
   boost::json::object content_;
   std::string measurement_;
   std::string title_;
-  std::string series_;  // whose rows come, and whose heads are printed
 };
 
 // Prints the same lines as Report::add(), without keeping them.

@@ -35,7 +35,6 @@ class Results:
     def __init__(self, paths):
         self.runs = []
         self.by_key = {}
-        self.series = {}
         for path in paths:
             try:
                 with open(path, encoding='utf-8') as file:
@@ -47,17 +46,9 @@ class Results:
     def _add(self, run):
         self.runs.append(run)
         measured = {result['measurement'] for result in run['results']}
-        for table in (self.by_key, self.series):
-            for key in [key for key in table if key[0] in measured]:
-                del table[key]
+        self.by_key = {key: one for key, one in self.by_key.items() if key[0] not in measured}
         for result in run['results']:
-            if 'series' in result:
-                key = (result['measurement'], result['series'])
-                rows = self.series.setdefault(key, {'columns': result['columns'], 'rows': []})
-                rows['rows'].append(result['row'])
-            else:
-                key = (result['measurement'], result['work'], result['system'])
-                self.by_key[key] = result
+            self.by_key[result['measurement'], result['work'], result['system']] = result
 
     def get(self, measurement, work, system='ipam'):
         return self.by_key.get((measurement, work, system))
@@ -226,7 +217,6 @@ SIZING = {
         ('Growth of `state.db` for each sustained write, with its idempotency key', ' bytes'),
     ('reads of an address', 'linearizable at leader, 64'):
         ('Linearizable address lookups at the leader, 64 connections', '/s'),
-    ('import', 'the whole command'): ('Import of 1 million prefixes', ' s'),
     ('failover', 'kill -9'): ('Failover after the leader is killed, {} kills', ' ms'),
     ('failover', 'SIGTERM'): ('Leadership transfer after SIGTERM, {} transfers', ' ms'),
 }
@@ -287,30 +277,6 @@ class Goals:
             goal += f', in {len(values)} tries'
         self.add(goal, values, is_met, unit, (what, work))
 
-    def retries(self):
-        """Adds the row for `bench retries`. A check that did not finish counts as failed."""
-        keys = self.results.values('retries', 'keys sent')
-        passed = all(self.results.values('retries', f'first response after {event}') == [1]
-                     for event in ('the load', 'a restart', 'a snapshot'))
-        if keys:
-            measured = f'{"Yes" if passed else "No"}, after {keys[0]:,.0f} other keys'
-            self.rows.append(('A retry gets its first response after full load, after a restart '
-                              'and on a node that received a snapshot', marked(measured, passed)))
-
-    def steady(self, goal, column, most):
-        """A goal for the last minute of each round beside its second one."""
-        ratios = []
-        for (measurement, _), series in self.results.series.items():
-            if measurement == 'steady':
-                column_at = series['columns'].index(column)
-                rows = series['rows']
-                ratios.append(rows[-1][column_at] / rows[min(1, len(rows) - 1)][column_at])
-        self.add(goal, ratios, median_at_most(most), ' times')
-
-
-def median_at_least(least):
-    return lambda values: statistics.median(values) >= least
-
 
 def median_at_most(most):
     return lambda values: statistics.median(values) <= most
@@ -318,13 +284,6 @@ def median_at_most(most):
 
 def goals_of(results):
     goals = Goals(results)
-    batches = [results.values('batches', f'transaction, {clients}')
-               for clients in ('1 connection', '4 connections', '16 connections')]
-    goals.add('Transactions of 1,000 allocations reach 200,000 addresses/s',
-              max(batches, key=statistics.median) if all(batches) else [],
-              median_at_least(200000), '/s')
-    goals.value('Importing 1 million prefixes takes at most 15 s', 'import', 'the whole command',
-                median_at_most(15), ' s')
     goals.value('Failover after kill -9 takes at most 150 ms (median) and 500 ms (maximum)',
                 'failover', 'kill -9',
                 lambda values: statistics.median(values) <= 150 and max(values) <= 500, ' ms')
@@ -343,26 +302,7 @@ def goals_of(results):
                     'memory for each, after a restart', median_at_most(120), ' bytes')
         goals.value('A restart with 10 million hosts takes at most 10 s', 'memory',
                     'from the start of the process to ready', median_at_most(10), ' s')
-    add_long_goals(goals)
     return table(('Goal', 'Measured'), goals.rows)
-
-
-def add_long_goals(goals):
-    goals.retries()
-    goals.steady('Under steady load, p99 latency grows to at most 1.5 times its early value',
-                 'p99 ms', 1.5)
-    goals.steady('Under steady load, memory grows to at most 1.1 times its early value',
-                 'memory MiB', 1.1)
-    for way in ('the log', 'a snapshot'):
-        goals.value(f'Throughput stays at 80 % or more while a follower catches up from {way}',
-                    'catchup',
-                    f'throughput meanwhile, by {way}', median_at_least(80), ' %')
-    goals.value('A snapshot of 10 million allocations transfers at 100 MB/s or more',
-                'snapshot', 'while it moved',
-                median_at_least(100), ' MB/s')
-    for what in ('allocations', 'networks'):
-        goals.value(f'Median latency rises by at most 20 % as {what} are added', 'growth',
-                    f'p50 above the reference, {what}', median_at_most(20), ' %')
 
 
 # ---- where the time goes, and on what it was measured ----
@@ -373,7 +313,6 @@ def costs_of(results):
              for clients in (64, 256, 1)
              for writer, keys in (('keyed', 'with keys'), ('unkeyed', 'without keys'))]
     works.insert(0, ('Sustained writes', 'sustained', TURNOVER))
-    works.append(('In a transaction', 'batches', 'transaction, 4 connections'))
     columns = [f'{role}{thread}' for role in ('leader', 'follower')
                for thread in ('/io', '/raft.db', '/state.db')]
     rows = []

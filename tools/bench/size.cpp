@@ -1,9 +1,8 @@
-// `bench memory` and `bench import`: the memory, startup time and import time of a large state.
+// `bench memory`: the memory and the startup time of a large state.
 #include <fmt/format.h>
 #include <signal.h>
 
 #include <filesystem>
-#include <fstream>
 #include <optional>
 
 #include "bench/fixture.hpp"
@@ -14,15 +13,6 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr unsigned start_seconds_max = 600;
-constexpr std::uint64_t made_prefixes = 1'000'000;
-
-std::string make_prefixes(const std::string& file) {
-  std::ofstream out(file);
-  for (std::uint64_t i = 0; i < made_prefixes; ++i)
-    out << fmt::format("{}.{}.{}.0/24\n", 20 + (i >> 16), i >> 8 & 255, i & 255);
-  if (!out.flush()) throw std::runtime_error("cannot write " + file);
-  return file;
-}
 
 // A cluster that holds `records` hosts, and one of whose nodes is restarted in each round.
 class FilledCluster {
@@ -62,22 +52,6 @@ class FilledCluster {
   const double empty_;
 };
 
-double seconds_of_import(const Settings& settings) {
-  Bed bed(settings);
-  const std::string& folder = bed.folder.path();
-  const std::string file =
-      settings.file.empty() ? make_prefixes(folder + "/prefixes") : settings.file;
-  Process import({settings.ipam, "import", file, "--format", "prefixes", "--server",
-                  fmt::format("http://127.0.0.1:{}", bed.ipam.port(bed.ipam.leader()))},
-                 folder + "/import.log");
-  const auto began = Clock::now();
-  import.start();
-  if (import.wait() != 0) throw std::runtime_error(read_file(folder + "/import.log"));
-  const double seconds = seconds_since(began);
-  bed.ipam.wait_for_all();
-  return seconds;
-}
-
 // Reports the baseline's times, and the ratio of the two times in each round.
 void compare_seconds(Report& report, const std::vector<double>& ours,
                      const std::vector<double>& baseline) {
@@ -107,21 +81,6 @@ void measure_memory(const Settings& settings, Report& report) {
   compare_seconds(report, ours.starts, baseline->starts);
   report.add("memory for each, as they came", "base", "bytes", baseline->live);
   report.add("memory for each, after a restart", "base", "bytes", baseline->restarted);
-}
-
-void measure_import(const Settings& settings, Report& report) {
-  report.begin("import", fmt::format("`ipam import` of {}, {} nodes",
-                                     settings.file.empty()
-                                         ? fmt::format("{} prefixes", made_prefixes)
-                                         : settings.file,
-                                     settings.nodes));
-  std::vector<double> seconds, baseline;
-  for (std::size_t round = 0; round < settings.rounds; ++round) {
-    seconds.push_back(seconds_of_import(settings));
-    if (!settings.baseline.empty()) baseline.push_back(seconds_of_import(baseline_of(settings)));
-  }
-  report.add("the whole command", "ipam", "s", seconds);
-  compare_seconds(report, seconds, baseline);
 }
 
 }  // namespace bench

@@ -64,26 +64,14 @@ def benchmark_results_fill_both_documents(env):
 def benchmarks_compare_with_a_baseline(env):
     if not os.path.exists(BENCH):
         raise Skip('build/tools/bench is not built')
-    with open(env.path('prefixes'), 'w', encoding='utf-8') as file:
-        file.write('192.0.2.0/24\n')
     for ratios, *arguments in (
             (['with keys', 'p99 with keys'], 'writes', '--etcd=none', '--clients=4', '--seconds=1'),
-            (['time'], 'memory', '--records', '1000'),
-            (['time'], 'import', '--file', env.path('prefixes'))):
+            (['time'], 'memory', '--records', '1000')):
         printed = env.run([BENCH, *arguments, '--ipam', env.binary, '--baseline', env.binary,
                            '--nodes', '1', '--rounds', '1', '--folder', env.directory]).stdout
         for ratio in ratios:
             found = re.search(rf'^{ratio} / baseline +\w+ +([\d.]+)', printed, re.M)
             check(found and float(found[1]) > 0, printed)
-
-
-@test()
-def engine_is_measured_to_the_end(env):
-    if not os.path.exists(BENCH):
-        raise Skip('build/tools/bench is not built')
-    printed = env.run([BENCH, 'engine', '--records', '10000', '--probes', '1000']).stdout
-    check_equal(re.findall(r'(\d+) networks', printed), ['100', '1000', '10000'], 'networks')
-    check_equal(printed.count('state machine\n'), 2, 'families')
 
 
 @test()
@@ -201,34 +189,3 @@ def writes_are_compared_with_postgresql(env):
     check(f'| {number(keyed)} | {number(postgres)} | – | {number(keyed / postgres)} |' in tables,
           tables)
     check_equal(glob.glob(env.path('ipam-bench-*')), [], 'directories left behind')
-
-
-@test()
-def growth_is_compared_with_a_reference_cluster(env):
-    if not os.path.exists(BENCH):
-        raise Skip('build/tools/bench is not built')
-    env.run([BENCH, 'growth', '--ipam', env.binary, '--folder', env.directory, '--nodes', '1',
-             '--records', '10000', '--networks', '1000', '--seconds', '1', '--rounds', '1',
-             '--json', env.path('results.json')])
-    with open(env.path('results.json'), encoding='utf-8') as file:
-        results = json.load(file)['results']
-    tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
-                      env.path('results.json')]).stdout.replace('*', '')
-    for what, sizes in (('allocations', [10000]), ('networks', [1, 1001])):
-        rows = [dict(zip(result['columns'], result['row'], strict=True))
-                for result in results if result.get('series') == what]
-        check_equal([row[what] for row in rows], sizes, f'numbers of {what}')
-        increase = 100 * (rows[-1]['p50 ms'] / rows[-1]['reference p50'] - 1)
-        check(f'as {what} are added | {number(increase)} % |' in tables, tables)
-
-
-@test()
-def retry_benchmark_passes_only_with_a_real_snapshot(env):
-    if not os.path.exists(BENCH):
-        raise Skip('build/tools/bench is not built')
-    command = [BENCH, 'retries', '--ipam', env.binary, '--folder', env.directory]
-    kept = env.run([*command, '--retry-after', '2', '--server-options=--log-entries-kept 100'])
-    check_equal(re.findall(r'^first response .* (\d)\.00', kept.stdout, re.M), ['1'] * 3, 'checks')
-    from_log = env.run([*command, '--retry-after', '1',
-                        '--server-options=--log-entries-kept 1000000'], expect=1)
-    check('did not log a snapshot' in from_log.stderr, from_log.stderr)
