@@ -193,6 +193,12 @@ base::Result<http::Response, ConnectionError> HttpConnection::exchange(
     if (take && current.has_head_of_200() && !take(current.parser().take_body_so_far())) break;
     if (keeps_node_ && !kept_node) current.wait_out_outages();
   }
+  if (is_reused && current.parser().head().status == 408) {
+    // The other side was closing the idle connection as the request arrived (RFC 9110 §15.5.9).
+    ConnectionError error = current.failure("the idle connection timed out");
+    error.lost_kept_connection = true;
+    return base::fail(std::move(error));
+  }
   if (keeps_open_) idle_.keep(current.release_channel());
   return current.parser().take_response();
 }
@@ -233,7 +239,9 @@ base::Result<http::Response, ConnectionError> PersistentConnection::perform(
     exchange.send(request.method, bytes, wait_until_deadline);
     auto response = exchange.receive_start(limits);
     idle_.keep(exchange.release_channel());
-    if (response || !is_reused || limits.are_reached()) return response;
+    if ((response && response->status != 408) || !is_reused || limits.are_reached())
+      return response;
+    idle_.keep(std::nullopt);
   }
 }
 

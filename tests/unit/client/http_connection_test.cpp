@@ -52,9 +52,10 @@ class Listener {
     });
   }
   // Responds to one request on each of `count` connections, with the connection's number as the
-  // body. If `drops` is set, it then closes the connection when the next request arrives.
-  void serve_numbers(int count, bool drops) {
-    thread_ = std::thread([this, count, drops] {
+  // body. If `drops` is set, it then closes the connection when the next request arrives, after
+  // sending `farewell`.
+  void serve_numbers(int count, bool drops, std::string farewell = "") {
+    thread_ = std::thread([this, count, drops, farewell] {
       std::vector<int> peers;
       for (int number = 1; number <= count; ++number) {
         const int peer = peers.emplace_back(::accept(descriptor_, nullptr, nullptr));
@@ -63,7 +64,9 @@ class Listener {
         char buffer[4096];
         if (::recv(peer, buffer, sizeof buffer, 0) > 0)
           ::send(peer, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-        if (drops && ::recv(peer, buffer, sizeof buffer, 0) > 0) ::shutdown(peer, SHUT_RDWR);
+        if (!drops || ::recv(peer, buffer, sizeof buffer, 0) <= 0) continue;
+        ::send(peer, farewell.data(), farewell.size(), MSG_NOSIGNAL);
+        ::shutdown(peer, SHUT_RDWR);
       }
       for (const int peer : peers) ::close(peer);
     });
@@ -226,7 +229,10 @@ TEST_CASE("a request on a kept connection that breaks is in doubt, and is not se
 
 TEST_CASE("the retry after a kept connection broke has no pause") {
   Listener listener;
-  listener.serve_numbers(2, true);
+  SUBCASE("silently") { listener.serve_numbers(2, true); }
+  SUBCASE("with 408") {
+    listener.serve_numbers(2, true, "HTTP/1.1 408 Request Timeout\r\nContent-Length: 0\r\n\r\n");
+  }
   int pauses = 0;
   client::FailoverOptions options;
   options.clock.wait_until = [&pauses](const client::WaitLimits&, client::RetryClock::TimePoint) {
