@@ -101,7 +101,7 @@ portable = get_option('portable') and not meson.is_subproject()
 # If one static library is missing, all are shared. In a mixture, a shared library would bring a
 # second copy of libstdc++ or OpenSSL into the process.
 foreach name : ['stdc++', 'sqlite3', 'ssl', 'crypto', 'boost_json', 'boost_program_options',
-    'freexl', 'minizip', 'z', 'expat', 'ldns', 'lber']
+    'boost_url', 'absl_base', 'utf8proc', 'freexl', 'minizip', 'z', 'expat', 'ldns', 'lber']
   if portable and not cpp.find_library(name, static: true, required: false).found()
     message('note: lib@0@.a is missing, so the binary uses shared libraries'.format(name))
     portable = false
@@ -168,6 +168,10 @@ endif
 boost_json = dependency('boost', modules: ['json'], static: portable, version: '>=1.81')
 boost_options = dependency('boost', modules: ['program_options'], static: portable,
   version: '>=1.81')
+
+boost_url = dependency('boost', modules: ['url'], static: portable, version: '>=1.81')
+absl_btree = dependency('absl_btree', static: portable)
+utf8proc = dependency('libutf8proc', static: portable)
 
 # The libraries that read workbooks, XML and DNS zone files.
 file_libraries = []

@@ -69,7 +69,8 @@ case $profile in
     packages+=(g++ meson ninja-build pkg-config ccache mold libasio-dev "libboost$boost-dev"
       "libboost-json$boost-dev" "libboost-program-options$boost-dev" libsqlite3-dev libssl-dev
       libgoogle-perftools-dev zlib1g-dev libexpat1-dev libfreexl-dev libldns-dev libminizip-dev
-      libldap-dev libkrb5-dev libfmt-dev doctest-dev curl python3)
+      libldap-dev libkrb5-dev libfmt-dev "libboost-url$boost-dev" libabsl-dev libutf8proc-dev
+      doctest-dev curl python3)
     # The static OpenSSL of Debian 13 refers to this library.
     [ "$system" != "debian 13" ] || packages+=(libzstd-dev)
     ;;

@@ -7,6 +7,7 @@ set -euo pipefail
 # Each entry has the library's name as `ipam version --verbose` prints it, its Debian package, and
 # the license under which we use it.
 libraries=(
+  'Abseil|libabsl-dev|Apache License 2.0'
   'Asio|libasio-dev|Boost Software License 1.0'
   'Boost|libboost1.*-dev|Boost Software License 1.0'
   'Expat|libexpat1-dev|MIT License'
@@ -20,6 +21,7 @@ libraries=(
   'OpenSSL|libssl-dev|Apache License 2.0'
   'SQLite|libsqlite3-dev|public domain'
   'tcmalloc|libgoogle-perftools-dev|BSD 3-Clause License'
+  'utf8proc|libutf8proc-dev|MIT License, and the Unicode license for its data'
   'zlib|zlib1g-dev|zlib License'
 )
 

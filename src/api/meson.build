@@ -35,6 +35,7 @@ api_sources = files(
   'filter/filter_syntax.cpp',
   'filter/finding.cpp',
   'filter/matching.cpp',
+  'filter/spellings.cpp',
   'filter/object_fields.cpp',
   'filter/pattern.cpp',
   'filter/prefix_search.cpp',
@@ -162,6 +163,6 @@ api_sources = files(
   'import/doubled_hosts.cpp',
 )
 api_lib = static_library('api', api_sources,
-  dependencies: [usual_api, base, ipam, transfer, http, boost_json])
+  dependencies: [usual_api, base, ipam, transfer, http, boost_json, utf8proc])
 api = declare_dependency(link_with: api_lib,
-  dependencies: [base, ipam, transfer, http, boost_json])
+  dependencies: [base, ipam, transfer, http, boost_json, utf8proc])

@@ -8,6 +8,7 @@
 #include <ctime>
 
 #include "base/log_queue.hpp"
+#include "base/unicode.hpp"
 
 namespace base {
 namespace {
@@ -33,33 +34,13 @@ std::string now_rfc3339() {
                      now.tv_usec / 1000);
 }
 
-// The bytes of the UTF-8 sequence that `text` begins with (RFC 3629 §4); 0: it is none.
-std::size_t sequence_bytes(std::string_view text) {
-  const auto byte = [&](std::size_t i) {
-    return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u;
-  };
-  const auto follows = [&](std::size_t i) { return (byte(i) & 0xc0) == 0x80; };
-  const unsigned first = byte(0), second = byte(1);
-  if (first < 0x80) return 1;
-  if (first >= 0xc2 && first <= 0xdf) return follows(1) ? 2 : 0;
-  if (first >= 0xe0 && first <= 0xef) {
-    if ((first == 0xe0 && second < 0xa0) || (first == 0xed && second > 0x9f)) return 0;
-    return follows(1) && follows(2) ? 3 : 0;
-  }
-  if (first >= 0xf0 && first <= 0xf4) {
-    if ((first == 0xf0 && second < 0x90) || (first == 0xf4 && second > 0x8f)) return 0;
-    return follows(1) && follows(2) && follows(3) ? 4 : 0;
-  }
-  return 0;
-}
-
 // One line of printable UTF-8, whatever the text is: it may come from a peer, a client or a file.
 std::string escaped(std::string_view text, LogFormat format) {
   const bool json = format == LogFormat::json;
   std::string out;
   while (!text.empty()) {
     const auto byte = static_cast<unsigned char>(text.front());
-    const std::size_t bytes = sequence_bytes(text);
+    const std::size_t bytes = utf8_sequence_bytes(text);
     const bool c1 = bytes == 2 && byte == 0xc2 && static_cast<unsigned char>(text[1]) < 0xa0;
     if (bytes == 0 && json)
       out += "\xef\xbf\xbd";  // U+FFFD

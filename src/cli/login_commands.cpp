@@ -9,6 +9,7 @@
 #include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/shown_time.hpp"
 #include "cli/saved_login.hpp"
 #include "cli/support/secret_input.hpp"
 #include "cli/target.hpp"

@@ -11,6 +11,7 @@ cli_sources = files(
   'commands/grant_commands.cpp', 'commands/cluster_status.cpp',
   'commands/token_commands.cpp', 'commands/transaction_commands.cpp', 'commands/vrf_commands.cpp',
   'commands/watch_command.cpp', 'common/arguments.cpp', 'common/draft_file.cpp',
+  'common/shown_time.cpp', 'common/wrapping.cpp',
   'common/canvas.cpp', 'common/card.cpp', 'common/output.cpp', 'completion.cpp', 'man_page.cpp',
   'command_names.cpp', 'common/help_text.cpp', 'filter_help.cpp', 'overview.cpp',
   'reference_commands.cpp', 'run.cpp', 'target.cpp', 'write_message.cpp',

@@ -21,6 +21,7 @@
 #include "cli/common/hints.hpp"
 #include "cli/common/masking.hpp"
 #include "cli/common/running_server.hpp"
+#include "cli/common/wrapping.hpp"
 #include "client/connection.hpp"
 #include "client/endpoint.hpp"
 #include "client/failover_connection.hpp"

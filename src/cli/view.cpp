@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/try.hpp"
+#include "cli/common/wrapping.hpp"
 
 namespace cli {
 namespace {

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 
 #include "base/text.hpp"
 #include "ipam/model/address.hpp"
@@ -137,16 +139,8 @@ std::string local_url(const Endpoint& listen, bool tls) {
 }
 
 std::string percent_encode(std::string_view text, std::string_view keep) {
-  std::string encoded;
-  for (const char c : text) {
-    const bool unreserved = is_host_character(c) || c == '~';
-    if (unreserved || keep.find(c) != std::string_view::npos) {
-      encoded.push_back(c);
-    } else {
-      encoded += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
-  return encoded;
+  const boost::urls::grammar::lut_chars kept(std::string(keep).c_str());
+  return boost::urls::encode({text.data(), text.size()}, boost::urls::unreserved_chars + kept);
 }
 
 }  // namespace client

@@ -1,6 +1,7 @@
 #include "http/message.hpp"
 
 #include <algorithm>
+#include <boost/url/pct_string_view.hpp>
 #include <array>
 
 #include "base/text.hpp"
@@ -67,12 +68,6 @@ constexpr std::array<Reason, 39> reasons{{{100, "Continue"},
                                           {505, "HTTP Version Not Supported"},
                                           {507, "Insufficient Storage"}}};
 
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  const char l = base::lower_case(c);
-  return l >= 'a' && l <= 'f' ? l - 'a' + 10 : -1;
-}
-
 const std::string* find_header(const std::vector<Header>& headers, std::string_view name) {
   for (const Header& header : headers)
     if (header.name.size() == name.size() && base::equal_ignoring_case(header.name, name))
@@ -80,10 +75,13 @@ const std::string* find_header(const std::vector<Header>& headers, std::string_v
   return nullptr;
 }
 
-bool decode_query_part(std::string_view part, std::string& out) {
-  std::string spaced(part);
-  std::replace(spaced.begin(), spaced.end(), '+', ' ');
-  return percent_decode(spaced, out);
+bool append_decoded(std::string_view text, std::string& out, bool is_plus_a_space) {
+  const auto encoded = boost::urls::make_pct_string_view({text.data(), text.size()});
+  if (!encoded || text.find("%00") != std::string_view::npos) return false;
+  boost::urls::encoding_opts options;
+  options.space_as_plus = is_plus_a_space;
+  encoded->decode(options, boost::urls::string_token::append_to(out));
+  return true;
 }
 
 }  // namespace
@@ -126,20 +124,7 @@ std::string_view reason_phrase(int status) {
 }
 
 bool percent_decode(std::string_view text, std::string& out) {
-  while (true) {
-    const std::size_t percent = text.find('%');
-    out.append(text.substr(0, percent));
-    if (percent == std::string_view::npos) return true;
-    text.remove_prefix(percent + 1);
-    if (text.size() < 2) return false;
-    const int high = hex_value(text[0]);
-    const int low = hex_value(text[1]);
-    if (high < 0 || low < 0) return false;
-    const int byte = high * 16 + low;
-    if (byte == 0) return false;
-    out.push_back(static_cast<char>(byte));
-    text.remove_prefix(2);
-  }
+  return append_decoded(text, out, false);
 }
 
 std::optional<std::vector<std::pair<std::string, std::string>>> parse_query(
@@ -151,8 +136,8 @@ std::optional<std::vector<std::pair<std::string, std::string>>> parse_query(
     if (pairs.size() == query_pairs_max) return std::nullopt;
     const std::size_t equals = std::min(pair.find('='), pair.size());
     auto& [key, value] = pairs.emplace_back();
-    if (!decode_query_part(pair.substr(0, equals), key)) return std::nullopt;
-    if (equals < pair.size() && !decode_query_part(pair.substr(equals + 1), value))
+    if (!append_decoded(pair.substr(0, equals), key, true)) return std::nullopt;
+    if (equals < pair.size() && !append_decoded(pair.substr(equals + 1), value, true))
       return std::nullopt;
   }
   return pairs;

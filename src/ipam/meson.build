@@ -61,5 +61,5 @@ ipam_lib = [static_library('ipam_core', ipam_sources, dependencies: [busy, base]
 ipam_machine_sources = files(
   'keys/key_store.cpp', 'rules/upkeep/clock_decisions.cpp', 'rules/limits.cpp', 'state_machine.cpp',
   'write_warnings.cpp')
-ipam = declare_dependency(dependencies: base, link_with: [ipam_lib,
+ipam = declare_dependency(dependencies: [base, absl_btree], link_with: [ipam_lib,
   static_library('ipam_machine', ipam_machine_sources, dependencies: [busy, base])])

@@ -25,18 +25,18 @@ LAYERS = {
     'raft/transport': {'raft/core', 'net', 'asio'},
     'raft/node': {'raft/core', 'raft/storage', 'raft/transport', 'raft/node', 'asio'},
     'raft/replica': {'raft/core', 'raft/storage', 'raft/transport', 'raft/node', 'sqlite', 'asio'},
-    'src/ipam': {'boost/unordered'},
+    'src/ipam': {'absl', 'boost/unordered'},
     'src/state': {'ipam', 'sqlite', 'sqlite3'},
     'src/transfer': {'ipam', 'boost/json'},
-    'src/http': {'net', 'asio'},
-    'src/api': {'ipam', 'transfer', 'http', 'boost/json'},
+    'src/http': {'net', 'asio', 'boost/url'},
+    'src/api': {'ipam', 'transfer', 'http', 'boost/json', 'utf8proc'},
     'src/netbox': {'api', 'ipam', 'http', 'transfer', 'boost/json'},
     'src/page': {'http'},
-    'src/client': {'api', 'ipam', 'http', 'net', 'boost/json'},
+    'src/client': {'api', 'ipam', 'http', 'net', 'boost/json', 'boost/url'},
     'src/oidc': {'client', 'http', 'net', 'ipam', 'boost/json', 'openssl'},
     'src/ldap': {'client', 'net'},
     'src/cli': {'client', 'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
-                'boost/program_options'},
+                'boost/program_options', 'utf8proc'},
     'src/syncer/follow': {'syncer/follow', 'cli/client', 'cli/common', 'api/services', 'client',
                           'http', 'boost/json'},
     'src/syncer': {'cli', 'client', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns',
@@ -66,7 +66,8 @@ SUBFOLDERS = {
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }
 ALWAYS = {'base', 'fmt'}
-LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options', 'fmt', 'doctest')
+LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options', 'fmt', 'doctest',
+             'boost/url', 'utf8proc')
 
 # Files without clocks, threads, sockets, files and randomness of their own. The shell of http is in
 # the files named; they alone see asio there.

@@ -1,7 +1,7 @@
 // Imports of files and pasted rows. Each result is checked through the API.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, way} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, discard, enter, openImport, pane, press, submit,
+import {checkAccessible, checkEqual, choose, dialog, discard, enter, openImport, pane, press, submit,
   untilEqual, upload, visit} from './steps.mjs';
 
 const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;

@@ -14,6 +14,7 @@ const separateErrorsMax = 3; // More errors of one kind share a row.
  * @property {number} position
  * @property {string} [source]
  * @property {string} [object]
+ * @property {string} [noun] the kind of the object, such as "VLAN group"
  * @property {string} [detail]
  * @property {string} [masked_detail] the detail without the secrets that it quotes
  * @property {string} [reason]
@@ -42,10 +43,8 @@ export const placeOf = ({source, position}) =>
 export function kindsOf(rows) {
   /** @type {Map<string, number>} */
   const counts = new Map();
-  for (const {object = '', outcome} of rows) {
-    const word = ['error', 'waiting', 'repeated'].includes(outcome) ? 'row' :
-      object.replace(/^(VLAN group|\S+).*/is, '$1');
-    const kind = word === 'vrf' ? 'VRF' : word;
+  for (const {noun = 'row', outcome} of rows) {
+    const kind = ['error', 'waiting', 'repeated'].includes(outcome) ? 'row' : noun;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
   }
   return [...counts].map(([kind, count]) => counted(count, kind)).join(', ')
@@ -92,14 +91,14 @@ function rangesOf(rows) {
 }
 
 /** @param {Row} row */
-export function detailsOf({outcome, object = '', fields = {}, values = {}, detail, others}) {
+export function detailsOf({outcome, noun = '', fields = {}, values = {}, detail, others}) {
   if (others)
     return [detail, make('b', {},
         `and ${counted(others.length, 'more such error')}, in rows ${rangesOf(others)}`)];
   if (detail) return [detail];
   const holder = textOf((fields.hostname ?? fields.name)?.[0]);
-  const isTaken = outcome === 'conflict' && holder && object.startsWith('allocation');
-  const kind = object.split(' ')[0].toLowerCase();
+  const isTaken = outcome === 'conflict' && holder && noun === 'allocation';
+  const kind = noun.toLowerCase();
   return [isTaken && `This address belongs to another host, ${holder}. `,
     outcome === 'conflict' && make('span', {class: 'quiet'}, 'Not applied: '),
     ...Object.entries(values).map(([name, value]) =>

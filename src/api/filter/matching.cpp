@@ -7,6 +7,7 @@
 #include "api/filter/clue.hpp"
 #include "api/filter/condition.hpp"
 #include "api/filter/folded_search.hpp"
+#include "api/filter/spellings.hpp"
 #include "base/ascii.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -139,12 +140,21 @@ bool has_address_start(std::string_view text, std::string_view start) {
   return false;
 }
 
+Clue clue_of_spellings(const std::vector<std::string>& spellings, const auto& clue_of_one) {
+  if (spellings.size() == 1) return clue_of_one(spellings.front());
+  std::vector<Clue> clues;
+  clues.reserve(spellings.size());
+  for (const std::string& one : spellings) clues.push_back(clue_of_one(one));
+  return Clue::any_of(std::move(clues));
+}
+
 }  // namespace
 
-TextMatch::TextMatch(const ipam::Address& address) : address_(address) {}
+TextMatch::TextMatch(const ipam::Address& address) : spellings_(1), address_(address) {}
 
 TextMatch::TextMatch(std::string_view wanted)
-    : wanted_(base::fold_case(wanted)),
+    : spellings_(folded_spellings(wanted)),
+      wanted_(spellings_.front()),
       mac_(mac_of(wanted_)),
       mac_part_(mac_part_of(wanted_)),
       is_address_start_(is_address_start(wanted_)) {}
@@ -180,12 +190,13 @@ bool TextMatch::in(std::string_view text) const {
   if (!mac_.empty()) return has_mac(text, mac_);
   if (is_number_) return has_whole_number(text, wanted_);
   if (is_address_start_) return has_address_start(text, wanted_);
-  return has_folded(text, wanted_);
+  return std::ranges::any_of(spellings_,
+                             [text](const std::string& one) { return has_folded(text, one); });
 }
 
 Clue TextMatch::clue() const {
   if (address_) return clue_of_mentions(*address_);
-  if (mac_part_.empty() && mac_.empty()) return Clue::of_part(wanted_);
+  if (mac_part_.empty() && mac_.empty()) return clue_of_spellings(spellings_, Clue::of_part);
   TextClue digits{[part = mac_.empty() ? mac_part_ : mac_](std::string_view text) {
     return has_mac(text, part);
   }};
@@ -197,12 +208,14 @@ Clue TextMatch::clue() const {
 }
 
 Clue TextMatch::clue_of_observations() const {
-  TextClue seen{[match = *this](std::string_view one) {
-    return match.in(one) || match.in_mac(one);
-  }};
-  seen.source = ipam::TextSource::observed;
-  seen.needle.add_part(wanted_);
-  return Clue::of_text(std::move(seen));
+  return clue_of_spellings(spellings_, [this](const auto& part) {
+    TextClue seen{[match = *this](std::string_view one) {
+      return match.in(one) || match.in_mac(one);
+    }};
+    seen.source = ipam::TextSource::observed;
+    seen.needle.add_part(part);
+    return Clue::of_text(std::move(seen));
+  });
 }
 
 bool TextMatch::in(const ipam::Network& network) const {

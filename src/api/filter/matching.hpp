@@ -58,6 +58,7 @@ class TextMatch {
   Clue clue_of_observations() const;
 
  private:
+  std::vector<std::string> spellings_;  // See folded_spellings().
   std::string wanted_;  // in lower case
   std::string mac_;     // its 12 digits, where it is one
   std::string mac_part_;  // its digits, if it can be a part of a MAC address

@@ -137,7 +137,7 @@ class HistoryPage {
     query.revision = filter.revision;
     if (filter.object && !filter.is_of_network()) query.resource = to_string(*filter.object);
     if (!query.resource) {
-      query.message_text = filter.message_text;
+      query.message_texts = filter.message_texts;
       query.places = places(state);
       return query;
     }

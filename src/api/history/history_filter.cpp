@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/matching.hpp"
+#include "api/filter/spellings.hpp"
 #include "api/history/object_changes.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -84,7 +85,8 @@ base::Result<HistoryFilter, http::Response> HistoryFilter::read(const Query& que
   HistoryFilter filter;
   filter.caller = caller;
   filter.actor = query.text("actor");
-  filter.message_text = base::fold_case(query.text("q").value_or(""));
+  filter.message_texts = folded_spellings(query.text("q").value_or(""));
+  std::erase(filter.message_texts, "");
   if (auto refusal = read_history_place(query, filter)) return base::fail(*std::move(refusal));
   if (auto refusal = read_history_actions(query, filter)) return base::fail(*std::move(refusal));
   TRY(const auto revision, query.whole_number("revision", ipam::number_max, 0));
@@ -112,8 +114,8 @@ bool HistoryFilter::may_match(const HistoryEntry& entry) const {
   const ipam::AuditEntry& audit = entry.audit;
   return (!actor || *actor == audit.user) && among(actions, audit.action) &&
          (!object || entry.id == object || is_of_network()) &&
-         (message_text.empty() ||
-          base::fold_case(audit.message).find(message_text) != std::string::npos);
+         (message_texts.empty() ||
+          ipam::AuditQuery{.message_texts = message_texts}.matches_message(audit.message));
 }
 
 bool HistoryFilter::needs_versions(const HistoryEntry& entry) const {

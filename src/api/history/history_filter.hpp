@@ -41,8 +41,8 @@ struct HistoryFilter {
   std::optional<std::string> actor;
   std::optional<ipam::Revision> revision;
   std::vector<std::string> actions;
-  std::string message_text;  // The text to search for in messages, case-folded.
-  Filter labels;             // This has the conditions on the site and the tenant.
+  std::vector<std::string> message_texts;  // The spellings of the text to find in messages.
+  Filter labels;                           // This has the conditions on the site and the tenant.
   Caller caller;
 
   // Reads the filters from the query string. On failure, returns the HTTP error response.

@@ -67,6 +67,14 @@ std::string row_title(const LabelRow& row) {
   return fmt::format("{} {}", ipam::noun_of(row.kind), row.name);
 }
 std::string row_title(const FieldRow& row) { return "field " + row.field.key; }
+std::string_view row_noun(const VrfRow&) { return "VRF"; }
+std::string_view row_noun(const NetworkRow&) { return "network"; }
+std::string_view row_noun(const AllocationRow&) { return "allocation"; }
+std::string_view row_noun(const ReservationRow&) { return "reservation"; }
+std::string_view row_noun(const VlanRow&) { return "VLAN"; }
+std::string_view row_noun(const LabelRow& row) { return ipam::noun_of(row.kind); }
+std::string_view row_noun(const FieldRow&) { return "field"; }
+
 std::string object_title(const transfer::Object& object) {
   return std::visit([](const auto& row) { return row_title(row); }, object);
 }
@@ -714,6 +722,7 @@ std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMa
   for (const transfer::Row& row : plan.rows) {
     const ipam::RowTerms& of_row = terms.empty() ? none : terms[changes.size()];
     ImportChange change{row.position, object_title(row.object), "create", {}, row.source};
+    change.noun = std::visit([](const auto& one) { return row_noun(one); }, row.object);
     const bool exists =
         std::visit(Describe{state, caller, of_row, change, on_conflict}, row.object);
     normalizer.apply(row.object, change.fields);

@@ -105,6 +105,7 @@ struct ImportChange {
   };
   std::vector<Field> fields;  // the fields that the row changes or sets
   std::string source = {};
+  std::string_view noun = {};  // The kind of the object, such as "network" or "VLAN group".
 };
 std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMachine& state,
                                      const Caller& caller, ipam::OnConflict on_conflict,

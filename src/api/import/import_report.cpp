@@ -160,6 +160,7 @@ void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
     write_file_position(json, row);
     if (row.change != nullptr) {
       json.text("object", row.change->object);
+      json.text("noun", row.change->noun);
       const std::string_view action = row.change->action;
       json.text("outcome", action == "keep" ? kept : action);
       if (row.is_repeated) json.boolean("repeated", true);
@@ -225,8 +226,7 @@ std::vector<ImportChange> with_repeats_compared(const ImportedFile& file,
   for (std::size_t i = 0; i < changes.size(); ++i) {
     ImportChange& change = changes[i];
     // Fields for different kinds of objects may share a key.
-    if (change.action != "create" || refused.contains(i) || change.object.starts_with("field "))
-      continue;
+    if (change.action != "create" || refused.contains(i) || change.noun == "field") continue;
     const auto [values, is_first] = created.try_emplace(change.object);
     for (ImportChange::Field& field : change.fields) {
       std::string& value = values->second.try_emplace(field.name, field.before).first->second;

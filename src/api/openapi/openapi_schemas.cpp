@@ -279,6 +279,7 @@ const SchemaText schemas[] = {
 "type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
 "source":{"description":"The sheet that contains the row","type":"string"},
 "object":{"type":"string"},
+"noun":{"description":"The kind of a valid row's object, such as VLAN group","type":"string"},
 "outcome":{"type":"string","enum":["create","update","unchanged","skip","error"]},
 "fields":{"description":"The stored and new values of the fields that differ","type":"object"},
 "values":{"description":"The fields of a new object","type":"object"},

@@ -19,6 +19,7 @@
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/wrapping.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "cli/target.hpp"
 #include "server/config/options.hpp"

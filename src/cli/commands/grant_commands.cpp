@@ -6,6 +6,7 @@
 
 #include "base/try.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/shown_time.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"

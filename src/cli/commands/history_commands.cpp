@@ -8,6 +8,7 @@
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/card.hpp"
+#include "cli/common/shown_time.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/support/address_argument.hpp"

@@ -8,6 +8,7 @@
 
 #include "base/try.hpp"
 #include "cli/common/packed.hpp"
+#include "cli/common/wrapping.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/support/drawing.hpp"

@@ -1,4 +1,5 @@
 #include "cli/commands.hpp"
+#include "cli/common/shown_time.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"

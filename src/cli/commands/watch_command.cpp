@@ -2,6 +2,8 @@
 
 #include "base/text.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/shown_time.hpp"
+#include "cli/common/wrapping.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
 #include "cli/view.hpp"

@@ -1,12 +1,11 @@
-// Decides the widths, colors and line breaks of everything that is printed for people. Cards
-// (card.hpp), tables (output.hpp), drawings and the help build on it. This code does no I/O.
+// Decides how a terminal shows a text: its color, its escapes and its width. Cards (card.hpp),
+// tables (output.hpp), drawings and the help build on it. This code does no I/O.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace cli {
 
@@ -35,30 +34,5 @@ std::size_t width_of(std::string_view text, const Canvas& canvas = {});
 // would look like another.
 std::string cut(std::string_view text, std::size_t width);
 bool is_address_word(std::string_view word);  // This includes CIDRs and ranges.
-
-// Appends the words to `line`, and begins an indented line wherever the next word does not fit.
-// Each line but the last ends with `continuation`.
-std::string fill_lines(std::string line, const std::vector<std::string_view>& words,
-                       std::size_t indent, std::size_t width, std::string_view continuation = "");
-
-// Returns complete lines with the printable text, of which the first begins with `start`. The text
-// keeps its line breaks. A word, such as an address, is never split, and neither is a command in
-// backticks or on an indented line.
-std::string wrapped(std::string start, std::string_view text, std::size_t indent,
-                    const Canvas& canvas, Tone tone = Tone::plain);
-// Like wrapped(), but for a text that a user has entered. It may be split at every space.
-std::string wrapped_value(std::string start, std::string_view text, std::size_t indent,
-                          const Canvas& canvas, Tone tone = Tone::plain);
-// Wraps each line of a report on its own, and indents its continuation.
-std::string wrapped_report(std::string_view lines, const Canvas& canvas);
-
-// Wraps the paragraphs of a text again if their fixed line breaks do not suit the canvas.
-std::string reflowed(std::string_view text, const Canvas& canvas);
-
-enum class TimeDetail : std::uint8_t { day, minute, second };
-// Turns an RFC 3339 time into "2026-01-15 10:30 UTC". Any other text is returned as it is.
-std::string shown_time(std::string_view time, TimeDetail detail = TimeDetail::minute);
-// Returns an RFC 3339 time with its milliseconds, which the API omits if they are 0.
-std::string aligned_time(std::string time);
 
 }  // namespace cli

@@ -1,4 +1,5 @@
 #include "cli/common/card.hpp"
+#include "cli/common/wrapping.hpp"
 
 #include <fmt/format.h>
 

@@ -8,6 +8,7 @@
 
 #include "base/text.hpp"
 #include "cli/common/canvas.hpp"
+#include "cli/common/wrapping.hpp"
 
 namespace cli {
 namespace {

@@ -9,6 +9,8 @@
 #include "base/assert.hpp"
 #include "base/text.hpp"
 #include "cli/common/packed.hpp"
+#include "cli/common/shown_time.hpp"
+#include "cli/common/wrapping.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
 namespace cli {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cli/common/canvas.hpp"
+#include "cli/common/shown_time.hpp"
 #include "client/json.hpp"
 
 namespace cli {

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "cli/common/output.hpp"
+#include "cli/common/wrapping.hpp"
 
 namespace cli {
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/common/object_text.hpp"
+#include "cli/common/shown_time.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/object_facts.hpp"
 #include "ipam/model/address.hpp"

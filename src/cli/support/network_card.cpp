@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "cli/common/duration.hpp"
+#include "cli/common/shown_time.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lists/id_names.hpp"
 #include "cli/support/object_facts.hpp"

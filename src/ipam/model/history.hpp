@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/unicode.hpp"
 #include "base/large_variant.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
@@ -57,16 +58,23 @@ struct AuditQuery {
   // `resource`, `actor` and `action` are ignored with this. The answer may have entries of
   // other places, and fewer than the limit. Only an empty answer means that there are no more.
   std::optional<AuditPlacesQuery> places = std::nullopt;
-  // Searches the messages for this text, whose case is folded. The rules of `places` apply.
-  std::string message_text = {};
+  // Searches the messages for any of these case-folded texts. The rules of `places` apply.
+  std::vector<std::string> message_texts = {};
   // If there are any, an entry has its message only if its complete write lies in these VRFs.
   std::vector<VrfId> readable_vrfs = {};
-  // It cannot be combined with `resource`, `places` or `message_text`.
+  // It cannot be combined with `resource`, `places` or `message_texts`.
   bool is_oldest_first = false;
   // `until` is the limit of a retention period, so jumps of the clock do not count (AgeLimit).
   bool discounts_jumps = false;
 
-  bool is_search() const { return places || !message_text.empty(); }
+  bool is_search() const { return places || !message_texts.empty(); }
+  bool matches_message(std::string_view message) const {
+    if (message_texts.empty()) return true;
+    const std::string folded = base::fold_case(message);
+    for (const std::string& text : message_texts)
+      if (folded.find(text) != std::string::npos) return true;
+    return false;
+  }
 };
 // Is what this node has on its disk what was written there?
 struct VerifyQuery {};

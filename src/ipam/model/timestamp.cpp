@@ -3,36 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 
 #include "base/text.hpp"
 
 namespace ipam {
 
 namespace {
-
-struct Date {
-  std::int64_t year;
-  unsigned month;
-  unsigned day;
-};
-
-// Converts days since 1970-01-01 to a date in the proleptic Gregorian calendar. Internally, years
-// begin in March so that the leap day comes last (H. Hinnant, "chrono-compatible low-level date
-// algorithms").
-Date date_of(std::int64_t days) {
-  constexpr std::int64_t days_of_era = 146097;  // 400 years
-  days += 719468;                               // since 0000-03-01
-  const std::int64_t era = (days >= 0 ? days : days - (days_of_era - 1)) / days_of_era;
-  const auto day_of_era = static_cast<unsigned>(days - era * days_of_era);
-  const unsigned year_of_era =
-      (day_of_era - day_of_era / 1460 + day_of_era / 36524 - day_of_era / 146096) / 365;
-  const unsigned day_of_year =
-      day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-  const unsigned month_from_march = (5 * day_of_year + 2) / 153;
-  const unsigned day = day_of_year - (153 * month_from_march + 2) / 5 + 1;
-  const unsigned month = month_from_march < 10 ? month_from_march + 3 : month_from_march - 9;
-  return {era * 400 + year_of_era + (month <= 2 ? 1 : 0), month, day};
-}
 
 constexpr char digit_of(unsigned number) { return static_cast<char>('0' + number); }
 
@@ -45,17 +22,6 @@ constexpr auto digit_pairs = [] {
 // REQUIRES: number < 100.
 inline char* write_two(char* at, unsigned number) {
   return std::copy_n(digit_pairs[number].data(), 2, at);
-}
-
-// The inverse of date_of(), from the same paper. REQUIRES: year > 0.
-std::int64_t days_of(std::int64_t year, std::int64_t month, std::int64_t day) {
-  if (month <= 2) --year;
-  const std::int64_t era = year / 400;
-  const std::int64_t year_of_era = year - era * 400;
-  const std::int64_t day_of_year = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
-  const std::int64_t day_of_era =
-      year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-  return era * 146097 + day_of_era - 719468;
 }
 
 // Parses a UTC offset such as "Z" or "+01:30", and returns it in minutes.
@@ -98,37 +64,30 @@ std::optional<TimeMs> parse_rfc3339(std::string_view text) {
   const auto offset_minutes = parse_offset(text);
   // The value 60 is allowed for a leap second, which is treated as the first second of the next
   // minute.
-  if (!offset_minutes || year < 1970 || month < 1 || month > 12 || day < 1 || hour > 23 ||
-      minute > 59 || second > 60)
+  const auto date = std::chrono::year(static_cast<int>(year)) / static_cast<int>(month) /
+                    static_cast<int>(day);
+  if (!offset_minutes || year < 1970 || !date.ok() || hour > 23 || minute > 59 || second > 60)
     return std::nullopt;
-  const std::int64_t days = days_of(year, month, day);
-  // Convert the result back to detect an invalid date such as February 30.
-  const Date back = date_of(days);
-  if (back.month != month || back.day != day) return std::nullopt;
+  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
   const TimeMs time =
       (((days * 24 + hour) * 60 + minute - *offset_minutes) * 60 + second) * 1000 + ms;
   return time >= 0 && time <= time_ms_max ? std::optional(time) : std::nullopt;
 }
 
 char* write_rfc3339(char* at, TimeMs time) {
-  constexpr std::int64_t day_ms = 86'400'000;
-  std::int64_t days = time / day_ms;
-  std::int64_t ms = time % day_ms;
-  if (ms < 0) {
-    ms += day_ms;
-    --days;
-  }
-  const Date date = date_of(days);
-  const auto year = static_cast<unsigned>(std::max<std::int64_t>(date.year, 0) % 10'000);
-  const auto ms_of_day = static_cast<unsigned>(ms);
+  const std::chrono::sys_time<std::chrono::milliseconds> moment{std::chrono::milliseconds(time)};
+  const auto midnight = std::chrono::floor<std::chrono::days>(moment);
+  const std::chrono::year_month_day date(midnight);
+  const auto year = static_cast<unsigned>(std::max(static_cast<int>(date.year()), 0));
+  const auto ms_of_day = static_cast<unsigned>((moment - midnight).count());
   // A year can have more than four digits, because a lease created late in 9999 ends after that
   // year.
-  if (date.year > 9999) at = std::to_chars(at, at + 8, date.year / 10'000).ptr;
-  at = write_two(write_two(at, year / 100), year % 100);
+  if (year > 9999) at = std::to_chars(at, at + 1, year / 10'000).ptr;
+  at = write_two(write_two(at, year / 100 % 100), year % 100);
   *at++ = '-';
-  at = write_two(at, date.month);
+  at = write_two(at, static_cast<unsigned>(date.month()));
   *at++ = '-';
-  at = write_two(at, date.day);
+  at = write_two(at, static_cast<unsigned>(date.day()));
   *at++ = 'T';
   at = write_two(at, ms_of_day / 3'600'000);
   *at++ = ':';

@@ -15,7 +15,7 @@ std::vector<ipam::AuditEntry> Database::search_entries(const ipam::AuditQuery& q
   std::optional<AuditSets> sets;
   if (audit_ && query.places)
     sets.emplace(connection_, *audit_, cut, holders, *query.places, search);
-  if (!query.message_text.empty()) {
+  if (!query.message_texts.empty()) {
     if (!messages_) return {};
     messages_->narrow(search, query);
   }

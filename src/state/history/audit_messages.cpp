@@ -6,7 +6,6 @@
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
-#include "base/unicode.hpp"
 #include "state/tables/row_checksum.hpp"
 
 namespace state {
@@ -112,8 +111,7 @@ AuditBlock AuditMessages::newest_match(AuditSearch& search, const ipam::AuditQue
   for (std::size_t compared = 1; found.bits == 0 && select_older_.step(); ++compared) {
     search.charge(compared_message_cost);
     const StoredMessage message = read_message(select_older_);
-    if (message.is_visible_in(query.readable_vrfs) &&
-        base::fold_case(message.text).find(query.message_text) != std::string::npos) {
+    if (message.is_visible_in(query.readable_vrfs) && query.matches_message(message.text)) {
       found = AuditBlock::ending_at(std::min(message.last_entry, highest));
       const AuditBlock earlier = AuditBlock::ending_at(message.first_entry - 1);
       if (earlier.number == found.number) found.bits &= ~earlier.bits;

@@ -64,7 +64,7 @@ class AuditMessages {
   // Fills in the message of each entry in `entries`. A message is omitted if the reader who made
   // `query` may not see it.
   void attach(std::vector<ipam::AuditEntry>& entries, const ipam::AuditQuery& query);
-  // Narrows the search to the entries whose message contains query.message_text. The query must
+  // Narrows the search to the entries whose message matches the query. The query must
   // outlive the search.
   void narrow(AuditSearch& search, const ipam::AuditQuery& query);
 

@@ -58,15 +58,15 @@ void TextReader::take_encoded(std::string_view bytes, std::string& text, Finding
 }
 
 void TextReader::stop_at_invalid_byte(Findings& findings) const {
+  const std::string name = encoding_.name.empty() ? "UTF-8" : encoding_.name;
   if (has_mark_)
-    return findings.stop(line_, fmt::format("this line is not valid {}, which the file's byte order "
-                                            "mark names: correct the line, and save the file again",
-                                            encoding_.name));
+    return findings.stop(line_, fmt::format("this line is not valid {}, which the file's byte "
+                                            "order mark names: correct the line, and save the file "
+                                            "again", name));
   findings.stop(line_,
-                fmt::format("this line is not {} text: save the file as UTF-8 (in Excel: CSV UTF-8), "
-                            "or specify its encoding (--encoding in the CLI, encoding in the API), "
-                            "such as windows-1252 or utf-16le",
-                            encoding_.name.empty() ? "UTF-8" : encoding_.name),
+                fmt::format("this line is not {} text: save the file as UTF-8 (in Excel: CSV "
+                            "UTF-8), or specify its encoding (--encoding in the CLI, encoding in "
+                            "the API), such as windows-1252 or utf-16le", name),
                 "WRONG_ENCODING");
 }
 

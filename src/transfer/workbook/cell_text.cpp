@@ -8,6 +8,7 @@
 #include <cmath>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
 namespace transfer::workbook {
@@ -75,13 +76,6 @@ std::optional<std::uint32_t> escape_at(std::string_view text) {
   if (text.size() < escape_bytes || !text.starts_with("_x") || text[escape_bytes - 1] != '_')
     return std::nullopt;
   return base::parse_integer<std::uint32_t>(text.substr(2, 4), 16);
-}
-
-void append_code_point(std::string& out, std::uint32_t code) {
-  const int more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  const std::uint32_t lead = more == 0 ? 0 : 0xff80u >> more;
-  out += static_cast<char>(lead | code >> (6 * more));
-  for (int i = more; i-- > 0;) out += static_cast<char>(0x80 | (code >> (6 * i) & 0x3f));
 }
 
 // Removes an _xHHHH_ escape from the start of the text and returns its code point. `unit` is the
@@ -240,7 +234,7 @@ std::string unescaped(std::string_view text) {
   while (!text.empty()) {
     const auto unit = escape_at(text);
     if (unit && !text.starts_with("_x000D_")) {
-      append_code_point(out, take_escape(text, *unit));
+      base::append_utf8(out, take_escape(text, *unit));
       continue;
     }
     const char c = unit ? '\n' : text.front();

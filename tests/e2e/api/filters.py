@@ -156,6 +156,23 @@ def an_exact_filter_that_finds_nothing_is_explained_and_not_widened(env):
 
 
 @test()
+def a_search_finds_both_spellings_of_an_accent(env):
+    _, client = start_server(env)
+    spellings = ['Z\u00fcrich', 'Zu\u0308rich']
+    for number, word in enumerate(spellings):
+        cidr = f'10.0.{number}.0/24'
+        env.ipam('network', 'add', cidr, '--description', word, '--message', f'For {word}',
+                 '--server', f'http://127.0.0.1:{client.port}')
+        client.post('/allocations', {'cidr': cidr, 'description': word})
+    # The third search uses the text index.
+    for word, path in itertools.product(
+            spellings * 2, ('/search?q', '/allocations?where', '/networks?where', '/history?q')):
+        name, _, key = path.partition('?')
+        found = json.dumps(client.get(f'{name}?{urlencode({key: word.upper()})}'))
+        check(all(json.dumps(one)[1:-1] in found for one in spellings), f'{path}: {found}')
+
+
+@test()
 def a_corrected_filter_selects_what_was_meant(env):
     _, client = start_server(env)
     client.post('/networks', {'cidr': '10.0.0.0/24', 'metadata': {'site': 'Zürich'}})

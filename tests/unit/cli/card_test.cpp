@@ -1,4 +1,6 @@
 #include "cli/common/card.hpp"
+#include "cli/common/shown_time.hpp"
+#include "cli/common/wrapping.hpp"
 
 #include <doctest/doctest.h>
 

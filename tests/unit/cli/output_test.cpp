@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "cli/common/output.hpp"
+#include "cli/common/wrapping.hpp"
 
 using cli::Column;
 using cli::field;

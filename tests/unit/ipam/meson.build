@@ -1,4 +1,4 @@
-test('ipam', executable('test_ipam', 'address_set_test.cpp', 'address_test.cpp', 'btree_test.cpp',
+test('ipam', executable('test_ipam', 'address_set_test.cpp', 'address_test.cpp',
   'clock_test.cpp', 'command_test.cpp', 'digest_test.cpp', 'free_blocks_test.cpp',
   'former_owners_test.cpp', 'grace_test.cpp',
   'idempotency_test.cpp', 'import_test.cpp', 'model_test.cpp', 'moving_hosts_test.cpp',

@@ -33,7 +33,6 @@ std::string dump(const AddressPlan& plan) {
         if (state.withheld->nobodys.is_free(v, v)) text += " " + to_string(v);
     }
     text += " held";
-    state.allocations.check_invariants();
     for (const PackedAllocation held : state.allocations) text += " " + to_string(held.id());
     if (state.hostnames) {
       std::set<std::uint64_t> named, indexed;
@@ -48,7 +47,6 @@ std::string dump(const AddressPlan& plan) {
     text += " allocated " + to_string(state.allocated) + " in " +
             (parent == nullptr ? "none" : to_string(parent->network.id)) + "\n";
   }
-  plan.allocations().check_invariants();
   for (const PackedAllocation held : plan.allocations())
     text += to_string(held.id()) + " " + to_string(held.first()) + " " +
             std::string(held.hostname()) + "\n";

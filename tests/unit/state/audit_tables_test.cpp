@@ -331,7 +331,7 @@ ipam::AuditQuery random_query(Store& store, const ScannedEntry& like, base::Rand
   if (random.chance(40)) places.conditions.push_back({action, {like.audit.action, "ip_released"}});
   if (random.chance(10)) places.conditions.push_back({site, {unit::random_label_name(random)}});
   if (random.chance(10)) places.resources = {like.audit.resource, "net-1"};
-  if (random.chance(15)) query.message_text = "ticket 1";
+  if (random.chance(15)) query.message_texts = {"ticket 1"};
   if (random.chance(10)) query.revision = like.audit.revision;
   if (random.chance(20)) query.from = like.audit.id;
   return query;
@@ -346,7 +346,7 @@ bool passes(Store& store, const ipam::AuditQuery& query, const ScannedEntry& ent
     return std::ranges::count(one.any_of, is_actor ? audit.user : audit.action) > 0;
   };
   return audit.id >= query.from && query.revision.value_or(audit.revision) == audit.revision &&
-         base::fold_case(audit.message).find(query.message_text) != std::string::npos &&
+         query.matches_message(audit.message) &&
          (places.resources.empty() || std::ranges::count(places.resources, audit.resource) > 0) &&
          (!places.prefix || lies_in({.prefix = places.prefix}, entry.id, entry.change)) &&
          (!places.network || lies_in({.network = places.network}, entry.id, entry.change)) &&

@@ -81,9 +81,9 @@ TEST_CASE("a byte order mark wins over the named encoding") {
 
 TEST_CASE("colours of a terminal, NULs at the end and no-break spaces are no part of a text") {
   const Read read_text =
-      read(Format::csv, "\xef\xbb\xbf" + std::string("cidr,description\n10.0.0.0/8,\x1b[32mB\xc2\xa0"
+      read(Format::csv, std::string("\ufeffcidr,description\n10.0.0.0/8,\x1b[32mB\xc2\xa0"
                                     "1\x1b[0m\0\n",
-                                    43));
+                                    46));
   CHECK(read_text.only<NetworkRow>().description == "B 1");
 }
 

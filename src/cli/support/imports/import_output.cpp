@@ -10,6 +10,7 @@
 #include "api/core/warnings.hpp"
 #include "api/import/account_json.hpp"
 #include "base/shell_quoting.hpp"
+#include "cli/common/wrapping.hpp"
 #include "cli/lists/list.hpp"
 #include "transfer/tables/secret_columns.hpp"
 
