@@ -143,17 +143,18 @@ export async function signInBy(name) {
   shared = null;
 }
 
-/** The secret of a token for each VRF. */
+/** The secret of a token for each server and VRF. */
 const limitedTokens = new Map();
 
 /** Repeats a flow with a token of only its VRF. It fails if the server refuses a request. */
 async function repeatLimited(name, act, options) {
   const vrf = /^#\/vrf\/([^/?]+)/.exec(options.hash ?? '')?.[1] ?? 'default';
-  if (!limitedTokens.has(vrf))
-    limitedTokens.set(vrf,
+  const key = `${way.api} ${vrf}`;
+  if (!limitedTokens.has(key))
+    limitedTokens.set(key,
         (await api('tokens', {name: `only-${vrf}`, role: 'editor', vrfs: [vrf]})).secret);
   const storage = {cookies: [], origins: [{origin: new URL(url).origin,
-    localStorage: [{name: tokenName, value: limitedTokens.get(vrf)}]}]};
+    localStorage: [{name: tokenName, value: limitedTokens.get(key)}]}]};
   await flow(`${name}, limited to one VRF`, act,
       {...options, storageState: storage, allowsRefusals: false});
 }

@@ -70,20 +70,27 @@ def run_days_ago(env, days, directory, command):
     env.run(['env', *clock, f'FAKETIME=-{days}d', './ipam', *command, '--db', directory])
 
 
+def start_own(name, env):
+    """Starts a standalone server that will hold only the objects of one part."""
+    url = f'http://127.0.0.1:{start_server(env, "--db", env.path(name))[1].port}'
+    return {name: {'url': url, 'api': url}}
+
+
+def start_with_tokens(name, env):
+    """Starts a standalone server that requires tokens, so that a user can be limited to a VRF."""
+    database = ('--db', env.path(name))
+    url = f'http://127.0.0.1:{start_server(env, *database, "--auth", "required")[1].port}'
+    token = env.ipam('token', 'create', 'admin', '--role', 'admin', *database, '--output', 'json')
+    return {name: {'url': url, 'api': url, 'token': json.loads(token.stdout)['secret']}}
+
+
 def start_aged(env):
     """Starts a standalone server with hosts that are old enough to be silent."""
     directory = env.path('aged')
     for cidr in ('10.64.1.0/24', '10.64.2.0/24', '10.64.3.0/24'):
         run_days_ago(env, 2, directory, ['network', 'add', cidr])
         run_days_ago(env, 2, directory, ['allocate', cidr, '--count', '2', '--scattered'])
-    url = f'http://127.0.0.1:{start_server(env, "--db", directory)[1].port}'
-    return {'aged': {'url': url, 'api': url}}
-
-
-def start_own(name, env):
-    """Starts a standalone server that will hold only the objects of one part."""
-    url = f'http://127.0.0.1:{start_server(env, "--db", env.path(name))[1].port}'
-    return {name: {'url': url, 'api': url}}
+    return start_with_tokens('aged', env)
 
 
 def start_grown(env):
@@ -92,7 +99,7 @@ def start_grown(env):
     run_days_ago(env, 366, directory, ['network', 'add', '10.1.0.0/24'])
     for days in range(365, 0, -30):
         run_days_ago(env, days, directory, ['allocate', '10.1.0.0/24', '--count', '17'])
-    return start_own('capacity', env)
+    return start_with_tokens('capacity', env)
 
 
 def start_second_demo(env):
@@ -230,7 +237,8 @@ def start_servers(run, parts):
                 (start_standalone, env, {'alone', 'migration', 'demo'}),
                 (start_aged, env, {'aged'}), (start_grown, env, {'capacity'}),
                 (start_second_demo, env, {'agreement'}),
-                (functools.partial(start_own, 'filters'), env, {'filters'}),
+                (functools.partial(start_with_tokens, 'alone-token'), env, {'alone-token'}),
+                (functools.partial(start_with_tokens, 'filters'), env, {'filters'}),
                 (functools.partial(start_own, 'fields'), env, {'fields'}),
                 (functools.partial(start_own, 'traffic'), env, {'traffic'}),
                 (functools.partial(start_own, 'confirmations'), env, {'confirmations'}),

@@ -27,7 +27,8 @@ const {id} = await api('networks', {vrf, cidr: office, gateway: ip(1)});
 const {id: quietId} = await api('networks', {vrf, cidr: quiet});
 await api('allocations', {network_id: quietId, hostname: 'planned'});
 
-await flow('without observations, nothing about discovery is shown or loaded', async (page) => {
+await readingFlow('without observations, nothing about discovery is shown or loaded',
+    async (page) => {
   await line(page, '10.78.0.1').waitFor();
   checkEqual(await page.locator('.mark, .findings:visible').count(), 0);
   checkEqual(await page.getByRole('columnheader', {name: 'Discovery'}).count(), 0);
@@ -228,7 +229,8 @@ await api('networks', {vrf, cidr: '10.90.0.0/16',
 await api('networks', {vrf, cidr: '10.90.9.0/24', metadata: {'site': 'Seen', 'dhcp.lease': '900'}});
 await observe({ip: '10.90.0.1'});
 
-await flow('a subnet shows what it inherits, and its site shows an observed host', async (page) => {
+await readingFlow('a subnet shows what it inherits, and its site shows an observed host',
+    async (page) => {
   await pane(page).getByText('10.0.0.53 (from 10.90.0.0/16)').waitFor();
   checkEqual(await pane(page).getByText('600 (from').count(), 0);
   await pane(page).getByRole('link', {name: 'Seen', exact: true}).last().click();

@@ -45,7 +45,7 @@ await flow('another VRF opens on the same page', async (page) => {
   await row(page, '10.71.0.0/16').waitFor({state: 'detached'});
 }, {hash: `${home}/networks`});
 
-await flow('a link opens its object', async (page) => {
+await readingFlow('a link opens its object', async (page) => {
   await heading(page, 'Overview');
   for (const [hash, title] of [[`#/find/${inside.id}`, '10.71.12.5'], [`${home}/system`, 'System'],
     [`#/find/${network.id}`, phones], [`${home}?sel=192.0.2.1`, '192.0.2.1'],
@@ -78,7 +78,7 @@ await flow('a menu works with the keyboard, and stays open during a live update'
   await page.getByRole('dialog', {name: 'Keyboard shortcuts'}).waitFor();
 }, {hash: `${home}/net/${phones}`});
 
-await flow('a menu has the focus before the next key can arrive', async (page) => {
+await readingFlow('a menu has the focus before the next key can arrive', async (page) => {
   await heading(page, phones);
   checkEqual(await page.locator('.page-head [aria-haspopup]').evaluate((button) => {
     button.click();
@@ -113,10 +113,13 @@ await readingFlow('only HTTP URLs and mail addresses in a text become links', as
   [true, 'https://example.com/a?b=c', 'mailto:noc@example.com']);
 }, {hash: home});
 
-await flow('the search box finds "VLAN 3971", which only a network names', async (page) => {
+await readingFlow('the search box finds "VLAN 3971", which only a network names', async (page) => {
   await searchBox(page).fill('VLAN 3971');
   await options(page).filter({hasText: phones}).click();
   await heading(page, phones);
+}, {hash: home});
+
+await flow('the search box finds a VLAN by the name that a network gave it', async (page) => {
   await searchBox(page).fill('voice');
   await options(page).filter({hasText: 'VLAN 3971'}).click();
   await currentPage(page, 'VLANs');

@@ -12,6 +12,7 @@ await flow('task: create a token', async (page) => {
   checkEqual((await api('tokens')).map(({name, role}) => [name, role]), [['monitoring', 'viewer']]);
 }, {hash: '#/vrf/default/system'});
 
+await api('networks', {cidr: '10.100.0.0/16'}); // An empty VRF has no overview.
 await flow('the overview reports a health problem', async (page) => {
   await page.route('**/health', (route) => route.fulfill({json: {warning: 'the disk is full'}}));
   await page.reload();
