@@ -57,6 +57,8 @@ async function show(changes) {
     ['vrf', 'vrfs', 'at', 'view', 'cidr', 'by', 'draft', 'zoom', 'q', 'from', 'to'].some(
         (part) => wanted[part] !== shown[part]);
   const known = vrfs.find((one) => one.name === wanted.vrf);
+  // A reload that begins during a navigation takes over the drawing, and so must set the focus too.
+  const isLeaving = drawn !== null && drawn !== wanted;
   const listing = (wanted.vrf !== shown.vrf || changes === 'all' || !known) &&
     readVrfs().then((list) => (vrfs = list));
   const isJump = isMoved && sheet && wanted.sel && wanted.sel !== shown.sel;
@@ -79,7 +81,7 @@ async function show(changes) {
   if (listed.status === 'fulfilled' && !vrfs.some((one) => one.name === wanted.vrf) &&
       (!wanted.at || result.status === 'rejected')) return leaveVrf(wanted, known);
   await Promise.all([showing, listing]);
-  const isNavigation = drawn !== null && drawn !== wanted;
+  const isNavigation = isLeaving || (drawn !== null && drawn !== wanted);
   drawn = wanted;
   await followUrl();
   if (shown === wanted) await networkPage.pane.choose(wanted.sel);

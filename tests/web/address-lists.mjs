@@ -1,5 +1,5 @@
 // The addresses of a parent network and of a whole VRF, and what the address panel relates to them.
-import {api, check, flow, heading, readingFlow} from './browser.mjs';
+import {api, check, flow, heading} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, listedIn, press, untilEqual} from './steps.mjs';
 
 const vrf = 'lists';
@@ -61,7 +61,7 @@ await flow('a parent network lists the addresses and findings of its subnets', a
       [networks[1].id, networks[2].id]);
 }, {hash: `${home}/addresses/${parent}`});
 
-await readingFlow('the filter of addresses finds what the search finds', async (page) => {
+await flow('the filter of addresses finds what the search finds', async (page) => {
   for (const text of ['VLAN 622', 'tag pinned', 'site=whitby', 'discovery=unseen', 'vlan=622']) {
     const {results} = await api(`search?vrf=${vrf}&broad=true&q=${encodeURIComponent(text)}`);
     const found = results.flatMap(({allocation}) => allocation?.ip ?? []).sort();
@@ -76,7 +76,7 @@ await api('observations', {trust: true, hosts: [{ip: '10.64.1.1'}, {ip: '10.64.2
   {ip: '10.64.2.2', seen_at: new Date(Date.now() - 60 * 86_400_000).toISOString()}]});
 await api('allocations', {cidr: '10.64.1.0/24', hostname: 'newer-than-the-scan'});
 
-await readingFlow('a new host is not silent in the table of its network', async (page) => {
+await flow('a new host is not silent in the table of its network', async (page) => {
   await page.getByLabel('Filter addresses').fill('discovery=silent');
   await listed(page, '10.64.1.2');
   await page.getByLabel('Filter addresses').fill('discovery!=silent');
@@ -97,7 +97,7 @@ await flow('task: find and release silent hosts everywhere', async (page) => {
       ['10.64.1.1', '10.64.1.3', '10.64.2.1', '10.64.3.1', '10.64.3.2']);
 }, {hash: '#/vrf/default/networks'});
 
-await readingFlow("task: see a host's other addresses", async (page) => {
+await flow("task: see a host's other addresses", async (page) => {
   const others = sheet(page).getByRole('region', {name: 'Other addresses of this host'});
   await others.getByText('Same MAC address').waitFor();
   await untilEqual(() => others.getByRole('link').allTextContents(),
@@ -111,8 +111,7 @@ await api('services/lists-dns', {kind: 'dns', state: 'ok', vrf, target: 'lists.e
 await api('services/lists-dhcp', {kind: 'dhcp', state: 'failing', vrf}, 'PUT');
 await api(`allocations/${(await holder('10.62.1.5')).id}`, {owner: 'finance'}, 'PATCH');
 
-await readingFlow('the panel shows the synchronizers and the history of an address',
-    async (page) => {
+await flow('the panel shows the synchronizers and the history of an address', async (page) => {
   for (const text of ['lists-dns is up to date', 'lists-dhcp is failing', 'changed the owner'])
     await sheet(page).getByText(text).waitFor();
   await checkAccessible(page, 'aside');

@@ -190,4 +190,5 @@ await flow('all views agree on the capacity of every network', async (page) => {
     checkEqual([site.name, site.running_out], [site.name, lowAt(site.name)]);
   checkCli(networks, list, ranked);
   checkPipes(networks, ranked);
-}, {viewport: {width: 1440, height: 3600}});
+}, {viewport: {width: 1440, height: 3600},
+  notLimited: 'It compares all VRFs, and reads the metrics.'});

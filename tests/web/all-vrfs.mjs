@@ -25,7 +25,7 @@ await flow('"Needs attention" covers all VRFs, and its links open the right one'
   await card.getByText(`${cidr} in VRF west is`).getByRole('link').click();
   await pane(page).getByText('gate-west').waitFor();
   await untilEqual(() => menu(page).inputValue(), 'west');
-}, {hash: '#/vrf/default'});
+}, {hash: '#/vrf/default', notLimited: 'It needs two VRFs.'});
 
 await flow('each VRF has its tree, which folds and follows changes', async (page) => {
   const rows = pane(page).getByRole('treegrid').getByRole('row');

@@ -1,5 +1,6 @@
 // Provides one Chromium browser for all test flows. A flow fails if the page writes to the console
 // or sends a request to another host.
+import {AsyncLocalStorage} from 'node:async_hooks';
 import {spawn} from 'node:child_process';
 import {closeSync, openSync, readFileSync, writeFileSync} from 'node:fs';
 import {chromium} from 'playwright-core';
@@ -21,6 +22,19 @@ const tokenName = 'ipam-token';
 const failures = [];
 let part;
 let flowCount = 0;
+/** Holds the run of a flow for the code that the flow calls. `secret` is a limited user's token. */
+const runs = new AsyncLocalStorage();
+
+/** Whether the calling flow is being repeated by a user who is limited to one VRF. */
+export const isLimited = () => Boolean(runs.getStore()?.secret);
+
+// A flow can also write without the browser.
+const plainFetch = fetch;
+globalThis.fetch = (address, request) => {
+  const run = runs.getStore();
+  if (run && (request?.method ?? 'GET') !== 'GET') run.hasWritten = true;
+  return plainFetch(address, request);
+};
 
 /** Prints a failure, and saves its details and a screenshot of each open page. */
 async function recordFailure(name, error, noise = []) {
@@ -97,7 +111,7 @@ const storageState = (start) => ({
   cookies: way.user ? [{name: 'signed_in', value: way.user, domain: new URL(start).hostname,
     path: '/', expires: -1, httpOnly: true, secure: false, sameSite: 'Lax'}] : [],
   origins: way.token && !way.user ? [{origin: new URL(start).origin,
-    localStorage: [{name: tokenName, value: way.token}]}] : []});
+    localStorage: [{name: tokenName, value: runs.getStore()?.secret || way.token}]}] : []});
 
 /** Runs in the page. It delays a quarter of the responses, which exposes races. */
 function delayResponses(msMax) {
@@ -113,6 +127,7 @@ export async function newPage(options, noise, start = url) {
   const context = await browser.newContext({viewport: {width: 1440, height: 900},
     storageState: storageState(start), ...options});
   if (servers.delayMs) await context.addInitScript(delayResponses, servers.delayMs);
+  if (runs.getStore()?.refusals) record(context, runs.getStore());
   const page = await context.newPage();
   // Ignore the browser's own console line about a refused request, and the output of the provider's
   // pages.
@@ -130,8 +145,8 @@ export async function newPage(options, noise, start = url) {
 }
 
 // Most flows reuse one page, because opening a new page takes longer than many of the flows do.
-let shared = null;
-const sharedNoise = [];
+// Each user has one, under the secret of the limited token or else the empty string.
+const sharedPages = new Map();
 
 /** Chooses how later flows sign in. If the named way is unavailable, they use a token. */
 export async function signInBy(name) {
@@ -139,72 +154,100 @@ export async function signInBy(name) {
   console.log(`  ${way.issuer ? 'with OpenID Connect' : way.user ? 'signed in by a proxy' :
     way.token ? 'with a token' : 'on an open server'}`);
   ({url} = way);
-  await shared?.context().close();
-  shared = null;
+  for (const {page} of sharedPages.values()) await page.context().close();
+  sharedPages.clear();
 }
 
-/** The secret of a token for each server and VRF. */
-const limitedTokens = new Map();
-
-/** Repeats a flow with a token of only its VRF. It fails if the server refuses a request. */
-async function repeatLimited(name, act, options) {
-  const vrf = /^#\/vrf\/([^/?]+)/.exec(options.hash ?? '')?.[1] ?? 'default';
-  const key = `${way.api} ${vrf}`;
-  if (!limitedTokens.has(key))
-    limitedTokens.set(key,
-        (await api('tokens', {name: `only-${vrf}`, role: 'editor', vrfs: [vrf]})).secret);
-  const storage = {cookies: [], origins: [{origin: new URL(url).origin,
-    localStorage: [{name: tokenName, value: limitedTokens.get(key)}]}]};
-  await flow(`${name}, limited to one VRF`, act,
-      {...options, storageState: storage, allowsRefusals: false});
+/** Records what the pages of a browser context do. Returns a function that ends the recording. */
+function record(context, run) {
+  const onRequest = (request) => (run.hasWritten ||= request.method() !== 'GET');
+  const onResponse = (response) => {
+    const path = response.url().replace(/^.*\/api\/v1|\?.*/g, '');
+    if (response.status() >= 400 && response.status() < 500)
+      run.refusals.add(`${response.status()} for ${path}`);
+  };
+  context.on('request', onRequest).on('response', onResponse);
+  return () => context.off('request', onRequest).off('response', onResponse);
 }
 
-/**
- * Runs a flow that changes nothing. On a server with tokens, a user who is limited to the flow's
- * VRF runs it at the same time.
- */
-export const readingFlow = (name, act, options = {}) => Promise.all([flow(name, act, options),
-  way.token && !way.user && repeatLimited(name, act, options)]);
-
-/**
- * @param {string} name
- * @param {(page: import('playwright-core').Page, noise: string[]) => Promise<void>} act
- * @param {{hash?: string, start?: string, isAlone?: boolean, waitUntil?: string,
- *   allowsRefusals?: boolean}} options `hash` is the URL fragment at which the flow starts, and
- *   `waitUntil` is passed to that navigation. With `isAlone`, the flow gets its own page. All other
- *   options are passed to the browser context.
- */
-export async function flow(name, act, {hash = '', start = url, isAlone = false, waitUntil,
-  allowsRefusals = true, ...options} = {}) {
-  if (!name.includes(servers.flow ?? '')) return;
-  ++flowCount;
+/** Runs a flow once, as the user of `run`, and returns whether it passed. */
+async function attempt(name, act, run, {hash = '', start = url, isAlone = false, waitUntil,
+  ...options}) {
   const begin = Date.now();
   const isShared = !isAlone && start === url && Object.keys(options).length === 0;
-  const noise = isShared ? sharedNoise : [];
-  if (isShared) shared ??= await newPage({}, noise);
-  const page = isShared ? shared : await newPage(options, noise, start);
+  const noise = isShared && sharedPages.get(run.secret)?.noise || [];
+  const page = isShared && sharedPages.get(run.secret)?.page ||
+    await runs.run({secret: run.secret}, newPage, options, noise, start);
+  if (isShared) sharedPages.set(run.secret, {page, noise});
   noise.length = 0;
-  if (!allowsRefusals)
-    page.on('response', (response) => response.status() >= 400 && response.status() < 500 &&
-      noise.push(`${response.status()} for ${response.url()}`));
+  const endRecording = record(page.context(), run);
   let isGood = true;
   try {
     await page.goto(`${start}/${hash}`, {waitUntil});
-    await act(page, noise);
+    await runs.run(run, act, page, noise);
+    run.lastUrl = page.url();
+    for (const refusal of run.refusals)
+      if (run.allowedRefusals?.has(refusal) === false) noise.push(refusal);
     check(noise.length === 0, noise.join('; '));
     console.log(`ok ${name} (${((Date.now() - begin) / 1000).toFixed(1)} s)`);
   } catch (error) {
     isGood = false;
-    await recordFailure(name, error, noise);
+    await recordFailure(name, error, [...noise, ...run.refusals]);
   }
+  endRecording();
   if (isShared && isGood) {
     await page.evaluate((kept) => Object.keys(localStorage).forEach((name) =>
       name === kept || localStorage.removeItem(name)), tokenName);
     await page.goto('about:blank');
   } else {
-    if (isShared) shared = null;
+    if (isShared) sharedPages.delete(run.secret);
     await page.context().close();
   }
+  return isGood;
+}
+
+/** The promise of a token for each server and VRF. */
+const limitedTokens = new Map();
+
+/**
+ * Repeats a flow as a user who is limited to the flow's VRF. The server may refuse only what it
+ * also refused in the first run, such as the invalid filter that a flow is about.
+ */
+async function repeatLimited(name, act, first, options) {
+  if (!way.token)
+    return recordFailure(name, new Error('The flow only reads, so a limited user must run it ' +
+      'too. Put its part on a server with tokens, or give the reason in `notLimited`.'));
+  const vrf = /#\/vrf\/([^/? ]+)/.exec(`${options.hash ?? ''} ${first.lastUrl}`)?.[1] ?? 'default';
+  const key = `${way.api} ${vrf}`;
+  if (!limitedTokens.has(key))
+    limitedTokens.set(key, api('tokens', {name: `only-${vrf}`, role: 'editor', vrfs: [vrf]}));
+  const {secret} = await limitedTokens.get(key);
+  // The proxy admits no tokens, so the limited user goes directly to the node behind it.
+  const usual = way;
+  if (way.user) ({url} = way = servers.ways.token);
+  await attempt(`${name}, limited to one VRF`, act,
+      {secret, refusals: new Set(), allowedRefusals: first.refusals}, options);
+  ({url} = way = usual);
+}
+
+/**
+ * Runs a flow. If it only reads and does not choose its own user with `storageState`, a user who is
+ * limited to one VRF then repeats it.
+ * @param {string} name
+ * @param {(page: import('playwright-core').Page, noise: string[]) => Promise<void>} act
+ * @param {{hash?: string, start?: string, isAlone?: boolean, waitUntil?: string,
+ *   allowsRefusals?: boolean, notLimited?: string}} options `hash` is the URL fragment at which the
+ *   flow starts, and `waitUntil` is passed to that navigation. With `isAlone`, the flow gets its
+ *   own page. `notLimited` says why a limited user cannot repeat the flow. All other options are
+ *   passed to the browser context.
+ */
+export async function flow(name, act, {allowsRefusals = true, notLimited, ...options} = {}) {
+  if (!name.includes(servers.flow ?? '')) return;
+  ++flowCount;
+  const run = {secret: '', refusals: new Set(), allowedRefusals: allowsRefusals ? null : new Set()};
+  const isGood = await attempt(name, act, run, options);
+  if (isGood && servers.repeatsLimited && !run.hasWritten && !options.storageState && !notLimited)
+    await repeatLimited(name, act, run, options);
 }
 
 /** Repeats the failures, because the test runner shows only the end of the output. */

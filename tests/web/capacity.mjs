@@ -1,5 +1,5 @@
 // What runs out and when: the overview, a network's header, its chart and the map of a parent.
-import {api, check, flow, heading, live, readingFlow, row} from './browser.mjs';
+import {api, check, flow, heading, live, row} from './browser.mjs';
 import {boxOf, checkAccessible, checkEqual, dialog, enter, exported, listedIn, pane, press,
   untilEqual} from './steps.mjs';
 
@@ -30,7 +30,7 @@ for (const cidr of ['10.0.0.0/8', '10.0.0.0/10', '10.16.0.0/16']) await api('net
 const busyId = await addPool(busy, '<b>Wi-Fi', 100, 199);
 const unseenId = await addPool(unseen, 'Guests', 10, 254);
 
-await readingFlow('an unobserved pool is no alarm, and is called unknown', async (page) => {
+await flow('an unobserved pool is no alarm, and is called unknown', async (page) => {
   await region(page, 'Capacity').getByRole('row', {name: unseen}).waitFor();
   await region(page, 'Needs attention').waitFor();
   checkEqual(await problems(page).filter({hasText: '/24'}).count(), 0);
@@ -62,8 +62,7 @@ await flow('the overview learns of an exhausted pool, and lists it first', async
     'DHCP forecast', 'Full']);
 }, at(''));
 
-await readingFlow('a list shows the capacity, and sorts by usage and by the time left',
-    async (page) => {
+await flow('a list shows the capacity, and sorts by usage and by the time left', async (page) => {
   const [{id}] = await api(`networks?cidr=${growing}`);
   for (const text of [`${busy} <b>Wi-Fi 100 of 100 DHCP addresses Full`,
     `${growing} 221 of 254 addresses 2 months`,
@@ -129,7 +128,7 @@ const colorsOf = (page, cells, y = 14) => page.locator('canvas').evaluate((canva
       .map((x) => [...data.subarray(4 * x, 4 * x + 4)]);
 }, [cells, y]);
 
-await readingFlow('the map of a /8 shades and marks what is inside its subnets', async (page) => {
+await flow('the map of a /8 shades and marks what is inside its subnets', async (page) => {
   await page.locator('.legend').getByText('Running out').waitFor();
   const [empty, sparse, covered, low] = await colorsOf(page, [2, 1, 16, 7]);
   check(empty[3] < sparse[3] && covered[0] < sparse[0], `shades: ${empty}; ${sparse}; ${covered}`);
@@ -158,8 +157,7 @@ await flow('the map tells a DHCP pool from other reservations', async (page) => 
   }
 }, at(''));
 
-await readingFlow('a phone shows the supplies, the forecast and the chart completely',
-    async (page) => {
+await flow('a phone shows the supplies, the forecast and the chart completely', async (page) => {
   for (const [path, last] of [['', 'td:has-text("2 months")'], [`details/${growing}`, '.chart'],
     [`net/${busy}`, '.facts dd:has-text("Full")']]) {
     await goTo(page, path);

@@ -10,6 +10,7 @@ import concurrent.futures
 import functools
 import json
 import os
+import pathlib
 import shutil
 import subprocess
 import sys
@@ -46,9 +47,7 @@ def start_open(env, name='none'):
 
 def start_disposable(env):
     """Starts a cluster whose nodes the tests kill, and a standalone server that stays empty."""
-    _, client = start_server(env, '--db', env.path('empty'))
-    url = f'http://127.0.0.1:{client.port}'
-    return {**start_open(env, 'outage'), 'empty': {'url': url, 'api': url}}
+    return {**start_open(env, 'outage'), **start_without_tokens('empty', env)}
 
 
 def form_relayed(env):
@@ -70,18 +69,17 @@ def run_days_ago(env, days, directory, command):
     env.run(['env', *clock, f'FAKETIME=-{days}d', './ipam', *command, '--db', directory])
 
 
-def start_own(name, env):
-    """Starts a standalone server that will hold only the objects of one part."""
-    url = f'http://127.0.0.1:{start_server(env, "--db", env.path(name))[1].port}'
-    return {name: {'url': url, 'api': url}}
-
-
-def start_with_tokens(name, env):
+def start_own(name, env, directory=None):
     """Starts a standalone server that requires tokens, so that a user can be limited to a VRF."""
-    database = ('--db', env.path(name))
+    database = ('--db', directory or env.path(name))
     url = f'http://127.0.0.1:{start_server(env, *database, "--auth", "required")[1].port}'
     token = env.ipam('token', 'create', 'admin', '--role', 'admin', *database, '--output', 'json')
     return {name: {'url': url, 'api': url, 'token': json.loads(token.stdout)['secret']}}
+
+
+def start_without_tokens(name, env):
+    url = f'http://127.0.0.1:{start_server(env, "--db", env.path(name))[1].port}'
+    return {name: {'url': url, 'api': url}}
 
 
 def start_aged(env):
@@ -90,7 +88,7 @@ def start_aged(env):
     for cidr in ('10.64.1.0/24', '10.64.2.0/24', '10.64.3.0/24'):
         run_days_ago(env, 2, directory, ['network', 'add', cidr])
         run_days_ago(env, 2, directory, ['allocate', cidr, '--count', '2', '--scattered'])
-    return start_with_tokens('aged', env)
+    return start_own('aged', env)
 
 
 def start_grown(env):
@@ -99,47 +97,36 @@ def start_grown(env):
     run_days_ago(env, 366, directory, ['network', 'add', '10.1.0.0/24'])
     for days in range(365, 0, -30):
         run_days_ago(env, days, directory, ['allocate', '10.1.0.0/24', '--count', '17'])
-    return start_with_tokens('capacity', env)
+    return start_own('capacity', env)
 
 
-def start_second_demo(env):
-    """Starts a demo whose data may change, because no picture shows it."""
+def start_demo(name, env):
     url = f'http://127.0.0.1:{demo.start_demo(env)[1].port}'
-    return {'agreement': {'url': url, 'api': url}}
+    return {name: {'url': url, 'api': url}}
+
+
+def start_sample(env):
+    """Serves the data of `ipam demo` with tokens, which the demo itself never requires."""
+    process, _ = demo.start_demo(env)
+    process.kill()  # A demo that ends normally deletes its data.
+    [database] = pathlib.Path(env.path('tmp')).rglob('state.db')
+    return start_own('sample', env, str(database.parent))
 
 
 def start_wordless(env):
     """Starts a standalone server behind a proxy that replaces all errors and warnings."""
-    database = ('--db', env.path('wordless'))
-    port = start_server(env, *database, '--auth', 'required')[1].port
-    token = env.ipam('token', 'create', 'admin', '--role', 'admin', *database, '--output', 'json')
-    return {'wordless': {'url': f'http://127.0.0.1:{start_proxy(env, port)}',
-                         'api': f'http://127.0.0.1:{port}',
-                         'token': json.loads(token.stdout)['secret']}}
+    direct = start_own('wordless', env)['wordless']
+    port = start_proxy(env, int(direct['api'].rpartition(':')[2]))
+    return {'wordless': {**direct, 'url': f'http://127.0.0.1:{port}'}}
 
 
-def grow_network(env, directory):
-    """Allocates 16 addresses in each of the past five weeks."""
+def start_migration(env):
+    """Starts a standalone server that allocated 16 addresses in each of the past five weeks."""
     allocate = ['allocate', '-c', '10.200.0.0/25', '--count', '16']
     for days, command in [(36, ['network', 'add', '10.200.0.0/25']),
                           *((days, allocate) for days in range(31, 0, -7))]:
-        run_days_ago(env, days, directory, command)
-
-
-def start_standalone(env):
-    """Starts two standalone servers for the everyday tasks, and one with the demo data.
-
-    The second server has five weeks of history. The picture in the README shows the demo server.
-    """
-    ways = {}
-    grow_network(env, env.path('migration'))
-    for name in ('alone', 'migration'):
-        _, client = start_server(env, '--db', env.path(name))
-        url = f'http://127.0.0.1:{client.port}'
-        ways[name] = {'url': url, 'api': url}
-    url = f'http://127.0.0.1:{demo.start_demo(env)[1].port}'
-    ways['demo'] = {'url': url, 'api': url}
-    return ways
+        run_days_ago(env, days, env.path('migration'), command)
+    return start_own('migration', env)
 
 
 def write_workbooks(env):
@@ -231,17 +218,16 @@ def create_parser():
 def start_servers(run, parts):
     """Starts the servers that these parts use, and returns their descriptions by name."""
     env = run.env
-    guarded_env, disposable_env, relayed_env = map(
-        run.add_environment, ('web-guarded', 'web-disposable', 'web-relayed'))
+    guarded_env, disposable_env, relayed_env, sample_env = map(
+        run.add_environment, ('web-guarded', 'web-disposable', 'web-relayed', 'web-sample'))
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
-                (start_standalone, env, {'alone', 'migration', 'demo'}),
+                (start_migration, env, {'migration'}), (start_sample, sample_env, {'sample'}),
                 (start_aged, env, {'aged'}), (start_grown, env, {'capacity'}),
-                (start_second_demo, env, {'agreement'}),
-                (functools.partial(start_with_tokens, 'alone-token'), env, {'alone-token'}),
-                (functools.partial(start_with_tokens, 'filters'), env, {'filters'}),
-                (functools.partial(start_own, 'fields'), env, {'fields'}),
-                (functools.partial(start_own, 'traffic'), env, {'traffic'}),
-                (functools.partial(start_own, 'confirmations'), env, {'confirmations'}),
+                *((functools.partial(start_demo, name), env, {name})
+                  for name in ('demo', 'agreement')),
+                *((functools.partial(start_own, name), env, {name}) for name in (
+                    'alone', 'keyboard', 'filters', 'fields', 'traffic', 'confirmations')),
+                (functools.partial(start_without_tokens, 'open'), env, {'open'}),
                 (form_relayed, relayed_env, {'relayed'}),
                 (start_wordless, env, {'wordless'}),
                 (start_disposable, disposable_env, {'outage', 'empty'})]
@@ -260,6 +246,7 @@ def main():
         write_workbooks(run.env)
         servers = {'ways': start_servers(run, parts),
                    'parts': parts, 'sources': os.path.join(ROOT, 'web'),
+                   'repeatsLimited': arguments.sign_in != 'none',
                    'isTimed': arguments.timed, 'delayMs': arguments.delay,
                    'picture': os.path.join(ROOT, 'docs/page.png'),
                    'overviewPicture': os.path.join(ROOT, 'docs/overview.png'),

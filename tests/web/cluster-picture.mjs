@@ -22,5 +22,6 @@ await flow('the picture', async (page) => {
   await page.getByText(/^6\d entries behind$/).waitFor();
   await page.locator('.node').getByText('seconds ago').waitFor();
   writeFileSync(servers.clusterPicture, withPalette(await page.screenshot()));
-}, {hash: '#/vrf/default/cluster', viewport: {width: 1366, height: 710}});
+}, {hash: '#/vrf/default/cluster', viewport: {width: 1366, height: 710},
+  notLimited: 'It takes a picture.'});
 await killAll();

@@ -1,6 +1,6 @@
 // Tracing and correcting what has happened: former holders, findings, the size of a network, and
 // the history for a period.
-import {api, check, flow, heading, readingFlow, until} from './browser.mjs';
+import {api, check, flow, heading, until} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, exported, pane, pick, press,
   submit} from './steps.mjs';
 
@@ -29,7 +29,7 @@ await api('bulk', {op: 'allocation.move', ids: [hosts[11].id], network_id: id, i
 await api('observations', {vrf, trust: true, hosts: [{ip: ip(12), mac: mac(72)},
   {ip: ip(13), mac: mac(13)}, {ip: ip(13), mac: mac(73)}]});
 
-await readingFlow('the search reads pasted text, and finds former and observed hosts',
+await flow('the search reads pasted text, and finds former and observed hosts',
     async (page) => {
   const box = page.getByRole('combobox', {name: 'Search'});
   for (const [text, ...expected] of [
@@ -46,7 +46,7 @@ await readingFlow('the search reads pasted text, and finds former and observed h
   }
 }, at('networks'));
 
-await readingFlow('a moved host is named at its old address and in the activity', async (page) => {
+await flow('a moved host is named at its old address and in the activity', async (page) => {
   await sheet(page).locator('dt:text-is("Last holder") + dd').getByText('desk-11').waitFor();
   await sheet(page).getByRole('region', {name: 'The last holder now has'})
       .getByRole('link', {name: ip(111)}).waitFor();

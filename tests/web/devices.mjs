@@ -1,5 +1,5 @@
 // The web UI on a phone, on a small laptop, in dark mode and on paper.
-import {api, check, flow, heading, readingFlow, until} from './browser.mjs';
+import {api, check, flow, heading, until} from './browser.mjs';
 import {boxOf, pick} from './steps.mjs';
 import {address, addresses, listed, search, tree, users, usersId, vrf} from './three-sites.mjs';
 
@@ -15,7 +15,7 @@ await flow('task: use a phone', async (page) => {
   check((await api(`addresses/10.10.20.42?vrf=${vrf}`)).allocation, 'it was not allocated');
 }, {hash: users, viewport: {width: 360, height: 740}, hasTouch: true});
 
-await readingFlow('task: use dark mode', async (page) => {
+await flow('task: use dark mode', async (page) => {
   const isDark = () => page.evaluate(() =>
     Number(/\d+/.exec(getComputedStyle(document.body).backgroundColor)[0]) < 64);
   await heading(page, '10.10.20.0/24');
@@ -27,7 +27,7 @@ await readingFlow('task: use dark mode', async (page) => {
   check(await isDark(), 'the choice was not kept');
 }, {hash: users});
 
-await readingFlow('task: use a small laptop', async (page) => {
+await flow('task: use a small laptop', async (page) => {
   const host = address(page, '10.10.20.5');
   await host.waitFor();
   const before = await boxOf(host);
@@ -47,7 +47,7 @@ await readingFlow('task: use a small laptop', async (page) => {
   await page.locator('canvas').waitFor({state: 'hidden'});
 }, {hash: users, viewport: laptop});
 
-await readingFlow('task: print a subnet', async (page) => {
+await flow('task: print a subnet', async (page) => {
   await address(page, '10.10.20.2').waitFor();
   await page.emulateMedia({media: 'print'});
   await listed(addresses(page), (await api(`allocations?network_id=${usersId}`)).map(({ip}) => ip));

@@ -1,5 +1,5 @@
 // Observations in the map, the table, the address panel and the overview, and their adoption.
-import {api, check, flow, heading, readingFlow, until, way} from './browser.mjs';
+import {api, check, flow, heading, until, way} from './browser.mjs';
 import {checkAccessible, checkEqual, checkFitsPhone, pane, press, submit, visit} from './steps.mjs';
 
 const vrf = 'discovery';
@@ -27,8 +27,7 @@ const {id} = await api('networks', {vrf, cidr: office, gateway: ip(1)});
 const {id: quietId} = await api('networks', {vrf, cidr: quiet});
 await api('allocations', {network_id: quietId, hostname: 'planned'});
 
-await readingFlow('without observations, nothing about discovery is shown or loaded',
-    async (page) => {
+await flow('without observations, nothing about discovery is shown or loaded', async (page) => {
   await line(page, '10.78.0.1').waitFor();
   checkEqual(await page.locator('.mark, .findings:visible').count(), 0);
   checkEqual(await page.getByRole('columnheader', {name: 'Discovery'}).count(), 0);
@@ -53,7 +52,7 @@ await observe(...[[1, 1], [2, 2, 'printer'], [3, 3], [4, 4, 'camera'], [10, 10],
   [20, 22], [50, 50, 'laptop'], [60, 60]].map(([host, number, hostname]) =>
   ({ip: ip(host), mac: mac(number), hostname, seen_at: now})));
 
-await readingFlow('the map, the table and the panel mark what differs from the plan',
+await flow('the map, the table and the panel mark what differs from the plan',
     async (page) => {
   for (const [host, status] of [[2, 'unknown'], [11, 'mismatch'], [13, 'stale'], [20, 'conflict']])
     await marked(page, ip(host), status);
@@ -74,7 +73,7 @@ await readingFlow('the map, the table and the panel mark what differs from the p
   await checkAccessible(page, '#network, aside');
 }, at(office, '?addresses.columns=name,description,last_seen,observed_mac'));
 
-await readingFlow('the filter covers observations', async (page) => {
+await flow('the filter covers observations', async (page) => {
   await press(page, '3 unknown');
   await listed(page, 2, 3, 4);
   for (const [filter, ...hosts] of [['discovery=mismatch', 11], ['camera', 4],
@@ -85,7 +84,7 @@ await readingFlow('the filter covers observations', async (page) => {
   }
 }, at(office));
 
-await readingFlow('the overview counts what needs attention and links to it', async (page) => {
+await flow('the overview counts what needs attention and links to it', async (page) => {
   for (const text of [`Two devices use ${ip(20)}`, `${office} has 3 unknown hosts`,
     `${ip(11)} responds with another MAC address`, 'It belongs to pc-11'])
     await attention(page).getByText(text).waitFor();
@@ -106,7 +105,7 @@ if (way.viewer)
     checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
   }, {...at(office, `?sel=${ip(2)}`), storageState: {cookies: [], origins: []}});
 
-await readingFlow('an earlier time shows no observations', async (page) => {
+await flow('an earlier time shows no observations', async (page) => {
   await sheet(page).getByText(mac(2)).waitFor();
   await page.getByRole('button', {name: '3 unknown'}).waitFor();
   await page.evaluate(() => (location.hash += '&at=2999-01-01T00:00'));
@@ -229,8 +228,7 @@ await api('networks', {vrf, cidr: '10.90.0.0/16',
 await api('networks', {vrf, cidr: '10.90.9.0/24', metadata: {'site': 'Seen', 'dhcp.lease': '900'}});
 await observe({ip: '10.90.0.1'});
 
-await readingFlow('a subnet shows what it inherits, and its site shows an observed host',
-    async (page) => {
+await flow('a subnet shows what it inherits, and its site shows an observed host', async (page) => {
   await pane(page).getByText('10.0.0.53 (from 10.90.0.0/16)').waitFor();
   checkEqual(await pane(page).getByText('600 (from').count(), 0);
   await pane(page).getByRole('link', {name: 'Seen', exact: true}).last().click();

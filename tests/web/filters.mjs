@@ -1,6 +1,6 @@
 // Applies the table of filters that the tests of the API and the CLI also use.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, heading, readingFlow, servers, until} from './browser.mjs';
+import {api, check, flow, heading, servers, until} from './browser.mjs';
 import {checkAccessible, checkEqual, exported, listedIn, pane, pick, press, submit}
   from './steps.mjs';
 
@@ -36,9 +36,10 @@ for (const list of new Set([...rows, ...refusals].map(([name]) => name)))
       const hints = await pane(page).locator('.filter-hints').textContent();
       check(advice ? hints.includes(advice) : !hints, `${filter}: ${hints}`);
     }
-  }, {hash: `#/vrf/default/${list}?vrfs=all`});
+  }, {hash: `#/vrf/default/${list}?vrfs=all`,
+    notLimited: 'The expected rows include another VRF and an unused VLAN.'});
 
-await readingFlow('the filter box suggests fields and values', async (page) => {
+await flow('the filter box suggests fields and values', async (page) => {
   await pane(page).locator('.object').first().waitFor();
   const box = page.getByLabel('Filter addresses');
   for (const [typed, offered] of [['owner=s', 'owner=Sales'], ['hostn', 'hostname='],
@@ -52,7 +53,7 @@ await readingFlow('the filter box suggests fields and values', async (page) => {
 
 await api('networks/net-3/reservations', {start: '10.2.0.200', end: '10.2.0.209', reason: 'Tills'});
 const till = await api('allocations', {network_id: 'net-3', ip: '10.2.0.201', force: true});
-await readingFlow('the panel of an allocated address names its reservation', (page) =>
+await flow('the panel of an allocated address names its reservation', (page) =>
   page.locator('.sheet').getByText('Tills, 10.2.0.200 – 10.2.0.209').waitFor(),
 {hash: '#/vrf/default/net/10.2.0.0/24?sel=10.2.0.201'});
 await api('bulk', {op: 'allocation.release', ids: [till.id]});
@@ -73,8 +74,7 @@ await flow('the export and a bulk change take only what the filter lists', async
   checkEqual((await api('addresses')).map(({ip}) => ip), ['10.1.0.2', '192.0.2.1']);
 }, {hash: '#/vrf/default/addresses?addresses.filter=stie!%3DLondon'});
 
-await readingFlow('the search explains an invalid filter and finds a postal address',
-    async (page) => {
+await flow('the search explains an invalid filter and finds a postal address', async (page) => {
   const search = page.getByRole('combobox', {name: 'Search'});
   await search.fill('used>lots');
   await page.getByRole('option', {name: 'must be a number'}).waitFor();

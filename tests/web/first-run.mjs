@@ -16,7 +16,7 @@ await flow('an empty address plan offers a network, an import and sample data', 
     await page.keyboard.press('Escape');
     await dialog(page).waitFor({state: 'detached'});
   }
-});
+}, {notLimited: 'The first run is on a server without tokens.'});
 
 await flow('one Undo removes the sample data, which can then be loaded again', async (page) => {
   const before = await counts();
@@ -64,8 +64,9 @@ for (const [vrf, home] of [['lab', 'VRF lab'], ['default', 'All VRFs']]) {
     await heading(page, 'Overview');
     checkEqual((await api(`networks?vrf=${vrf}`)).map(({cidr, status}) => [cidr, status]),
         [['10.0.0.0/8', 'container']]);
-  }, {hash: `#/vrf/${vrf}`});
+  }, {hash: `#/vrf/${vrf}`, notLimited: 'The command writes.'});
 
   await flow(`the home page covers all networks: ${home}`, (page) =>
-    untilEqual(() => page.locator('.subtitle').allTextContents(), [home]));
+    untilEqual(() => page.locator('.subtitle').allTextContents(), [home]),
+  {notLimited: 'The first run is on a server without tokens.'});
 }

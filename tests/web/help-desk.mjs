@@ -1,5 +1,5 @@
 // What the search, the address panel and the errors of forms say about a host or a DHCP pool.
-import {api, check, flow, heading, readingFlow} from './browser.mjs';
+import {api, check, flow, heading} from './browser.mjs';
 import {checkEqual, dialog, discard, enter, pane, pick, press, submit} from './steps.mjs';
 
 const vrf = 'help-desk';
@@ -16,8 +16,7 @@ await api(`allocations/${former.id}/release`, undefined, 'POST');
 await api(`networks/${id}/reservations`, {start: '10.79.0.50', end: '10.79.0.99', tags: ['dhcp']});
 for (let i = 0; i < 5; ++i) await api(`networks/${id}`, {description: `Floor ${i}`}, 'PATCH');
 
-await readingFlow('a qualified name finds a host, whose panel shows its own history',
-    async (page) => {
+await flow('a qualified name finds a host, whose panel shows its own history', async (page) => {
   await heading(page, cidr);
   await page.keyboard.press('/');
   await page.keyboard.type('mail.bergen.example.com');
@@ -29,7 +28,7 @@ await readingFlow('a qualified name finds a host, whose panel shows its own hist
   checkEqual(await panel(page).getByText('Floor').count(), 0);
 }, at());
 
-await readingFlow('a pool without a reason is named, also at an earlier time', async (page) => {
+await flow('a pool without a reason is named, also at an earlier time', async (page) => {
   await page.getByRole('row', {name: 'Reserved: DHCP pool'}).first().waitFor();
   await page.goto(`${page.url()}?sel=10.79.0.60&at=${new Date().toISOString()}`);
   await panel(page).getByText('Reserved: DHCP pool').waitFor();

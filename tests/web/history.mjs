@@ -1,5 +1,5 @@
 // Undo, and the history of addresses and subnets. This part needs the data of subnets.mjs.
-import {api, flow, heading, readingFlow, until} from './browser.mjs';
+import {api, flow, heading, until} from './browser.mjs';
 import {at, holder, markup, sheet, users} from './paris-plan.mjs';
 import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit, untilEqual,
   visit} from './steps.mjs';
@@ -46,7 +46,7 @@ const assign = (tenant) =>
   api('networks', {cidr: '10.109.0.8/29', description: `${tenant} uplink`, metadata: {tenant}});
 await api(`networks/${(await assign('Hooli')).id}`, undefined, 'DELETE');
 const reassigned = await assign('Initech');
-await readingFlow('task: see who had the prefix of an address', async (page) => {
+await flow('task: see who had the prefix of an address', async (page) => {
   await sheet(page).locator('dt:text-is("Network tenant") + dd').getByText('Initech').waitFor();
   await pane(page).locator('.subtitle').getByText('Initech uplink').waitFor();
   await sheet(page).getByText('deleted 10.109.0.8/29').waitFor();
@@ -59,7 +59,7 @@ await api(`networks/${reassigned.id}`, undefined, 'DELETE');
 
 const former = await api('allocations', {cidr: users, ip: '10.100.20.77'});
 await api(`allocations/${former.id}/release`, undefined, 'POST');
-await readingFlow('the history of a free address is shown', async (page) => {
+await flow('the history of a free address is shown', async (page) => {
   await sheet(page).getByText('released it').first().waitFor();
 }, at(users, `?sel=${former.ip}`));
 

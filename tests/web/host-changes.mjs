@@ -1,5 +1,5 @@
 // Moves, renewals and releases of existing hosts, and the pages of their networks.
-import {api, check, flow, heading, readingFlow} from './browser.mjs';
+import {api, check, flow, heading} from './browser.mjs';
 import {boxOf, dialog, pick, press} from './steps.mjs';
 import {address, addresses} from './three-sites.mjs';
 
@@ -55,7 +55,7 @@ await flow('forms complete a short address with the prefix of the network', asyn
   await heading(page, '2001:db8:40::11');
 }, {hash: `${moves}/net/10.40.1.0/24`});
 
-await readingFlow('a phone shows the bulk actions, and a release names its hosts', async (page) => {
+await flow('a phone shows the bulk actions, and a release names its hosts', async (page) => {
   const all = addresses(page).getByLabel('Select all');
   await address(page, '10.40.1.6').waitFor();
   await all.evaluate((box) => {
@@ -68,15 +68,13 @@ await readingFlow('a phone shows the bulk actions, and a release names its hosts
   await page.getByRole('dialog').getByRole('row', {name: '10.40.1.6 printer'}).waitFor();
 }, {hash: `${moves}/net/10.40.1.0/24`, viewport: {width: 360, height: 657}});
 
-await readingFlow('the planner marks used space and links to the planner of the parent',
-    async (page) => {
+await flow('the planner marks used space and links to the planner of the parent', async (page) => {
   await page.getByRole('cell', {name: 'has used addresses'}).waitFor();
   await page.getByRole('link', {name: 'planner of 10.40.0.0/16'}).click();
   await page.getByRole('button', {name: 'Split 10.40.1.0/24'}).waitFor();
 }, {hash: `${moves}/plan/10.40.1.0/24`});
 
-await readingFlow('a link to a missing network leads to the network that contains it',
-    async (page) => {
+await flow('a link to a missing network leads to the network that contains it', async (page) => {
   await page.getByText('Its addresses are part of').getByRole('link').click();
   await heading(page, '10.40.1.0/24');
 }, {hash: `${moves}/net/10.40.1.0/25`});
@@ -87,4 +85,4 @@ await flow('a column fits the widest of equally long values', async (page) => {
   await page.getByText(/^2 of \d+ VLANs/).waitFor();
   const cell = page.getByRole('gridcell', {name: 'WMWMW'}).last();
   check(await cell.evaluate((one) => one.scrollWidth <= one.clientWidth), 'the site is truncated');
-}, {hash: `${moves}/vlans`});
+}, {hash: `${moves}/vlans`, notLimited: 'No network uses these VLANs.'});

@@ -113,7 +113,7 @@ await flow('a long user name leaves the VRF readable from 1,024 pixels', async (
     await untilEqual(boxes, wide);
     checkEqual(await page.locator('#bar').evaluate((bar) => bar.scrollWidth), width);
   }
-}, at(''));
+}, {...at(''), notLimited: 'It measures the menu of several VRFs.'});
 
 await flow('the buttons of the panel and the planner stay in a low window', async (page) => {
   const panel = page.getByRole('complementary');
@@ -182,6 +182,6 @@ await flow('a deletion counts the hosts, and an undo describes its whole write',
   await page.getByRole('row', {name: 'Created network'}).getByRole('button', {name: /^Undo \d\d$/})
       .click();
   await dialog(page).getByText(/^10\.10\.0\.0\/16, .* were changed again\.$/).waitFor();
-  await dialog(page).getByText(/^Last change: system · \d{4}-/).waitFor();
+  await dialog(page).getByText(/^Last change: admin · \d{4}-/).waitFor();
   checkEqual(await dialog(page).getByText(/net-\d|revision/).count(), 0);
 }, at(`history/${office}`));

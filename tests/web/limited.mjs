@@ -1,5 +1,5 @@
 // Users who are limited to VRFs get the same answers as everybody else, and no useless buttons.
-import {api, flow, heading, readingFlow, url} from './browser.mjs';
+import {api, flow, heading, url} from './browser.mjs';
 import {checkEqual, dialog, enter, pane, press, submit, untilEqual} from './steps.mjs';
 
 const vrf = 'campus';
@@ -21,7 +21,7 @@ const earlier = new Date().toISOString();
 const changes = (page) => page.getByRole('table', {name: 'Changes'}).getByRole('row');
 const open = (page, path) => page.goto(`${url}/${home}/${path}`);
 
-await readingFlow('every screen loads', async (page) => {
+await flow('every screen loads', async (page) => {
   for (const [path, sign] of [['', '.totals :text("Allocations")'], ['networks', '#network .object'],
     ['addresses', `[data-key="${mine.ip}"]`], [`reservations/${own}`, '.reservations td'],
     [`net/${own}?sel=${mine.ip}`, 'aside :text("allocated it")'], [`plan/${own}`, '.planner td'],
@@ -37,7 +37,7 @@ await readingFlow('every screen loads', async (page) => {
   }
 }, {hash: home});
 
-await readingFlow('a host is found by its name, even after its release', async (page) => {
+await flow('a host is found by its name, even after its release', async (page) => {
   await enter(pane(page), {About: 'hull-1.example.com'});
   await press(page, 'Show');
   await untilEqual(() => changes(page).count(), 1);

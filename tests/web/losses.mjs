@@ -63,6 +63,7 @@ for (const files of ['**/ui/**', '**/place.js'])
     await page.reload();
     await heading(page, '10.12.0.0/24');
     noise.length = 0;
-  }, {hash: '#/vrf/default/net/10.12.0.0/24', isAlone: true});
+  }, {hash: '#/vrf/default/net/10.12.0.0/24', isAlone: true,
+    notLimited: 'The files of the web UI need no sign-in.'});
 
 for (const node of restarted) node.kill('SIGKILL');

@@ -1,6 +1,6 @@
 // Tests using the web UI with the mouse, with no more clicks than the manual promises.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, heading, readingFlow, row, until} from './browser.mjs';
+import {api, check, flow, heading, row, until} from './browser.mjs';
 import {boxOf, checkEqual, dialog, pick, press, visit} from './steps.mjs';
 
 await api('networks', {cidr: '10.2.0.0/16', description: 'Berlin', metadata: {site: 'BER-1'}});
@@ -28,14 +28,13 @@ await flow('three clicks for a certain one, on the map', async (page) => {
   check(await allocated('10.2.1.81'), 'it was not allocated');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
-await readingFlow('a gap unfolds into its addresses', async (page) => {
+await flow('a gap unfolds into its addresses', async (page) => {
   await page.getByRole('row', {name: '10.2.1.2–80'}).click();
   await page.getByRole('row', {name: '10.2.1.7 free'}).click();
   await heading(page, '10.2.1.7');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
-await readingFlow('the map of a /16 opens down to one address, and leads out again',
-    async (page) => {
+await flow('the map of a /16 opens down to one address, and leads out again', async (page) => {
   const canvas = page.locator('canvas');
   await page.getByText('10.2.192.0', {exact: true}).waitFor();
   const {width, height} = await boxOf(canvas);
@@ -154,7 +153,7 @@ await flow('nodes, tokens, copies', async (page) => {
   }
 });
 
-await readingFlow('a link shows a colleague the same', async (page) => {
+await flow('a link shows a colleague the same', async (page) => {
   await heading(page, '10.2.1.81');
   check((await page.title()).startsWith('10.2.1.0/24'), 'it is another network');
 }, {hash: '#/vrf/default/net/10.2.1.0/24?sel=10.2.1.81'});

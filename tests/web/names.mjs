@@ -25,7 +25,7 @@ await flow('Activity finds a host by any of its names, and a user in any case', 
   await api(`allocations/${id}`, {hostname: 'later-89'}, 'PATCH');
   for (const [name, last, count] of [['SRV-89', 1, 1], ['lobby screen', 3, 1],
     ['former-89', 4, 2]]) {
-    await filter(page, {About: name, User: 'System'});
+    await filter(page, {About: name, User: 'Admin'});
     await untilEqual(() => changes(page).getByRole('link', {name: /^10/}).allTextContents(),
         Array(count).fill(`10.89.1.${last}`));
   }

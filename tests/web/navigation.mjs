@@ -1,5 +1,5 @@
 // The bar, the menus, the layout of pages, links to objects, and the search box.
-import {api, check, flow, heading, live, readingFlow, row, url} from './browser.mjs';
+import {api, check, flow, heading, live, row, url} from './browser.mjs';
 import {boxOf, checkAccessible, checkEqual, pick, press, untilEqual, visit} from './steps.mjs';
 
 const vrf = 'navigation';
@@ -23,7 +23,7 @@ const currentPage = (page, name) =>
 const searchBox = (page) => page.getByRole('combobox', {name: 'Search'});
 const options = (page) => page.getByRole('listbox').getByRole('option');
 
-await readingFlow('the bar leads to six pages, and only a network has the tree', async (page) => {
+await flow('the bar leads to six pages, and only a network has the tree', async (page) => {
   checkEqual((await boxOf(page.locator('#bar'))).height, 44);
   await row(page, phones).waitFor();
   checkEqual((await boxOf(page.locator('#plan'))).width, 272);
@@ -43,9 +43,9 @@ await flow('another VRF opens on the same page', async (page) => {
   await page.getByRole('combobox', {name: 'VRF'}).selectOption('default');
   await page.waitForURL('**/#/vrf/default/networks');
   await row(page, '10.71.0.0/16').waitFor({state: 'detached'});
-}, {hash: `${home}/networks`});
+}, {hash: `${home}/networks`, notLimited: 'It needs two VRFs.'});
 
-await readingFlow('a link opens its object', async (page) => {
+await flow('a link opens its object', async (page) => {
   await heading(page, 'Overview');
   for (const [hash, title] of [[`#/find/${inside.id}`, '10.71.12.5'], [`${home}/system`, 'System'],
     [`#/find/${network.id}`, phones], [`${home}?sel=192.0.2.1`, '192.0.2.1'],
@@ -78,7 +78,7 @@ await flow('a menu works with the keyboard, and stays open during a live update'
   await page.getByRole('dialog', {name: 'Keyboard shortcuts'}).waitFor();
 }, {hash: `${home}/net/${phones}`});
 
-await readingFlow('a menu has the focus before the next key can arrive', async (page) => {
+await flow('a menu has the focus before the next key can arrive', async (page) => {
   await heading(page, phones);
   checkEqual(await page.locator('.page-head [aria-haspopup]').evaluate((button) => {
     button.click();
@@ -103,7 +103,7 @@ await flow('the menu of the address panel stays open until the address changes',
   await page.getByRole('menu').waitFor({state: 'detached'});
 }, {hash: `${home}/net/${phones}`});
 
-await readingFlow('only HTTP URLs and mail addresses in a text become links', async (page) => {
+await flow('only HTTP URLs and mail addresses in a text become links', async (page) => {
   await heading(page, 'Overview');
   checkEqual(await page.evaluate(async (text) => {
     const {withLinks} = await import(new URL('core/widgets.js', document.scripts[0].src));
@@ -113,7 +113,7 @@ await readingFlow('only HTTP URLs and mail addresses in a text become links', as
   [true, 'https://example.com/a?b=c', 'mailto:noc@example.com']);
 }, {hash: home});
 
-await readingFlow('the search box finds "VLAN 3971", which only a network names', async (page) => {
+await flow('the search box finds "VLAN 3971", which only a network names', async (page) => {
   await searchBox(page).fill('VLAN 3971');
   await options(page).filter({hasText: phones}).click();
   await heading(page, phones);
@@ -123,9 +123,9 @@ await flow('the search box finds a VLAN by the name that a network gave it', asy
   await searchBox(page).fill('voice');
   await options(page).filter({hasText: 'VLAN 3971'}).click();
   await currentPage(page, 'VLANs');
-}, {hash: home});
+}, {hash: home, notLimited: 'The name of an implicit VLAN may come from another VRF.'});
 
-await readingFlow('the search box leads to the page of a site, whatever its name', async (page) => {
+await flow('the search box leads to the page of a site, whatever its name', async (page) => {
   await searchBox(page).fill(site.replace('Bergen', 'bergen'));
   await options(page).first().getByText(site, {exact: true}).click();
   await heading(page, site);
@@ -133,7 +133,7 @@ await readingFlow('the search box leads to the page of a site, whatever its name
   await heading(page, site);
 }, {hash: home});
 
-await readingFlow('a search for an address lists the objects that mention it last',
+await flow('a search for an address lists the objects that mention it last',
     async (page) => {
   const found = async (text, last) => {
     await searchBox(page).fill(text);
@@ -164,7 +164,7 @@ await flow('the search box lists the addresses that begin with the text first', 
   await found('172.29.', 2);
 }, {hash: home});
 
-await readingFlow('a phone shows one pane, with the pages at the bottom', async (page) => {
+await flow('a phone shows one pane, with the pages at the bottom', async (page) => {
   const checkFits = (name) => untilEqual(async () => [name, await page.evaluate(() =>
     [...document.querySelectorAll('html, #bar, main, .page, aside')].filter((one) =>
       one.scrollWidth > 360).map((one) => one.id || one.className))], [name, []]);

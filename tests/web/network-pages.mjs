@@ -1,5 +1,5 @@
 // The Networks page and the page of one network: their layout, columns, links and maps.
-import {api, check, flow, heading, readingFlow, row, until, way} from './browser.mjs';
+import {api, check, flow, heading, row, until, way} from './browser.mjs';
 import {boxOf, checkAccessible, checkEqual, exported, pane, press} from './steps.mjs';
 
 const vrf = 'pages';
@@ -51,8 +51,7 @@ await api('transactions', {operations: Array.from({length: 60}, (_, i) => ({op: 
 await allocate('10.64.0.0/12', 300);
 await api('allocations', {network_id: idOf('10.64.0.0/12'), owner: 'on the second page'});
 
-await readingFlow('a laptop shows the map of a /24 and twelve rows, also with the panel',
-    async (page) => {
+await flow('a laptop shows the map of a /24 and twelve rows, also with the panel', async (page) => {
   await line(page, '10.61.20.3').waitFor();
   await until('the map is labelled', async () =>
     String(await page.locator('.row-labels span').allTextContents()) === '.0,.64,.128,.192');
@@ -71,8 +70,7 @@ await readingFlow('a laptop shows the map of a /24 and twelve rows, also with th
   await page.locator('.row-labels').getByText('.224').waitFor({state: 'detached'});
 }, {...at(office), ...laptop});
 
-await readingFlow('a phone shows eight rows of the map and of the list, and leads back',
-    async (page) => {
+await flow('a phone shows eight rows of the map and of the list, and leads back', async (page) => {
   await page.locator('.row-labels').getByText('.224').waitFor();
   await line(page, '10.61.20.3').waitFor();
   checkEqual((await boxOf(line(page, '10.61.20.3'))).height, 36);
@@ -85,7 +83,7 @@ await readingFlow('a phone shows eight rows of the map and of the list, and lead
   checkEqual(await page.evaluate(() => document.documentElement.scrollWidth), 360);
 }, {...at(office), viewport: {width: 360, height: 740}, hasTouch: true});
 
-await readingFlow('the Networks page expands a small plan, and its columns stay', async (page) => {
+await flow('the Networks page expands a small plan, and its columns stay', async (page) => {
   await row(page, office).waitFor();
   await row(page, '10.61.0.0/16').locator('.fold').click();
   await listed(page, '10.0.0.0/8', '10.61.0.0/16', '10.64.0.0/12', '2001:db8:61::/48',
@@ -101,7 +99,7 @@ await readingFlow('the Networks page expands a small plan, and its columns stay'
   checkEqual(await columnsOf(page, 'networks'), before);
 }, {hash: `${home}/networks`});
 
-await readingFlow('scrolling to another page of addresses changes no column', async (page) => {
+await flow('scrolling to another page of addresses changes no column', async (page) => {
   await line(page, '10.64.0.1').waitFor();
   const before = await columnsOf(page, 'addresses');
   await until('the last address is shown', async () => {
@@ -111,8 +109,7 @@ await readingFlow('scrolling to another page of addresses changes no column', as
   checkEqual(await columnsOf(page, 'addresses'), before);
 }, at('10.64.0.0/12'));
 
-await readingFlow('the site, VLAN, tenant and parent of a network are one click away',
-    async (page) => {
+await flow('the site, VLAN, tenant and parent of a network are one click away', async (page) => {
   for (const [name, end] of [[site, `/sites/${site}`], ['620 · VOICE', `/vlans/${vlan.id}`],
     ['Initech', '/tenants/Initech'], ['10.61.0.0/16', '/net/10.61.0.0/16']]) {
     await goTo(page, at(office).hash);
@@ -132,8 +129,7 @@ await flow('a renamed VLAN shows its new name, and no copy of the old one', asyn
   await checkAccessible(page, 'main');
 }, {hash: `${home}/details/${office}`});
 
-await readingFlow('the maps of a /8, a /16 and a /48 label their rows and subnets',
-    async (page) => {
+await flow('the maps of a /8, a /16 and a /48 label their rows and subnets', async (page) => {
   for (const [cidr, start, subnet] of [['10.0.0.0/8', '10.192.0.0', 'Cloud'],
     ['2001:db8:61::/48', '2001:db8:61:c000::', 'Shops'],
     ['10.61.0.0/16', '10.61.192.0', 'Laboratory']]) {
@@ -146,7 +142,7 @@ await readingFlow('the maps of a /8, a /16 and a /48 label their rows and subnet
   await heading(page, '10.61.64.0/19');
 }, at('10.0.0.0/8'));
 
-await readingFlow('task: see full subnets without links and containers', async (page) => {
+await flow('task: see full subnets without links and containers', async (page) => {
   await press(page, 'Running out');
   await listed(page, '10.61.30.0/28');
   await page.getByLabel('Filter networks').fill('used>=80');
@@ -154,13 +150,13 @@ await readingFlow('task: see full subnets without links and containers', async (
   checkEqual(await table(page, 'networks').getByTitle('Running out').count(), 1);
 }, {hash: `${home}/networks`});
 
-await readingFlow('a free range offers its first address', async (page) => {
+await flow('a free range offers its first address', async (page) => {
   await press(page, '10.61.20.62: Allocate');
   checkEqual(await page.getByRole('dialog').getByLabel('Address', {exact: true}).inputValue(),
       '10.61.20.62');
 }, at(office, '?sel=10.61.20.61'));
 
-await readingFlow('the printed legend has its colors', async (page) => {
+await flow('the printed legend has its colors', async (page) => {
   await page.locator('.legend').getByText('Allocated').waitFor();
   await page.emulateMedia({media: 'print'});
   const key = page.locator('.legend .taken');

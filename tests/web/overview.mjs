@@ -1,5 +1,5 @@
 // What needs attention on the overview, and the rows of the Activity screen.
-import {api, check, flow, heading, readingFlow, until, way} from './browser.mjs';
+import {api, check, flow, heading, until, way} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, pane, press, submit,
   untilEqual} from './steps.mjs';
 
@@ -23,8 +23,7 @@ await fillNetwork('10.30.0.4/30', 2);
 await fillNetwork('10.30.1.0/28', 14);
 await fillNetwork('10.30.2.0/28', 7);
 
-await readingFlow('a full subnet needs attention, and full links and containers do not',
-    async (page) => {
+await flow('a full subnet needs attention, and full links and containers do not', async (page) => {
   const fullest = page.getByRole('table', {name: 'Capacity'}).getByRole('link', {name: '/'});
   await fullest.first().waitFor();
   checkEqual(await fullest.allTextContents(), ['10.30.1.0/28', '10.30.2.0/28']);
@@ -131,3 +130,10 @@ await flow('renewals, and no other actions, are hidden until Activity is filtere
   await press(pane(page), 'Show');
   await changes(page).first().getByText('Renewed').waitFor();
 }, at());
+
+await flow('the overview reports a health problem', async (page) => {
+  await page.route('**/health', (route) => route.fulfill({json: {warning: 'the disk is full'}}));
+  await page.reload();
+  await page.getByRole('listitem').filter({hasText: 'The server needs attention.'})
+      .getByText('the disk is full').waitFor();
+}, {...at(), isAlone: true});

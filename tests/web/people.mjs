@@ -71,7 +71,7 @@ if (servers.ways.proxy) {
     await heading(page, 'Access denied');
     await page.locator('#network').getByText(/none of their groups .* has permissions/).waitFor();
     await page.getByRole('button', {name: 'Reload'}).waitFor();
-  }, {hash, isAlone: true});
+  }, {hash, isAlone: true, notLimited: 'It changes the user at the proxy.'});
 
   await flow('whom the proxy has forgotten is told so, and what to do', async (page, noise) => {
     const allocate = page.getByRole('button', {name: 'Allocate 10.13.0.2'});
@@ -88,5 +88,5 @@ if (servers.ways.proxy) {
     await page.context().addCookies(cookies);
     await page.reload();
     await page.getByRole('heading', {name: 'Activity'}).waitFor();
-  }, {hash, isAlone: true});
+  }, {hash, isAlone: true, notLimited: 'It signs out at the proxy.'});
 }

@@ -10,11 +10,13 @@ await flow('the picture', async (page) => {
   await row(page, '10.10.30.0/24').waitFor();
   await live(page);
   writeFileSync(servers.picture, withPalette(await page.screenshot()));
-}, {hash: `#/vrf/default/net/${office}`, viewport: {width: 1366, height: 760}});
+}, {hash: `#/vrf/default/net/${office}`, viewport: {width: 1366, height: 760},
+  notLimited: 'It takes a picture.'});
 
 await flow('the picture of the overview', async (page) => {
   for (const sign of ['.attention .item', '.sparkline', '.totals', '.entry'])
     await page.locator(sign).first().waitFor();
   await live(page);
   writeFileSync(servers.overviewPicture, withPalette(await page.screenshot()));
-}, {hash: '#/vrf/default', viewport: {width: 1366, height: 760}});
+}, {hash: '#/vrf/default', viewport: {width: 1366, height: 760},
+  notLimited: 'It takes a picture.'});

@@ -1,5 +1,5 @@
 // Forms say whether a site, a tenant or a VLAN will be joined or created.
-import {api, check, flow, until} from './browser.mjs';
+import {api, check, flow, until, isLimited} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, pane, press, submit, untilEqual}
   from './steps.mjs';
 
@@ -92,12 +92,14 @@ await flow('hosts, reservations and VLANs name a new site or tenant', async (pag
   await enter(dialog(page), {Tenant: 'Wharfe'});
   await says(page, 'Tenant', 'Joins the tenant Wharfe.');
   await enter(dialog(page), {'Metadata key 1': 'site', 'Metadata value 1': 'Room 12'});
-  await dialog(page).getByText('Creates the site Room 12.').waitFor();
+  const end = isLimited() ? ', unless it exists outside your VRFs.' : '.';
+  await dialog(page).getByText(`Creates the site Room 12${end}`).waitFor();
   await close();
   await press(pane(page), 'Reserve');
   await enter(dialog(page), {'Metadata key 1': 'tenant', 'Metadata value 1': 'Nidd'});
-  await dialog(page).getByText('Creates the tenant Nidd.').waitFor();
+  await dialog(page).getByText(`Creates the tenant Nidd${end}`).waitFor();
   await close();
+  if (isLimited()) return; // Only an editor of all VRFs can add a VLAN.
   await page.evaluate((hash) => (location.hash = hash), at('vlans').hash);
   await press(page, 'Add a VLAN');
   await enter(dialog(page), {VID: '1950', Site: 'Ilkley'});

@@ -72,4 +72,4 @@ await flow('the health names the nodes that are down', async (page) => {
       .and(page.getByTitle('Changes need two of the three nodes.')).waitFor();
   signal('SIGKILL', Object.values(way.nodes).filter((node) => node.url === way.url));
   await health(page, 'Offline').waitFor();
-}, {hash: `#/vrf/default/net/${cidr}`, isAlone: true});
+}, {hash: `#/vrf/default/net/${cidr}`, isAlone: true, notLimited: 'It kills nodes.'});

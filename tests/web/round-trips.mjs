@@ -39,7 +39,8 @@ async function open(page, name, screen, word) {
 /** Imports a file, and returns the numbers of created and updated objects. */
 async function send(body) {
   const response = await fetch(`${way.api}/api/v1/import?format=auto&on_conflict=update`,
-      {method: 'POST', body, headers: {'Content-Type': 'application/octet-stream'}});
+      {method: 'POST', body, headers: {'Content-Type': 'application/octet-stream',
+        'Authorization': `Bearer ${way.token}`}});
   const report = await response.json();
   check(response.ok && report.refused.length === 0, JSON.stringify(report));
   return [report.created, report.updated];

@@ -66,17 +66,18 @@ async function look(page, name, [path, sign]) {
   await checkFitsPhone(page).catch(({message}) => check(false, `width of ${name}: ${message}`));
 }
 
-// These checks change nothing, so the screens are divided between two pages that run in parallel.
-const all = Object.entries(screens);
-await Promise.all([0, 1].map((part) => {
-  const mine = all.filter((_, i) => i % 2 === part);
-  return flow(`texts are texts, and axe finds nothing: ${mine.map(([name]) => name).join(', ')}`,
-  async (page) => {
+const lookAt = (names, options) =>
+  flow(`texts are texts, and axe finds nothing: ${names.join(', ')}`, async (page) => {
     // The security policy would forbid running this string from within the page.
     await page.evaluate(script);
-    for (const [name, screen] of mine) await look(page, name, screen);
-  }, {isAlone: true});
-}));
+    for (const name of names) await look(page, name, screens[name]);
+  }, {isAlone: true, ...options});
+
+// These checks change nothing, so the screens are divided between pages that run in parallel.
+const withGrant = ['start', 'system'];
+const others = Object.keys(screens).filter((name) => !withGrant.includes(name));
+await Promise.all([lookAt(withGrant, {notLimited: 'The text on these screens is in a grant.'}),
+  ...[0, 1].map((part) => lookAt(others.filter((_, i) => i % 2 === part)))]);
 await api(`grants/${grant.id}`, undefined, 'DELETE');
 
 await flow('axe finds nothing in the menu, the selection and the suggestions', async (page) => {

@@ -128,5 +128,5 @@ if (servers.ways.proxy) {
     await heading(page, 'Access denied');
     await checkDropped(page);
     checkEqual(await hostCount(), before);
-  }, {hash, isAlone: true});
+  }, {hash, isAlone: true, notLimited: 'It changes the user at the proxy.'});
 }

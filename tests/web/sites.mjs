@@ -1,5 +1,5 @@
 // The page of a site, totals, merging labels, ranges of VLANs, and access to one subnet.
-import {api, check, flow, heading, readingFlow, until} from './browser.mjs';
+import {api, check, flow, heading, until} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, exported, pane, pick, press, submit, untilEqual,
   visit} from './steps.mjs';
 
@@ -75,8 +75,7 @@ await flow('a site lists exactly the grants that reach its networks', async (pag
     if (group in listed || group in others) await api(`grants/${id}`, undefined, 'DELETE');
 }, at('sites/Bath'));
 
-await readingFlow('the lists of sites and tenants have totals that can be exported',
-    async (page) => {
+await flow('the lists of sites and tenants have totals that can be exported', async (page) => {
   await page.getByRole('grid', {name: 'Sites'}).getByRole('row', {name: 'York'})
       .getByRole('gridcell', {name: '128', exact: true}).waitFor();
   await checkAccessible(page, '#network');
@@ -90,7 +89,7 @@ await readingFlow('the lists of sites and tenants have totals that can be export
       (name) => values[names.indexOf(name)]), ['Umbrella', '2', '128', '380']);
 }, at('sites'));
 
-await readingFlow('a filter that is typed while its table loads is kept', async (page) => {
+await flow('a filter that is typed while its table loads is kept', async (page) => {
   await link(pane(page), 'York').waitFor();
   let release;
   const released = new Promise((done) => (release = done));
@@ -115,7 +114,7 @@ await flow('a sheet of sites is imported with its addresses and contacts', async
 }, at('sites'));
 
 await network('10.22.0.0/24', {site: 'york'}, {vlan: 140});
-await readingFlow('VLAN groups that differ in case are separate, as in the API', async (page) => {
+await flow('VLAN groups that differ in case are separate, as in the API', async (page) => {
   for (const [group, vids] of [['york', [140]], ['York', [120, 130]]]) {
     await page.getByRole('navigation', {name: 'VLAN groups'})
         .getByRole('link', {name: new RegExp(`^${group} `)}).click();
@@ -123,7 +122,7 @@ await readingFlow('VLAN groups that differ in case are separate, as in the API',
     await untilEqual(() => page.locator('.row.object .first').allTextContents(), vids.map(String));
     checkEqual(await vidsIn(group), vids);
   }
-}, at('vlans'));
+}, {...at('vlans'), notLimited: 'A limited user cannot read VLAN groups.'});
 
 await flow('sites that differ in case are pointed out, and merged in one write', async (page) => {
   await press(page.locator('.alike', {hasText: 'York and york differ only in case'}), 'Merge');

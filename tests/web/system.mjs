@@ -1,4 +1,4 @@
-// The System screen creates a token, and the overview reports the health of the server.
+// A server without tokens creates its first token, and refuses requests that are not local.
 import {api, flow} from './browser.mjs';
 import {checkEqual, dialog, enter, press, submit} from './steps.mjs';
 
@@ -12,14 +12,6 @@ await flow('task: create a token', async (page) => {
   checkEqual((await api('tokens')).map(({name, role}) => [name, role]), [['monitoring', 'viewer']]);
 }, {hash: '#/vrf/default/system'});
 
-await api('networks', {cidr: '10.100.0.0/16'}); // An empty VRF has no overview.
-await flow('the overview reports a health problem', async (page) => {
-  await page.route('**/health', (route) => route.fulfill({json: {warning: 'the disk is full'}}));
-  await page.reload();
-  await page.getByRole('listitem').filter({hasText: 'The server needs attention.'})
-      .getByText('the disk is full').waitFor();
-}, {isAlone: true});
-
 await flow('a request that is not local shows why it was refused', async (page, noise) => {
   await page.setExtraHTTPHeaders({'X-Forwarded-For': '192.0.2.1'});
   await page.reload();
@@ -27,4 +19,4 @@ await flow('a request that is not local shows why it was refused', async (page, 
       .waitFor();
   await page.close();
   noise.length = 0; // The browser logs each 403.
-}, {isAlone: true});
+}, {isAlone: true, notLimited: 'Only a server without tokens refuses this.'});

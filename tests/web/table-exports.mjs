@@ -1,9 +1,9 @@
 // A table is exported as it is shown, and its file can be imported again.
-import {api, check, flow, readingFlow, way} from './browser.mjs';
+import {api, check, flow, way} from './browser.mjs';
 import {exported} from './steps.mjs';
 import {address, cidrsOf, home, listed, tableOf, tree, users, usersId} from './three-sites.mjs';
 
-await readingFlow('task: export the current view', async (page) => {
+await flow('task: export the current view', async (page) => {
   const linesOf = async (name) =>
     (await exported(tableOf(page, name), 'CSV file')).toString().trim().split('\r\n');
   await listed(tree(page), (await cidrsOf('metadata.customer=Globex')).reverse());

@@ -1,10 +1,10 @@
 // Filters, columns, sorting, selections, links and live updates of tables, compared with the API.
-import {api, check, flow, heading, live, newPage, readingFlow, row, until} from './browser.mjs';
+import {api, check, flow, heading, live, newPage, row, until} from './browser.mjs';
 import {boxOf, pick, press, untilEqual} from './steps.mjs';
 import {address, addresses, cidrsOf, home, idOf, listed, tableOf, tree, users, usersId,
   vrf} from './three-sites.mjs';
 
-await readingFlow('task: find VLAN 120 in London', async (page) => {
+await flow('task: find VLAN 120 in London', async (page) => {
   const london = await cidrsOf('site=London&vlan=120');
   const all = (await cidrsOf('vlan=120')).sort();
   check(london.length === 1 && all.length === 3, 'the test data is different');
@@ -17,7 +17,7 @@ await readingFlow('task: find VLAN 120 in London', async (page) => {
   await page.getByText('1 of 11 networks').waitFor();
 }, {hash: `${home}/networks`});
 
-await readingFlow("task: list one site's or customer's subnets", async (page) => {
+await flow("task: list one site's or customer's subnets", async (page) => {
   const filter = page.getByLabel('Filter networks');
   await filter.fill('site=London');
   await listed(tree(page), ['10.10.0.0/16', '10.10.10.0/24', '10.10.12.0/24', '10.10.20.0/24',
@@ -31,7 +31,7 @@ await readingFlow("task: list one site's or customer's subnets", async (page) =>
   await row(page, 'No networks match the filter.').waitFor();
 }, {hash: `${home}/networks`});
 
-await readingFlow('task: show custom columns', async (page) => {
+await flow('task: show custom columns', async (page) => {
   await press(tableOf(page, 'networks'), 'Columns');
   await tableOf(page, 'networks').getByLabel('Customer').check();
   await tree(page).getByRole('columnheader', {name: 'Customer'}).waitFor();
@@ -61,7 +61,7 @@ await readingFlow('task: show custom columns', async (page) => {
   await row(page, '10.10.20.0/24').getByText('Internal').waitFor();
 }, {hash: `${home}/networks`});
 
-await readingFlow('task: sort by a column', async (page) => {
+await flow('task: sort by a column', async (page) => {
   const port = (one) => Number(one.metadata.port.split('/').at(-1));
   const byPort = (await api(`allocations?network_id=${usersId}`)).sort((a, b) => port(a) - port(b))
       .map(({ip}) => ip);
@@ -150,7 +150,7 @@ await flow('task: list nearly full subnets', async (page) => {
     await row(page, cidr).getByTitle('Running out').getByText(`${used} of ${size}`).waitFor();
 }, {hash: `${home}/networks`});
 
-await readingFlow('task: use Back', async (page) => {
+await flow('task: use Back', async (page) => {
   const acme = await cidrsOf('metadata.customer=Acme');
   await heading(page, '10.30.0.0/16');
   await page.getByLabel('Filter networks').fill('customer=Acme');

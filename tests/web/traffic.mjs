@@ -9,7 +9,7 @@ const {id: networkId} = await api('networks', {cidr});
 for (const begin of [0, 3500, 7000]) {
   const ips = Array.from({length: 3500}, (_, i) => ipOf(begin + i));
   const response = await fetch(`${way.api}/api/v1/import?format=csv`, {method: 'POST',
-    headers: {'Content-Type': 'text/csv'},
+    headers: {'Content-Type': 'text/csv', 'Authorization': `Bearer ${way.token}`},
     body: `ip,hostname,owner\n${ips.map((ip, i) => `${ip},host-${begin + i},ops\n`).join('')}`});
   check(response.ok, await response.text());
   await api('observations', {trust: true, hosts: ips.map((ip) => ({ip}))});

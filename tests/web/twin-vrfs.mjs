@@ -40,7 +40,7 @@ await flow("the search lists the current VRF's matches first", async (page) => {
   await panel(page).getByRole('definition').getByText('globex').waitFor();
   await page.goto(`${url}/#/vrf/globex/search?q=crowd`);
   await pane(page).locator('.object').first().getByText('crowd-50', {exact: true}).waitFor();
-}, at(`net/${cidr}`));
+}, {...at(`net/${cidr}`), notLimited: 'It needs two VRFs.'});
 
 await flow('the panel, its dialogs and their messages name the VRF', async (page) => {
   await named(panel(page));
@@ -78,7 +78,7 @@ await flow('a name joins hosts only inside a VRF, and a MAC address across VRFs'
   await page.goto(`${url}/#/vrf/acme/activity/twin`);
   await pane(page).getByRole('link', {name: '10.84.0.2'}).first().waitFor();
   checkEqual(await pane(page).getByText(/10\.84\.0\.3|Other addresses/).count(), 0);
-}, at(`net/${cidr}?sel=10.84.0.2`));
+}, {...at(`net/${cidr}?sel=10.84.0.2`), notLimited: 'It needs two VRFs.'});
 
 await flow("a late response does not show another VRF's host in the panel", async (page) => {
   await heading(page, cidr);
@@ -95,4 +95,4 @@ await flow("a late response does not show another VRF's host in the panel", asyn
   await (await (await sent).response()).finished();
   await page.evaluate(() => new Promise((done) => setTimeout(done)));
   checkEqual(await panel(page).getByText('globex').count(), 0);
-}, {...at(`net/${cidr}`), isAlone: true});
+}, {...at(`net/${cidr}`), isAlone: true, notLimited: 'It needs two VRFs.'});

@@ -79,7 +79,8 @@ function successorOf(old, scope) {
 function restore({element, path, isArriving}) {
   const around = path.filter((one) => one.isConnected && !one.matches('body, html'));
   const next = element.isConnected ? element : around[0] && successorOf(element, around[0]);
-  next?.focus({preventScroll: true});
+  if (next?.matches('h1')) park(next);
+  else next?.focus({preventScroll: true});
   if (!next || next !== document.activeElement) {
     if (!around.some(park) && topLayer() === document.body) focusPage();
   } else if (next !== element && next instanceof HTMLInputElement && next.type === 'text') {
