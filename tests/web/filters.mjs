@@ -36,7 +36,8 @@ for (const list of new Set([...rows, ...refusals].map(([name]) => name)))
       const hints = await pane(page).locator('.filter-hints').textContent();
       check(advice ? hints.includes(advice) : !hints, `${filter}: ${hints}`);
     }
-  }, {hash: `#/vrf/default/${list}?vrfs=all`});
+  }, {hash: `#/vrf/default/${list}?vrfs=all`,
+    notLimited: 'The expected rows include another VRF and an unused VLAN.'});
 
 await flow('the filter box suggests fields and values', async (page) => {
   await pane(page).locator('.object').first().waitFor();

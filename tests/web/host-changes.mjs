@@ -85,4 +85,4 @@ await flow('a column fits the widest of equally long values', async (page) => {
   await page.getByText(/^2 of \d+ VLANs/).waitFor();
   const cell = page.getByRole('gridcell', {name: 'WMWMW'}).last();
   check(await cell.evaluate((one) => one.scrollWidth <= one.clientWidth), 'the site is truncated');
-}, {hash: `${moves}/vlans`});
+}, {hash: `${moves}/vlans`, notLimited: 'No network uses these VLANs.'});

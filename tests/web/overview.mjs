@@ -130,3 +130,10 @@ await flow('renewals, and no other actions, are hidden until Activity is filtere
   await press(pane(page), 'Show');
   await changes(page).first().getByText('Renewed').waitFor();
 }, at());
+
+await flow('the overview reports a health problem', async (page) => {
+  await page.route('**/health', (route) => route.fulfill({json: {warning: 'the disk is full'}}));
+  await page.reload();
+  await page.getByRole('listitem').filter({hasText: 'The server needs attention.'})
+      .getByText('the disk is full').waitFor();
+}, {...at(), isAlone: true});

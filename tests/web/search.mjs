@@ -21,7 +21,7 @@ await flow('task: find an address in another VRF', async (page) => {
   await options.filter({hasText: allocation.hostname}).getByText('VRF t-other').click();
   await page.getByRole('complementary').getByText(allocation.hostname).waitFor();
   check(page.url().includes('#/vrf/t-other/net/10.10.10.0/24'), page.url());
-}, {hash: `${home}/networks`});
+}, {hash: `${home}/networks`, notLimited: 'It needs two VRFs.'});
 
 await flow('an address with a prefix length opens the address', async (page) => {
   await search(page, '10.10.20.5/24');

@@ -122,7 +122,7 @@ await flow('VLAN groups that differ in case are separate, as in the API', async 
     await untilEqual(() => page.locator('.row.object .first').allTextContents(), vids.map(String));
     checkEqual(await vidsIn(group), vids);
   }
-}, at('vlans'));
+}, {...at('vlans'), notLimited: 'A limited user cannot read VLAN groups.'});
 
 await flow('sites that differ in case are pointed out, and merged in one write', async (page) => {
   await press(page.locator('.alike', {hasText: 'York and york differ only in case'}), 'Merge');
