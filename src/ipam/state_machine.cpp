@@ -279,6 +279,7 @@ void StateMachine::load_record(PlanObject object) {
 
 void StateMachine::finish_loading() {
   implementation_->plan.finish_loading();
+  implementation_->keys.index.finish_loading();
   implementation_->provisional_records().renumber_provisional();
 }
 

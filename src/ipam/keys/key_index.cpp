@@ -16,6 +16,11 @@ constexpr int expired_per_command_max = 4;
 
 TimeMs retention_ms(std::uint32_t seconds) { return TimeMs{seconds} * 1000; }
 
+KeyEntry key_entry_of(const KeyRecord& record, std::size_t outcome_bytes) {
+  return {record.fingerprint, record.request_hash, record.revision, record.deadline,
+          static_cast<std::uint32_t>(key_row_bytes + outcome_bytes)};
+}
+
 }  // namespace
 
 KeyFingerprint fingerprint_of(std::string_view owner, std::string_view key) {
@@ -69,9 +74,10 @@ void KeyIndex::resize(Owners::iterator owner, std::size_t keys, std::size_t byte
 }
 
 void KeyIndex::load(const KeyRecord& record, std::size_t outcome_bytes) {
-  const auto bytes = static_cast<std::uint32_t>(key_row_bytes + outcome_bytes);
-  const KeySlot slot = table_.insert(
-      {record.fingerprint, record.request_hash, record.revision, record.deadline, bytes});
+  enqueue(record, table_.store(key_entry_of(record, outcome_bytes)));
+}
+
+void KeyIndex::enqueue(const KeyRecord& record, KeySlot slot) {
   const auto owner = owners_.try_emplace(record.owner).first;
   Queue& queue = owner->second.by_retention[record.retention_seconds];
   if (queue.first == no_key_slot) {
@@ -81,7 +87,7 @@ void KeyIndex::load(const KeyRecord& record, std::size_t outcome_bytes) {
     table_[queue.last].next = slot;
   }
   queue.last = slot;
-  resize(owner, owner->second.keys + 1, owner->second.bytes + bytes);
+  resize(owner, owner->second.keys + 1, owner->second.bytes + table_[slot].bytes);
 }
 
 void KeyIndex::remove(Front front, bool is_early, std::vector<Change>& changes) {
@@ -132,7 +138,7 @@ void KeyIndex::store(KeyRecord record, TimeMs now, std::size_t keys_max,
     remove(victim, victim.expiry > now, changes);
   }
   record.deadline = now + retention_ms(record.retention_seconds) - offset_of(record.revision);
-  load(record, outcome_bytes);
+  enqueue(record, table_.insert(key_entry_of(record, outcome_bytes)));
   changes.emplace_back(std::in_place_type<KeyStored>, std::move(record));
 }
 

@@ -56,11 +56,12 @@ class KeyIndex {
   // Adds `by` to the expiry time of all keys with a revision above `after`.
   void shift(TimeMs by, Revision after, std::vector<Change>& changes);
 
-  // These two functions load the stored state. Load all clock offsets first, and then the keys in
+  // These three functions load the stored state. Load all clock offsets first, and then the keys in
   // revision order. `outcome_bytes` comes from counted_outcome_bytes(), so the record's outcome
   // may be left empty.
   void load(const ClockOffset& offset) { offsets_[offset.after] = offset.offset_ms; }
   void load(const KeyRecord& record, std::size_t outcome_bytes);
+  void finish_loading() { table_.index_stored(); }
 
   std::size_t size() const { return table_.size(); }
   std::size_t bytes() const { return bytes_; }
@@ -100,6 +101,7 @@ class KeyIndex {
   Front front_of(Owners::iterator owner, std::uint32_t retention_seconds) const;
   Front next_victim();
   void remove(Front front, bool is_early, std::vector<Change>& changes);
+  void enqueue(const KeyRecord& record, KeySlot slot);
   void resize(Owners::iterator owner, std::size_t keys, std::size_t bytes);
 
   KeyTable table_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "ipam/model/plan_limits.hpp"
 
 namespace ipam {
@@ -30,10 +31,10 @@ void KeyTable::Shard::place(Cell cell) {
   cells[index] = cell;
 }
 
-// Inserts the cell, and first grows the shard if it is too full. A shard grows by only a quarter,
-// so that the memory per key always stays below 64 bytes.
+// Inserts a cell that `used` already counts, and first grows the shard if it is too full. A shard
+// grows by only a quarter, so that the memory per key always stays below 64 bytes.
 void KeyTable::Shard::insert(Cell cell) {
-  if (4 * ++used > 3 * cells.size()) {
+  if (4 * used > 3 * cells.size()) {
     const std::size_t size = std::max(shard_cells_min, cells.size() + cells.size() / 4);
     for (const Cell& kept : std::exchange(cells, std::vector<Cell>(size)))
       if (kept.slot != no_key_slot) place(kept);
@@ -63,12 +64,28 @@ KeySlot KeyTable::take_slot() {
   return slots_++;
 }
 
-KeySlot KeyTable::insert(const KeyEntry& entry) {
+KeySlot KeyTable::store(const KeyEntry& entry) {
   const KeySlot slot = take_slot();
   (*this)[slot] = entry;
-  shards_[entry.fingerprint.high % shard_count].insert({short_hash(entry.fingerprint), slot});
+  ++shards_[entry.fingerprint.high % shard_count].used;
   ++size_;
   return slot;
+}
+
+KeySlot KeyTable::insert(const KeyEntry& entry) {
+  const KeySlot slot = store(entry);
+  shards_[entry.fingerprint.high % shard_count].insert({short_hash(entry.fingerprint), slot});
+  return slot;
+}
+
+void KeyTable::index_stored() {
+  ASSERT(size_ == slots_);
+  for (Shard& shard : shards_)
+    shard.cells.assign(shard.used == 0 ? 0 : std::max(shard_cells_min, shard.used * 3 / 2), Cell());
+  for (KeySlot slot = 0; slot < slots_; ++slot) {
+    const KeyFingerprint& fingerprint = (*this)[slot].fingerprint;
+    shards_[fingerprint.high % shard_count].place({short_hash(fingerprint), slot});
+  }
 }
 
 void KeyTable::erase(KeySlot slot) {

@@ -33,6 +33,10 @@ class KeyTable {
   // Inserts the entry and returns its slot, which stays valid until it is erased. The same
   // fingerprint may be inserted more than once.
   KeySlot insert(const KeyEntry& entry);
+  // A start stores all entries and then indexes them once, which saves the rehashing. Until then,
+  // the entries cannot be found or erased.
+  KeySlot store(const KeyEntry& entry);
+  void index_stored();
   void erase(KeySlot slot);
   // Returns the entry with the highest revision for this fingerprint, or nullptr.
   const KeyEntry* find(const KeyFingerprint& fingerprint) const;

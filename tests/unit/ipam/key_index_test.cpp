@@ -76,6 +76,7 @@ struct KeyModel {
   void load(KeyIndex& index) const {
     for (const auto& [after, offset_ms] : offsets) index.load(ClockOffset{after, offset_ms});
     for (const auto& [revision, row] : rows) index.load(row, row.outcome.size());
+    index.finish_loading();
   }
 };
 
