@@ -28,13 +28,17 @@ app_sources = files(
 # scripts/third-party-notices.sh has the same names, with the packages and the licenses.
 asio_version = has_asio ? cpp.compute_int('ASIO_VERSION', prefix: '#include <asio/version.hpp>') : 0
 library_versions = {'Boost': boost_json.version(), 'OpenSSL': openssl.version(),
-  'SQLite': sqlite.version(), 'Abseil': absl_btree.version()}
-# The pkg-config file of utf8proc has the version of its shared library instead.
-utf8proc_version = []
-foreach part : ['MAJOR', 'MINOR', 'PATCH']
-  utf8proc_version += cpp.get_define('UTF8PROC_VERSION_' + part, prefix: '#include <utf8proc.h>')
+  'SQLite': sqlite.version()}
+# The pkg-config files of these two lack the version of the release.
+foreach name, macros : {
+    'Abseil': ['absl/base/config.h', 'ABSL_LTS_RELEASE_', ['VERSION', 'PATCH_LEVEL']],
+    'utf8proc': ['utf8proc.h', 'UTF8PROC_VERSION_', ['MAJOR', 'MINOR', 'PATCH']]}
+  numbers = []
+  foreach part : macros[2]
+    numbers += cpp.get_define(macros[1] + part, prefix: '#include <@0@>'.format(macros[0]))
+  endforeach
+  library_versions += {name: '.'.join(numbers)}
 endforeach
-library_versions += {'utf8proc': '.'.join(utf8proc_version)}
 if has_asio
   library_versions += {'Asio': '@0@.@1@.@2@'.format(asio_version / 100000,
     asio_version / 100 % 1000, asio_version % 100)}

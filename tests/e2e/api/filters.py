@@ -166,9 +166,9 @@ def a_search_finds_both_spellings_of_an_accent(env):
         client.post('/allocations', {'cidr': cidr, 'description': word})
     # The third search uses the text index.
     for word, path in itertools.product(
-            spellings * 2, ('/search?q', '/allocations?where', '/networks?where', '/history?q')):
+            spellings * 2, ('/search?q', '/allocations?filter', '/networks?q', '/history?q')):
         name, _, key = path.partition('?')
-        found = json.dumps(client.get(f'{name}?{urlencode({key: word.upper()})}'))
+        found = json.dumps(client.get(f'{name}?{urlencode({key: word.upper()})}').json())
         check(all(json.dumps(one)[1:-1] in found for one in spellings), f'{path}: {found}')
 
 

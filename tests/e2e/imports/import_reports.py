@@ -21,7 +21,7 @@ def import_command_reports_and_corrects_columns(env):
                '--vrf', 'lab']
     report = json.loads(env.ipam('import', *options, '--dry-run', '--output', 'json').stdout)
     check_equal((report['format'], report['rows']),
-                ('csv', [{'position': 2, 'object': 'network 10.1.0.0/24 in lab',
+                ('csv', [{'position': 2, 'object': 'network 10.1.0.0/24 in lab', 'noun': 'network',
                           'outcome': 'create', 'values': {'description': 'Office'}}]),
                 'the dry run')
     check_equal(env.ipam('import', *options).stdout,
