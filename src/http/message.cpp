@@ -76,6 +76,10 @@ const std::string* find_header(const std::vector<Header>& headers, std::string_v
 }
 
 bool append_decoded(std::string_view text, std::string& out, bool is_plus_a_space) {
+  if (text.find('%') == std::string_view::npos && !is_plus_a_space) {
+    out += text;  // This is the path of nearly every request.
+    return true;
+  }
   const auto encoded = boost::urls::make_pct_string_view({text.data(), text.size()});
   if (!encoded || text.find("%00") != std::string_view::npos) return false;
   boost::urls::encoding_opts options;

@@ -1,7 +1,7 @@
 // Imports of files and pasted rows. Each result is checked through the API.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, way} from './browser.mjs';
-import {checkAccessible, checkEqual, choose, dialog, discard, enter, openImport, pane, press, submit,
+import {checkAccessible, checkEqual, dialog, discard, enter, openImport, pane, press, submit,
   untilEqual, upload, visit} from './steps.mjs';
 
 const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;
@@ -62,7 +62,7 @@ await flow('task: import a workbook or a Windows CSV file', async (page) => {
   await upload(page, 'sites.csv',
       Buffer.from('Subnet;Description\r\n10.12.0.0/24;Zürich\r\n', 'latin1'));
   await page.getByRole('alert').getByText('Line 2 is not UTF-8 text').waitFor();
-  await choose(page, 'Read as', 'windows-1252');
+  await page.getByRole('combobox', {name: 'Read as'}).selectOption('windows-1252');
   await submit(page, 'Import');
   checkEqual((await api('networks?within=10.12.0.0/16')).map(({description}) => description).sort(),
       ['Genève', 'Zürich']);

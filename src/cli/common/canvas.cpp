@@ -22,7 +22,12 @@ bool starts_character(char c) { return (static_cast<unsigned char>(c) & 0xc0) !=
 // The C library's wcwidth() would need a locale, which a static binary cannot load.
 std::size_t columns_of(char32_t c) {
   if (c < 0xa0) return 1;  // printable() shows a control character as '?'.
-  return static_cast<std::size_t>(utf8proc_charwidth(static_cast<utf8proc_int32_t>(c)));
+  // Unlike utf8proc, terminals give a spacing mark a column, and join the letters of a syllable of
+  // Hangul.
+  const utf8proc_property_t& is = *utf8proc_get_property(static_cast<utf8proc_int32_t>(c));
+  if (is.category == UTF8PROC_CATEGORY_MC) return 1;
+  if (is.boundclass == UTF8PROC_BOUNDCLASS_V || is.boundclass == UTF8PROC_BOUNDCLASS_T) return 0;
+  return is.charwidth;
 }
 
 // These are the characters with Unicode's property Bidi_Control.

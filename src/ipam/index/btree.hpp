@@ -37,18 +37,22 @@ class BTree {
   bool empty() const { return items_.empty(); }
   Iterator begin() const { return items_.begin(); }
   Iterator end() const { return items_.end(); }
-  Iterator lower_bound(const Key& key) const { return items_.lower_bound(Wanted{key}); }
-  Iterator upper_bound(const Key& key) const { return items_.upper_bound(Wanted{key}); }
+  Iterator lower_bound(const Key& key) const {
+    return is_beyond(key) ? end() : items_.lower_bound(Wanted{key});
+  }
+  Iterator upper_bound(const Key& key) const {
+    return is_beyond(key) ? end() : items_.upper_bound(Wanted{key});
+  }
   // Returns T() if no item has the key.
   T find(const Key& key) const {
-    const Iterator found = items_.find(Wanted{key});
-    return found == end() ? T() : *found;
+    const Iterator found = lower_bound(key);
+    return found != end() && KeyOf()(*found) == key ? *found : T();
   }
 
   // Returns false and changes nothing if an item has the same key.
   bool insert(T item) {
     const std::size_t size_before = size();
-    items_.insert(end(), item);  // Most items arrive in ascending order.
+    items_.insert(end(), item);
     return size() > size_before;
   }
   // REQUIRES: an item has the same key.
@@ -62,6 +66,9 @@ class BTree {
   void clear() { items_.clear(); }
 
  private:
+  // Most ids and addresses arrive in ascending order, and then need no search.
+  bool is_beyond(const Key& key) const { return empty() || KeyOf()(*items_.rbegin()) < key; }
+
   Items items_;
 };
 

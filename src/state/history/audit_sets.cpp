@@ -36,11 +36,13 @@ AuditSets::AuditSets(sqlite::Connection& connection, AuditTables& tables, ipam::
   tables_.places().flush();
   for (const ipam::AuditCondition& condition : wanted.conditions) {
     std::vector<AuditKey> values;
+    values.reserve(condition.any_of.size());
     for (const std::string& value : condition.any_of)
       values.push_back(AuditKey::of_value(condition.field, value));
     require(of_keys(std::move(values)));
   }
   std::vector<AuditKey> vrfs;
+  vrfs.reserve(wanted.vrfs.size());
   for (const ipam::VrfId vrf : wanted.vrfs) vrfs.push_back(AuditKey::of_vrf(vrf));
   if (!vrfs.empty()) require(of_keys(std::move(vrfs)));
   AuditIds resources;

@@ -95,6 +95,8 @@ TEST_CASE("a terminal counts columns and escapes directions, and a pipe does nei
         "Name    ID\n東京都  1\ne\u0301       2\n\\u202e  3\n");
   CHECK(cli::render_table(columns, rows) ==
         "Name  ID\n東京都   1\ne\u0301    2\n" + reversing + "     3\n");
+  CHECK(cli::width_of("কলকাতা", {80}) == 6);
+  CHECK(cli::width_of("\u1109\u1165\u110b\u116e\u11af", {80}) == cli::width_of("서울", {80}));
   CHECK(cli::cut("東京都港区", 6) == "東京…");
   CHECK(cli::cut("e\u0301e\u0301e\u0301", 2) == "e\u0301…");
   CHECK(cli::wrapped("", "東京 大阪 🙂", 0, {9}) == "東京 大阪\n🙂\n");
