@@ -268,12 +268,13 @@ void measure_crashes(const SustainedSettings& sustained, Report& report, AgedClu
 }
 
 void measure_late_round(std::uint64_t age, Report& report, AgedCluster& cluster) {
+  const std::string system = cluster.system == "ipam" ? "late" : "late " + cluster.system;
   cluster.age_to(age);
-  report.add("earlier writes", "late", "writes", {static_cast<double>(cluster.writes())});
+  report.add("earlier writes", system, "writes", {static_cast<double>(cluster.writes())});
   SustainedRounds late;
   cluster.measure("late round", late);
-  report_sustained(report, "late", late);
-  report.add_round_ratios("late round / first round", late.rounds.rates(),
+  report_sustained(report, system, late);
+  report.add_round_ratios(system + " round / first round", late.rounds.rates(),
                           {cluster.measured.rounds.rates().front()});
 }
 
@@ -309,7 +310,8 @@ void measure_sustained(const Settings& settings, Report& report) {
   }
   if (sustained.has_tls) clusters.pop_back();
   for (AgedCluster& cluster : clusters) measure_crashes(sustained, report, cluster);
-  if (sustained.late_age > 0) measure_late_round(sustained.late_age, report, ours);
+  if (sustained.late_age > 0)
+    for (AgedCluster& cluster : clusters) measure_late_round(sustained.late_age, report, cluster);
   for (const AgedCluster& cluster : clusters)
     report.add("growth of state.db for each write", cluster.system, "bytes",
                {cluster.growth_per_write()});
