@@ -39,8 +39,10 @@ await flow('a list that cannot be loaded shows neither old rows nor a count', as
   await failure.waitFor();
   checkEqual([await pane(page).locator('.object').count(),
     await pane(page).locator('.count').textContent()], [0, 'Not loaded']);
+  // Any write reloads the list too, which would remove the button before a click.
+  const retry = await pane(page).getByRole('button', {name: 'Try again'}).elementHandle();
   await page.unroute('**/addresses?*');
-  await press(pane(page), 'Try again');
+  await retry.evaluate((button) => button.click());
   await pane(page).getByText('No allocations match the filter.').waitFor();
 
   await page.goto(`${url}/${at('activity').hash}`);
