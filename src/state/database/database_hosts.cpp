@@ -49,7 +49,7 @@ void load_usage(const Row& row, const AllocationEnd* end, ipam::UsageIndex& usag
   usage.note_ended(ended);
 }
 
-// Damaged history must not prevent a start, so an intact audit entry can stand in for a damaged
+// Damaged history must not prevent a start, so an intact audit entry can replace a damaged
 // row of `allocation_ends`.
 bool has_audited_end(sqlite::Connection& connection, std::uint64_t id) {
   const ipam::AuditQuery query{.limit = 1, .resource = ipam::to_string(ipam::AllocationId(id))};
