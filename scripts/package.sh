@@ -83,9 +83,8 @@ TEXT
 cat >"$doc/copyright" <<'TEXT'
 Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 Upstream-Name: ipam
-Comment: The binary is statically linked with Asio, Boost, Expat, fmt, FreeXL,
- ldns, libgcc, libstdc++, minizip, OpenLDAP, OpenSSL, SQLite, tcmalloc and zlib.
- Their versions, copyright notices and the licenses under which ipam uses them
+Comment: The binary is statically linked with third-party libraries. Their
+ names, versions, copyright notices and the licenses under which ipam uses them
  are in third-party-notices.txt.gz in this directory.
 
 Files: *
