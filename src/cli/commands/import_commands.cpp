@@ -164,7 +164,7 @@ class Importer {
     options.now = std::chrono::duration_cast<std::chrono::milliseconds>(
                       std::chrono::system_clock::now().time_since_epoch()).count();
     options.read_include = [this](std::string_view path) {
-      return includes_.read(path, reader_.findings().source());
+      return includes_.read(path, reader_.findings());
     };
     options.list_include = [this](std::string_view path) {
       return includes_.list(path, reader_.findings().source());

@@ -63,10 +63,15 @@ void TextReader::stop_at_invalid_byte(Findings& findings) const {
     return findings.stop(line_, fmt::format("this line is not valid {}, which the file's byte "
                                             "order mark names: correct the line, and save the file "
                                             "again", name));
+  const std::string mixed =
+      utf8_line_ == 0 ? ":"
+                      : fmt::format(", but line {} is: if the file mixes encodings, correct this "
+                                    "line. Otherwise,", utf8_line_);
   findings.stop(line_,
-                fmt::format("this line is not {} text: save the file as UTF-8 (in Excel: CSV "
+                fmt::format("this line is not {} text{} save the file as UTF-8 (in Excel: CSV "
                             "UTF-8), or specify its encoding (--encoding in the CLI, encoding in "
-                            "the API), such as windows-1252 or utf-16le", name),
+                            "the API), such as windows-1252 for Western European languages, "
+                            "windows-1251 for Cyrillic, or utf-16le", name, mixed),
                 "WRONG_ENCODING");
 }
 
@@ -133,19 +138,21 @@ void TextReader::append(std::string_view piece, std::string& text, Findings& fin
   // checked too, because iconv accepts code points beyond the Unicode range.
   const bool may_be_utf16 = encoding_.name.empty() && piece.find('\0') != std::string_view::npos;
   if (may_be_utf16 || !base::is_utf8(piece)) return stop_at_invalid_byte(findings);
+  if (!decoder_ && utf8_line_ == 0 && std::ranges::any_of(piece, [](char c) { return c & 0x80; }))
+    utf8_line_ = line_;
   text += piece;
 }
 
-base::Result<std::string, std::string> decode_file(std::string_view bytes,
-                                                   const Encoding* encoding) {
+std::string decode_included_file(std::string_view path, std::string_view bytes,
+                                 const Encoding* encoding, Findings& findings) {
+  const std::string outer = findings.source();
+  findings.set_source(std::string(path));
   TextReader reader(encoding);
-  Findings findings(0);
   std::string text;
   reader.feed(bytes, text, findings);
   reader.finish(text, findings);
-  if (findings.errors().empty()) return InvisibleFilter().clean(text);
-  const ReadError& error = findings.errors().front();
-  return base::fail(fmt::format("line {}: {}", error.position, error.text));
+  findings.set_source(outer);
+  return InvisibleFilter().clean(text);
 }
 
 }  // namespace transfer

@@ -45,10 +45,11 @@ class TextReader {
   bool is_empty_ = true;  // True if all lines so far were empty.
   bool is_fenced_ = false;
   std::uint64_t line_ = 1;
+  std::uint64_t utf8_line_ = 0;  // the first line that is UTF-8 but not ASCII, if any
 };
 
-// Decodes a whole file, such as an included one. The error names the line.
-base::Result<std::string, std::string> decode_file(std::string_view bytes,
-                                                   const Encoding* encoding);
+// An invalid line stops the import, as it does in the main file.
+std::string decode_included_file(std::string_view path, std::string_view bytes,
+                                 const Encoding* encoding, Findings& findings);
 
 }  // namespace transfer

@@ -4,7 +4,7 @@ import shlex
 from pathlib import Path
 from typing import NamedTuple
 
-from harness import ROOT, Environment, check, check_has, test
+from harness import ROOT, Environment, check, check_equal, check_has, test
 from harness.mock_netbox import MockNetbox
 from imports.mock_phpipam import Phpipam
 from imports.remedies import NINE, follow_all
@@ -116,6 +116,27 @@ def remedies_by_copy_bring_an_included_file(env: Environment) -> None:
     Path(env.path('more/hosts')).write_text(host)
     env.ipam('import', 'main', '--strict')
     check_has(env.ipam('export').stdout, '"ip":"10.1.0.9"')
+
+
+@test()
+def an_included_file_in_another_encoding_stops_the_import(env: Environment) -> None:
+    host = DECLARED.replace('10.0.', '10.1.')
+    kea = '{"Dhcp4": {"subnet4": [{"subnet": "10.1.0.0/24", "reservations": <?include "more"?>}]}}'
+    for name, main, included in (
+            ('dhcpd', SUBNET + '}\ninclude "more";\n', '\n# Müller\n' + host),
+            ('dnsmasq', DNSMASQ + 'conf-file=more\n', f'\n# Müller\ndhcp-host={MAC},10.1.0.9\n'),
+            ('kea', kea, f'\n# Müller\n[{{"hw-address": "{MAC}", "ip-address": "10.1.0.9"}}]\n'),
+            ('zone', SOA + '$INCLUDE more\n', '\n; Müller\nweb IN A 10.1.0.9\n')):
+        Path(env.path('main')).write_text(main)
+        Path(env.path('more')).write_text(included, 'windows-1252')
+        env.ipam('network', 'add', '10.1.0.0/16', '--status', 'active', '--db', name)
+        before = env.ipam('export', '--db', name).stdout
+        refusal = env.ipam('import', 'main', '--db', name, expect=1).stderr
+        check_has(refusal, 'more, row 2: this line is not UTF-8 text')
+        check_has(refusal, 'the file has 1 error')
+        check_equal(env.ipam('export', '--db', name).stdout, before, f'the data after {name}')
+        env.ipam('import', 'main', '--encoding', 'windows-1252', '--db', name)
+        check_has(env.ipam('export', '--db', name).stdout, '"ip":"10.1.0.9"')
 
 
 @test()

@@ -48,14 +48,18 @@ TEST_CASE("a byte order mark, UTF-16 and any line ends give the rows of the plai
 }
 
 TEST_CASE("a file that is not UTF-8 gets one error, which names its line and quotes nothing") {
-  const std::string error =
-      ": this line is not UTF-8 text: save the file as UTF-8 (in Excel: CSV UTF-8), or specify its "
-      "encoding (--encoding in the CLI, encoding in the API), such as windows-1252 or utf-16le\n";
+  const std::string remedies =
+      "save the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding (--encoding in the "
+      "CLI, encoding in the API), such as windows-1252 for Western European languages, "
+      "windows-1251 for Cyrillic, or utf-16le\n";
+  const std::string error = ": this line is not UTF-8 text: " + remedies;
   const std::string start = "cidr,description\n10.0.0.0/8,";
   for (const char* const rest : {"B\xfcro\n", "Gen\xe8ve", "\x83W\x83M\n11.0.0.0/8,B\xfcro\n",
                                  "B\xfcro\n11.0.0.0/8,Büro\n", "\xed\xa0\x80\n"})
     CHECK(errors_of(Format::automatic, start + rest) == "2" + error);
-  CHECK(errors_of(Format::csv, start + "Büro\n11.0.0.0/8,B\xfcro\n") == "3" + error);
+  CHECK(errors_of(Format::csv, start + "Büro\n11.0.0.0/8,B\xfcro\n") ==
+        "3: this line is not UTF-8 text, but line 2 is: if the file mixes encodings, correct this "
+        "line. Otherwise, " + remedies);
   CHECK(errors_of(Format::csv, start + 'a' + '\0' + "b\n") == "2" + error);
   for (const bool is_little : {true, false})
     CHECK(errors_of(Format::automatic, utf16(start + "a\n", is_little, false)) == "1" + error);

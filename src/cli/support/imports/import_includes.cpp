@@ -36,8 +36,8 @@ std::optional<std::filesystem::path> ImportIncludes::locate(const std::filesyste
 }
 
 base::Result<std::string, std::string> ImportIncludes::read(std::string_view name,
-                                                            const std::string& source) {
-  const Includer includer = includer_of(source);
+                                                            transfer::Findings& findings) {
+  const Includer includer = includer_of(findings.source());
   if (includer.depth >= include_depth_max)
     return base::fail(fmt::format("includes are nested more than {} levels deep; check whether a "
                                   "file includes itself", include_depth_max));
@@ -57,7 +57,7 @@ base::Result<std::string, std::string> ImportIncludes::read(std::string_view nam
   const auto bytes = base::read_file(*file, size);
   if (!bytes) return base::fail("the file cannot be read: " + bytes.error().message());
   included_[std::string(name)] = {file->parent_path(), includer.depth + 1};
-  return transfer::decode_file(*bytes, encoding_);
+  return transfer::decode_included_file(name, *bytes, encoding_, findings);
 }
 
 base::Result<std::vector<std::string>, std::string> ImportIncludes::list(

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "transfer/rows/findings.hpp"
 #include "transfer/text/encoding.hpp"
 
 namespace cli {
@@ -25,10 +26,10 @@ class ImportIncludes {
   // otherwise it must outlive this object.
   ImportIncludes(const std::string& main_file, const transfer::Encoding* encoding);
 
-  // Returns the content of an included file. `source` is the path of the file that includes it, or
-  // empty if the main file does.
-  base::Result<std::string, std::string> read(std::string_view path, const std::string& source);
-  // Returns the sorted paths of a directory's files, in a form that read() accepts.
+  // Returns the content of a file that the current source of `findings` includes.
+  base::Result<std::string, std::string> read(std::string_view path, transfer::Findings& findings);
+  // Returns the sorted paths of a directory's files, in a form that read() accepts. `source` is the
+  // path of the file that includes the directory, or empty if the main file does.
   base::Result<std::vector<std::string>, std::string> list(std::string_view path,
                                                            const std::string& source) const;
 
