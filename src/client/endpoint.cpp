@@ -6,6 +6,7 @@
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
 
+#include "base/ascii.hpp"
 #include "base/text.hpp"
 #include "ipam/model/address.hpp"
 
@@ -77,8 +78,11 @@ std::string to_string(const Endpoint& endpoint) {
 base::Result<ServerUrl, std::string> parse_server_url(std::string_view text) {
   constexpr std::string_view plain_scheme = "http://";
   constexpr std::string_view tls_scheme = "https://";
-  const bool tls = text.starts_with(tls_scheme);
-  const bool has_scheme = tls || text.starts_with(plain_scheme);
+  const auto begins_with = [text](std::string_view scheme) {
+    return base::equal_ignoring_case(text.substr(0, scheme.size()), scheme);
+  };
+  const bool tls = begins_with(tls_scheme);
+  const bool has_scheme = tls || begins_with(plain_scheme);
   if (has_scheme) text.remove_prefix(tls ? tls_scheme.size() : plain_scheme.size());
   if (!has_scheme && text.find("://") != std::string_view::npos)
     return base::fail(std::string("has a scheme other than http and https"));

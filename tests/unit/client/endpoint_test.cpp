@@ -45,6 +45,7 @@ TEST_CASE("what is no endpoint is refused with its reason") {
 TEST_CASE("a server is named by URL or by host and port") {
   CHECK(to_string(*parse_server_url("http://localhost:8080")) == "http://localhost:8080");
   CHECK(to_string(*parse_server_url("http://localhost:8080/")) == "http://localhost:8080");
+  CHECK(to_string(*parse_server_url("HTTPS://localhost:8080")) == "https://localhost:8080");
   CHECK(to_string(*parse_server_url("localhost:8080")) == "http://localhost:8080");
   CHECK(to_string(*parse_server_url("http://ipam.example.com")) == "http://ipam.example.com:80");
   CHECK(to_string(*parse_server_url("http://[::1]:8080")) == "http://[::1]:8080");
