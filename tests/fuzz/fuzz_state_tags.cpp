@@ -11,7 +11,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto tags = state::tags_from_json(text);
   if (tags) ASSERT(state::to_json(*tags) == text);
   // A map is in order: keys that are not come out otherwise, but are read alike.
-  const auto map = state::map_from_json(text);
-  if (map) ASSERT(state::map_from_json(state::map_to_json(*map)) == map);
+  const auto extended = state::extended_from_json(text);
+  if (!extended) return 0;
+  for (const auto& map : {extended->metadata, extended->fields}) {
+    const auto again = state::extended_from_json(state::map_to_json(map));
+    ASSERT(again && again->metadata == map && again->fields.empty());
+  }
   return 0;
 }

@@ -110,12 +110,6 @@ std::string map_to_json(const std::map<std::string, std::string>& texts) {
   return out;
 }
 
-std::optional<std::map<std::string, std::string>> map_from_json(std::string_view text) {
-  std::map<std::string, std::string> texts;
-  if (!take_map(text, texts) || !text.empty()) return std::nullopt;
-  return texts;
-}
-
 std::optional<std::int64_t> Extended::time(const std::string& name) const {
   const auto found = fields.find(name);
   if (found == fields.end()) return 0;

@@ -15,7 +15,6 @@ namespace state {
 std::string to_json(const std::vector<std::string>& tags);
 std::optional<std::vector<std::string>> tags_from_json(std::string_view text);
 std::string map_to_json(const std::map<std::string, std::string>& texts);
-std::optional<std::map<std::string, std::string>> map_from_json(std::string_view text);
 
 // Metadata, and beside it the fields for which format 8 has no column: [{"rack":"7"},{"name":"…"}].
 // Without such fields it is the metadata alone.
