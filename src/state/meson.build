@@ -37,6 +37,7 @@ state_sources = files(
   'copies/provenance.cpp',
   'history/audit_search.cpp',
   'history/audit_sets.cpp',
+  'history/confirmed_ends.cpp',
   'history/former_hosts.cpp',
   'history/host_counts.cpp',
   'history/host_heads.cpp',

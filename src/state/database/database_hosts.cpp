@@ -9,7 +9,7 @@
 #include "state/database/database.hpp"
 #include "state/database/number_check.hpp"
 #include "state/database/ordered_worker.hpp"
-#include "state/history/audit_query.hpp"
+#include "state/history/confirmed_ends.hpp"
 
 namespace state {
 namespace {
@@ -49,14 +49,6 @@ void load_usage(const Row& row, const AllocationEnd* end, ipam::UsageIndex& usag
   usage.note_ended(ended);
 }
 
-// Damaged history must not prevent a start, so an intact audit entry can replace a damaged
-// row of `allocation_ends`.
-bool has_audited_end(sqlite::Connection& connection, std::uint64_t id) {
-  const ipam::AuditQuery query{.limit = 1, .resource = ipam::to_string(ipam::AllocationId(id))};
-  const std::vector<ipam::AuditEntry> latest = query_audit(connection, query, {});
-  return !latest.empty() && (latest[0].action == "ip_released" || latest[0].action == "ip_expired");
-}
-
 // The rows of `allocations` that remain to be read after `allocation_ends`.
 struct UnendedRows {
   std::vector<sqlite::Connection::KeyRange> ranges;
@@ -69,13 +61,11 @@ UnendedRows find_unended_rows(sqlite::Connection& connection, std::uint64_t next
   NumberCheck numbers("allocation_ends", next_allocation);
   std::int64_t from = std::numeric_limits<std::int64_t>::min();
   connection.scan("allocation_ends", "", [&](std::span<const Row::Value> values) {
-    const Row row(values);
-    const std::optional<AllocationEnd> intact = read_intact_end(row);
-    if (!intact && !has_audited_end(connection, row.number(0))) return;
-    const AllocationEnd end = intact.value_or(AllocationEnd{row.number(0)});
-    numbers.see(end.id);
-    if (end.days != 0 && end.time >= usage_since) return rows.for_usage.push_back(end);
-    const auto id = static_cast<std::int64_t>(end.id);
+    const std::optional<AllocationEnd> end = confirmed_end(connection, Row(values));
+    if (!end) return;
+    numbers.see(end->id);
+    if (end->days != 0 && end->time >= usage_since) return rows.for_usage.push_back(*end);
+    const auto id = static_cast<std::int64_t>(end->id);
     if (from < id) rows.ranges.emplace_back(from, id - 1);
     from = id + 1;
   });

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "state/history/confirmed_ends.hpp"
+
 namespace state {
 namespace {
 
@@ -153,7 +155,7 @@ ipam::PieceAt<ipam::Allocation> PastHosts::query(const ipam::HostsQuery& query) 
   if (!is_narrowed && all.to - all.from > scanned_ids_max)
     window.end_before(all.is_descending ? all.to - scanned_ids_max : all.from + scanned_ids_max);
 
-  // Two columns must agree that a row has ended, so that damage to one cannot hide it.
+  // SQLite filters before any checksum is verified, so `status` and `released_at` must agree.
   sqlite::Statement rows = connection_.prepare(
       all.ordered("SELECT * FROM allocations LEFT JOIN allocation_ends USING(id) WHERE "
                   "(end_revision IS NULL OR end_revision>?3) AND "

@@ -64,16 +64,6 @@ ipam::Allocation read_host(const Row& row, ipam::Revision at) {
   return allocation;
 }
 
-std::vector<AllocationEnd> ends_by(sqlite::Connection& connection, std::uint64_t revision,
-                                   std::size_t count) {
-  std::vector<AllocationEnd> ends;
-  sqlite::Statement rows = connection.prepare(
-      "SELECT * FROM allocation_ends INDEXED BY allocation_ends_by_revision WHERE end_revision<=?");
-  for (rows.start(revision); ends.size() < count && rows.step();)
-    if (const auto end = read_intact_end(rows)) ends.push_back(*end);
-  return ends;
-}
-
 void delete_ended(sqlite::Connection& connection, const std::vector<AllocationEnd>& ends) {
   for (const std::string_view table : {"allocations", "allocation_ends"}) {
     sqlite::Statement erase = connection.prepare(fmt::format("DELETE FROM {} WHERE id=?", table));

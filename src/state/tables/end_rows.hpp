@@ -54,10 +54,6 @@ std::optional<AllocationEnd> read_joined_end(const Row& row);
 // An end that came after `at` is left out.
 ipam::Allocation read_host(const Row& row, ipam::Revision at = ipam::revision_max);
 
-// Returns up to `count` of the oldest ends by this revision. Damaged rows are left out, because
-// they could name an active allocation.
-std::vector<AllocationEnd> ends_by(sqlite::Connection& connection, std::uint64_t revision,
-                                   std::size_t count);
 // Deletes these allocations together with their ends.
 void delete_ended(sqlite::Connection& connection, const std::vector<AllocationEnd>& ends);
 

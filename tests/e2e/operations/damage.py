@@ -1,9 +1,11 @@
 """Tests that a node reports damaged, missing and copied files, and that the damage does not
 spread."""
+import contextlib
 import glob
 import os
 import re
 import shutil
+import sqlite3
 
 from harness import check, check_equal, free_port, test, wait_until
 from harness.clusters import Cluster
@@ -126,6 +128,19 @@ def damage_in_history_fails_one_request(env):
     check('state.db is damaged' in client.get('/health').json()['warning'], '/health is silent')
     allocate(client, 1, 'after')
     check_equal(server.stop(), 0, 'exit code')
+
+
+@test()
+def damage_in_an_undone_release_does_not_prevent_a_start(env):
+    server, client, _ = filled_server(env)
+    names = hostnames(client)
+    released = client.post('/allocations/alloc-1/release', {}, 204)
+    client.post(f'/revisions/{released.headers["x-ipam-revision"]}/undo', {}, 200)
+    server.stop()
+    with contextlib.closing(sqlite3.connect(env.path('data', 'state.db'))) as database, database:
+        check_equal(database.execute('UPDATE allocation_ends SET ended_at=1').rowcount, 1, 'rows')
+    _, client = start_server(env, '--db', 'data')
+    check_equal(sorted(hostnames(client)), sorted(names), 'the hosts')
 
 
 @test()

@@ -213,6 +213,22 @@ TEST_CASE("a damaged row of allocation_ends neither hides a host nor stops a sta
   CHECK(store.machine.allocation_count() == 0);
 }
 
+TEST_CASE("the purge deletes a damaged row of allocation_ends if its audit entry is intact") {
+  for (const bool is_entry_damaged : {false, true}) {
+    CAPTURE(is_entry_damaged);
+    Store store;
+    REQUIRE(store.upgrade());
+    store.sql("UPDATE allocation_ends SET ended_at=1");
+    if (is_entry_damaged)
+      store.sql(
+          "UPDATE audit SET details='other' WHERE resource='alloc-11' AND "
+          "action='ip_released'");
+    store.database->forget_history(store.now + 1, 1000);
+    CHECK(store.count("allocation_ends") == (is_entry_damaged ? 1 : 0));
+    CHECK(store.problem().empty() == !is_entry_damaged);
+  }
+}
+
 TEST_CASE("a restore extends no ended lease, and the history is found across its gap") {
   Store store;
   REQUIRE(store.upgrade());
