@@ -122,8 +122,8 @@ CommandResult check_received(Context& context, const DraftFile& draft,
   const auto rows = number_in_header<std::uint64_t>(head, "X-Ipam-Verified-Rows");
   if (!checksum || !rows) return base::fail(context.client.not_ipam());
   auto checked = context.hooks.check_download(draft.draft(), *checksum, *rows);
-  if (!checked) return base::fail(failed("the backup is incomplete or "
-                                         "damaged: " + checked.error()));
+  if (!checked) return base::fail(failed("the downloaded backup failed its check: " +
+                                         checked.error()));
   facts = std::move(*checked);
   const std::string* const revision = head.header("X-Ipam-Revision");
   const std::string* const digest = head.header("X-Ipam-Digest");

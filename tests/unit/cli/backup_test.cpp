@@ -93,7 +93,7 @@ TEST_CASE("a backup that does not come, or is not what was promised, leaves no f
   World damaged;
   answer_backup(damaged);
   damaged.backup = base::fail(std::string("ipam.db.part: is damaged"));
-  fails(damaged, "the backup is incomplete or damaged: ipam.db.part: is damaged");
+  fails(damaged, "the downloaded backup failed its check: ipam.db.part: is damaged");
   World another;
   answer_backup(another, "1111111111111111");
   fails(another, "reported revision 7 and digest 1111111111111111");
