@@ -9,7 +9,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is not responding"
-          description: "Start or replace the node. A cluster of three keeps working without one node, but stops accepting writes if a second node fails."
+          description: "Start or replace the node. If it is running, read the error of the scrape in Prometheus, where 401 or 403 means that Prometheus needs a token. A cluster of three keeps working without one node, but stops accepting writes if a second node fails."
 
       - alert: IpamNoLeader
         expr: max by (job) (ipam_raft_has_leader) == 0

@@ -173,7 +173,9 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
     return refusal(twin, describe_twins(self.node_id, "on this machine and at " + other.twin));
   if (self.proof == Proof::required && other.proof == Proof::none)
     return refusal(no_proof, "this node requires the cluster secret, but the other node has no "
-                             "cluster secret. Copy cluster.secret to that node, and restart it");
+                             "cluster secret. If that node is serving, restart this node with "
+                             "--peer-auth off, and see docs/run/tls.md. Otherwise, copy "
+                             "cluster.secret to that node, and restart it");
   if (other.proof == Proof::required && self.proof == Proof::none)
     return refusal(no_proof, "the other node requires authentication with the cluster secret, and "
                              "this node has none. Copy cluster.secret from another node to this "

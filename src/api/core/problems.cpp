@@ -96,7 +96,7 @@ constexpr std::array table{
     ProblemRow{P::grant_exists, 409, "GRANT_EXISTS", "Grant already exists", C::grant_exists},
     ProblemRow{P::too_many_grants, 409, "TOO_MANY_GRANTS", "Too many grants", C::too_many_grants},
     ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token", C::unauthenticated},
-    ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token", C::forbidden},
+    ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed", C::forbidden},
     ProblemRow{P::import_not_clean, 409, "IMPORT_NOT_CLEAN", "A strict import found problems"},
 
     ProblemRow{P::invalid_json, 400, "INVALID_JSON", "Invalid JSON"},

@@ -1,11 +1,14 @@
 #include "server/config/cluster_secret.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 
 #include "base/file.hpp"
+#include "base/shell_quoting.hpp"
 #include "base/text.hpp"
 #include "server/config/new_file.hpp"
 
@@ -55,6 +58,11 @@ base::Result<std::optional<std::string>, std::string> kept_cluster_secret(
   // symlink_status: a dangling link is a mistake, not "none".
   if (!std::filesystem::exists(std::filesystem::symlink_status(file, error)))
     return std::optional<std::string>();
+  // The account of a packaged service cannot read a copy that root has made.
+  if (::access(file.c_str(), R_OK) != 0 && errno == EACCES)
+    return base::fail(fmt::format(
+        "this account may not read {}. If root copied the file there, run `chown --reference={} "
+        "{}`", file.string(), base::shell_word(directory), base::shell_word(file.string())));
   auto secret = read_cluster_secret(file.string());
   if (!secret) return base::fail(secret.error());
   return std::optional(std::move(*secret));

@@ -53,7 +53,8 @@ std::optional<std::string> OpenAccess::refuse(const http::Request& request,
   return fmt::format(
       "this server requires no tokens, so it {} requests from its own machine, and this one {}. "
       "Send the request to localhost on that machine, or restart the server with --auth required "
-      "and use tokens. --auth off would give everybody full access (see docs/run/security.md)",
+      "(IPAM_AUTH=required) and run `ipam token create` there. --auth off would give everybody "
+      "full access (see docs/run/security.md)",
       serves_other_machines_ ? "creates tokens and grants only for" : "serves only", *why);
 }
 

@@ -164,6 +164,13 @@ def required_tokens_imply_peer_auth(env):
     for node in cluster.nodes:
         configure(node, IPAM_AUTH='required', **OFF)
     cluster.start()
+    one = cluster.node(1)  # Only this node has a secret.
+    one.process.stop()
+    configure(one, IPAM_AUTH='required')
+    expect_in_log(one.start().process, 'restart this node with --peer-auth off')
+    one.process.stop()
+    configure(one, IPAM_AUTH='required', **OFF)
+    one.start().wait_healthy()
     share_secret(cluster)
     restart_each(IPAM_AUTH='required', **OFF)
     restart_each(IPAM_AUTH='required')
@@ -175,6 +182,19 @@ def required_tokens_imply_peer_auth(env):
     configure(two)
     two.start()
     expect_in_log(two.process, 'can act as a node of the cluster')
+
+
+@test()
+def cluster_secret_of_another_account_gets_its_owner(env):
+    if os.geteuid() != 0:
+        raise Skip('only root can give a file another owner')
+    node, = Cluster(env, size=1).form().nodes
+    os.chown(secret_file(node), 65534, -1)
+    server = ['setpriv', '--bounding-set=-dac_override,-dac_read_search', './ipam', 'server',
+              '--cluster', '--config', node.config, '--port', str(node.http_port)]
+    env.run(['sh', '-c', re.search('`(chown .*)`', env.run(server, expect=2).stderr)[1]])
+    node.process = env.start('node1', server)
+    node.wait_healthy()
 
 
 @test()
