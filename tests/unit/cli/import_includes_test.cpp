@@ -17,7 +17,9 @@ TEST_CASE("an include is found next to the including file or the main file") {
     std::ofstream(root / name) << name << "\r\n";
   cli::ImportIncludes includes((root / "main.conf").string(), nullptr);
   const auto read = [&includes](const std::string& path, const std::string& source) {
-    const auto text = includes.read(path, source);
+    transfer::Findings findings(0);
+    findings.set_source(source);
+    const auto text = includes.read(path, findings);
     return text ? *text : text.error();
   };
   const std::string absent = (root / "absent").string();
