@@ -46,6 +46,15 @@ bool came_from_other_vrf(const Step& step, const Spot& spot) {
          has_same_id(range, step.before.reservation_of(spot));
 }
 
+// Returns true if the undone write created a reservation here, where there was none. strength()
+// misses that if the write also freed the same address in another VRF.
+bool created_reservation(const Step& step, const Spot& spot) {
+  const Plan& past = *step.intent.undoes->before;
+  const ipam::Reservation* const range = step.intent.undoes->after->reservation_of(spot);
+  return range != nullptr && !past.reservations.contains(range->id) &&
+         past.reservation_of(spot) == nullptr;
+}
+
 // Returns true if the undone write moved a network here from another VRF and gave it this gateway.
 bool got_gateway_with_move(const Step& step, const Spot& spot) {
   const ipam::NetworkId home = step.before.network_of(spot)->id;
@@ -68,6 +77,7 @@ bool was_requested(const Step& step, const Spot& spot, Kind kind) {
     if (kind == Kind::gateway && got_gateway_with_move(step, spot)) return true;
     if (kind == Kind::gateway && recorded_router(step, spot)) return true;
     if (kind == Kind::reservation && came_from_other_vrf(step, spot)) return true;
+    if (kind == Kind::reservation && created_reservation(step, spot)) return true;
     if (kind == Kind::pool && was_requested(step, spot, Kind::reservation)) return true;
     if (kind == Kind::period) {
       const ipam::NetworkId home = step.before.network_of(spot)->id;
