@@ -5,14 +5,19 @@
 #include <map>
 #include <string>
 
-#include "api/import/import_plan.hpp"
+#include "api/core/steps/steps.hpp"
+#include "api/import/import_report.hpp"
 
 namespace api {
 
-// Returns a warning for each such row, by its index in `plan.rows`.
-std::map<std::size_t, std::string> find_doubled_hosts(const ImportPlan& plan,
-                                                      ipam::OnConflict on_conflict,
-                                                      const ipam::StateMachine& state,
-                                                      const Caller& caller);
+// A warning for each such row, by its index in the rows of the file's plan.
+using DoubledHosts = std::map<std::size_t, std::string>;
+
+DoubledHosts find_doubled_hosts(const ImportedFile& file, const ipam::StateMachine& state,
+                                const Caller& caller);
+// The same for a retry, with the hosts of an earlier revision. `networks` is the plan of that
+// revision, and is read only before the first suspension.
+Task<DoubledHosts> find_doubled_hosts_at(Steps& steps, ipam::Revision at, const ImportedFile& file,
+                                         const ipam::StateMachine& networks, const Caller& caller);
 
 }  // namespace api

@@ -66,7 +66,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   pass_on_rival_values(file.plan, terms);
   if (auto refusal = check_strictly({}, file)) return refusal;
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);
-  file.doubled_hosts = find_doubled_hosts(file.plan, on_conflict, state, caller);
+  file.doubled_hosts = find_doubled_hosts(file, state, caller);
   command.body = command_of(file.plan, on_conflict, std::move(terms));
   std::get<ipam::Import>(command.body).is_strict = file.is_strict;
   return std::nullopt;
@@ -108,6 +108,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
       file.plan = *std::move(as_read);
       ipam::Command unused;
       prepare_import(file, **plan, caller, unused);
+      file.doubled_hosts = co_await find_doubled_hosts_at(steps, before, file, **plan, caller);
     }
   }
   if (emptied > 0)

@@ -43,6 +43,22 @@ def repeated_imports_name_replaced_hosts(env):
 
 
 @test()
+def retry_of_an_import_repeats_its_warning_of_a_corrected_address(env):
+    plan = Plan(env)
+    plan.load('ip,hostname\n10.0.0.5,web\n')
+
+    def send():
+        return plan.client.request('POST', '/import', {'ip': '10.0.0.6', 'hostname': 'web'},
+                                   {'Idempotency-Key': 'one'}).body.decode()
+    first = send()
+    check_has(first, 'is already used by 10.0.0.5')
+    for change in ('allocate 10.0.0.2 --hostname web', 'release 10.0.0.5',
+                   'network add 10.0.1.0/24'):
+        plan.run(*change.split())
+        check_equal(send(), first, f'the retry after {change}')
+
+
+@test()
 def repeated_imports_warn_of_a_corrected_address(env):
     plan = Plan(env)
     plan.run('network', 'add', '10.0.1.0/24')
