@@ -22,15 +22,6 @@ struct ExportingWorld : World {
     return request(http::Method::post, "import?format=auto&on_conflict=" + mode, text,
                    "text/plain");
   }
-  // The advice about a doubled hostname is not part of the stored outcome.
-  static boost::json::value without_advice(boost::json::value report) {
-    boost::json::array& warnings = report.at("warnings").as_array();
-    const auto advice = std::ranges::remove_if(warnings, [](const boost::json::value& one) {
-      return one.at("detail").as_string().starts_with("the hostname ");
-    });
-    warnings.erase(advice.begin(), advice.end());
-    return report;
-  }
   // Imports the file and returns the warnings, which its dry run and its replay must have too.
   std::string warnings_of(const std::string& text, const std::string& mode = "update") {
     const http::Response preview = perform(import_of(text, mode + "&dry_run=true"));
@@ -39,7 +30,7 @@ struct ExportingWorld : World {
     REQUIRE_MESSAGE(response.status == 200, response.body);
     CHECK(text_at(response, "refused") == "[]");
     CHECK(text_at(preview, "warnings") == text_at(response, "warnings"));
-    CHECK(parsed(perform(keyed)) == without_advice(parsed(response)));
+    CHECK(parsed(perform(keyed)) == parsed(response));
     if (text_at(response, "created") == "0" && text_at(response, "updated") == "0")
       for (const char* action : {R"("create")", R"("update")"})
         CHECK_MESSAGE(preview.body.find(action) == std::string::npos, preview.body);
