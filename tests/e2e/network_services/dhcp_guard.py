@@ -87,10 +87,10 @@ def dhcp_guard_stops_at_another_database_with_the_same_ids(env):
         env.ipam('allocate', NETWORK, '-H', name, '--mac', mac(1), '--db', name)
     check_stop('production', 'staging')
 
-    # Two restores of one backup have the same revisions and the same newest allocation.
+    # Two restores with the same gap have the same revisions and the same newest allocation.
     env.ipam('backup', 'backup.db', '--db', 'production')
     for name in ('first', 'second'):
-        env.ipam('restore', 'backup.db', '--data-dir', name)
+        env.ipam('restore', 'backup.db', '--data-dir', name, '--gap', '10000000')
         env.ipam('allocation', 'edit', '10.77.0.1', '-H', name, '--db', name)
     check_stop('first', 'second')
 
