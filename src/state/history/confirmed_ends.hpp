@@ -1,5 +1,5 @@
-// Reads `allocation_ends` for a start and for the purge. Damaged history must stop neither, so an
-// intact audit entry of an end stands in for its damaged row.
+// Reads `allocation_ends` for a start and for the purge. Damaged history must stop neither, so the
+// end of a damaged row is read from its audit entry instead.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace state {
 
-// Returns nullopt for a damaged row without such an entry, because it could name an active
+// Returns nullopt for a damaged row without an audit entry, because it could name an active
 // allocation.
 std::optional<AllocationEnd> confirmed_end(sqlite::Connection& connection, const Row& row);
 
