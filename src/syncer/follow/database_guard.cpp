@@ -1,5 +1,6 @@
 #include "syncer/follow/database_guard.hpp"
 
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "syncer/follow/refusal.hpp"
 
@@ -9,6 +10,19 @@ namespace {
 http::Request history_request(const std::string& parameter, const std::string& value) {
   return client::api_request(http::Method::get, "/history",
                              {{"order", "oldest"}, {"limit", "1"}, {parameter, value}});
+}
+
+// Returns the number in a cursor such as "rev-71204-audit-812-0f3a9c1e" that identifies the entry.
+std::optional<std::uint64_t> audit_id_of(std::string_view cursor) {
+  const std::vector<std::string_view> parts = base::split(cursor, "-");
+  if (parts.size() < 4) return std::nullopt;
+  return base::parse_integer<std::uint64_t>(parts[3]);
+}
+
+// If a restore has lost the cursor's entry, the history goes back to the start of the gap.
+bool has_gone_back(const http::Response& page, std::string_view cursor) {
+  const std::string* const start = page.header("X-Ipam-Start");
+  return start != nullptr && *start != cursor && audit_id_of(*start) <= audit_id_of(cursor);
 }
 
 }  // namespace
@@ -27,7 +41,7 @@ base::Result<bool, cli::CommandError> accepts_cursor(cli::Client& client,
   TRY(const auto response, client.perform(history_request("cursor", cursor)));
   if (response.status == 200) {
     if (client::next_cursor(response).empty()) return base::fail(client.not_ipam());
-    return true;
+    return !has_gone_back(response, cursor);
   }
   const Refusal refusal = classify_refusal(response);
   if (refusal == Refusal::temporary || refusal == Refusal::permanent)

@@ -12,8 +12,8 @@ namespace syncer {
 // Returns the cursor of the newest event.
 base::Result<std::string, cli::CommandError> newest_cursor(cli::Client& client);
 
-// Returns false if the cursor belongs to another database, or is too old to be verified. It returns
-// true for an empty cursor, and for a cursor in the gap that a restore has left.
+// Returns false if the cursor belongs to another database, if a restore has lost its entry, or if
+// it is too old to be verified. It returns true for an empty cursor.
 base::Result<bool, cli::CommandError> accepts_cursor(cli::Client& client,
                                                      const std::string& cursor);
 

@@ -87,12 +87,33 @@ def dhcp_guard_stops_at_another_database_with_the_same_ids(env):
         env.ipam('allocate', NETWORK, '-H', name, '--mac', mac(1), '--db', name)
     check_stop('production', 'staging')
 
-    # Two restores with the same gap have the same revisions and the same newest allocation.
+    # Two restores with the same gap have the same revisions and the same newest allocation. A
+    # slightly longer gap ends between the newest event of the first and the revision of its file.
     env.ipam('backup', 'backup.db', '--db', 'production')
-    for name in ('first', 'second'):
-        env.ipam('restore', 'backup.db', '--data-dir', name, '--gap', '10000000')
+    for name, gap in (('first', 1000), *((f'second-{gap}', gap) for gap in range(1000, 1008))):
+        env.ipam('restore', 'backup.db', '--data-dir', name, '--gap', str(gap))
         env.ipam('allocation', 'edit', '10.77.0.1', '-H', name, '--db', name)
-    check_stop('first', 'second')
+        if name == 'first':
+            env.ipam(*HOSTS_SYNC, '--db', name, '--force')
+        else:
+            complains(env.ipam(*HOSTS_SYNC, '--db', name, expect=None), 1, 'another --server')
+
+
+@test()
+def dhcp_guard_passes_a_restore_that_lost_nothing(env):
+    env.ipam('network', 'add', NETWORK, '-t', 'dhcp')
+    env.ipam('allocate', NETWORK, '--mac', mac(1))
+    token = json.loads(env.ipam('token', 'create', 'dhcp', '--role', 'viewer', '--vrf', 'default',
+                                '--output', 'json').stdout)['secret']
+    server, client = start_server(env)
+    sync = [*HOSTS_SYNC, '--server', f'http://127.0.0.1:{client.port}', '--token', token]
+    env.ipam(*sync)
+    client.close()
+    server.stop()
+    env.ipam('backup', 'backup.db')
+    env.ipam('restore', 'backup.db', '--data-dir', 'restored')
+    start_server(env, '--db', 'restored', port=client.port)
+    check_has(env.ipam(*sync).stdout, 'up to date')
 
 
 @test()
