@@ -98,7 +98,7 @@ await flow('the chart shows each week, exports them, and follows changes', async
   const shows = (text) => page.locator('.growth').getByRole('status').getByText(text).waitFor();
   const showsWeek = (week) => shows(`${week.date}: ${week.used} of 254`);
   await shows('today: 221 of 254');
-  checkEqual(await chart.evaluate((one) => one.clientHeight), 180);
+  await untilEqual(() => chart.evaluate((one) => one.clientHeight), 180);
   await chart.locator('.forecast').waitFor();
   await chart.hover({position: {x: 1, y: 90}});
   await showsWeek(weeks[0]);

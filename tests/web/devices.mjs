@@ -1,6 +1,6 @@
 // The web UI on a phone, on a small laptop, in dark mode and on paper.
 import {api, check, flow, heading, until} from './browser.mjs';
-import {boxOf, pick} from './steps.mjs';
+import {boxOf, checkNotTruncated, pick} from './steps.mjs';
 import {address, addresses, listed, search, tree, users, usersId, vrf} from './three-sites.mjs';
 
 const laptop = {width: 1366, height: 657};
@@ -36,9 +36,8 @@ await flow('task: use a small laptop', async (page) => {
   await until('the row is where it was', async () => (await boxOf(host)).y === before.y);
   check(before.y + before.height < laptop.height, 'the row is below the screen');
   const {allocation} = await api(`addresses/10.10.20.5?vrf=${vrf}`);
-  for (const cell of [host.getByText(allocation.description),
-    tree(page).getByText('Leeds supernet')])
-    check(await cell.evaluate((one) => one.scrollWidth <= one.clientWidth), 'a description is cut');
+  await checkNotTruncated(host.getByText(allocation.description));
+  await checkNotTruncated(tree(page).getByText('Leeds supernet'));
   await (await search(page, 'desk-00')).first().waitFor();
   await page.keyboard.press('Escape');
   await page.getByRole('listbox').waitFor({state: 'hidden'});

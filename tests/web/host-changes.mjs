@@ -1,6 +1,6 @@
 // Moves, renewals and releases of existing hosts, and the pages of their networks.
 import {api, check, flow, heading} from './browser.mjs';
-import {boxOf, dialog, pick, press} from './steps.mjs';
+import {boxOf, checkNotTruncated, dialog, pick, press} from './steps.mjs';
 import {address, addresses} from './three-sites.mjs';
 
 await api('vrfs', {name: 't-moves'});
@@ -83,6 +83,5 @@ for (const site of ['Illii', 'WMWMW']) await api('vlans', {name: 'widths', metad
 await flow('a column fits the widest of equally long values', async (page) => {
   await page.getByLabel('Filter VLANs').fill('widths');
   await page.getByText(/^2 of \d+ VLANs/).waitFor();
-  const cell = page.getByRole('gridcell', {name: 'WMWMW'}).last();
-  check(await cell.evaluate((one) => one.scrollWidth <= one.clientWidth), 'the site is truncated');
+  await checkNotTruncated(page.getByRole('gridcell', {name: 'WMWMW'}).last());
 }, {hash: `${moves}/vlans`, notLimited: 'No network uses these VLANs.'});

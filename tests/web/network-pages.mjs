@@ -1,6 +1,7 @@
 // The Networks page and the page of one network: their layout, columns, links and maps.
 import {api, check, flow, heading, row, until, way} from './browser.mjs';
-import {boxOf, checkAccessible, checkEqual, exported, pane, press} from './steps.mjs';
+import {boxOf, checkAccessible, checkEqual, checkNotTruncated, exported, pane, press,
+  untilEqual} from './steps.mjs';
 
 const vrf = 'pages';
 const home = `#/vrf/${vrf}`;
@@ -13,15 +14,15 @@ const line = (page, key) => page.locator(`[data-key="${key}"]`);
 const cidrs = (page) => table(page, 'networks').locator('.object .first').allTextContents();
 const listed = (page, ...expected) => until(`the table lists ${expected}`,
     async () => String(await cidrs(page)) === String(expected));
-const columnsOf = (page, name) => table(page, name).getByRole('columnheader').evaluateAll((all) =>
-  all.map((one) => `${one.textContent} ${one.offsetLeft} ${one.offsetWidth}`));
 
-/** Counts the rows that are completely visible. */
-const completeRows = (page) => page.locator('.network .body .row').evaluateAll((rows) => {
-  const {bottom} = rows[0].closest('.grid').getBoundingClientRect();
-  return rows.filter((one) =>
-    one.getBoundingClientRect().bottom <= Math.min(bottom, window.innerHeight)).length;
-});
+// These two find and measure their elements in one task, so that no redraw can come in between.
+const columnsOf = (page, name) => page.evaluate((wanted) =>
+  [...document.querySelectorAll(`[data-table=${wanted}] [role=columnheader]`)].map((one) =>
+    `${one.textContent} ${one.offsetLeft} ${one.offsetWidth}`), name);
+const completeRows = (page) => page.evaluate(() =>
+  [...document.querySelectorAll('.network .body .row')].filter((one) =>
+    one.getBoundingClientRect().bottom <=
+      Math.min(one.closest('.grid').getBoundingClientRect().bottom, window.innerHeight)).length);
 
 await api('vrfs', {name: vrf});
 const site = 'Harrogate';
@@ -61,8 +62,7 @@ await flow('a laptop shows the map of a /24 and twelve rows, also with the panel
   await heading(page, '10.61.20.3');
   checkEqual((await boxOf(page.getByRole('complementary'))).width, 320);
   check(await completeRows(page) >= 12, `${await completeRows(page)} rows are beside the panel`);
-  const name = line(page, '10.61.20.3').getByRole('gridcell', {name: longName});
-  check(await name.evaluate((one) => one.scrollWidth <= one.clientWidth), 'the hostname is cut');
+  await checkNotTruncated(line(page, '10.61.20.3').getByRole('gridcell', {name: longName}));
   await checkAccessible(page, 'main, aside');
   await press(page, 'Numbered map');
   await page.locator('.row-labels').getByText('.224').waitFor();
@@ -161,7 +161,7 @@ await flow('the printed legend has its colors', async (page) => {
   await page.emulateMedia({media: 'print'});
   const key = page.locator('.legend .taken');
   check(await key.isVisible(), 'the legend is not printed');
-  checkEqual(await key.evaluate((one) => getComputedStyle(one).printColorAdjust), 'exact');
+  await untilEqual(() => key.evaluate((one) => getComputedStyle(one).printColorAdjust), 'exact');
 }, {...at(office), isAlone: true});
 
 await flow('task: export to Excel and import the workbook again', async (page) => {

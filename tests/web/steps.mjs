@@ -101,6 +101,11 @@ export async function boxOf(locator) {
   return box;
 }
 
+/** Waits until an element shows its whole text. An element that a redraw has just replaced has no
+ * width, and would always pass. */
+export const checkNotTruncated = (locator) => until(`${locator} is not truncated`, () =>
+  locator.evaluate((one) => one.isConnected && one.scrollWidth <= one.clientWidth));
+
 /** Waits until a narrow window does not scroll sideways, and restores the usual size. */
 export async function checkFitsPhone(page) {
   await page.setViewportSize({width: 320, height: 700});
