@@ -228,6 +228,17 @@ void NodeSimulation::enter(Stage stage, Time allowed) {
   stage_deadline_ = world_.now + allowed;
 }
 
+// The leader sends one snapshot at a time, and 2.6 MB take 27 s in chunks of 1,100 bytes. A member
+// can also join during this stage. Each counts only once, so a transfer that never ends is found.
+void NodeSimulation::allow_time_for_snapshots() {
+  const raft::RaftCore& leader = cluster_.leader()->core();
+  for (const auto& [id, member] : leader.configuration().members)
+    if (cluster_.node(id).model().last_index() < leader.log().compacted().index)
+      snapshot_receivers_.insert(id);
+  const Time snapshots_take = static_cast<Time>(snapshot_receivers_.size()) * 30 * second;
+  stage_deadline_ = std::max(stage_deadline_, converging_since_ + snapshots_take + 10 * second);
+}
+
 void NodeSimulation::check_liveness() {
   constexpr const char* wanted[] = {"", "a leader", "that all nodes converge",
                                     "the end of the snapshot scripts",
@@ -237,14 +248,10 @@ void NodeSimulation::check_liveness() {
                                     "the end of a boot with a wrong clock"};
   if (stage_ == Stage::electing && cluster_.leader() != nullptr) {
     if (world_.random.chance(50)) faults_.end_amid_snapshot();
-    // The leader sends one snapshot at a time, and 2.6 MB take 27 s in chunks of 1,100 bytes.
-    const raft::RaftCore& leader = cluster_.leader()->core();
-    Time snapshots_take = 0;
-    for (const auto& [id, member] : leader.configuration().members)
-      if (cluster_.node(id).model().last_index() < leader.log().compacted().index)
-        snapshots_take += 30 * second;
-    enter(Stage::converging, std::max(60 * second, snapshots_take + 10 * second));
+    converging_since_ = world_.now;
+    enter(Stage::converging, 60 * second);
   }
+  if (stage_ == Stage::converging && cluster_.leader() != nullptr) allow_time_for_snapshots();
   if (stage_ == Stage::converging && cluster_.converged()) {
     faults_.snapshot_faults().begin_series();
     enter(Stage::snapshot_scripts, 180 * second);

@@ -3,6 +3,8 @@
 // lives.
 #pragma once
 
+#include <set>
+
 #include "drills.hpp"
 #include "node_faults.hpp"
 #include "node_workload.hpp"
@@ -34,6 +36,7 @@ class NodeSimulation {
   void begin_closing_drills();
   void check_liveness();
   void enter(Stage stage, Time allowed);
+  void allow_time_for_snapshots();
 
   const SimulationOptions options_;
   NodeWorld world_;
@@ -45,6 +48,8 @@ class NodeSimulation {
   Drills drills_{world_, cluster_, faults_};
   Stage stage_ = Stage::faults;
   Time stage_deadline_ = 0;
+  Time converging_since_ = 0;
+  std::set<raft::NodeId> snapshot_receivers_;  // Those that have needed one since then.
   std::function<bool(const raft::Message&)> drops_;  // A script loses the messages that match.
 };
 
