@@ -83,7 +83,7 @@ await flow('the screen follows each failure and recovery', async (page) => {
   await heading(page, paused);
   await page.getByText('was elected leader').first().waitFor();
   await page.setViewportSize({width: 320, height: 700});
-  check(await page.locator('.page, .node').evaluateAll((all) =>
-    all.every((one) => one.scrollWidth <= one.clientWidth)), 'the screen is wider than a phone');
+  check(await page.evaluate(() => [...document.querySelectorAll('.page, .node')].every((one) =>
+    one.scrollWidth <= one.clientWidth)), 'the screen is wider than a phone');
 }, {isAlone: true});
 await killAll();

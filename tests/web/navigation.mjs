@@ -80,10 +80,12 @@ await flow('a menu works with the keyboard, and stays open during a live update'
 
 await flow('a menu has the focus before the next key can arrive', async (page) => {
   await heading(page, phones);
-  checkEqual(await page.locator('.page-head [aria-haspopup]').evaluate((button) => {
-    button.click();
+  const button = '.page-head [aria-haspopup]';
+  await page.locator(button).waitFor();
+  checkEqual(await page.evaluate((selector) => {
+    document.querySelector(selector).click();
     return document.activeElement.role;
-  }), 'menuitem');
+  }, button), 'menuitem');
 }, {hash: `${home}/net/${phones}`});
 
 await flow('the menu of the address panel stays open until the address changes', async (page) => {
