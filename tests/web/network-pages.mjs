@@ -90,6 +90,7 @@ await flow('the Networks page expands a small plan, and its columns stay', async
       '2001:db8:61:4000::/51');
   check(!await page.locator('#plan').isVisible(), 'the narrow tree is shown');
   const before = await columnsOf(page, 'networks');
+  check(before.length > 1, 'the table has no columns');
   await row(page, '10.61.0.0/16').locator('.fold').click();
   await row(page, office).getByRole('link', {name: '620 · VOICE'}).waitFor();
   checkEqual(await columnsOf(page, 'networks'), before);
@@ -102,6 +103,7 @@ await flow('the Networks page expands a small plan, and its columns stay', async
 await flow('scrolling to another page of addresses changes no column', async (page) => {
   await line(page, '10.64.0.1').waitFor();
   const before = await columnsOf(page, 'addresses');
+  check(before.length > 1, 'the table has no columns');
   await until('the last address is shown', async () => {
     await page.getByRole('grid', {name: 'Addresses'}).press('End');
     return line(page, '10.64.1.45').isVisible();

@@ -12,7 +12,7 @@ http::Request history_request(const std::string& parameter, const std::string& v
                              {{"order", "oldest"}, {"limit", "1"}, {parameter, value}});
 }
 
-// Returns the number in a cursor such as "rev-71204-audit-812-0f3a9c1e" that identifies the entry.
+// Returns 812 for the cursor "rev-71204-audit-812-0f3a9c1e".
 std::optional<std::uint64_t> audit_id_of(std::string_view cursor) {
   const std::vector<std::string_view> parts = base::split(cursor, "-");
   if (parts.size() < 4) return std::nullopt;

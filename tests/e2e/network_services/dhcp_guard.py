@@ -77,9 +77,10 @@ def dhcp_guard_passes_ended_leases_but_not_those_made_permanent(env):
 
 @test()
 def dhcp_guard_stops_at_another_database_with_the_same_ids(env):
-    def check_stop(first, second):
+    def check_stop(first, *others):
         env.ipam(*HOSTS_SYNC, '--db', first, '--force')
-        complains(env.ipam(*HOSTS_SYNC, '--db', second, expect=None), 1, 'another --server')
+        for other in others:
+            complains(env.ipam(*HOSTS_SYNC, '--db', other, expect=None), 1, 'another --server')
         check_has(env.ipam(*HOSTS_SYNC, '--db', first).stdout, 'up to date')
 
     for name in ('production', 'staging'):
@@ -90,13 +91,11 @@ def dhcp_guard_stops_at_another_database_with_the_same_ids(env):
     # Two restores with the same gap have the same revisions and the same newest allocation. A
     # slightly longer gap ends between the newest event of the first and the revision of its file.
     env.ipam('backup', 'backup.db', '--db', 'production')
-    for name, gap in (('first', 1000), *((f'second-{gap}', gap) for gap in range(1000, 1008))):
+    gaps = {'first': 1000} | {f'second-{gap}': gap for gap in range(1000, 1008)}
+    for name, gap in gaps.items():
         env.ipam('restore', 'backup.db', '--data-dir', name, '--gap', str(gap))
         env.ipam('allocation', 'edit', '10.77.0.1', '-H', name, '--db', name)
-        if name == 'first':
-            env.ipam(*HOSTS_SYNC, '--db', name, '--force')
-        else:
-            complains(env.ipam(*HOSTS_SYNC, '--db', name, expect=None), 1, 'another --server')
+    check_stop(*gaps)
 
 
 @test()
