@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "ipam/rules/imports/cells.hpp"
 #include "../unsaved_records.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/imports/cells.hpp"
 #include "log_file.hpp"
 #include "random_values.hpp"
 
@@ -272,12 +273,15 @@ class RandomCommands : RandomValues {
       if (chance(15)) it.attributes[attribute.member] = text();
     if (chance(10)) it.expires_at.emplace();
     if (chance(20)) it.expires_at = deadline();
+    if (chance(5)) it.expires_at = now() - 1000;
+    if (chance(15)) it.ttl_seconds = seconds();
   }
   void fill(ReleaseNetwork& it) { it.id = id<Network>(); }
   void fill(CreateReservation& it) {
     const NetworkId network = id<Network>();
     const Address first = address_in(prefix_of(network));
     it = {network, first, after(first, 3), text(), tags(), metadata()};
+    if (chance(40)) it.tags = {"dhcp"};
     if (chance(60)) return;
     // A copy of another size moves the reservations that adjoin at the end of its model.
     it.last = prefix_of(network).last();
@@ -291,9 +295,10 @@ class RandomCommands : RandomValues {
     if (reservation != nullptr && chance(30)) it.first = after(reservation->first, 1);
     if (reservation != nullptr && chance(30)) it.last = after(reservation->first, 4);
     if (chance(20)) it.destination = id<Network>();
+    it.ignores_leases = chance(25);
   }
   void fill(DeleteReservation& it) {
-    it = {id<Reservation>(), chance(10) ? id<Network>() : NetworkId()};
+    it = {id<Reservation>(), chance(10) ? id<Network>() : NetworkId(), chance(25)};
   }
 
   // ---- VLANs, labels, custom fields and observations ----
@@ -381,6 +386,11 @@ class RandomCommands : RandomValues {
     for (auto left = number(0, 4); left > 0; --left)
       it.absences.push_back({reported_address(), report_day(), number<EvidenceSet>(1, 15)});
     if (chance(50)) it.pools.push_back({id<Network>(), {report_day(), chance(50), number(0, 5)}});
+    if (const Reservation pool = pick(all<Reservation>()); is_dhcp_pool(pool)) {
+      for (const Address& ip : {pool.first, pool.last})
+        it.sightings.push_back({ip, day_of(now()), number(1, 3), hostname(), true});
+      it.pools = {{pool.network_id, {day_of(now()), true, number(2, 5)}}};
+    }
     if (!writes_.empty() && chance(40)) it.began_at = recent_write(10).revision;
   }
   void fill(ForgetObservations& it) { it = {vrf(), prefix()}; }
@@ -456,6 +466,7 @@ class RandomCommands : RandomValues {
       if (chance(1)) terms.netbox_id = NetboxId{number(1, 200), chance(10)};
       if (terms.netbox_id) terms.highest_netbox_id = 200;
       if (chance(5)) terms.encoded_hints.emplace_back("only_prefix");
+      if (chance(25)) terms.encoded_hints.push_back(pick({"zone", "other_ipam"}));
       if (chance(15)) terms.encoded_hints.push_back(pick({"revision=reused", "holder=imported"}));
       if (chance(10)) terms.resets.emplace_back("status");
       if (chance(10)) terms.resets.push_back("metadata." + field_key());
@@ -467,6 +478,7 @@ class RandomCommands : RandomValues {
     if (!writes_.empty() && chance(40)) add_exported_rows(it);
     if (chance(30)) add_dhcp_rows(it);
     if (chance(50)) add_returning_host(it);
+    if (chance(25)) add_other_host(it);
     if (has_kind(CreateLabel()) && chance(10)) {
       it.terms.resize(it.rows.size());
       add_row(make<CreateLabel>());
@@ -502,6 +514,21 @@ class RandomCommands : RandomValues {
       it.rows.push_back({host_row(ip), {}});
       it.terms.push_back(
           {.former_holder = chance(80) ? quarantine->allocation_id : any_id<AllocationId>()});
+      if (chance(40)) it.terms.back().encoded_hints = {"expires_at"};  // It is a DHCP lease.
+      return;
+    }
+  }
+  // Adds a row with another hostname and another MAC address than the holder of its address.
+  void add_other_host(Import& it) {
+    for (const Allocation& host : all<Allocation>()) {
+      if (host.hostname.empty() || find_value(metadata_of(host), "mac") == nullptr) continue;
+      AllocateOptions options;
+      options.ip = host.first;
+      options.metadata = {{"mac", "00:00:00:00:00:03"}};
+      it.terms.resize(it.rows.size());
+      it.rows.push_back({Allocate{NetworkId(), 1, "other", "", {}, {}, options, vrf()}, {}});
+      it.terms.emplace_back();
+      if (chance(25)) it.terms.back().encoded_hints = {"other_ipam"};
       return;
     }
   }
@@ -534,7 +561,6 @@ class RandomCommands : RandomValues {
   }
   void fill(Undo& it) {
     const Write& write = recent_write(chance(60) ? 3 : 30);
-    const bool has_later_versions = version_ >= 4;
     it = {write.revision, write.time};
     for (const auto& [id, earlier] : write.before) {
       if (is_implied(earlier)) continue;
@@ -543,9 +569,9 @@ class RandomCommands : RandomValues {
         it.reversals.push_back({id, {}, earlier});
       } else if (later->second != earlier) {
         it.reversals.push_back({id, revision_of(later->second), earlier});
-        if (has_later_versions) it.reversals.back().later = later->second;
-      } else if (has_later_versions && id.kind != ObjectKind::vrf &&
-                 id.kind != ObjectKind::allocation && state_.find(id) != earlier) {
+        it.reversals.back().later = later->second;
+      } else if (id.kind != ObjectKind::vrf && id.kind != ObjectKind::allocation &&
+                 state_.find(id) != earlier) {
         it.surroundings.push_back(earlier);
       }
     }

@@ -117,11 +117,12 @@ class RandomValues {
     for (const char* const key : {"site", "site", "tenant", "role", "vlan_group", "vlan_name"})
       if (chance(20)) metadata[key] = name();
     if (chance(40)) metadata["vlan"] = pick({"1", "2", "02", "3", "none"});
-    if (chance(10)) metadata["mac"] = "00:00:00:00:00:01";
+    if (chance(25)) metadata["mac"] = "00:00:00:00:00:01";
     if (chance(8)) metadata["more_macs"] = "00:00:00:00:00:02";
     if (chance(5)) metadata["dns.sync"] = "off";
     if (chance(5)) metadata["dnsmasq"] = "set:lab";
     if (chance(40)) metadata["dhcp.dns"] = pick({"10.0.0.53", "192.0.2.53"});
+    if (chance(30)) metadata["dhcp.lease"] = pick({"30", "900", "900", "1h", "99999999"});
     if (chance(5)) metadata["vid_ranges"] = "2-3";
     if (chance(40)) metadata[field_key()] = field_value();
     return metadata;

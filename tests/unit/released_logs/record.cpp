@@ -11,6 +11,7 @@ namespace {
 constexpr std::uint64_t run_count = 26;  // The file then has about 500 kB.
 constexpr std::uint64_t entries_per_run = 400;
 constexpr std::uint64_t entries_before_upgrade = 100;
+constexpr std::uint64_t oldest_encodable_version = 5;
 
 // The step may be negative, because the clock of a new leader may be behind.
 TimeMs time_step(base::Random& random) {
@@ -21,8 +22,8 @@ TimeMs time_step(base::Random& random) {
 
 void record_run(CommandVersion latest, std::uint64_t seed, std::vector<Entry>& entries) {
   base::Random random(seed);
-  const auto first =
-      static_cast<CommandVersion>(random.chance(50) ? latest : random.between(1, latest));
+  const auto first = static_cast<CommandVersion>(
+      random.chance(50) ? latest : random.between(oldest_encodable_version, latest));
   StateMachine state;
   RandomCommands commands(state, random);
   TimeMs time = 1'705'314'600'000;  // 2024-01-15T10:30:00Z
@@ -43,7 +44,7 @@ void record_run(CommandVersion latest, std::uint64_t seed, std::vector<Entry>& e
 int main(int argc, char** argv) try {
   using namespace released_logs;
   const std::uint64_t version = argc == 3 ? std::strtoull(argv[1], nullptr, 10) : 0;
-  if (version < 1 || version > kind_counts.size()) {
+  if (version < oldest_encodable_version || version > kind_counts.size()) {
     fmt::print(stderr, "usage: record_log VERSION FILE\nVERSION must be listed in kind_counts.\n");
     return 2;
   }
