@@ -1,5 +1,5 @@
 project('ipam', 'cpp',
-  version: '2.0.0',
+  version: '2.1.0',
   meson_version: '>=1.0.0',
   default_options: [
     'cpp_std=c++20',

@@ -84,6 +84,8 @@ VARYING = (
     (re.compile(r'(\bSOA \S+ \S+ )\d+'), r'\1SERIAL'),
     (re.compile(r'(?<=\d)@\d+/\d+(?:\+\d+)?'), '@STAMP'),
     (re.compile(r'\bSize: \d+'), 'Size: N'),
+    # The default gap of a restore grows with the age of the backup.
+    (re.compile(r'\bskip ahead by 1\d{7}\b'), 'skip ahead by GAP'),
     # A newer version may add entries to the audit log or to the Raft log.
     (re.compile(r'\baudit-\d+'), 'audit-N'),
     (re.compile(r'(?i)(\brevision:? +)\d+'), r'\1N'),

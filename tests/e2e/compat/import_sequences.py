@@ -39,8 +39,7 @@ class Result(NamedTuple):
 
 # The intended differences from the previous release: the side that has the extra message, its
 # reason, and a part of its text. Empty this table when you record a release.
-INTENDED: dict[str, list[tuple[str, str, str]]] = {
-    'a row doubles a hostname': [('new', '', 'if the host has moved')]}
+INTENDED: dict[str, list[tuple[str, str, str]]] = {}
 
 
 class Installation:

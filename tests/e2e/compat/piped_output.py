@@ -16,12 +16,7 @@ Result = tuple[int, str, str]  # The exit code, standard output and standard err
 FORMATS = ('', '--output json', '--output csv')
 COLUMNS = ('--columns id,name,cidr,ip,network,status,description', '--sort -id --columns id,time')
 # The command lines whose output has changed on purpose, with the reasons.
-INTENDED = {
-    r'network fullest': 'it ranks by capacity, as a terminal does',
-    r'stats (?!.*(json|--columns))': 'the utilization includes reserved addresses',
-    r'vrf list (?!.*(json|--columns))': 'the default VRF has no times',
-    r'address show 10\.10\.20\.150 $': 'an observed address is not free',
-}
+INTENDED: dict[str, str] = {}
 
 
 def run_piped(env: Environment, line: str) -> Result:

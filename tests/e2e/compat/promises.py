@@ -24,13 +24,9 @@ PREVIOUS_RELEASE = os.path.join(RELEASES, PREVIOUS)
 KILLED_STARTS = 6
 BREAKS_SHOWN = 40
 # These requests get their recorded response if they follow the upgrade notes.
-UPGRADED = {
-    '/stats/fullest': '/stats/fullest?order=used',
-    'GET /stats/fullest?limit=3': 'GET /stats/fullest?limit=3&order=used',
-    'GET /stats/fullest?host_networks=true&limit=3':
-        'GET /stats/fullest?host_networks=true&limit=3&order=used',
-    'GET /stats/fullest?order=capacity&limit=3': 'GET /stats/fullest?limit=3',
-}
+UPGRADED: Dict[str, str] = {}
+# The data of releases up to this command version was read with the default order `used`.
+LAST_VERSION_RANKED_BY_USE = 11
 
 
 def read_lines(path: str) -> List[Any]:
@@ -104,13 +100,13 @@ def released_commands_do_what_they_did(env: Any) -> None:
 
 
 # ---- data that any release stored ----
-def alone_breaks(env: Any, facts: Any) -> Iterator[Difference]:
+def alone_breaks(env: Any, release: str, facts: Any) -> Iterator[Difference]:
     server = Alone(env, 'alone')
     killed = [stored.kill_while_it_opens(server, changes) for changes in range(1, KILLED_STARTS)]
     check(any(killed), 'no start was killed before it served')
     for start in ('first start', 'restart'):
         server.start().wait_healthy()
-        yield from server_breaks(server, facts['alone'], f'a server alone, {start}')
+        yield from server_breaks(server, release, facts['alone'], f'a server alone, {start}')
         check_equal(server.process.stop(), 0, 'exit code')
     server.start('--auth', 'required').wait_healthy()
     client = server.client()
@@ -120,8 +116,11 @@ def alone_breaks(env: Any, facts: Any) -> Iterator[Difference]:
     client.close()
 
 
-def server_breaks(server: Any, answers: Answers, where: str) -> Iterator[Difference]:
-    now = answers_of(server, [UPGRADED.get(path, path) for path in answers])
+def server_breaks(server: Any, release: str, answers: Answers, where: str) -> Iterator[Difference]:
+    paths = list(answers)
+    if COMMAND_VERSIONS[os.path.basename(release)] <= LAST_VERSION_RANKED_BY_USE:
+        paths = [path + '?order=used' * (path == '/stats/fullest') for path in paths]
+    now = answers_of(server, paths)
     yield from stored.answer_breaks(answers, dict(zip(answers, now.values())), where)
     client = server.client()
     check(client.get('/audit/verify').json()['intact'], f'{where}: not intact')
@@ -143,18 +142,18 @@ def backup_breaks(env: Any, facts: Any) -> Iterator[Difference]:
 def released_data_of_a_server_opens_whole(env: Any, release: str) -> None:
     """The data must also open after earlier starts were killed while they opened it."""
     facts = unpacked(env, release)
-    check_promises(release, 'server', alone_breaks(env, facts))
+    check_promises(release, 'server', alone_breaks(env, release, facts))
     check_promises(release, 'backup', backup_breaks(env, facts))
 
 
-def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
+def cluster_breaks(env: Any, release: str, facts: Any) -> Iterator[Difference]:
     continue_after_the_recording(env, facts['time'])
     cluster = cluster_of(env)
     for node in cluster.nodes:
         stored.kill_while_it_opens(node, node.id)
     cluster.start()
     for node in cluster.nodes:
-        yield from server_breaks(node, facts['cluster'], f'node {node.id}')
+        yield from server_breaks(node, release, facts['cluster'], f'node {node.id}')
     for node in cluster.nodes:
         node.post('/networks', {'cidr': f'10.99.{node.id}.0/24'})
     one_state(cluster.nodes)
@@ -163,7 +162,7 @@ def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
 @for_each_release()
 def released_data_of_a_cluster_opens_whole(env: Any, release: str) -> None:
     facts = unpacked(env, release)
-    check_promises(release, 'cluster', cluster_breaks(env, facts))
+    check_promises(release, 'cluster', cluster_breaks(env, release, facts))
 
 
 @for_each_release()
@@ -176,7 +175,7 @@ def released_data_of_two_nodes_opens_whole_and_accepts_writes(env: Any, release:
     absent = nodes.pop(COMMAND_VERSIONS[os.path.basename(release)] % len(nodes))
     start_all(nodes)
     found = (one for node in nodes
-             for one in server_breaks(node, facts['cluster'], f'node {node.id}'))
+             for one in server_breaks(node, release, facts['cluster'], f'node {node.id}'))
     check_promises(release, 'cluster', found, unchecked=(f'node {absent.id}:',))
     for node in nodes:
         node.post('/custom-fields', {'key': f'floor{node.id}', 'kinds': ['network']})

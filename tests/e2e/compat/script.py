@@ -415,7 +415,7 @@ REQUESTS: List[Request] = [
     ask('POST /observations', {'hosts': [
         {'ip': '10.70.0.21', 'mac': '02:00:00:00:70:21', 'evidence': 'lease'}]}),
     ask('GET /networks/10.70.0.0/27/stats'), ask('GET /networks/10.70.0.0/27/usage'),
-    ask('GET /networks?filter=capacity%3Dlow'), ask('GET /stats/fullest?order=capacity&limit=3'),
+    ask('GET /networks?filter=capacity%3Dlow'), ask('GET /stats/fullest?limit=3'),
 
     # Assigned subnets and their history were added in d62fba5.
     ask('POST /networks', {'cidr': '10.80.0.0/16', 'tags': ['customers']}),
@@ -477,6 +477,57 @@ REQUESTS: List[Request] = [
     ask('POST /networks/10.85.0.0/24/reservations',
         {'start': '10.85.0.100', 'end': '10.85.0.199', 'tags': ['dhcp']}),
     ask('DELETE /tokens/ipam_' + 64 * 'a'),
+
+    # The quarantine of former pools, and its inheritance, were added in 154d812.
+    ask('POST /networks', {'cidr': '10.86.0.0/22', 'status': 'container',
+                           'quarantine_seconds': 7200, 'metadata': {'dhcp.lease': '259200'}}),
+    ask('POST /networks/10.86.0.0/22/subnets', {'prefix_length': 28, 'gateway': 'first'}),
+    ask('POST /networks', {'cidr': '10.86.1.0/24', 'gateway': 'first'}),
+    ask('POST /transactions', {'operations': [
+        {'op': 'reservation.create', 'network_id': '10.86.0.0/28', 'start': '10.86.0.2',
+         'end': '10.86.0.14', 'tags': ['dhcp']},
+        {'op': 'reservation.create', 'network_id': '10.86.1.0/24', 'start': '10.86.1.100',
+         'end': '10.86.1.199', 'tags': ['dhcp']},
+        {'op': 'reservation.delete', 'id': '$1.id', 'force': True}]}),
+    ask('POST /bulk', {'op': 'reservation.delete', 'where': {'within': '10.86.0.0/28'}}),
+    ask('POST /allocations', {'cidr': '10.86.0.0/28'}),
+    ask('POST /allocations', {'cidr': '10.86.0.0/28', 'ip': '10.86.0.5'}),
+    ask('GET /addresses/10.86.0.5'), ask('GET /addresses/10.86.1.100'),
+    ask('GET /networks/10.86.0.0/28/stats'),
+
+    # Leases on request, previews, a moved host, and refused guesses
+    ask('POST /transactions', {'operations': [
+        {'op': 'allocation.create', 'cidr': '10.86.1.0/24', 'hostname': 'mover'},
+        {'op': 'allocation.renew', 'id': '$0.id', 'ttl': 3600},
+        {'op': 'allocation.create', 'cidr': '10.86.1.0/24', 'hostname': 'visitor'},
+        {'op': 'allocation.update', 'id': '$2.id', 'ttl': 864000}]}),
+    ask('PATCH /allocations/alloc-1', {'expires_at': '2020-01-01T00:00:00Z'}),
+    ask('POST /transactions', {'operations': [
+        {'op': 'network.update', 'id': 'net-1', 'description': 'late', 'if_revision': 1}]}),
+    ask('POST /bulk', {'op': 'allocation.release', 'where': {'hostname': 'web-server'},
+                       'previewed': {'alloc-1': '2020-01-01T00:00:00Z'}}),
+    ask('POST /networks', {'cidr': '10.86.2.0/24'}),
+    ask('POST /bulk', {'op': 'allocation.move', 'where': {'hostname': 'mover'},
+                       'network_id': '10.86.2.0/24'}),
+    ask('GET /addresses/10.86.1.2'), ask('GET /history?within=10.86.0.0/22'),
+    ask('POST /bulk', {'op': 'allocation.release', 'where': {'filter': 'site!=Nowhere'}}),
+    ask('POST /allocations', {'where': {'within': '10.0.0.0/16'}}),
+    ask('POST /networks/subnets', {'where': {'within': '10.86.1.0/24'}, 'prefix_length': 26}),
+    ask('GET /audit?resource=10.86.1.2'), ask('GET /vlans?description=Visitors'),
+    ask('GET /stats/fullest?order=used&limit=3'),
+    ask('POST /vrfs', {'name': 'leak', 'description': 'ipam_' + 64 * 'a'}),
+
+    # Secret columns, doubled hostnames, servers of DHCP files, and zones
+    ask('POST /import?format=csv', 'IP,Hostname,Password\n10.86.2.20,switch,hunter2\n',
+        Content_Type=CSV),
+    ask('POST /import?format=hosts', '10.86.2.21 switch\n', Content_Type=PLAIN),
+    ask('POST /import?format=dhcpd',
+        'subnet 10.87.0.0 netmask 255.255.255.0 { range 10.87.0.100 10.87.0.199;\n'
+        'option domain-name-servers 10.87.0.53; }\n', Content_Type=PLAIN),
+    ask('GET /addresses/10.87.0.53'),
+    ask('POST /import?format=zone', '$ORIGIN example.com.\nwiki IN A 10.86.2.30\n',
+        Content_Type=PLAIN),
+    ask('POST /revisions/<revision>/undo', {}),
 
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
@@ -621,3 +672,12 @@ COMMANDS += [f'./ipam {words} --db tenth' for words in (
     'network add 10.16.0.0/24', 'reservation add 10.16.0.0/24 10.16.0.100-200',
     'allocate 10.16.0.0/24 --exclude 10.16.0.1-9', 'allocate --ip 10.16.0.77/24',
     'address show 10.16.0.77/24', 'network show 10.16.0.0/24 -o json', 'release 10.16.0.77/24')]
+
+# These commands were added in 154d812.
+COMMANDS += [f'./ipam {words} --db eleventh' for words in (
+    'network add 10.17.0.0/24 --site Hull', 'reservation add 10.17.0.0/24 10.17.0.100-200 -t dhcp',
+    'reservation edit net-1 res-1 --end 10.17.0.150', 'address show 10.17.0.160 -o json',
+    'reservation delete net-1 res-1 --force', 'allocate 10.17.0.0/24 -H web',
+    'allocation edit 10.17.0.1 --ttl 864000', 'list --columns ip,site,vrf,network_cidr',
+    'import <(printf "\\$ORIGIN example.com.\\nwiki IN A 10.17.0.30\\n") -f zone',
+    'undo --dry-run', 'undo --dry-run --force', 'audit --resource 10.17.0.1')]

@@ -105,7 +105,8 @@ def fill(server: Any, requests: List[Any]) -> List[str]:
              if not path.startswith(('/audit', '/history'))]
     return paths + ['/tokens', '/history?within=10.50.0.0/16', '/people/tokens?user=alice',
                     '/history?q=CHG&group=write', '/audit?action=audit_cut',
-                    '/audit?action=grant_created',
+                    '/audit?action=grant_created', '/history?within=10.86.0.0/22',
+                    '/addresses/10.86.0.5', '/addresses/10.86.1.2',
                     '/audit?limit=1000&action=ip_allocated',
                     '/audit?limit=1000&action=network_created',
                     f'/allocations?at={revision}', f'/networks?at={int(revision) // 2}',

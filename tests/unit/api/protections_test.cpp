@@ -220,18 +220,6 @@ TEST_CASE("a DHCP pool warns of seen hosts and quarantines, and keeps its tag") 
   world.write(world.merge("DHCP", "dhcp"));
 }
 
-TEST_CASE("a pool keeps the rules of the previous release until all nodes are upgraded") {
-  ProtectedWorld world;
-  world.version = world.rules = 11;
-  world.add("10.0.0.0/24");
-  world.write(post("networks/net-1/reservations",
-                   R"({"start":"10.0.0.10","end":"10.0.0.19","tags":["dhcp"]})"));
-  const std::string pool = "networks/net-1/reservations/res-1";
-  CHECK(text_at(world.perform(del(pool + "?force=true")), "reason") == "NOT_READY");
-  world.warns(del(pool), "are free now");
-  CHECK(world.status_of("10.0.0.10") == "free");
-}
-
 TEST_CASE("merging sites does not fuse VLANs with different names") {
   ProtectedWorld world;
   world.add("10.0.0.0/24", R"(,"metadata":{"site":"a","vlan":"10","vlan_name":"payments"})");
