@@ -15,7 +15,6 @@ namespace {
 
 // This key of an allocation's metadata holds the time of the latest repeated ADD.
 constexpr std::string_view added_at_key = "added_at";
-constexpr std::string_view search_page_size = "1000";
 
 Error unexpected_response() {
   return {Code::invalid_configuration, "the response does not look like an ipam response",
@@ -206,24 +205,10 @@ Result<std::vector<Allocation>> PlanClient::allocations_in(const std::vector<Net
   return read_allocations(reply, server_time_ms_);
 }
 
-// Returns all allocations that match the filter, using GET /search. Before version 2.0, GET
-// /allocations required a network parameter if the token was limited to certain VRFs.
 Result<std::vector<Allocation>> PlanClient::search(const std::string& filter,
                                                    const std::string& value) {
-  json::array found;
-  std::string cursor;
-  do {
-    client::Query query = {{filter, value}, {"limit", std::string(search_page_size)}};
-    if (!cursor.empty()) query.emplace_back("cursor", cursor);
-    TRY(const auto reply, get("/search", query));
-    const json::value& results = member(reply, "results");
-    if (!results.is_array()) return base::fail(unexpected_response());
-    for (const json::value& result : results.get_array())
-      if (const json::value& one = member(result, "allocation"); !one.is_null())
-        found.push_back(one);
-    cursor = string_of(member(reply, "next_cursor"));
-  } while (!cursor.empty());
-  return read_allocations(std::move(found), server_time_ms_);
+  TRY(const auto reply, get("/allocations", {{filter, value}}));
+  return read_allocations(reply, server_time_ms_);
 }
 
 Result<std::vector<Allocation>> PlanClient::allocations_of(const std::string& owner) {

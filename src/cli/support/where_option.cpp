@@ -166,14 +166,9 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
   body.erase("ids");
   boost::json::object previewed;
   for (const boost::json::value& object : client::elements_of(client::member(report, "objects")))
-    if (const auto& time = client::member(object, "updated_at"); !time.is_null())
-      previewed[client::string_of(client::member(object, "id"))] = time;
-  if (previewed.empty()) {  // A server of 1.9.0 reports no times.
-    body.erase("where");
-    body["ids"] = report["ids"];
-  } else {
-    body["previewed"] = std::move(previewed);
-  }
+    previewed[client::string_of(client::member(object, "id"))] =
+        client::member(object, "updated_at");
+  body["previewed"] = std::move(previewed);
   if (words.verb == "move") TRY_VOID(check_destinations(context, body, report));
   return send_bulk(context, words, body, std::move(answer));
 }

@@ -49,20 +49,17 @@ void settle_unknown_member(Field& field, Findings& findings) {
   if (key) field.label = "metadata." + *key;
 }
 
-// Returns Row::column_values, and takes those out of `metadata` that are listed as null.
-std::vector<Field> take_column_values(json::value& row) {
+// Returns Row::column_values. A null is no value, and must not clear its field.
+std::vector<Field> read_column_values(const json::value& row) {
   std::vector<Field> values;
   if (!row.get_object().contains("display")) return values;
   boost::system::error_code ec;
   const json::value* const listed = row.find_pointer("/display/0/columns", ec);
-  json::value* const metadata = row.get_object().if_contains("metadata");
+  const json::value* const metadata = row.get_object().if_contains("metadata");
   if (!listed || !listed->is_object() || !metadata || !metadata->is_object()) return values;
-  for (const auto& entry : listed->get_object()) {
-    const bool is_in_metadata = entry.value().is_null();
-    const json::value& value = is_in_metadata ? metadata->get_object()[entry.key()] : entry.value();
-    values.push_back(column_value_field(entry.key(), text_of(value)));
-    if (is_in_metadata) metadata->get_object().erase(entry.key());
-  }
+  for (const auto& entry : listed->get_object())
+    if (!entry.value().is_null())
+      values.push_back(column_value_field(entry.key(), text_of(entry.value())));
   return values;
 }
 
@@ -205,7 +202,6 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
     if (!field) return findings.refuse(position, field.error());
     return findings.add(position, FieldRow{*std::move(field)});
   }
-  const std::vector<Field> column_values = take_column_values(*value);
   std::vector<Field> fields;
   fields.reserve(members->size());
   const json::value* derived = members->if_contains("derived");
@@ -232,7 +228,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
   }
   clear_empty(fields, findings);
   if (derived != nullptr) add_field(fields, hints_field({}).name, *derived);
-  fields.insert(fields.end(), column_values.begin(), column_values.end());
+  std::ranges::move(read_column_values(*value), std::back_inserter(fields));
   add_object(std::move(fields), position, findings);
 }
 

@@ -141,7 +141,7 @@ std::string netbox_id_text(const ipam::NetboxId& id);
 std::optional<ipam::NetboxId> parse_netbox_id(std::string_view text);
 
 // A JSON row has column_values in `"display": [{"columns": {KEY: VALUE}}]`, and then also has
-// `metadata`. The CLI of 1.9.0 writes null for a VALUE that it has put into `metadata` instead.
+// `metadata`.
 struct Row {
   // Where it stood: the line of a text, from 1; the place of the record in a JSON document, from 1.
   std::uint64_t position = 0;

@@ -53,9 +53,6 @@ TEST_CASE("a warning before the question of a bulk change is not repeated after 
   }
   CHECK(world.run({"release", "--where", "tag=old"}) == 0);
   CHECK(world.err == "Warning: Look first.\nThis will release 1 allocation. Continue? [y/N] ");
-  // The preview has no times, as in 1.9.0.
-  CHECK(world.requests.back() ==
-        R"(POST /api/v1/bulk {"op":"allocation.release","ids":["alloc-1"]})");
 }
 
 TEST_CASE("the options of a bulk change are not ignored for one object") {

@@ -128,6 +128,14 @@ TEST_CASE("a column that contradicts the JSON cell survives a JSON row") {
   CHECK(again.rows.at(0).column_values == row.column_values);
 }
 
+TEST_CASE("a null among the columns of a JSON row clears nothing") {
+  const Read all =
+      read(transfer::Format::json,
+           R"({"ip":"10.0.0.1","display":[{"columns":{"rack":null}}],"metadata":{"rack":"a"}})");
+  CHECK(all.rows.at(0).column_values.empty());
+  CHECK(std::get<transfer::AllocationRow>(all.rows.at(0).object).metadata.at("rack") == "a");
+}
+
 TEST_CASE("texts that a spreadsheet would convert are recognized") {
   for (const char* const text : {"00742", "3/4", "2E5", "1.10", "True", "Mar 5", "123456789012"})
     CHECK(transfer::may_be_converted(text));
