@@ -351,7 +351,7 @@ class KeaConfiguration {
         if (is_router)
           add_router_option(at(*option), value, level.rank, level.subnet, inventory_);
         else
-          inventory_.add_servers(at(*option), "option-data", value);
+          inventory_.add_servers(at(*option), ignored_kind, value);
       }
     }
   }

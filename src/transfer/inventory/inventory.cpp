@@ -183,9 +183,14 @@ void Inventory::add_lease(std::uint64_t line, const ipam::Address& at, const Lea
 
 void Inventory::add_servers(std::uint64_t line, std::string_view place, std::string_view text) {
   findings_.note_skipped(line, place, text);
-  for (const ipam::Address& address : single_addresses_in(text))
-    if (!servers_.contains(address) && !skips(address))
-      if (const auto location = admit(line)) servers_.emplace(address, *location);
+  const std::string setting(place);
+  for (const ipam::Address& address : single_addresses_in(text)) {
+    const auto known = servers_.find(address);
+    if (skips(address) || (known != servers_.end() && known->second.item.contains(setting)))
+      continue;
+    if (const auto location = admit(line, setting.size()))
+      servers_.insert({address, {*location, {}}}).first->second.item.insert(setting);
+  }
 }
 
 void Inventory::add_delegation(std::uint64_t line, Delegation delegation) {

@@ -138,7 +138,7 @@ class Inventory {
   void choose_gateways();
   void allocate_router(std::uint64_t line, const Router& router);
   void reserve_router(std::uint64_t line, const Router& router);
-  void reserve_if_free(std::uint64_t line, const ipam::Address& at, std::string_view reason);
+  bool reserve_if_free(std::uint64_t line, const ipam::Address& at, std::string_view reason);
   void join_pools();
   void write_network(std::uint64_t line, const NetworkEntry& network);
   void write_pool(std::uint64_t line, const Pool& pool);
@@ -152,7 +152,7 @@ class Inventory {
   std::set<int, std::greater<>> network_lengths_;
   std::map<ipam::Address, HostEntry> hosts_;
   std::vector<Located<Router>> routers_;
-  std::map<ipam::Address, SourceLocation> servers_;
+  std::map<ipam::Address, Located<std::set<std::string>>> servers_;  // with their settings
   std::vector<Located<Pool>> pools_;
   std::vector<Located<Delegation>> delegations_;
   // The interface addresses that have no netmask. Each becomes a single-address network, unless

@@ -75,7 +75,11 @@ void Inventory::finish() {
     for (const auto& [location, router] : routers_) reserve_router(go_to(location), router);
   for (const auto& [location, delegation] : delegations_)
     write_delegation(go_to(location), delegation);
-  for (const auto& [at, location] : servers_) reserve_if_free(go_to(location), at, server_reason);
+  for (const auto& [at, server] : servers_) {
+    const auto& [location, settings] = server;
+    if (reserve_if_free(go_to(location), at, server_reason))
+      for (const std::string& setting : settings) findings_.note_reserved_addresses(setting);
+  }
   findings_.set_source(outer_source);
 }
 
@@ -182,7 +186,10 @@ void Inventory::allocate_router(std::uint64_t line, const Router& router) {
 void Inventory::reserve_router(std::uint64_t line, const Router& router) {
   if (!router.address) return;
   const ipam::Address& at = *router.address;
-  if (router.rank == RouterRank::listen_address) return reserve_if_free(line, at, server_reason);
+  if (router.rank == RouterRank::listen_address) {
+    reserve_if_free(line, at, server_reason);
+    return;
+  }
   const NetworkEntry* const network = network_of(router);
   if (network != nullptr && network->row.gateway == at) return;
   reserve_if_free(line, at, "router");
@@ -197,22 +204,24 @@ void Inventory::reserve_router(std::uint64_t line, const Router& router) {
 
 // Reserves an address in a network of the file, or in the subnet of one of its pools or hosts. Only
 // the API knows such a subnet, and what ipam already has at the address, so it has the last word.
-void Inventory::reserve_if_free(std::uint64_t line, const ipam::Address& at,
+// Returns whether it has added a row.
+bool Inventory::reserve_if_free(std::uint64_t line, const ipam::Address& at,
                                 std::string_view reason) {
-  if (written_.contains(at)) return;
+  if (written_.contains(at)) return false;
   std::optional<ipam::Address> neighbor = at;
   if (const NetworkEntry* const network = network_of(at)) {
     const ipam::UsableRange usable = ipam::usable_range(network->row.prefix);
-    if (network->row.gateway == at || at < usable.first || usable.last < at) return;
+    if (network->row.gateway == at || at < usable.first || usable.last < at) return false;
   } else {
     const bool is_ipv4 = at.family == ipam::Family::ipv4;
     neighbor = nearest_outside(at, is_ipv4 ? assumed_ipv4_length_min : assumed_ipv6_length_min);
-    if (!neighbor) return;
+    if (!neighbor) return false;
   }
   (void)written_.add({at, at});
   (void)taken_.add({at, at});
   findings_.add(line, ReservationRow{{}, at, at, std::string(reason)}, {},
                 {.derived = {"reason", "tags", "metadata"}, .only_beside = neighbor});
+  return true;
 }
 
 // Sorts the pools, and extends the first pool of each overlapping group to cover the entire group.

@@ -114,6 +114,11 @@ void Findings::ignore(std::string kind, std::uint64_t count) {
   ignored_[std::move(kind)] += count;
 }
 
+void Findings::note_reserved_addresses(const std::string& setting) {
+  if (const auto entry = ignored_.extract(setting))
+    ignored_[setting + ", apart from reserving its addresses"] += entry.mapped();
+}
+
 void Findings::warn(std::uint64_t position, std::string text) {
   if (omits(position)) return;
   const std::size_t count = warnings_.size() - secret_warnings_.size();

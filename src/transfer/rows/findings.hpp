@@ -126,6 +126,8 @@ class Findings {
   // Reports an error after which the rest of the file cannot be read.
   void stop(std::uint64_t position, std::string text, std::string reason = {});
   void ignore(std::string kind, std::uint64_t count = 1);
+  // If the setting was ignored, the report adds that its addresses are reserved nevertheless.
+  void note_reserved_addresses(const std::string& setting);
   // Adds a warning about something that was imported, but possibly not as the user intended. A
   // repeated warning is reported only once. After errors_max warnings, a final warning says that
   // there are more.

@@ -169,7 +169,9 @@ TEST_CASE("dhcpd: a boot setting that metadata cannot express hides that of the 
         parse(Format::dhcpd, "group {" + group + "host a { fixed-address 10.0.0.1;" + own + "}}");
     const std::string server = "10.0.0.9-10.0.0.9 server in the DHCP configuration\n";
     CHECK(all.rows == "10.0.0.1 a\n" + (has(own, "filename") ? "" : server));
-    CHECK(all.ignored == group.substr(0, group.find(' ')) + '\n');
+    CHECK(all.ignored == (has(own, "filename")
+                              ? "filename\n"
+                              : "next-server, apart from reserving its addresses\n"));
   }
 }
 
@@ -187,6 +189,22 @@ TEST_CASE("dhcpd: an address in a subnet that is named but not recorded is reser
   CHECK(all.rows ==
         "10.0.0.0/24 via 10.0.0.1\n10.0.0.2-10.0.0.2 server in the DHCP configuration\n");
   CHECK(all.warnings == "");
+}
+
+TEST_CASE("the report says of which ignored settings the addresses are reserved") {
+  const std::string reserved = ", apart from reserving its addresses\n";
+  CHECK(parse(Format::dhcpd, R"(subnet 10.0.0.0 netmask 255.255.255.0 {
+    option domain-name-servers 10.0.0.2; option log-servers 192.0.2.1;
+    option ntp-servers 10.0.0.2; })")
+            .ignored == "option domain-name-servers" + reserved +
+                            "option log-servers\noption ntp-servers" + reserved);
+  CHECK(parse(Format::kea, R"({"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24",
+    "option-data": [{"name": "log-servers", "data": "10.0.0.2"}]}]}})")
+            .ignored == "option-data of a subnet" + reserved);
+  CHECK(parse(Format::dnsmasq,
+              "dhcp-range=10.0.0.100,10.0.0.200,255.255.255.0\n"
+              "dhcp-option=6,10.0.0.2\n")
+            .ignored == "dhcp-option" + reserved);
 }
 
 TEST_CASE("dhcpd: syntax errors are refused, because they would hide declarations") {
