@@ -40,9 +40,9 @@ FILES = {
     'raft/transport/handshake.hpp': r'\w+_bytes_max',
     'raft/transport/frame.hpp': r'\w+_bytes_max',
 }
-# No limit of what somebody may do.
+# No limit of what somebody may do. The legacy ones apply only to the replay of old entries.
 EXEMPT = {'time_ms_max', 'data_bytes_max', 'reconnect_delay_max', 'id_bytes_max',
-          'rfc3339_bytes_max'}
+          'rfc3339_bytes_max', 'legacy_keys_max', 'legacy_key_bytes_max'}
 
 UNITS = {'': 1, 'bytes': 1, 'KiB': 1 << 10, 'MiB': 1 << 20, 'GiB': 1 << 30, 's': 1000,
          'min': 60_000, 'day': 86_400_000, 'days': 86_400_000}

@@ -1,5 +1,5 @@
-// Frozen: the text that a pipe gets for a single object. Scripts read it, so its titles, order and
-// values must not change. This code does no I/O.
+// Frozen: the text that a pipe gets for a single object. Scripts read it, so its titles and order
+// must not change. A title has the same value as on a terminal. This code does no I/O.
 #pragma once
 
 #include "cli/common/object_text.hpp"

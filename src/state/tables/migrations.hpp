@@ -11,8 +11,8 @@
 
 namespace state {
 
-// The format that rows.hpp defines. Every new file starts in this format, because other nodes may
-// not support a later format.
+// The format that rows.hpp defines. Every new file starts in this format and is migrated like an
+// old one, so each table is defined only once.
 inline constexpr std::int32_t format_first = 8;
 inline constexpr std::int32_t format_with_catalog = 9;        // catalog_tables.hpp
 inline constexpr std::int32_t format_with_observations = 10;  // observation_rows.hpp
