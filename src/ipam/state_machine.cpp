@@ -16,6 +16,7 @@
 #include "ipam/rules/access/scope.hpp"
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
+#include "ipam/rules/addresses/vacated_texts.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/fields/inheritance.hpp"
 #include "ipam/rules/fields/written_values.hpp"
@@ -86,7 +87,7 @@ Outcome decided(Decision& decision, const Command& command) {
     warn_of_differing_subnets(decision, command.body);
     warn_of_overlapping_tenants(decision, outcome);
   }
-  if (!decision.notes.pools.empty()) warn_of_former_pools(decision);
+  if (!decision.notes.vacated.empty()) warn_of_vacated(decision);
   decision.plan.forget_notes();
   return outcome;
 }
@@ -422,6 +423,19 @@ void StateMachine::load_observation(const Observation& observation) {
   plan.put_observation(one);
 }
 
+void StateMachine::load_vacated(const VacatedRange& range) {
+  AddressPlan& plan = implementation_->plan;
+  const auto refuse = [&](std::string_view reason) {
+    throw std::runtime_error(fmt::format("the vacated range at {} in {}: {}",
+                                         to_string(range.first), to_string(range.vrf), reason));
+  };
+  if (plan.vrf(range.vrf) == nullptr) refuse("its VRF does not exist");
+  if (!VacatedTable::is_valid(range)) refuse("it has an invalid value");
+  if (plan.vacated().first_in(range.vrf, range.first, range.last.value) != nullptr)
+    refuse("it overlaps another one");
+  plan.put_vacated(range);
+}
+
 void StateMachine::load_departure(const Departure& departure) {
   implementation_->plan.add_departure(departure);
 }
@@ -507,6 +521,7 @@ std::uint64_t StateMachine::digest() const {
   for (const auto& [place, departures] : implementation_->plan.departures().by_address())
     for (const Departure& departure : departures) digest.add(departure);
   for (const auto& [id, use] : implementation_->plan.pool_uses()) digest.add(use);
+  for (const auto& [place, range] : implementation_->plan.vacated().by_address()) digest.add(range);
   return digest.value();
 }
 

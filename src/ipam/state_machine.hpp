@@ -129,7 +129,7 @@ class StateMachine {
                           const std::function<bool(const Reservation&)>& visit) const;
   std::size_t reservation_count() const;
 
-  // Whether it is free, regardless of observations. REQUIRES: network_of() has one.
+  // Whether it is free, even if observed or vacated. REQUIRES: network_of() has one.
   bool is_free(const Address& address, VrfId vrf = vrf_default) const;
   // Networks and active allocations from this id on, until the callback says false. O(visited).
   void visit_networks(NetworkId from, const std::function<bool(const Network&)>& visit) const;
@@ -155,6 +155,12 @@ class StateMachine {
   // Counts the network's own free addresses that a recent observation withholds. It costs as much
   // as AddressPlan::allocatable(). REQUIRES: the network exists.
   std::uint64_t observed_count(NetworkId id) const;
+  // Visits the vacated parts of the range in ascending order, until the callback returns false.
+  void visit_vacated(VrfId vrf, const AddressRange& within,
+                     const std::function<bool(const VacatedRange&)>& visit) const;
+  std::size_t vacated_count() const;  // of ranges
+  // Returns the complete range, if the address is vacated.
+  const VacatedRange* vacated_range_of(const Address& address, VrfId vrf) const;
   // REQUIRES: `id` is the most specific network of the address.
   SightingContext sighting_context(NetworkId id, const Address& address, Revision began_at) const;
   PoolUse pool_use(NetworkId id) const;
@@ -214,6 +220,7 @@ class StateMachine {
   void load_token(Token token);  // throws like them
   void load_grant(Grant grant);  // after the labels; throws like them
   void load_observation(const Observation& observation);  // after the VRFs; throws like them
+  void load_vacated(const VacatedRange& range);           // after the VRFs; throws like them
   void load_departure(const Departure& departure);
   void load_pool_use(const PoolUse& use);  // after the networks; throws like them
   void load_outcome(StoredOutcome stored);

@@ -319,7 +319,22 @@ void StateMachine::visit_observations(VrfId vrf, const Address& from,
 std::uint64_t StateMachine::observed_count(NetworkId id) const {
   const AddressPlan& plan = implementation_->plan;
   const NetworkState& state = *plan.network(id);
-  return static_cast<std::uint64_t>(state.free.free_count() - plan.allocatable(state).free_count());
+  const U128 unvacated = plan.unvacated(state).free_count();
+  return static_cast<std::uint64_t>(unvacated - plan.allocatable(state).free_count());
+}
+
+void StateMachine::visit_vacated(VrfId vrf, const AddressRange& within,
+                                 const std::function<bool(const VacatedRange&)>& visit) const {
+  const AddressPlan& plan = implementation_->plan;
+  plan.vacated().visit(vrf, within.first, within.last.value, plan.today(), visit);
+}
+
+std::size_t StateMachine::vacated_count() const { return implementation_->plan.vacated().size(); }
+
+const VacatedRange* StateMachine::vacated_range_of(const Address& address, VrfId vrf) const {
+  const AddressPlan& plan = implementation_->plan;
+  const VacatedRange* const range = plan.vacated().first_in(vrf, address, address.value);
+  return range != nullptr && range->holds_on(plan.today()) ? range : nullptr;
 }
 
 SightingContext StateMachine::sighting_context(NetworkId id, const Address& address,
@@ -373,8 +388,13 @@ Position StateMachine::position(const Network& network) const {
 }
 
 bool StateMachine::is_anything_due(const ExpiryClock& clock) const {
-  const Due due = find_due(implementation_->plan, clock, 1);
-  return !due.leases.empty() || !due.quarantines.empty();
+  const AddressPlan& plan = implementation_->plan;
+  const Due due = find_due(plan, clock, 1);
+  if (!due.leases.empty() || !due.quarantines.empty()) return true;
+  // Only an entry begins a day, so an idle server would keep showing the range.
+  const Day day = day_of(clock.now);
+  return !clock.guard && day > plan.today() && plan.vacated().size() > 0 &&
+         !plan.vacated().ending_first().holds_on(day);
 }
 
 AllocationId StateMachine::first_lease_since(TimeMs time) const {

@@ -14,6 +14,7 @@
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/release_warnings.hpp"
+#include "ipam/rules/addresses/vacated_texts.hpp"
 
 namespace ipam {
 
@@ -37,11 +38,13 @@ struct BeforeWrite {
   std::map<std::pair<VrfId, Address>, Address> pools = {};  // edited or deleted, by last address
   std::map<NetworkId, EditedNetwork> networks = {};
   std::vector<std::size_t> from_reservations = {};  // the operations that name a reservation
+  std::set<Address> adopted = {};
 };
 
 namespace {
 
 constexpr std::string_view gateway_reason = "GATEWAY_ADDRESS";
+constexpr std::string_view vacated_reason = "VACATED_ADDRESS";
 constexpr std::string_view duplicate_mac_reason = "DUPLICATE_MAC";
 constexpr std::string_view pool_lease_reason = "MAC_IN_POOL";
 constexpr std::string_view pool_host_reason = "HOST_IN_POOL";
@@ -90,7 +93,10 @@ struct OperationNotes {
   std::uint64_t target = 0;
 
   void operator()(const Allocate& command) const {
-    if (command.options && command.options->reservation) before.from_reservations.push_back(index);
+    if (!command.options) return;
+    const AllocateOptions& options = *command.options;
+    if (options.reservation) before.from_reservations.push_back(index);
+    if (options.ip && options.adopts == true) before.adopted.insert(*options.ip);
   }
   void operator()(const UpdateAllocation& edit) const {
     if (!edit.metadata) return;
@@ -273,6 +279,7 @@ class WriteReview {
     if (before_.released_hosts.contains({host.network_id, host.first, mac, host.hostname})) return;
     const Network& network = *state_.network(host.network_id);
     check_gateway(host, network);
+    check_vacated(host, network);
     if (mac == 0) return check_forced_host(host, network);
     check_duplicate_mac(host, mac);
     check_pool_lease(host, mac, network);
@@ -284,6 +291,20 @@ class WriteReview {
     if (!gateway || *gateway < host.first || host.last < *gateway) return;
     warn(gateway_reason, to_string(*gateway),
          fmt::format("{} is the gateway of {}.", to_string(*gateway), to_string(network.prefix)));
+  }
+
+  // A former pool address was refused unless the request overrode that.
+  void check_vacated(const Allocation& host, const Network& network) {
+    if (before_.adopted.contains(host.first)) return;
+    state_.visit_vacated(network.vrf, {host.first, host.last}, [&](const VacatedRange& part) {
+      if (part.cause == VacatedBy::pool || network.gateway() == part.first) return may_read_more();
+      warn(vacated_reason, to_string(part.first),
+           fmt::format("{}, and is vacated through {}. Unless this is the same device or it has "
+                       "left, choose another address.",
+                       vacated_origin({part.vrf, part.first, part.first, part.cause}),
+                       date_text(part.last_day)));
+      return false;
+    });
   }
 
   std::optional<Allocation> oldest_rival(const Allocation& host, MacNumber mac) {

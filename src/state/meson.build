@@ -4,7 +4,7 @@ state_sources = files(
   'tables/key_rows.cpp',
   'tables/migrations.cpp',
   'tables/observation_rows.cpp',
-  'tables/discovery_rows.cpp',
+  'tables/discovery_rows.cpp', 'tables/vacated_rows.cpp',
   'tables/row.cpp',
   'tables/row_checksum.cpp',
   'tables/row_counts.cpp',

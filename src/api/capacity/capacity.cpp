@@ -24,8 +24,8 @@ CapacityState state_of_supply(const Supply& supply, std::uint32_t low_percent) {
   if (!supply.can_warn) return CapacityState::ok;
   if (!supply.is_known) return CapacityState::unknown;
   if (supply.use.used == supply.use.size) return CapacityState::full;
-  const bool is_low = ipam::reaches(supply.use.used, supply.use.size, low_percent) ||
-                      runs_out_soon(supply);
+  const bool is_low =
+      ipam::reaches(supply.use.lasting(), supply.use.size, low_percent) || runs_out_soon(supply);
   return is_low ? CapacityState::low : CapacityState::ok;
 }
 
@@ -48,8 +48,8 @@ Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
   const auto add = [&](Supply supply, bool is_meant_to_fill) {
     if (supply.use.size == 0) return;
     supply.can_warn = ipam::can_warn_of_shortage(network, is_meant_to_fill);
-    supply.forecast = forecast_exhaustion(supply.use.history,
-                                          static_cast<double>(supply.use.size - supply.use.used));
+    const ipam::U128 room = supply.use.size - supply.use.lasting();
+    supply.forecast = forecast_exhaustion(supply.use.history, static_cast<double>(room));
     supply.state = state_of_supply(supply, low_percent);
     const auto place = std::ranges::find_if(capacity.supplies, [&supply](const Supply& other) {
       return std::pair(other.state, other.urgency()) < std::pair(supply.state, supply.urgency());
@@ -106,12 +106,13 @@ std::vector<ipam::U128> Supply::weeks() const {
   for (const auto& change : use.history.changes) changes[change.age / 7] += change.count;
   std::vector<ipam::U128> counts;
   counts.reserve(changes.size());
+  const ipam::U128 used = use.lasting();
   double since = 0;
   for (const double change : changes) {
     if (since < 0)
-      counts.push_back(use.used + std::min(static_cast<ipam::U128>(-since), use.size - use.used));
-    else if (since < static_cast<double>(use.used))
-      counts.push_back(use.used - static_cast<ipam::U128>(since));
+      counts.push_back(used + std::min(static_cast<ipam::U128>(-since), use.size - used));
+    else if (since < static_cast<double>(used))
+      counts.push_back(used - static_cast<ipam::U128>(since));
     else
       counts.push_back(0);
     since += change;
@@ -137,7 +138,7 @@ std::vector<Supply> Capacity::shown() const {
   figures.reserve(supplies.size());
   // The allocations in a pool without a report are a lower bound of its use.
   for (const Supply& one : supplies)
-    figures.push_back({one.kind, {one.use.size, one.use.used},
+    figures.push_back({one.kind, {one.use.size, one.use.used, {}, one.use.vacated},
                        one.is_known || (one.state == CapacityState::unknown && one.use.used > 0),
                        one.can_warn, one.state, one.forecast, one.is_wholly_reserved});
   std::ranges::sort(figures, std::greater(), prominence_of);
@@ -147,6 +148,7 @@ std::vector<Supply> Capacity::shown() const {
     figure.reserved = ranges.size - ranges.used;
     figure.use.size += ranges.used;
     figure.use.used += ranges.used;
+    figure.use.vacated += ranges.vacated;
   }
   return figures;
 }

@@ -23,6 +23,7 @@ void write_supply_list(JsonWriter& json, const std::vector<Supply>& supplies, ip
       json.count("used", supply.use.used);
     else
       json.null("used");
+    if (supply.use.vacated > 0) json.count("vacated", supply.use.vacated);
     if (supply.reserved > 0) json.count("reserved", supply.reserved);
     if (supply.is_wholly_reserved) json.boolean("wholly_reserved", true);
     json.text("state", capacity_name(supply.state));

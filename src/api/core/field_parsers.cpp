@@ -69,4 +69,18 @@ base::Result<ipam::Prefix, std::string> parse_cidr(std::string_view text) {
   return ipam::parse_prefix(text);
 }
 
+std::optional<ipam::AddressRange> parse_range(std::string_view text) {
+  if (text.find('/') != std::string_view::npos) {
+    const auto prefix = ipam::parse_prefix(text);
+    if (!prefix) return std::nullopt;
+    return ipam::AddressRange{prefix->base, prefix->last()};
+  }
+  const std::size_t dash = text.find('-');
+  const auto first = ipam::parse_address(text.substr(0, dash));
+  const auto last =
+      dash == std::string_view::npos ? first : ipam::parse_address(text.substr(dash + 1));
+  if (!first || !last || first->family != last->family || *last < *first) return std::nullopt;
+  return ipam::AddressRange{*first, *last};
+}
+
 }  // namespace api

@@ -261,23 +261,25 @@ base::Result<json::object, http::Response> parsed_before(json::object& object,
 // A number as the state machine wants it, or what is wrong with it.
 base::Result<std::uint64_t, std::string> whole_number_of(const json::value& value,
                                                          std::string_view name,
-                                                         std::uint64_t max) {
-  const auto too_small = [&] { return base::fail(fmt::format("{} must be at least 1", name)); };
+                                                         std::uint64_t max, int min) {
+  const auto too_small = [&] {
+    return base::fail(fmt::format("{} must be at least {}", name, min));
+  };
   const auto too_large = [&] {
     return base::fail(fmt::format("{} must be at most {}", name, max));
   };
   const auto wrong = [&](std::string_view was) {
     return base::fail(
-        fmt::format("\"{}\" must be a whole number of at least 1, not {}", name, was));
+        fmt::format("\"{}\" must be a whole number of at least {}, not {}", name, min, was));
   };
   std::uint64_t number = 0;
   if (const std::int64_t* integer = value.if_int64()) {
-    if (*integer < 1) return too_small();
+    if (*integer < min) return too_small();
     number = static_cast<std::uint64_t>(*integer);
   } else if (const std::uint64_t* unsigned_integer = value.if_uint64()) {
     number = *unsigned_integer;
   } else if (const double* real = value.if_double()) {
-    if (*real < 1) return too_small();
+    if (*real < min) return too_small();
     if (*real >= 18446744073709551616.0) return too_large();
     if (std::floor(*real) != *real) return wrong(fmt::format("{}", *real));
     number = static_cast<std::uint64_t>(*real);
@@ -291,7 +293,7 @@ base::Result<std::uint64_t, std::string> whole_number_of(const json::value& valu
   } else {
     return wrong(kind_name(value));
   }
-  if (number < 1) return too_small();
+  if (std::cmp_less(number, min)) return too_small();
   if (number > max) return too_large();
   return number;
 }
@@ -531,10 +533,11 @@ std::optional<bool> Fields::boolean(std::string_view name) {
   return std::nullopt;
 }
 
-std::optional<std::uint64_t> Fields::whole_number(std::string_view name, std::uint64_t max) {
+std::optional<std::uint64_t> Fields::whole_number(std::string_view name, std::uint64_t max,
+                                                  int min) {
   const json::value* value = find(name);
   if (!value) return std::nullopt;
-  const auto number = whole_number_of(*value, name, max);
+  const auto number = whole_number_of(*value, name, max, min);
   if (number) return *number;
   refuse(name, number.error());
   return std::nullopt;

@@ -79,8 +79,8 @@ class Fields {
   std::optional<std::string> unchecked_text(std::string_view name);
   // The same without a copy. The view is valid as long as these fields are.
   std::optional<std::string_view> unchecked_view(std::string_view name);
-  // From 1 to `max`, as a JSON number or as a decimal string (for those beyond 2^53).
-  std::optional<std::uint64_t> whole_number(std::string_view name, std::uint64_t max);
+  // From `min` to `max`, as a JSON number or as a decimal string (for those beyond 2^53).
+  std::optional<std::uint64_t> whole_number(std::string_view name, std::uint64_t max, int min = 1);
 
   void complain(Problem problem, std::string_view detail);
   // Refuses the value of one field, which the problem document then names.

@@ -355,6 +355,15 @@ void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry) {
   json.end_object();
 }
 
+void write_vacated(JsonWriter& json, const ipam::VacatedRange& range) {
+  json.begin_object();
+  json.address("start", range.first);
+  json.address("end", range.last);
+  json.text("cause", to_string(range.cause));
+  json.text("last_day", ipam::date_text(range.last_day));
+  json.end_object();
+}
+
 void write_stats(JsonWriter& json, const ipam::NetworkStats& stats,
                  const ipam::StateMachine& current, std::string_view cidr) {
   const ipam::U128 observed = observed_count(current, stats);
@@ -366,6 +375,7 @@ void write_stats(JsonWriter& json, const ipam::NetworkStats& stats,
   json.count("available_ips", stats.available);
   json.count("reserved_ips", stats.reserved);
   json.count("quarantined_ips", stats.quarantined);
+  if (stats.vacated > 0) json.count("vacated_ips", stats.vacated);
   json.count("delegated_ips", stats.delegated);
   if (observed > 0) json.count("observed_ips", observed);
   json.key("utilization_percent");

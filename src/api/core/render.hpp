@@ -42,6 +42,7 @@ std::string allocation_json(const ipam::Allocation& allocation);
 inline constexpr std::size_t object_bytes_usual = 512;
 void write_release_report(JsonWriter& json, const ipam::ReleaseReport& report);
 void write_reservation(JsonWriter& json, const ipam::Reservation& reservation);
+void write_vacated(JsonWriter& json, const ipam::VacatedRange& range);
 void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry);
 // `cidr` is shown where it is not empty: in the list of all networks' stats.
 // The observed addresses and the capacity come from `current`, even if `stats` is older.

@@ -110,8 +110,12 @@ Task<http::Response> run_report(Steps& steps, Write& write, ReportComparison& co
 
 http::Response render_forgotten(const ipam::Outcome& outcome) {
   if (const auto* const error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
-  return json_response(200, fmt::format(R"({{"forgotten":{}}})",
-                                        std::get<ipam::ObservationReport>(outcome).forgotten));
+  std::string body;
+  JsonWriter json(body);
+  json.begin_object();
+  json.count("forgotten", std::get<ipam::ObservationReport>(outcome).forgotten);
+  json.end_object();
+  return json_response(200, std::move(body));
 }
 
 Body record_observations(const Call& call) {
@@ -143,20 +147,23 @@ Body forget_observations(const Call& call) {
   if (within == nullptr)
     return Answer{invalid_parameter("within is required: give the CIDR or the address whose "
                                     "observations you want to delete")};
-  ipam::ForgetObservations command{ipam::vrf_default, {}};
-  if (const auto address = ipam::parse_address(*within)) {
-    command.within = {*address, ipam::bits_of(address->family)};
-  } else {
-    const auto prefix = parse_cidr(*within);
-    if (!prefix) return Answer{invalid_cidr(prefix.error())};
-    command.within = *prefix;
-  }
-  if (const std::string* const vrf = call.query.find("vrf")) {
-    if (const Complaint complaint = check_text("vrf", *vrf, ipam::vrf_name_bytes_max))
+  const auto vacated = call.query.boolean("vacated");
+  if (!vacated) return Answer{vacated.error()};
+  ipam::VrfReference vrf = ipam::vrf_default;
+  if (const std::string* const name = call.query.find("vrf")) {
+    if (const Complaint complaint = check_text("vrf", *name, ipam::vrf_name_bytes_max))
       return Answer{invalid_parameter(*complaint)};
-    command.vrf = parse_vrf(*vrf);
+    vrf = parse_vrf(*name);
   }
-  return Write{{.body = std::move(command)}, render_forgotten};
+  const auto range = parse_range(*within);
+  const bool has_dash = within->find('-') != std::string::npos;
+  if (has_dash && *vacated && !range)
+    return Answer{invalid_parameter("within must be a range such as 10.0.0.5-10.0.0.9, not " +
+                                    quoted(*within))};
+  if (!range || (has_dash && !*vacated)) return Answer{invalid_cidr(parse_cidr(*within).error())};
+  if (*vacated) return Write{{.body = ipam::ForgetVacated{vrf, *range}}, render_forgotten};
+  return Write{{.body = ipam::ForgetObservations{vrf, cover_of(range->first, range->last)}},
+               render_forgotten};
 }
 
 }  // namespace
@@ -182,9 +189,9 @@ Routes observation_write_routes() {
        .handler = forget_observations,
        .access = for_editors,
        .traits = Trait::keyed,
-       .parameters = {"within", "vrf"},
+       .parameters = {"within", "vrf", "vacated"},
        .group = "observations",
-       .summary = "Delete the observations of a CIDR or an address",
+       .summary = "Delete the observations of a CIDR or an address, or free vacated addresses",
        .required_parameter = "within",
        .returns = "ForgetReport",
        .problems = {invalid_parameter, invalid_cidr, vrf_not_found}},

@@ -337,10 +337,12 @@ http::Response render_export(const ipam::StateMachine& state, const Caller& call
     response.stream = *std::move(source);
     return response;
   }
-  if (knows_vrfs(wanted.format) && selection->has_catalog() && state.quarantine_count() > 0)
+  if (knows_vrfs(wanted.format) && selection->has_catalog() &&
+      state.quarantine_count() + state.vacated_count() > 0)
     response.headers.push_back(
-        {"X-Ipam-Warning", "some addresses are in quarantine, which an export does not record, so "
-                           "another server that imports this file can allocate them at once"});
+        {"X-Ipam-Warning", "some addresses are in quarantine or vacated, which an export does not "
+                           "record, so another server that imports this file can allocate them at "
+                           "once"});
   response.stream = std::make_shared<ExportSource>(state, *std::move(selection),
                                                    file_of(wanted, state.counters().now));
   return response;

@@ -149,12 +149,8 @@ bool compare_own(std::span<const std::string> own, Comparison comparison,
 }  // namespace
 
 WantedAddresses::WantedAddresses(const ipam::Address& from, const ipam::Address& to)
-    : prefix{from, ipam::bits_of(from.family)}, first(from), last(to), is_range(true) {
+    : prefix(cover_of(from, to)), first(from), last(to), is_range(true) {
   ASSERT(from.family == to.family && from <= to);
-  for (ipam::U128 bit = 1; prefix.last() < to; bit <<= 1) {
-    prefix.base.value &= ~bit;
-    --prefix.length;
-  }
 }
 
 std::optional<double> parse_filter_decimal(std::string_view text) {

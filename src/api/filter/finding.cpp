@@ -8,19 +8,11 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 
 namespace api {
-namespace {
-
-constexpr ipam::TimeMs utc_day_ms = 86'400'000;
-
-void write_utc_day(JsonWriter& json, std::string_view name, ipam::Day day) {
-  const std::string time = ipam::to_rfc3339(ipam::TimeMs{day} * utc_day_ms);
-  json.text(name, std::string_view(time).substr(0, time.find('T')));
-}
-
-}  // namespace
 
 base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query& query) {
   FindingStatuses wanted;
@@ -50,8 +42,12 @@ Finding find_at(const ipam::StateMachine& state, const ipam::Network& network,
     if (finding.planned_hostname.empty() && allocation->extras)
       finding.planned_hostname = allocation->extras->name;
   } else {
-    finding.is_reserved =
-        network.gateway() == address || state.reservation_of(address, network.vrf) != nullptr;
+    const ipam::Reservation* const range = state.reservation_of(address, network.vrf);
+    finding.is_reserved = network.gateway() == address || range != nullptr;
+    // A client that had to leave is an ordinary one again if a pool has taken its address back.
+    std::optional<ipam::Observation>& seen = finding.observation;
+    if (seen && is_leaving(*seen) && range != nullptr && is_dhcp_pool(*range))
+      seen->released_on = 0;
   }
   return finding;
 }
@@ -84,8 +80,8 @@ void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatu
   if (seen && !seen->hostname.empty()) json.text("hostname", seen->hostname);
   else json.null("hostname");
   if (seen) {
-    write_utc_day(json, "first_seen", seen->first_seen);
-    write_utc_day(json, "last_seen", seen->last_seen);
+    json.text("first_seen", ipam::date_text(seen->first_seen));
+    json.text("last_seen", ipam::date_text(seen->last_seen));
   } else {
     json.null("first_seen");
     json.null("last_seen");
@@ -96,7 +92,7 @@ void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatu
   if (!finding.planned_hostname.empty()) json.text("planned_hostname", finding.planned_hostname);
   else json.null("planned_hostname");
   if (seen && seen->released_on != 0 && !finding.allocation_id)
-    write_utc_day(json, "released_on", seen->released_on);
+    json.text("released_on", ipam::date_text(seen->released_on));
   else
     json.null("released_on");
 }

@@ -62,6 +62,8 @@ std::string_view why_not_undoable(std::string_view action) {
     return "it began or ended a person's session";
   if (action.ends_with("_found") || action == "observations_forgotten")
     return "it changed only observations, which have no history";
+  if (action == "vacated_forgotten")
+    return "it freed vacated addresses, which have no history. Reserve the addresses instead";
   if (action.starts_with("clock_")) return "it is a correction of the clock";
   return "it is an event of the cluster and not a change of the address plan";
 }

@@ -137,8 +137,9 @@ constexpr FieldText fields[] = {
      R"("additionalProperties":{"type":["string","null"],"maxLength":256}})",
      "Custom key-value pairs with string values. In a PATCH, null removes a key",
      R"({"rack":"7"})"},
-    {"quarantine_seconds", R"({"type":["integer","null"],"minimum":1,"maximum":31536000})",
-     "The number of seconds before a released or expired address can be allocated again", "3600"},
+    {"quarantine_seconds", R"({"type":["integer","null"],"minimum":0,"maximum":31536000})",
+     "The number of seconds before a released or expired address can be allocated again. If it is "
+     "omitted, a new network takes its parent's period", "3600"},
     {"range_end", address_schema, "The highest address that may be allocated",
      R"("192.168.1.200")"},
     {"range_start", address_schema, "The lowest address that may be allocated",
@@ -437,6 +438,9 @@ const FieldText parameters[] = {
      "The name of the service for PUT, and its ID for DELETE", R"("dns-ns1")"},
     {"/observations within", R"({"type":"string"})",
      "The CIDR or the address whose observations are listed or deleted", R"("192.168.1.0/24")"},
+    {"vacated", R"({"type":"boolean","default":false})",
+     "Free the vacated addresses instead, and keep all observations. Then within can also be a "
+     "range such as 10.0.0.5-10.0.0.9", "false"},
     {"/observations status", R"({"type":"string"})",
      "Return only addresses with one of these comma-separated statuses: unseen, reserved, "
      "conflict, unknown, mismatch, stale or ok", R"("unknown,conflict")"},

@@ -5,13 +5,14 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/text.hpp"
+#include "ipam/rules/addresses/vacated_texts.hpp"
 
 namespace api {
 namespace {
 
-// A command that names an address may take a gateway or an observed address. Nobody named the
-// addresses in `range`, so this returns a refusal for those, unless the host is that router or that
-// device. The state machine reports all other obstacles, including a holder.
+// A command that names an address may take a gateway, or an observed or vacated address. Nobody
+// named the addresses in `range`, so this returns a refusal for those, unless the host is that
+// router or the observed device. The state machine reports all other obstacles, including a holder.
 std::optional<http::Response> check_computed_range(const ipam::StateMachine& state,
                                                    const ipam::Allocation& host,
                                                    const ipam::Network& target,
@@ -42,6 +43,13 @@ std::optional<http::Response> check_computed_range(const ipam::StateMachine& sta
     if (one.first == one.last)
       refuse(Problem::address_reserved, one.first, "is reserved by " + ipam::to_string(one.id));
     return !refusal && one.last < range.last;
+  });
+  state.visit_vacated(target.vrf, range, [&](const ipam::VacatedRange& part) {
+    const std::string reason = fmt::format(
+        "is vacated through {}, unless you end that with {}", ipam::date_text(part.last_day),
+        ipam::forgetting_command(*state.vrf(target.vrf), {&part, 1}));
+    refuse(Problem::address_in_quarantine, part.first, reason);
+    return !refusal;
   });
   const ipam::Day today = ipam::day_of(state.counters().now);
   const ipam::MacNumber mac = ipam::planned_mac_of(host);

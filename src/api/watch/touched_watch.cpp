@@ -75,6 +75,10 @@ class TouchedWatches::Watcher : public http::BodySource {
     if (!is_more_ && touched.network) networks_.insert(touched.network);
     if (networks_.size() > touched_networks_max) add_all(revision);
   }
+  // A vacated range belongs to no network, so the networks that it affects are not known.
+  void add_ended_range(ipam::Revision revision, ipam::VrfId vrf) {
+    if (viewer_.caller.may_see(vrf)) add_all(revision);
+  }
   void add_all(ipam::Revision revision) {
     revision_ = revision;
     is_more_ = true;
@@ -155,6 +159,8 @@ void TouchedWatches::publish(ipam::Revision revision, const std::vector<ipam::Ch
     for (Watcher* watcher : watchers_->all) watcher->add_grants(revision);
   Touched last;
   for (std::size_t i = 0; i < changes.size(); ++i) {
+    if (const auto* const ended = std::get_if<ipam::VacatedEnded>(&changes[i]))
+      for (Watcher* watcher : watchers_->all) watcher->add_ended_range(revision, ended->vrf);
     const bool is_record = changes_explicit_record(changes[i]);
     const Touched touched{network_of(changes[i]), is_record || ipam::changes_plan(changes[i]),
                           places[i], vrf_left_by(changes[i])};

@@ -46,7 +46,8 @@ std::vector<OptionSpec> attribute_options() {
        {"first", "last", "random", "sparse", "sticky"}},
       {"quarantine", 0, "SECONDS",
        "waiting time before a released address can be allocated again, in seconds or with a unit, "
-       "such as 90, 15m or 30d. It covers addresses, not deleted subnets"},
+       "such as 90, 15m or 30d, or 0 for none. It covers addresses, not deleted subnets. A new "
+       "subnet takes its parent's"},
       {"threshold", 0, "PERCENT", "write an event to the audit log when utilization reaches this "
                                   "percentage"},
       metadata_option("custom key-value pairs to store with the network"),
@@ -71,7 +72,7 @@ CommandResult check_attributes(const Arguments& arguments, bool edits) {
     const std::uint64_t minimum = clears_settings(arguments, edits) ? 0 : 1;
     const auto number =
         std::string_view(option) == "quarantine"
-            ? parse_number("--quarantine (seconds)", *text, minimum, number_max)
+            ? parse_number("--quarantine (seconds)", *text, 0, number_max)
             : parse_number("--threshold (percent)", *text, minimum, number_max);
     if (!number) return base::fail(usage(number.error()));
   }
@@ -96,7 +97,7 @@ boost::json::object attributes_of(const Arguments& arguments, bool edits) {
   for (const auto& [option, name] : number_attributes)
     if (const auto text = arguments.get(option)) {
       body[name] = std::stoull(*text);
-      if (body[name] == 0) body[name] = nullptr;
+      if (body[name] == 0 && clears_settings(arguments, edits)) body[name] = nullptr;
     }
   if (const auto text = arguments.get("metadata")) body["metadata"] = *read_metadata(*text, edits);
   put_place_options(arguments, edits, body);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/commands/imported_file.hpp"
 #include "cli/lists/list.hpp"
@@ -133,18 +134,26 @@ CommandResult observation_list(Context& context) {
   return print_list(context, request, layout);
 }
 
-CommandResult observation_forget(Context& context) {
-  std::string subject = context.arguments.positional(0);
-  if (has_host_bits(subject)) {
+// Returns the query that names one argument of `observation forget`.
+base::Result<Query, CommandError> forgotten_place(Context& context, std::string subject) {
+  const bool is_range = !is_network_id(subject) && split_range(subject).size() == 2;
+  if (is_range && !context.arguments.has("vacated"))
+    return base::fail(usage("a range of addresses requires --vacated; give an address or a CIDR"));
+  if (!is_range && has_host_bits(subject)) {
     TRY(subject, plain_address(context, subject));
   }
   std::string within = subject;
-  if (const auto address = ipam::parse_address(within))
-    within = ipam::to_string(ipam::Prefix{*address, ipam::bits_of(address->family)});
-  if (const auto prefix = ipam::parse_prefix(within); !prefix && !is_network_id(within))
-    return base::fail(failed(prefix.error()));
+  if (is_range) {
+    TRY(const auto bounds, plain_range(context, split_range(subject)));
+    subject = bounds.front();
+    within = bounds.front() + '-' + bounds.back();
+  } else if (!ipam::parse_address(within) && !is_network_id(within)) {
+    if (const auto prefix = ipam::parse_prefix(within); !prefix)
+      return base::fail(failed(prefix.error()));
+  }
   Query query;
   TRY_VOID(add_block(context, within, query));
+  if (context.arguments.has("vacated")) query.emplace_back("vacated", "true");
   // Observations outlive their network, so the VRF 'default' may have some even without one.
   if (!context.arguments.has("vrf")) {
     TRY(const VrfMatch match, find_vrf(context, subject));
@@ -155,13 +164,30 @@ CommandResult observation_forget(Context& context) {
     else if (!match.vrf && match.is_ambiguous())
       context.client.warn("only the VRF default was changed, but " + match.ambiguity());
   }
-  TRY(const auto body, context.client.remove("/observations", query));
-  TRY(const auto response, context.client.object(body));
-  const std::string count = printable(text_of(response, "forgotten"));
-  return print(context,
-               {.message = fmt::format("Forgot {} observation{}", count, count == "1" ? "" : "s"),
-                .json = body,
-                .csv = fmt::format("Forgotten\r\n{}\r\n", count)});
+  return query;
+}
+
+CommandResult observation_forget(Context& context) {
+  std::vector<Query> places;
+  for (const std::string& subject : context.arguments.positionals()) {
+    TRY(places.emplace_back(), forgotten_place(context, subject));
+  }
+  std::string body;
+  ipam::U128 sum = 0;
+  for (const Query& place : places) {
+    TRY(body, context.client.remove("/observations", place));
+    TRY(const auto response, context.client.object(body));
+    sum += base::parse_integer<std::uint64_t>(text_of(response, "forgotten")).value_or(0);
+  }
+  const std::string count = ipam::to_string(sum);
+  if (places.size() > 1) body = fmt::format(R"({{"forgotten":{}}})", count);
+  const std::string message =
+      context.arguments.has("vacated")
+          ? fmt::format("Forgot {} vacated address{}", count, sum == 1 ? "" : "es")
+          : fmt::format("Forgot {} observation{}", count, sum == 1 ? "" : "s");
+  return print(context, {.message = message,
+                         .json = body,
+                         .csv = fmt::format("Forgotten\r\n{}\r\n", count)});
 }
 
 }  // namespace
@@ -221,9 +247,16 @@ std::vector<Command> observation_commands() {
       {{"observation forget",
         "Forget the hosts discovered in an address range. ipam then stops skipping their addresses "
         "when it allocates.",
-        {{"NETWORK", "IP address, CIDR or network id whose discovered hosts ipam should forget"}},
-        {{"vrf", 0, "VRF", "VRF of the addresses", {}, "default"}},
-        {"ipam observation forget 192.168.1.0/24", "ipam observation forget 192.168.1.77"}},
+        {{.name = "NETWORK",
+          .help = "IP address, CIDR or network id whose discovered hosts ipam should forget. With "
+                  "--vacated, it can also be a range such as 10.0.0.5-10.0.0.9",
+          .repeats = true}},
+        {{"vacated", 0, "",
+          "instead free the addresses that were a gateway, in a DHCP pool or of a moved host, "
+          "because no device uses them any more. All observations are kept"},
+         {"vrf", 0, "VRF", "VRF of the addresses", {}, "default"}},
+        {"ipam observation forget 192.168.1.0/24", "ipam observation forget 192.168.1.77",
+         "ipam observation forget --vacated 192.168.1.100-192.168.1.150"}},
        nullptr,
        observation_forget},
   };

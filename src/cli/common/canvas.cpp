@@ -46,7 +46,8 @@ std::string paint(std::string_view text, Tone tone, const Canvas& canvas) {
 Tone tone_of_state(std::string_view state) {
   constexpr std::array<std::pair<std::string_view, Tone>, 3> states = {{
       {"active allocated free healthy intact ok up", Tone::good},
-      {"deprecated degraded low mismatch quarantined reserved silent stale suspended unknown",
+      {"deprecated degraded low mismatch quarantined reserved silent stale suspended unknown "
+       "vacated",
        Tone::warning},
       {"conflict damaged down failing full unreachable", Tone::bad},
   }};

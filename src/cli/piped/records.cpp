@@ -71,6 +71,7 @@ std::string address(const boost::json::object& address, const std::string& infer
         line("Network", fmt::format("{} ({})", text_of(*network, "id"), text_of(*network, "cidr")));
   text += line("VRF", inferred_vrf);
   text += line("Quarantine until", text_of(address, "quarantine_ends_at"));
+  text += line("Vacated through", text_of(client::member(address, "vacated"), "last_day"));
   if (const auto* const range = client::member(address, "reservation").if_object())
     text += line("Reservation", fmt::format("{} ({}) {}", text_of(*range, "id"),
                                             reserved_text(*range), text_of(*range, "reason")));

@@ -95,6 +95,7 @@ constexpr State states[] = {
     {'g', Tone::warning, "gateway"},
     {'r', Tone::warning, "reserved"},
     {'q', Tone::warning, "in quarantine"},
+    {'v', Tone::warning, "vacated"},
     {'-', Tone::quiet, "not usable"},
     {'?', Tone::bad, "seen but not allocated"},
     {'.', Tone::quiet, "free"},

@@ -171,6 +171,15 @@ Card known_host_card(Context& context, const KnownAddress& known, const std::str
   return card;
 }
 
+std::string vacated_text(const boost::json::object& range) {
+  const std::string cause = text_of(range, "cause");
+  std::string_view origin = "belonged to a host that has moved";
+  if (cause == "gateway") origin = "was a gateway";
+  if (cause == "pool") origin = "left a DHCP pool";
+  return fmt::format("The address {}, and is vacated through {}.", origin,
+                     text_of(range, "last_day"));
+}
+
 Card unallocated_card(Context& context, const boost::json::object& address,
                       const KnownAddress& known) {
   const std::string ip = text_of(address, "ip");
@@ -184,12 +193,19 @@ Card unallocated_card(Context& context, const boost::json::object& address,
   add_sighting(card, known);
   if (const std::string end = text_of(address, "quarantine_ends_at"); !end.empty())
     card.alert(fmt::format("The quarantine ends at {}.", shown_time(end, TimeDetail::second)));
+  const boost::json::value& vacated = client::member(address, "vacated");
+  if (vacated.is_object()) card.alert(vacated_text(vacated.get_object()));
   if (!known.reservation.empty())
     add_entered_facts(context, card, "reservation", known.reservation);
   const std::string vrf = text_unless("vrf", "default")(known.network);
-  if (status == "unknown host" && text_of(known.seen, "status") == "unknown")
+  const std::string in_vrf = vrf.empty() ? "" : shell_option("vrf", vrf);
+  if (vacated.is_object() && known.seen.empty())
+    card.note("If no device uses the address any more, run:",
+              context.hints.command("observation forget --vacated " + ip + in_vrf));
+  if ((status == "unknown host" || status == "vacated") &&
+      text_of(known.seen, "status") == "unknown")
     card.note("To allocate the address to this host, run:",
-              context.hints.command("adopt " + ip + (vrf.empty() ? "" : shell_option("vrf", vrf))));
+              context.hints.command("adopt " + ip + in_vrf));
   return card;
 }
 

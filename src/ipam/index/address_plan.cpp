@@ -129,16 +129,20 @@ bool AddressPlan::is_available(const NetworkState& state, U128 first, U128 last)
 
 NetworkStats AddressPlan::stats(const NetworkState& state) const {
   NetworkStats stats = threshold_stats(state);
-  if (stats.total != 0) return stats;
-  // 2^128 does not fit, so the statistics of ::/0 leave out the address ::.
-  stats.total_within = --stats.total;
-  if (state.first_allocation_in(0, 0)) {
-    stats.allocated_within = --stats.allocated;
-  } else {
-    --stats.quarantined;
-    --stats.reserved;
+  if (stats.total == 0) {
+    // 2^128 does not fit, so the statistics of ::/0 leave out the address ::.
+    stats.total_within = --stats.total;
+    if (state.first_allocation_in(0, 0)) {
+      stats.allocated_within = --stats.allocated;
+    } else {
+      --stats.quarantined;
+      --stats.reserved;
+    }
+    stats.threshold_reached = reaches(stats.used(), stats.total, stats.threshold_percent);
   }
-  stats.threshold_reached = reaches(stats.used(), stats.total, stats.threshold_percent);
+  stats.vacated = stats.available - unvacated(state).free_count();
+  stats.available -= stats.vacated;
+  stats.reserved += stats.vacated;
   return stats;
 }
 
@@ -183,9 +187,13 @@ void AddressPlan::before_change(const NetworkState* state) {
 
 void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
   if (!cut_to_usable(state, first, last)) return;
-  if (state.unobserved.set) take_runs(*state.unobserved.set, first, last);
+  const auto take_cached = [first, last](const Unobserved& cache) {
+    if (cache.unvacated) take_runs(*cache.unvacated, first, last);
+    if (cache.set) take_runs(*cache.set, first, last);
+  };
+  take_cached(state.unobserved);
   if (!state.withheld) return state.free.take(first, last);
-  if (state.withheld->unobserved.set) take_runs(*state.withheld->unobserved.set, first, last);
+  take_cached(state.withheld->unobserved);
   steps_ += take_runs(state.free, first, last);
   steps_ += take_runs(state.withheld->nobodys, first, last);
 }
@@ -257,6 +265,8 @@ void AddressPlan::remove_vrf(VrfId id) {
   ASSERT(it != vrfs_.end() && it->second.tree.size() == 0 && id != vrf_default);
   for (const Family family : {Family::ipv4, Family::ipv6}) {
     remove_observations(id, {family, 0}, ~U128{0});
+    while (const VacatedRange* const range = vacated_.first_in(id, {family, 0}, ~U128{0}))
+      remove_vacated(*range);
     if (!finding_index_) continue;
     finding_index_->forget(id, {family, 0}, ~U128{0});
     finding_index_->forget_texts(id, {family, 0}, ~U128{0});

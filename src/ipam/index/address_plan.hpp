@@ -27,6 +27,7 @@
 #include "ipam/index/observations/departure_table.hpp"
 #include "ipam/index/observations/observation_table.hpp"
 #include "ipam/index/observations/unobserved.hpp"
+#include "ipam/index/observations/vacated_table.hpp"
 #include "ipam/index/packed_allocation.hpp"
 #include "ipam/index/prefix_tree.hpp"
 #include "ipam/index/superseded.hpp"
@@ -111,13 +112,17 @@ class AddressPlan {
   const NetworkState* network(VrfId vrf, const Prefix& prefix) const;
   const NetworkState* network_of(VrfId vrf, const Address& address) const;  // the most specific
   const NetworkState* parent_of(VrfId vrf, const Prefix& prefix) const;
+  // Returns the networks that may be the most specific one for an address of the range, sorted.
+  std::vector<const NetworkState*> networks_over(VrfId vrf, const Address& first,
+                                                 const Address& last) const;
   // REQUIRES: the network is one of this plan.
   NetworkContext context(const Network& network) const;
   PackedAllocation allocation(AllocationId id) const;  // none: it is not active
   // What it says of the networks within is that of the network alone.
   NetworkStats stats(const NetworkState& state) const;
-  // The same for the decisions on thresholds. Its total wraps around to 0 if ::/0 holds the address
-  // ::, which released command versions have made part of their audit entries.
+  // The same for the decisions on thresholds, to which a vacated address is available. Its total
+  // wraps around to 0 if ::/0 holds the address ::, which released command versions have made part
+  // of their audit entries.
   NetworkStats threshold_stats(const NetworkState& state) const;
   // With that of all. O(networks within that have changed since the last call).
   NetworkStats stats_within(const NetworkState& state) const;
@@ -126,13 +131,17 @@ class AddressPlan {
   // All of [first, last] is in the network, and nobody has any of it. O(log n).
   bool is_available(const NetworkState& state, U128 first, U128 last) const;
 
-  // Returns the addresses that automatic allocation chooses from, which are the free ones without a
-  // recent observation. The set stays current while allocations are added. The first call for a
-  // network, and the first one on each day, take O(observations in it), and the others O(1).
+  // Returns the addresses that automatic allocation chooses from, which are the free ones that are
+  // neither vacated nor recently observed. The set stays current while allocations are added. The
+  // first call for a network, and the first one on each day, take O(observations and vacated ranges
+  // in it), and the others O(1).
   const AddressSet& allocatable(const NetworkState& state) const;
-  // Does the same for the withheld addresses that nobody has. REQUIRES: `state.withheld` exists.
+  // Is like allocatable(), but ignores the observations.
+  const AddressSet& unvacated(const NetworkState& state) const;
+  // These do the same for the withheld addresses that nobody has. REQUIRES: `state.withheld`.
   const AddressSet& allocatable_withheld(const NetworkState& state) const;
-  // Sets the replicated clock, which decides whether an observation is recent.
+  const AddressSet& unvacated_withheld(const NetworkState& state) const;
+  // Sets the replicated clock, which decides what is recently observed or vacated.
   void set_time(TimeMs now) { today_ = day_of(now); }
   Day today() const { return today_; }
 
@@ -144,6 +153,12 @@ class AddressPlan {
   // REQUIRES: `state` is the most specific network of the address.
   SightingContext sighting_context(const NetworkState& state, const Address& address,
                                    Revision began_at) const;
+  const VacatedTable& vacated() const { return vacated_; }
+  // Adds the range, or replaces the one that begins at the same address.
+  // REQUIRES: its VRF exists, and it overlaps no other range.
+  void put_vacated(const VacatedRange& range) { replace_vacated(range, true); }
+  // REQUIRES: the table has it.
+  void remove_vacated(const VacatedRange& range) { replace_vacated(range, false); }
   const DepartureTable& departures() const { return departures_; }
   void add_departure(const Departure& departure);
   void remove_departure(const Departure& departure);
@@ -154,7 +169,8 @@ class AddressPlan {
 
   // Adds it, or replaces the one of the same id. REQUIRES: no other VRF has its name.
   void put_vrf(Vrf vrf);
-  // Its observations are deleted. REQUIRES: it exists, has no networks, and is not vrf_default.
+  // Its observations and vacated ranges are deleted. REQUIRES: it exists, has no networks, and is
+  // not vrf_default.
   void remove_vrf(VrfId id);
 
   // Puts it between its parent and its children. REQUIRES: a valid prefix, the VRF exists, id and
@@ -324,6 +340,9 @@ class AddressPlan {
   // Must be called after addresses of this range became free or withheld, or their observations
   // changed.
   void refresh_unobserved(const NetworkState& state, U128 first, U128 last) const;
+  void after_observation(const NetworkState& state, const Address& address) const;
+  // Removes the range that begins where `place` does, and adds `place` if `is_put` is true.
+  void replace_vacated(VacatedRange place, bool is_put);
   // Calls FindingIndex::forget() if that index exists.
   void forget_findings(VrfId vrf, const Address& first, const Address& last);
   // These two enclose every change to the prefix, the VRF, the tags or the metadata of a network.
@@ -344,6 +363,7 @@ class AddressPlan {
   std::set<QuarantineEnd> quarantine_ends_;
   FormerOwners former_owners_;
   ObservationTable observations_;
+  VacatedTable vacated_;
   DepartureTable departures_;
   std::map<NetworkId, PoolUse> pool_uses_;
   Day today_ = 0;

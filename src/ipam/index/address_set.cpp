@@ -442,4 +442,19 @@ AddressSet::Checked AddressSet::check(Index index, std::optional<U128> above,
           left.run_count + 1 + right.run_count};
 }
 
+std::vector<FreeRun> runs_outside(FreeRun whole, std::vector<FreeRun> holes) {
+  auto& [first, last] = whole;
+  std::ranges::sort(holes, {}, &FreeRun::first);
+  std::vector<FreeRun> runs;
+  for (const FreeRun& hole : holes) {
+    if (first > last || hole.first > last) break;
+    if (hole.last < first) continue;
+    if (hole.first > first) runs.push_back({first, hole.first - 1});
+    if (hole.last >= last) return runs;
+    first = hole.last + 1;
+  }
+  if (first <= last) runs.push_back(whole);
+  return runs;
+}
+
 }  // namespace ipam

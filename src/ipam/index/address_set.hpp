@@ -31,6 +31,9 @@ struct FreeRun {
   U128 last = 0;
 };
 
+// Returns the parts of `whole` outside the holes, in ascending order. The holes may overlap.
+std::vector<FreeRun> runs_outside(FreeRun whole, std::vector<FreeRun> holes);
+
 class AddressSet {
  public:
   // All of [first, last] is free. REQUIRES: first <= last, and not all of the 2^128 addresses.

@@ -55,7 +55,8 @@ void visit_quarantines_in(const AddressPlan& plan, const NetworkState& network, 
 char state_of(const AddressPlan& plan, const NetworkState& network, U128 value) {
   const Address address{network.network.prefix.base.family, value};
   if (plan.first_child_in(network, address, address) != nullptr) return 'd';
-  if (network.free.is_free(value, value)) return '.';
+  if (network.free.is_free(value, value))
+    return plan.unvacated(network).is_free(value, value) ? '.' : 'v';
   if (network.withheld_in(value, value) == 1)
     return network.withheld->gateway == value ? 'g' : 'r';
   if (network.first_allocation_in(value, value)) return 'a';
@@ -74,14 +75,17 @@ std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& 
     return Range{begin, last - begin < size ? last : begin + (size - 1)};
   };
   const AddressSet& unobserved = plan.allocatable(network);
+  const AddressSet& unvacated = plan.unvacated(network);
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const Range part = part_at(i).cut_to(usable);
     if (part.size() == 0) continue;
     parts[i].kept_back = network.withheld_in(part.first, part.last);
     const U128 free = network.free.free_count(part.first, part.last);
     parts[i].allocated = part.size() - free - parts[i].kept_back;
-    if (&unobserved != &network.free)
-      parts[i].observed = free - unobserved.free_count(part.first, part.last);
+    if (&unobserved == &network.free) continue;
+    const U128 available = unvacated.free_count(part.first, part.last);
+    parts[i].kept_back += free - available;
+    parts[i].observed = available - unobserved.free_count(part.first, part.last);
   }
   const Prefix& prefix = network.network.prefix;
   for (const U128 end : {prefix.base.value, prefix.last().value}) {

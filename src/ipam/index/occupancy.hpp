@@ -15,7 +15,7 @@ struct PartUse {
   U128 allocated = 0;
   // The number of addresses in child networks.
   U128 delegated = 0;
-  // The number of gateway, reserved and quarantined addresses.
+  // The number of gateway, reserved, quarantined and vacated addresses.
   U128 kept_back = 0;
   // The number of free addresses at which a host was recently seen.
   U128 observed = 0;
@@ -30,7 +30,7 @@ std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& 
                                    U128 last, U128 size);
 
 // Returns one letter for each address of [first, last]: '.' free, 'a' allocated, 'd' in a child
-// network, 'g' gateway, 'r' reserved, 'q' in quarantine, '-' unusable.
+// network, 'g' gateway, 'r' reserved, 'q' in quarantine, 'v' vacated, '-' unusable.
 // REQUIRES: the range is inside the network.
 std::string states_of_addresses(const AddressPlan& plan, const NetworkState& network, U128 first,
                                 U128 last);

@@ -210,6 +210,13 @@ bool Prefix::contains(const Prefix& other) const {
   return other.length >= length && contains(other.base);
 }
 
+Prefix cover_of(const Address& first, const Address& last) {
+  Prefix cover{first, bits_of(first.family)};
+  while ((last.value & cover.mask()) != (first.value & cover.mask())) --cover.length;
+  cover.base.value &= cover.mask();
+  return cover;
+}
+
 bool is_valid(const Prefix& prefix) {
   const Family family = prefix.base.family;
   if (family != Family::ipv4 && family != Family::ipv6) return false;

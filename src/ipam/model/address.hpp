@@ -50,6 +50,9 @@ struct Prefix {
 // bits zero.
 bool is_valid(const Prefix& prefix);
 
+// The longest prefix that contains the whole range.
+Prefix cover_of(const Address& first, const Address& last);
+
 // Dotted quad (no leading zeros, RFC 6943 §3.1.1) or RFC 4291 text, without zone or brackets.
 std::optional<Address> parse_address(std::string_view text);
 

@@ -13,6 +13,7 @@
 #include "ipam/model/addresses/departure.hpp"
 #include "ipam/model/addresses/observation.hpp"
 #include "ipam/model/addresses/pool_use.hpp"
+#include "ipam/model/addresses/vacated_range.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/errors.hpp"
@@ -186,6 +187,19 @@ struct DepartureForgotten {
   static void fields(auto& it, auto visit) { visit(it.departure); }
   friend bool operator==(const DepartureForgotten&, const DepartureForgotten&) = default;
 };
+// Replaces the range that begins at the same address, if there is one.
+struct VacatedPut {
+  VacatedRange range;
+  static void fields(auto& it, auto visit) { visit(it.range); }
+  friend bool operator==(const VacatedPut&, const VacatedPut&) = default;
+};
+// VrfDeleted ends the ranges of its VRF without this change.
+struct VacatedEnded {
+  VrfId vrf;
+  Address first;
+  static void fields(auto& it, auto visit) { visit(it.vrf, it.first); }
+  friend bool operator==(const VacatedEnded&, const VacatedEnded&) = default;
+};
 // NetworkDeleted deletes the record of its network without a further change.
 struct PoolUsePut {
   PoolUse use;
@@ -218,7 +232,7 @@ using Change = base::LargeVariant<std::variant<
     ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut, TokenRevoked, VlanPut,
     VlanDeleted, LabelPut, LabelDeleted, ObservationPut, ObservationsDeleted, KeyStored, KeyRemoved,
     ClockOffsetPut, GrantPut, GrantDeleted, RecordPut<CustomField>, RecordDeleted<CustomField>,
-    DeparturePut, DepartureForgotten, PoolUsePut>>;
+    DeparturePut, DepartureForgotten, PoolUsePut, VacatedPut, VacatedEnded>>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -266,10 +280,10 @@ struct UndoReport {
   friend bool operator==(const UndoReport&, const UndoReport&) = default;
 };
 
-// The outcome of Observe and of ForgetObservations.
+// The outcome of Observe, ForgetObservations and ForgetVacated.
 struct ObservationReport {
   std::uint64_t recorded = 0;   // sightings that created or changed a record
-  std::uint64_t forgotten = 0;  // records that were deleted
+  std::uint64_t forgotten = 0;  // records that were deleted, or addresses that were vacated
 
   static void fields(auto& it, auto visit) { visit(it.recorded, it.forgotten); }
   friend bool operator==(const ObservationReport&, const ObservationReport&) = default;

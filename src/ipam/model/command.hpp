@@ -69,7 +69,7 @@ using CommandBody = base::LargeVariant<std::variant<
     CreateVlan, UpdateVlan, DeleteVlan, CreateLabel, UpdateLabel, DeleteLabel, Undo, Observe,
     ForgetObservations, CutAudit, SaveRecords, CreateGrant, DeleteGrant, SignIn,
     CreatePersonalToken, RevokeOwnToken, RevokePerson, RequireAuthentication, CreateCustomField,
-    UpdateCustomField, DeleteCustomField, FollowDirectory>>;
+    UpdateCustomField, DeleteCustomField, FollowDirectory, ForgetVacated>>;
 
 const CommandTraits& traits_of(const CommandBody& body);
 

@@ -468,6 +468,7 @@ struct NetworkStats {
   // them, and yet they are not handed out by themselves (the gateway, what is in a reservation).
   U128 reserved = 0;
   U128 quarantined = 0;
+  U128 vacated = 0;  // These would be available if they were not vacated, and count as reserved.
   U128 delegated = 0;
   std::optional<Address> first_available;
   std::optional<Address> last_allocated;  // the highest address that is allocated
@@ -477,7 +478,7 @@ struct NetworkStats {
   U128 total_within = 0;
   U128 allocated_within = 0;
 
-  // The addresses that are no longer free. Thresholds and all displays of utilization use this.
+  // The addresses that are no longer free. All displays of utilization use this.
   U128 used() const { return total - available; }
 };
 

@@ -186,6 +186,12 @@ struct Rules {
   // An import refuses a row of another host, and warns of a subnet that divides a LAN.
   bool imports_respect_hosts_and_lans = version >= 12;
   bool pool_peaks_lose_former_clients = version >= 12;
+
+  // Version 13.
+  // See rules/addresses/vacating.hpp. Earlier versions quarantine the addresses that leave a pool.
+  bool addresses_are_vacated = version >= 13;
+  bool releases_keep_leases = version >= 13;
+  bool has_stated_quarantine = version >= 13;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -32,7 +32,7 @@ inline constexpr std::size_t changes_per_operation = 2;
 inline constexpr std::size_t changes_per_key = 2;
 
 struct HostMoves;
-class Vacated;
+class ReleasedRanges;
 
 // The values of a network that decide whether two tenants overlap (networks/tenants.hpp).
 struct Tenancy {
@@ -67,7 +67,7 @@ struct Decision {
   std::uint64_t netbox_id_of_label = 0;  // NetboxNumbering sets it for each row of an import.
   bool matches_rows = false;  // The import skips or updates the objects that already exist.
   EarlierChoices* earlier_choices = nullptr;  // Only a transaction has them.
-  Vacated* vacated = nullptr;                 // The same holds here (live_hosts.hpp).
+  ReleasedRanges* released = nullptr;         // The same holds here (live_hosts.hpp).
   HostMoves* host_moves = nullptr;            // The same holds here (host_moves.hpp).
   // The metadata that the client sent. It is set only if the custom fields have corrected it.
   const Metadata* stated_metadata = nullptr;
@@ -84,8 +84,8 @@ struct Decision {
   std::map<NetworkId, Tenancy> former_tenancies = {};
   const std::function<void()>* on_progress = nullptr;  // check_cost() calls it.
 
-  // Must follow each successful command, operation or row. It keeps gateways protected, reports
-  // the thresholds that were crossed and updates the implicit records.
+  // Must follow each successful command, operation or row. It keeps gateways protected, vacates
+  // addresses, reports the thresholds that were crossed and updates the implicit records.
   void finish_operation();
 
   // Adds a warning to the response and to the dry run. It may be reworded in any command version.
@@ -113,7 +113,7 @@ struct Decision {
   std::size_t delete_observations(VrfId vrf, const Address& first, const Address& last);
 
   // As a command of its own would: also told and audited.
-  void delete_reservation(ReservationId id, PoolExit exit = PoolExit::after_leases);
+  void delete_reservation(ReservationId id, PoolExit exit = PoolExit::edit);
   // Adds the network under a new id, as of now, and tells. REQUIRES: as AddressPlan::add_network.
   const Network& create(Network&& network);
   // Deletes it, and tells. REQUIRES: as AddressPlan::remove_network.
@@ -174,6 +174,7 @@ struct Decision {
   Outcome decide(const Undo& command);
   Outcome decide(const Observe& command);
   Outcome decide(const ForgetObservations& command);
+  Outcome decide(const ForgetVacated& command);
 };
 
 // What a decision does from here on, until it is kept or undone: one of the two is called.

@@ -346,6 +346,13 @@ struct BodyCheck {
     if (auto error = check_prefix(command.within)) return error;
     return check_vrf(command.vrf);
   }
+  std::optional<Error> operator()(const ForgetVacated& command) {
+    const auto& [first, last] = command.within;
+    if (first.family != last.family || last < first ||
+        !is_valid(Prefix{last, bits_of(last.family)}))
+      return invalid("the range is not valid");
+    return check_vrf(command.vrf);
+  }
 
   std::optional<Error> check_model(const base::Boxed<NetworkModel>& like) {
     return like && like->prefix ? check_prefix(*like->prefix) : std::nullopt;

@@ -181,18 +181,18 @@ Outcome decide_operation(Decision& decision, const Operation& operation,
 
 // Decides an operation again that found no room outside the addresses which the transaction has
 // released. Programs replace a host in a full network in this way, so only a move is refused.
-Outcome decide_with_vacated(Decision& decision, const Operation& operation,
-                            const std::vector<Outcome>& outcomes, bool is_move, Error full) {
-  if (decision.vacated->has_moved_host()) {
+Outcome decide_with_released(Decision& decision, const Operation& operation,
+                             const std::vector<Outcome>& outcomes, bool is_move, Error full) {
+  if (decision.released->has_moved_host()) {
     full.detail += "; the addresses that hosts leave in this write are not used again";
     return full;
   }
-  Vacated* const vacated = std::exchange(decision.vacated, nullptr);
+  ReleasedRanges* const released = std::exchange(decision.released, nullptr);
   decision.earlier_choices->clear();
   Outcome outcome = decide_operation(decision, operation, outcomes, is_move);
-  decision.vacated = vacated;
-  if (const auto* const one = std::get_if<Allocation>(&outcome)) vacated->note_taken(*one);
-  else vacated->forget_remainders();
+  decision.released = released;
+  if (const auto* const one = std::get_if<Allocation>(&outcome)) released->note_taken(*one);
+  else released->forget_remainders();
   decision.warn(fmt::format("Operation {} takes addresses that this write has released, because "
                             "there was no other room. Make sure that their former hosts have left.",
                             outcomes.size()));
@@ -260,13 +260,13 @@ Outcome Decision::decide(const Transaction& command) {
                   changes_per_key);
   EarlierChoices choices;
   earlier_choices = &choices;
-  Vacated released;
+  ReleasedRanges freed;
   const auto may_choose = [](const Operation& one) {
     return std::holds_alternative<Allocate>(one.body) ||
            std::holds_alternative<CarveNetworks>(one.body);
   };
   if (rules.choices_avoid_live_hosts && std::ranges::any_of(command.operations, may_choose))
-    vacated = &released;
+    released = &freed;
   HostMoves moved = moves_of(*this, command);
   host_moves = &moved;
   for (const Operation& operation : command.operations) {
@@ -282,13 +282,13 @@ Outcome Decision::decide(const Transaction& command) {
                           ? Outcome(*std::move(too_much))
                           : decide_operation(*this, operation, outcomes.of_operations, is_move);
     if (const auto* const full = std::get_if<Error>(&outcome);
-        full != nullptr && full->code == ErrorCode::network_full && !released.empty())
-      outcome = decide_with_vacated(*this, operation, outcomes.of_operations, is_move, *full);
-    if (!changes_only_allocations(operation.body)) released.forget_remainders();
+        full != nullptr && full->code == ErrorCode::network_full && !freed.empty())
+      outcome = decide_with_released(*this, operation, outcomes.of_operations, is_move, *full);
+    if (!changes_only_allocations(operation.body)) freed.forget_remainders();
     if (auto* error = std::get_if<Error>(&outcome)) {
       error->operation = static_cast<std::uint32_t>(outcomes.of_operations.size());
       earlier_choices = nullptr;
-      vacated = nullptr;
+      released = nullptr;
       host_moves = nullptr;
       attempt.undo();
       return outcome;
@@ -301,7 +301,7 @@ Outcome Decision::decide(const Transaction& command) {
     outcomes.of_operations.push_back(std::move(outcome));
   }
   earlier_choices = nullptr;
-  vacated = nullptr;
+  released = nullptr;
   host_moves = nullptr;
   attempt.keep();
   if (command.omits_results)

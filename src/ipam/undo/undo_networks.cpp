@@ -6,6 +6,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/records/change_times.hpp"
 #include "ipam/undo/undoing.hpp"
@@ -230,7 +231,11 @@ void Undoing::take_out_networks() {
     if (!failure_ && changes_vrf) failure_ = check_observations_movable(decision_, *now);
     if (failure_) return;
     const VrfId vrf(number_now({ObjectKind::vrf, (changes_vrf ? earlier : now)->vrf.value()}));
-    if (changes_vrf) displace_observations(*now, *earlier, vrf);
+    if (changes_vrf) {
+      displace_observations(*now, *earlier, vrf);
+      carry_vacated(decision_, (now->prefix.contains(earlier->prefix) ? earlier : now)->prefix,
+                    now->vrf, vrf);
+    }
     displace(state, vrf, earlier == nullptr);
     note_place(decision_, *now);
     const PoolUse peaks = plan_.pool_use(now->id);
@@ -277,6 +282,7 @@ void Undoing::put_networks() {
     network.revision = decision_.revision;
     if (!stays || now->gateway() != network.gateway() || now->is_pool() != network.is_pool())
       note_place(decision_, network);
+    if (now != nullptr) give_up_gateway(decision_, *now, network);
     if (stays)
       plan_.replace_network(network);
     else

@@ -109,14 +109,17 @@ struct ConflictText {
   std::string operator()(obstacle::Gateway) const {
     return "has since become the gateway of " + name_of(state.network);
   }
-  // The other obstacles cannot occur. home_for() has already reported child networks, and
-  // check_later_sighting() looks at the observations.
+  // The other obstacles cannot occur. home_for() has already reported child networks,
+  // check_later_sighting() looks at the observations, and an undo takes vacated addresses.
   std::string operator()(const auto&) const { UNREACHABLE(); }
 };
 
 }  // namespace
 
 void Undoing::take_out_ranges() {
+  std::set<NetworkId> removed;
+  for (const Step& step : steps_of(ObjectKind::network))
+    if (step.now && !step.target) removed.insert(step.current<Network>()->id);
   for (const Step& step : steps_of(ObjectKind::allocation)) {
     const Allocation* const now = step.current<Allocation>();
     if (now == nullptr) continue;
@@ -124,8 +127,11 @@ void Undoing::take_out_ranges() {
       plan_.remove_allocation(now->id);
       continue;
     }
-    // If the undo also removes the pool, the next loop puts all of its addresses into quarantine.
-    const bool is_name = is_imported_name_in_pool(plan_, *now, command_);
+    // If the undo also removes the pool, the next loop gives up all of its addresses. Those of a
+    // removed network are not vacated, so its hosts need their own quarantine.
+    const bool is_name =
+        is_imported_name_in_pool(plan_, *now, command_) &&
+        !(decision_.rules.addresses_are_vacated && removed.contains(now->network_id));
     end_allocation(decision_, now->id, is_name ? Ending::undo_into_pool : Ending::undo);
     released_.insert(now->id);
     record(step, *now);
@@ -133,17 +139,19 @@ void Undoing::take_out_ranges() {
   for (const Step& step : steps_of(ObjectKind::reservation)) {
     const Reservation* const now = step.current<Reservation>();
     if (now == nullptr) continue;
+    const PoolExit exit =
+        removed.contains(now->network_id) ? PoolExit::with_undone_network : PoolExit::undo;
     if (step.target) {
       plan_.remove_reservation(now->id);
       const Reservation* const earlier = step.earlier<Reservation>();
       const bool leaves_vrf =
           steps_of(ObjectKind::network).empty() && are_in_different_vrfs(decision_, *now, *earlier);
       if (leaves_vrf) decision_.changes.emplace_back(ReservationDeleted{now->id, now->network_id});
-      leave_dhcp_pool(decision_, *now, leaves_vrf ? nullptr : earlier, PoolExit::undo);
+      leave_dhcp_pool(decision_, *now, leaves_vrf ? nullptr : earlier, exit);
       continue;
     }
     if (!steps_of(ObjectKind::network).empty()) note_undone_gateway(decision_, *now);
-    decision_.delete_reservation(now->id, PoolExit::undo);
+    decision_.delete_reservation(now->id, exit);
     record(step, *now);
   }
 }
@@ -300,10 +308,10 @@ bool Undoing::check_later_sighting(const Allocation& allocation, VrfId vrf) {
 bool Undoing::take(const Allocation& allocation, const Allocation& subject,
                    const Overrides& overrides) {
   const NetworkState& state = *plan_.network(allocation.network_id);
-  const Claim claim{overrides, [&](const Quarantine& quarantine) {
-                      return quarantine.allocation_id == subject.id ||
-                             released_.contains(quarantine.allocation_id);
-                    }};
+  const auto is_own = [&](const Quarantine& quarantine) {
+    return quarantine.allocation_id == subject.id || released_.contains(quarantine.allocation_id);
+  };
+  const Claim claim{.overrides = overrides, .is_own = is_own, .takes_vacated = true};
   auto found = take_addresses(decision_, state, allocation, claim);
   if (!found) return true;
   if (auto* const reserved = std::get_if<obstacle::Reserved>(&*found))
@@ -424,7 +432,7 @@ void Undoing::put_allocation(const Step& step) {
       now != nullptr ? overrides_of_records : overrides_to_restore(allocation, state);
   if (now == nullptr && decision_.permissions != nullptr && decision_.undo_purpose.empty())
     decision_.undo_purpose = editor_purpose_of_taking(
-        plan_, state, {allocation.first, allocation.last},
+        plan_, state, {allocation.first, allocation.last}, true,
         decision_.rules.allocators_undo_releases ? subject.id : AllocationId());
   if (now == nullptr && !check_later_sighting(subject, state.network.vrf)) return;
   if (!take(allocation, subject, overrides)) return;

@@ -62,10 +62,12 @@ bool differs_only_by_grace(const ipam::StateMachine& backup, const ipam::StateMa
   bool is_same = restored.next_expiry() == grace_end &&
                  restored.network_count() == backup.network_count() &&
                  restored.allocation_count() == backup.allocation_count();
+  // The restore may have passed the last day of a vacated range.
+  const auto unused = [](const ipam::NetworkStats& one) { return one.available + one.vacated; };
   backup.for_each_network([&](const ipam::Network& network) {
     const ipam::Network* const found = restored.network(network.id);
     is_same = is_same && found != nullptr && *found == network &&
-              restored.stats(network.id).available == backup.stats(network.id).available;
+              unused(restored.stats(network.id)) == unused(backup.stats(network.id));
   });
   backup.for_each_allocation([&](const ipam::Allocation& allocation) {
     auto found = restored.allocation(allocation.id);

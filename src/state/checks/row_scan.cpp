@@ -16,6 +16,7 @@
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
 #include "state/tables/rows.hpp"
+#include "state/tables/vacated_rows.hpp"
 
 namespace state {
 namespace {
@@ -44,6 +45,7 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"observations", check_by_reading<read_observation>},
     {"departures", check_by_reading<read_departure>},
     {"pool_uses", check_by_reading<read_pool_use>},
+    {"vacated_ranges", check_by_reading<read_vacated>},
     {"tokens", check_by_reading<read_token>},
     {"grants", check_by_reading<read_grant>},
     {"token_groups", check_by_reading<read_token_groups>},

@@ -197,6 +197,7 @@ void Database::prepare_statements() {
   if (catalog_) catalog_->open(format());
   if (format() >= format_with_observations) observations_.emplace(connection_);
   if (format() >= format_with_evidence) discovery_.emplace(connection_);
+  if (format() >= format_with_vacated) vacated_.emplace(connection_);
   if (format() >= format_with_keys) keys_.emplace(connection_);
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_, partitions_);
   if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
@@ -439,6 +440,7 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    keep(vrf_versions_, deleted.id, counters_.next_vrf);
                    delete_vrf_.run(deleted.id.value());
                    if (observations_) observations_->erase(deleted.id);
+                   if (vacated_) vacated_->erase(deleted.id);
                  },
                  [&](const ipam::NetworkPut& put_) {
                    new_networks_.flush_around(put_.network.id.value());
@@ -507,6 +509,8 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    count_rows(RowCounts::Table::departures, -connection_.changes());
                  },
                  [&](const ipam::PoolUsePut& put_) { discovery_.value().write(put_.use); },
+                 [&](const ipam::VacatedPut& put_) { vacated_.value().write(put_.range); },
+                 [&](const ipam::VacatedEnded& ended) { vacated_.value().erase(ended); },
                  [&](const ipam::TokenPut& put_) {
                    put(put_token_, put_.token);
                    if (grants_) grants_->write(put_.token);

@@ -31,6 +31,7 @@
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
 #include "state/tables/row_counts.hpp"
+#include "state/tables/vacated_rows.hpp"
 
 namespace state {
 
@@ -144,6 +145,7 @@ class Database {
   PastHosts past_hosts_{connection_, allocation_versions_, partitions_};
   std::optional<CatalogTables> catalog_;  // from format 9 on
   std::optional<DiscoveryRows> discovery_;
+  std::optional<VacatedRows> vacated_;  // from format 22 on
   std::optional<ObservationRows> observations_;  // from format 10 on
   std::optional<KeyRows> keys_;  // from format 11 on
   std::optional<AuditTables> audit_;  // from format 12 on

@@ -95,6 +95,10 @@ base::Result<Loaded, std::string> Database::load() {
       if constexpr (!std::is_same_v<Record, ipam::Label>) load_records.operator()<Record>();
     });
     if (observations_) load_observations(connection_, format(), machine);
+    if (vacated_) {
+      sqlite::Statement ranges = connection_.prepare("SELECT * FROM vacated_ranges");
+      while (ranges.step()) machine.load_vacated(read_vacated(ranges));
+    }
     for_each_numbered(connection_, "networks", counters_.next_network, [&](const Row& row) {
       machine.load_network(read_network(row));
     });

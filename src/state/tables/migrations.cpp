@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 13> migration_table = {{
+constexpr std::array<Migration, 14> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -180,6 +180,13 @@ constexpr std::array<Migration, 13> migration_table = {{
   INSERT OR IGNORE INTO departures SELECT * FROM copied_departures ORDER BY revision;
   DROP TABLE copied_departures;)",
      true},
+    // Format 22 adds the table of vacated_rows.hpp.
+    {13, R"(
+  CREATE TABLE vacated_ranges(vrf_id INTEGER NOT NULL, ip TEXT NOT NULL, end_ip TEXT NOT NULL,
+                              cause INTEGER NOT NULL, last_day INTEGER NOT NULL,
+                              crc INTEGER NOT NULL, PRIMARY KEY(vrf_id, ip)) WITHOUT ROWID;
+  INSERT INTO row_counts
+    VALUES('vacated_ranges', 0, row_checksum('row_counts', 'vacated_ranges', 0));)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

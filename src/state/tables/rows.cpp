@@ -139,15 +139,6 @@ std::string schema() {
   return text + other_tables;
 }
 
-// Of IPv4 it says which prefix it is; of IPv6, neighbours within a /64 have neighbouring numbers,
-// so that the index grows in few places.
-ipam::Prefix cover_of(const ipam::Address& first, const ipam::Address& last) {
-  ipam::Prefix cover{first, ipam::bits_of(first.family)};
-  while ((last.value & cover.mask()) != (first.value & cover.mask())) --cover.length;
-  cover.base.value &= cover.mask();
-  return cover;
-}
-
 std::set<std::uint64_t> covers_of(const ipam::Address& address) {
   std::set<std::uint64_t> covers;
   for (int length = 0; length <= ipam::bits_of(address.family); ++length) {
@@ -158,6 +149,8 @@ std::set<std::uint64_t> covers_of(const ipam::Address& address) {
   return covers;
 }
 
+// Of IPv4 it says which prefix it is; of IPv6, neighbours within a /64 have neighbouring numbers,
+// so that the index grows in few places.
 std::uint64_t cover_key(const ipam::Prefix& prefix) {
   const auto length = static_cast<std::uint64_t>(prefix.length);
   if (prefix.base.family == ipam::Family::ipv4)

@@ -150,8 +150,6 @@ void put(sqlite::Statement& statement, const ipam::StoredOutcome& stored);
 
 // Of `allocations.cover`. Different prefixes of IPv6 may have the same, rarely.
 std::uint64_t cover_key(const ipam::Prefix& prefix);
-// The longest prefix that contains the whole range.
-ipam::Prefix cover_of(const ipam::Address& first, const ipam::Address& last);
 // The covers that an allocation which has the address may have; two prefixes of IPv6 may share one.
 std::set<std::uint64_t> covers_of(const ipam::Address& address);
 

@@ -70,8 +70,8 @@ std::optional<std::string> parse_setting(Setting setting, std::string_view text)
       if (!is_domain_name(text)) break;
       return base::lower_case(base::trim(text, "."));
     case Setting::lease: {
-      const auto seconds = base::parse_integer<std::uint32_t>(text);
-      if (!seconds || *seconds < ipam::dhcp_lease_seconds_min) break;
+      const auto seconds = ipam::parse_dhcp_lease(text);
+      if (!seconds) break;
       return std::to_string(*seconds);
     }
     case Setting::next_server: return parse_next_server(text);

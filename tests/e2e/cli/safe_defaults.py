@@ -31,58 +31,69 @@ def undo(env, client):
     return env.ipam('undo', client.get('/networks').headers['x-ipam-revision'])
 
 
+def vacated_days(client, address='10.1.0.1'):
+    """Returns the whole days after today for which the address is vacated, or None."""
+    vacated = client.get(f'/addresses/{address}').json()['vacated']
+    written = client.get('/audit?limit=1').json()[0]['timestamp'][:10]
+    return vacated and (datetime.date.fromisoformat(vacated['last_day']) -
+                        datetime.date.fromisoformat(written)).days
+
+
 @test()
 def addresses_that_leave_a_pool_wait_for_their_leases(env):
     client = start_with(env, 'network add 10.1.0.0/16', 'network add 10.1.0.0/24', POOL)
-    for network, change, hours, forced_hours in (
-            ('10.1.0.0/24', '--description plain', 24, 0),
-            ('10.1.0.0/16', f'--metadata dhcp.lease={3 * HOUR}', 3, 0),
-            ('10.1.0.0/24', '--quarantine 2h', 3, 2),
-            ('10.1.0.0/24', '--quarantine 5h', 5, 5),
-            ('10.1.0.0/24', f'--metadata dhcp.lease={1000 * DAY}', 365 * 24, 5)):
+    for network, change, days, forced_days in (
+            ('10.1.0.0/24', '--description plain', 30, None),
+            ('10.1.0.0/16', f'--metadata dhcp.lease={40 * DAY}', 40, None),
+            ('10.1.0.0/24', '--quarantine 2d', 40, 2),
+            ('10.1.0.0/24', f'--metadata dhcp.lease={1000 * DAY}', 365, 2)):
         ipam_line(env, f'network edit {network} {change}')
         for line in POOL_EXITS:
-            reports(env, line, 'are in quarantine until')
-            check_equal(quarantine_hours(client), hours, f'the quarantine after {line}')
+            reports(env, line, 'are vacated through')
+            check_equal(vacated_days(client), days, f'the days after {line}')
             check_equal(undo(env, client).stderr, '', 'the warnings of the restored pool')
-            reports(env, line + ' --force', 'in quarantine until' if forced_hours else '')
-            check_equal(quarantine_hours(client), forced_hours, f'the quarantine of {line} --force')
+            reports(env, line + ' --force', 'are vacated through' if forced_days else '')
+            check_equal(vacated_days(client), forced_days, f'the days after {line} --force')
             undo(env, client)
 
 
 @test()
-def a_lease_file_may_name_addresses_that_left_a_pool(env):
+def an_imported_lease_ends_in_a_vacated_range(env):
     client = start_with(env, 'network add 10.1.0.0/24', POOL)
-    reports(env, POOL_EXITS[0], 'at 10.1.0.1-10.1.0.99 left the DHCP pool')
-    write(env, 'hosts.csv', 'ip,hostname\n10.1.0.10,server\n')
-    reports(env, 'import hosts.csv', 'may still be leased', expect=1)
-    write(env, 'dnsmasq.leases', f'{int(time.time()) + HOUR} 02:00:00:00:00:0a 10.1.0.10 lap *\n')
+    write(env, 'dnsmasq.leases', f'{int(time.time()) + HOUR} 02:00:00:00:00:0a 10.1.0.1 lap *\n')
     ipam_line(env, 'import dnsmasq.leases')
-    check_equal([one['hostname'] for one in client.get('/allocations').json()], ['lap'], 'hosts')
-    check_equal(quarantine_hours(client, '10.1.0.11'), 24, 'the quarantine of its neighbor')
-
-
-@test()
-def a_full_network_names_its_quarantine(env):
-    start_with(env, 'network add 10.1.0.0/24 --role lan', POOL)
-    ipam_line(env, 'reservation edit 10.1.0.0/24 DHCP --end 10.1.0.254')
-    ipam_line(env, 'reservation edit 10.1.0.0/24 DHCP --start 10.1.0.100')
-    for line in ('allocate 10.1.0.0/24', 'allocate --where role=lan',
-                 'allocate 10.1.0.0/24 --strategy last', 'network carve 10.1.0.0/24 -p 28'):
-        reports(env, line, '99 addresses are in quarantine until', expect=1)
-    # A newcomer who has made the pool too large restores it, and shrinks it with --force.
-    reports(env, 'reservation edit 10.1.0.0/24 DHCP --start 10.1.0.1', '')
-    reports(env, 'reservation edit 10.1.0.0/24 DHCP --start 10.1.0.100 --force', '')
-    check_equal(result_of(env, 'allocate 10.1.0.0/24')['ip'], '10.1.0.1', 'the address')
-
-
-@test()
-def a_carved_subnet_takes_the_quarantine_of_its_parent(env):
-    client = start_with(env, 'network add 10.1.0.0/16 --status container --quarantine 1d')
-    reports(env, 'network carve 10.1.0.0/16 --prefix-length 24', '')
-    ipam_line(env, 'allocate 10.1.0.0/24')
+    reports(env, POOL_EXITS[0], '10.1.0.1-10.1.0.99 left a DHCP pool')
+    ipam_line(env, 'import ' + write(env, 'hosts.csv', 'ip,hostname\n10.1.0.2,server\n'))
+    check_equal([one['hostname'] for one in client.get('/allocations').json()], ['lap', 'server'],
+                'the hosts')
     ipam_line(env, 'release 10.1.0.1')
-    check_equal(quarantine_hours(client), 24, 'the quarantine in the subnet')
+    check_equal(result_of(env, 'allocate 10.1.0.0/24')['ip'], '10.1.0.201', 'the next address')
+
+
+@test()
+def the_printed_command_frees_vacated_addresses(env):
+    start_with(env, "vrf add 'my lab'", "network add 10.1.0.0/29 --gateway first --vrf 'my lab'",
+               'network add 10.2.0.0/24', 'allocate net-1 --count 5 --scattered')
+    moved = ipam_line(env, 'move alloc-1 alloc-3 --to net-2')
+    [hint] = hints_in(moved.stderr, 'observation forget')
+    for line in ('allocate net-1', 'allocate net-1 --strategy last', 'network carve net-1 -p 32'):
+        refusal = ipam_line(env, line, expect=1).stderr
+        check('2 addresses are vacated through' in refusal, refusal)
+        check_equal(hints_in(refusal, 'observation forget'), [hint], f'the advice of {line}')
+    check('Forgot 2 vacated addresses' in shell(env, './' + hint).stdout, hint)
+    check_equal(result_of(env, 'allocate net-1')['ip'], '10.1.0.2', 'the next address')
+
+
+@test()
+def a_subnet_takes_the_quarantine_of_its_parent(env):
+    client = start_with(env, 'network add 10.1.0.0/16 --status container --quarantine 1d')
+    for line, number, hours in (('network carve 10.1.0.0/16 --prefix-length 24', 0, 24),
+                                ('network add 10.1.1.0/24', 1, 24),
+                                ('network add 10.1.2.0/24 --quarantine 0', 2, 0)):
+        reports(env, line, '')
+        ipam_line(env, f'allocate 10.1.{number}.0/24')
+        ipam_line(env, f'release 10.1.{number}.1')
+        check_equal(quarantine_hours(client, f'10.1.{number}.1'), hours, f'the hours after {line}')
 
 
 @test()

@@ -2,8 +2,9 @@
 import json
 
 from harness import check_equal, metric, test
-from harness.clusters import Cluster
+from harness.clusters import Cluster, add_empty_node, one_state, url_of
 from harness.load import same_on_all
+from harness.servers import start_server
 
 # This exceeds the 10,000 hosts that fit in one command.
 LARGE_REPORT_HOSTS = 10_050
@@ -55,3 +56,34 @@ def observations_are_replicated_and_survive_a_restart(env):
     follower.delete('/observations?within=10.1.0.0/16', 200)
     with follower.connected() as client:
         check_equal(metric(client, 'ipam_unknown_hosts'), len(hosts), 'the gauge')
+
+
+@test()
+def vacated_addresses_survive_a_restart_a_snapshot_and_a_restore(env):
+    cluster = Cluster(env, size=1).form().start()
+    [node] = cluster.nodes
+    for cidr in ('10.0.0.0/24', '10.1.0.0/24'):
+        node.post('/networks', {'cidr': cidr, 'gateway': 'first'})
+    node.post('/allocations', {'network_id': 'net-1'})
+    node.post('/bulk', {'op': 'allocation.move', 'ids': ['alloc-1'], 'network_id': 'net-2'}, 200)
+    node.post('/networks/net-1/reservations',
+              {'start': '10.0.0.3', 'end': '10.0.0.9', 'tags': ['dhcp']})
+    node.post('/transactions', {'operations': [
+        {'op': 'reservation.delete', 'id': 'res-1'},
+        {'op': 'network.update', 'id': 'net-1', 'gateway': 'last'}]}, 200)
+
+    def check_skipped(server, when):
+        causes = [one['cause'] for one in server.get('/networks/net-1/vacated').json()]
+        check_equal(causes, ['gateway', 'move', 'pool'], f'the ranges after {when}')
+        trial = server.post('/allocations', {'network_id': 'net-1', 'dry_run': True}, 200).json()
+        check_equal(trial['ip'], '10.0.0.10', f'the next address after {when}')
+    node.post('/cluster/snapshot', None, 200)
+    node.kill()
+    cluster.start()
+    check_skipped(node, 'a restart')
+    joined = add_empty_node(env, cluster, node)
+    one_state([node, joined])
+    check_skipped(joined, 'a snapshot')
+    env.ipam('backup', 'saved.db', '--server', url_of(node))
+    env.ipam('restore', 'saved.db', '--db', 'restored')
+    check_skipped(start_server(env, '--db', 'restored')[1], 'a restore')

@@ -178,7 +178,7 @@ TEST_CASE("the quarantines of a subnet go on in its parent") {
   CHECK(world.next_ip("net-1") == "10.0.0.1");
 }
 
-TEST_CASE("addresses that leave a DHCP pool wait until a pool covers them again") {
+TEST_CASE("addresses that leave a DHCP pool are vacated until a pool covers them again") {
   RulesWorld world;
   world.create("networks", R"({"cidr":"10.0.0.0/24","quarantine_seconds":600,
                                "gateway":"10.0.0.3"})");
@@ -192,7 +192,7 @@ TEST_CASE("addresses that leave a DHCP pool wait until a pool covers them again"
     leaving = patch("networks/net-1/reservations/res-1", R"({"tags":[]})");
   }
   const http::Request back = world.undoable(leaving);
-  CHECK(world.state.stats(ipam::NetworkId(1)).quarantined == 7);
+  CHECK(world.state.vacated_count() == 2);  // The gateway divides the range.
   CHECK(world.next_ip("net-1") == "10.0.0.10");
   CHECK(reason(world, named_in_first("10.0.0.9")) == "ADDRESS_IN_QUARANTINE");
   world.write(post("allocations/alloc-1/release"));
@@ -343,7 +343,7 @@ TEST_CASE("an undo names the hosts that it puts on the gateway or into a reserva
   world.create("networks/net-1/reservations", R"({"start":"10.0.0.2"})");
   const http::Request gateway = world.undoable(patch("networks/net-1", R"({"gateway":null})"));
   const http::Request reservation = world.undoable(del("networks/net-1/reservations/res-1"));
-  world.create("allocations", R"({"network_id":"net-1","hostname":"web"})");
+  world.create("allocations", R"({"network_id":"net-1","ip":"10.0.0.1","hostname":"web"})");
   world.next_ip("net-1");
   CHECK(text_at(world.perform(gateway), "warnings") ==
         R"(["alloc-1 (10.0.0.1) was allocated to web in the meantime, and is now the gateway of )"

@@ -84,7 +84,8 @@ TEST_CASE("the trace of a host that has left withholds its address until a later
         if (ending == "transaction")
           office.send("transactions",
                       R"({"operations":[{"op":"allocation.release","id":")" + id + "\"}]}");
-        CHECK(office.withheld() == (ending == "expiry" && known_by == "observation" ? 1 : 0));
+        const bool is_kept = known_by == "observation" && (ending == "expiry" || kind == "lease");
+        CHECK(office.withheld() == (is_kept ? 1 : 0));
 
         office.report({entry(kind, 2, 2)});
         CHECK(office.seen(2) == "reserved");
@@ -403,7 +404,10 @@ TEST_CASE("a moved host or a former client is unknown only if it stays without a
         CHECK(office.events() == (stays ? 1 : 0));
         office.wait(26);
         office.scan_without_hosts("reply");
-        CHECK(office.withheld() == 1);
+        const bool is_vacated = host == 100 && lease_days == 0;
+        CHECK(office.withheld() == (is_vacated ? 0 : 1));
+        CHECK(text_at(office.perform(get(fmt::format("addresses/10.0.0.{}", host))), "status") ==
+              (is_vacated ? "vacated" : "free"));
       }
 }
 

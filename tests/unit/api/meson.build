@@ -24,7 +24,7 @@ test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_
   'address_rules_test.cpp', 'error_wording_test.cpp',
   'named_vlans_test.cpp', 'derived_values_test.cpp', 'outdated_rows_test.cpp',
   'tables_test.cpp', 'filter_table_test.cpp', 'field_filters_test.cpp', 'text_index_test.cpp',
-  'change_times_test.cpp', 'protections_test.cpp', 'evidence_test.cpp',
+  'change_times_test.cpp', 'protections_test.cpp', 'evidence_test.cpp', 'vacated_test.cpp',
   dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120, priority: 1)
 
 test('step_work', executable('test_step_work', 'step_work_test.cpp',

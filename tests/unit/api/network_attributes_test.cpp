@@ -114,10 +114,12 @@ TEST_CASE("the gateway is handed out to who names it alone, and the network's st
   world.perform(post("allocations/alloc-3/release"));
   CHECK(stat(world, "reserved_ips") == "1");
   patch(world, "networks/net-1", R"({"gateway":"10.0.0.6","strategy":"last"})");
+  world.perform(del("observations?vacated=true&within=10.0.0.1"));
   CHECK(stat(world, "reserved_ips") == "1");
   CHECK(allocate_in_first(world, R"("network_id":"net-1")") == "10.0.0.1");
   CHECK(allocate_in_first(world, R"("network_id":"net-1")") == "NETWORK_FULL");
   patch(world, "networks/net-1", R"({"gateway":null})");
+  world.perform(del("observations?vacated=true&within=10.0.0.6"));
   CHECK(allocate_in_first(world, R"("network_id":"net-1")") == "10.0.0.6");
   world.perform(post("allocations/alloc-4/release"));
   world.perform(post("allocations/alloc-5/release"));

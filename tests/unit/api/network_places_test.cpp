@@ -86,7 +86,7 @@ TEST_CASE("only a request with a CIDR in the place of an id waits for a lookup")
        {post("allocations", R"({"network_id":"net-1","description":"rack 1/2"})"),
         post("transactions", R"({"operations":[{"op":"network.create","cidr":"10.0.0.0/24"},
                                   {"op":"allocation.create","network_id":"$0.id"}]})")})
-    CHECK(std::get<api::Write>(api::route(by_id).body).is_plain());
+    CHECK(!std::get<api::Write>(api::route(by_id).body).run);
   CHECK(!is_resolved(get("allocations?network_id=net-1&within=10.0.0.0/24")));
 }
 

@@ -88,6 +88,8 @@ void fill_for_each_route(World& world) {
   REQUIRE(world.perform(report).status == 200);
   const char* const seen = R"({"hosts":[{"ip":"192.168.1.1"}]})";
   REQUIRE(world.perform(api_test::post("observations", seen)).status == 200);
+  for (const char* const edit : {R"({"gateway":"192.168.1.126"})", R"({"gateway":null})"})
+    REQUIRE(world.perform(api_test::patch("networks/net-1", edit)).status == 200);
 }
 
 const json::object& example_of(const json::value& document, const api::Route& route) {

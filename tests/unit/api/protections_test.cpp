@@ -64,7 +64,7 @@ struct RoutedWorld : ProtectedWorld {
     add("10.0.0.0/16");
     add("10.0.1.0/24", R"(,"gateway":"10.0.1.1","quarantine_seconds":600,"description":"lab")");
     add("10.0.0.0/24", R"(,"gateway":"10.0.0.1")");
-    add("10.0.1.32/27");
+    add("10.0.1.32/27", R"(,"quarantine_seconds":0)");
     host("net-2", "10.0.1.5");
   }
 };
@@ -105,7 +105,10 @@ TEST_CASE("command version 4 names the gateway and the hosts that it cannot prot
     world.version = world.rules = 4;
     const std::string warnings = world.write(change);
     CHECK(warnings.find("gateway 10.0.1.1 ") != std::string::npos);
-    CHECK(warnings.find("10.0.1.5 drops from 600 to 0") != std::string::npos);
+    // A network that is created by name takes its parent's period before the command is proposed.
+    const bool inherits = change.method == http::Method::post && !change.path.ends_with("merge") &&
+                          !change.path.ends_with("import");
+    CHECK((warnings.find("10.0.1.5 drops from 600 to 0") == std::string::npos) == inherits);
     CHECK(world.status_of("10.0.1.1") == "free");
   }
 }
@@ -204,7 +207,7 @@ TEST_CASE("undoing a release respects a later gateway and a later host") {
   }
 }
 
-TEST_CASE("a DHCP pool warns of seen hosts and quarantines, and keeps its tag") {
+TEST_CASE("a DHCP pool warns of seen hosts and vacated addresses, and keeps its tag") {
   ProtectedWorld world;
   world.add("10.0.0.0/24",
             R"(,"quarantine_seconds":60,"tags":["DHCP"],"metadata":{"dhcp.lease":"3600"})");
@@ -215,7 +218,7 @@ TEST_CASE("a DHCP pool warns of seen hosts and quarantines, and keeps its tag") 
   const std::string pool = "networks/net-1/reservations/res-1";
   world.warns(patch(pool, R"({"end":"10.0.0.29"})"), "seen at 10.0.0.25.");
   CHECK(world.write(patch(pool, R"({"reason":"guests"})")).empty());
-  world.warns(patch(pool, R"({"end":"10.0.0.19"})"), "in quarantine until 2024-01-15T11:30:05Z");
+  world.warns(patch(pool, R"({"end":"10.0.0.19"})"), "are vacated through 2024-02-14");
   CHECK(world.perform(world.merge("dhcp", "DHCP")).status == 400);
   world.write(world.merge("DHCP", "dhcp"));
 }

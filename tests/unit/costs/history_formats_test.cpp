@@ -27,8 +27,9 @@ struct TwoFormats : CountingWorld {
       ::state::known_migrations().first(::state::format_with_directory - ::state::format_first);
 
   TwoFormats() {
+    version = rules = 12;  // Later commands need tables that these formats lack.
     small_sql.replace(small_sql.find("65536"), 5, "64");
-    small_partitions.push_back({ipam::command_version_latest, small_sql, true});
+    small_partitions.push_back({version, small_sql, true});
     on_stored = [this](ipam::Revision at, const std::vector<ipam::Change>& changes) {
       const ::state::Position position{at.value(), 1, {}, version};
       old_file->append(state.counters(), position, changes);

@@ -26,6 +26,7 @@ struct HostsOnDisk : CountingWorld {
 
   // The file begins in the last format without the indexes.
   HostsOnDisk() {
+    version = rules = 12;  // Later commands need tables that these formats lack.
     reopen(::state::format_with_past_hosts - 1);
     on_stored = [this](ipam::Revision at, const std::vector<ipam::Change>& changes) {
       ::state::Position position{at.value(), 1, {}};

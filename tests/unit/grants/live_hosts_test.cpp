@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include "copies.hpp"
 #include "guarded_world.hpp"
 
 using namespace api_test;
@@ -220,13 +221,17 @@ TEST_CASE("a dismissed conflict or mismatch does not make the host silent") {
 TEST_CASE("a move warns about a contested DHCP reservation, but not about aliases") {
   LiveWorld world;
   for (const int host : {1, 2}) world.add_host(host, mac_member(1));
-  CHECK(header_of(world.move_first(R"(,"dry_run":true)"), "Warning").empty());
+  const auto only_vacates = [](const http::Response& response) {
+    return std::ranges::count(response.headers, "Warning", &http::Header::name) == 1 &&
+           copies::warnings_of(response).find("forget --vacated") != std::string::npos;
+  };
+  CHECK(only_vacates(world.move_first(R"(,"dry_run":true)")));
   for (const char* more : {R"(,"dry_run":true)", ""})
-    CHECK(header_of(world.move_first(more, "net-1"), "Warning").find("may pass to 10.0.1.2,") !=
+    CHECK(copies::warnings_of(world.move_first(more, "net-1")).find("may pass to 10.0.1.2,") !=
           std::string::npos);
   LiveWorld named;
   named.add_host(1, R"(,"metadata":{"dns.aliases":"www"})");
-  CHECK(header_of(named.move_first(), "Warning").empty());
+  CHECK(only_vacates(named.move_first()));
 }
 
 TEST_CASE("a host keeps its NetBox mask only within its network") {

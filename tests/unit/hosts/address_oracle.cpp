@@ -56,11 +56,6 @@ void follow_networks(const Step& step, Waits& waits, bool ends_with_last_network
   waits = std::move(moved);
 }
 
-bool is_in_pool(const Plan& plan, const Spot& spot) {
-  const ipam::Reservation* const reservation = plan.reservation_of(spot);
-  return reservation != nullptr && has_tag(reservation->tags, "dhcp");
-}
-
 bool is_held(const Plan& plan, const Spot& spot, ipam::AllocationId except) {
   return std::ranges::any_of(plan.allocations, [&](const auto& entry) {
     const ipam::Allocation& holder = entry.second;
@@ -171,18 +166,13 @@ void check_imported_host(const Step& step, const ipam::Allocation& before,
 
 void AddressOracle::check(const Step& step, const Lineage& lineage) {
   for (auto& [id, end] : leases_) end = std::min(never, end + step.intent.clock_step_ms);
-  for (Waits* const waits : {&quarantines_, &pool_quarantines_})
-    for (auto& [spot, wait] : *waits) wait.until += step.intent.clock_step_ms;
+  for (auto& [spot, wait] : quarantines_) wait.until += step.intent.clock_step_ms;
   for (const auto& [id, allocation] : step.before.allocations)
     if (!step.after.allocations.contains(id)) end_host(step, lineage, allocation);
-  follow_pools(step);
   if (step.before.networks != step.after.networks) {
     follow_networks(step, quarantines_, true);
-    follow_networks(step, pool_quarantines_, true);
     follow_networks(step, observations_, false);
   }
-  std::erase_if(pool_quarantines_,
-                [&](const auto& entry) { return is_in_pool(step.after, entry.first); });
   for (const auto& [id, allocation] : step.after.allocations) {
     if (const ipam::Allocation* const earlier = lookup(step.before.allocations, id))
       keep_host(step, *earlier, allocation);
@@ -196,16 +186,14 @@ void AddressOracle::check(const Step& step, const Lineage& lineage) {
 
 void AddressOracle::grant_grace(ipam::TimeMs backup_time, ipam::TimeMs until) {
   for (auto& [id, end] : leases_) end = std::max(end, until);
-  for (Waits* const waits : {&quarantines_, &pool_quarantines_})
-    for (auto& [spot, wait] : *waits)
-      if (wait.until > backup_time) wait.until = std::max(wait.until, until);
+  for (auto& [spot, wait] : quarantines_)
+    if (wait.until > backup_time) wait.until = std::max(wait.until, until);
 }
 
 std::vector<Spot> AddressOracle::quarantined(ipam::TimeMs now) const {
   std::vector<Spot> spots;
-  for (const Waits* const waits : {&quarantines_, &pool_quarantines_})
-    for (const auto& [spot, wait] : *waits)
-      if (wait.until > now) spots.push_back(spot);
+  for (const auto& [spot, wait] : quarantines_)
+    if (wait.until > now) spots.push_back(spot);
   return spots;
 }
 
@@ -228,35 +216,10 @@ void AddressOracle::end_host(const Step& step, const Lineage& lineage,
   if (end > step.now) throw Violation("host lost its address", title_of(allocation));
   leases_.erase(allocation.id);
   for (const Spot& spot : step.before.spots_of(allocation)) {
-    if (is_undone && may_skip_quarantine(step, allocation)) {
-      // check() ends this wait if the pool stays.
-      pool_quarantines_[spot] = {end + quarantine_ms(step, spot)};
-      continue;
-    }
+    if (is_undone && may_skip_quarantine(step, allocation)) continue;
     quarantines_[spot] = {end + quarantine_ms(step, spot), host,
                           allocation.extras.value_or_default().owner, identity_of(allocation)};
     if (is_released) observations_.erase(spot);
-  }
-}
-
-// Starts a quarantine for each address that leaves a DHCP pool, because a DHCP client may still
-// have a lease for it.
-void AddressOracle::follow_pools(const Step& step) {
-  just_left_pool_.clear();
-  for (const Spot& spot : step.before.leasable) {
-    const Spot later = followed(step, spot);
-    if (is_in_pool(step.after, later)) continue;
-    // Skip an address that is now the gateway or otherwise unusable. A transaction may have made
-    // that change before it removed the address from the pool, and DHCP could then no longer lease
-    // the address.
-    if (const ipam::Network* const home = step.after.network_of(later)) {
-      const ipam::UsableRange usable = ipam::usable_range(home->prefix, home->is_pool());
-      if (home->gateway() == spot.address || spot.address < usable.first ||
-          usable.last < spot.address)
-        continue;
-    }
-    pool_quarantines_[spot] = {step.now + quarantine_ms(step, spot)};
-    just_left_pool_.insert(later);
   }
 }
 
@@ -292,7 +255,6 @@ void AddressOracle::start_host(const Step& step, const Lineage& lineage,
     check_withheld(step, *claim, spot);
     check_waits(step, *claim, host, spot);
     quarantines_.erase(spot);
-    pool_quarantines_.erase(spot);
   }
 }
 
@@ -322,12 +284,6 @@ void AddressOracle::check_waits(const Step& step, const Claim& claim, const std:
     if (!is_own)
       throw Violation("quarantined address allocated", detail(*wait) + " after " + wait->host);
   }
-  // The pool's quarantine does not apply if the address left the pool in this same step, because
-  // the host may have taken the address first.
-  const bool was_in_pool = claim.overrides.reservation && just_left_pool_.contains(spot);
-  if (const Wait* const wait = running(pool_quarantines_);
-      wait && !claim.overrides.quarantine && !was_in_pool && !claim.is_dhcp_lease)
-    throw Violation("address of a former pool allocated", detail(*wait));
   if (const Wait* const wait = running(observations_); wait && !claim.overrides.observation)
     throw Violation("observed address allocated", detail(*wait));
 }
@@ -366,7 +322,7 @@ void AddressOracle::take_observations(const Step& step) {
     Wait& wait = observations_[spot];
     wait.until = std::max(wait.until, time + observation_ms);
   }
-  if (const auto& forgotten = step.intent.forgets)
+  if (const auto& forgotten = step.intent.forgets; forgotten && !step.intent.forgets_vacated)
     std::erase_if(observations_, [&](const auto& entry) {
       return entry.first.vrf == forgotten->first && forgotten->second.contains(entry.first.address);
     });

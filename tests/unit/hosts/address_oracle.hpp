@@ -29,7 +29,6 @@ class AddressOracle {
   using Waits = std::map<Spot, Wait>;
 
   void end_host(const Step& step, const Lineage& lineage, const ipam::Allocation& allocation);
-  void follow_pools(const Step& step);
   void keep_host(const Step& step, const ipam::Allocation& before, const ipam::Allocation& after);
   void start_host(const Step& step, const Lineage& lineage, const ipam::Allocation& allocation);
   void check_waits(const Step& step, const Claim& claim, const std::string& host, const Spot& spot);
@@ -43,10 +42,7 @@ class AddressOracle {
   // the id that it had before any undo.
   std::set<std::string> outside_usable_range_;
   Waits quarantines_;
-  Waits pool_quarantines_;  // the quarantines of addresses that left a DHCP pool
   Waits observations_;
-  // The addresses that left a DHCP pool in the current step.
-  std::set<Spot> just_left_pool_;
 };
 
 }  // namespace hosts

@@ -233,6 +233,11 @@ void Draw::release_silent_hosts() {
         answers.insert(spot.address);
     if (answers.empty() || std::ranges::any_of(plan_->spots_of(host), has_answered)) continue;
     release(id);
+    // Observations have only a day, so an earlier scan of the same day counts as the same scan.
+    for (const auto& [spot, time] : scene_.sightings)
+      if (ipam::day_of(time) == ipam::day_of(host.allocated_at) &&
+          plan_->networks.at(host.network_id).prefix.contains(spot.address))
+        answers.insert(spot.address);
     if (host.first < *answers.begin() || *answers.rbegin() < host.last)
       intent.doubtful_releases.push_back(has_id(id));
   }

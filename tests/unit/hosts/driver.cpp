@@ -346,6 +346,8 @@ bool Driver::exchange(const http::Request& request, const api::Caller& caller, c
   const json::value body = response.body.empty() ? json::value() : json::parse(response.body);
   last_warnings_ = Warnings(response, body);
   Intent judged = intent;
+  judged.chooses_subnets =
+      request.path.ends_with("/subnets") || request.path.ends_with("/available-prefixes");
   judged.is_import = request.path.ends_with("/import") &&
                      ipam::rules_of(server_.world().version).imports_report_concerns;
   judge(caller, judged, body, has_succeeded, std::move(recorded), last_warnings_);

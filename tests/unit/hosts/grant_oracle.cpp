@@ -263,6 +263,10 @@ class GrantJudge {
   bool was_free(const Spot& spot) const {
     if (is_withheld_in(before_, spot) && is_withheld_in(after_, spot)) return false;
     if (std::ranges::count(quarantined_, spot) > 0 && !returns_to_holder(spot)) return false;
+    const ipam::VacatedRange* const vacated = before_.vacated_at(spot, step_.now);
+    if (vacated != nullptr && vacated->cause == ipam::VacatedBy::pool && !step_.intent.undoes &&
+        !step_.intent.is_import)
+      return false;
     // An address that this same request releases is not free if it goes into quarantine.
     return std::ranges::none_of(before_.allocations, [&](const auto& entry) {
       const ipam::Allocation& holder = entry.second;

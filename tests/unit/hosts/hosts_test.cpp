@@ -159,8 +159,7 @@ TEST_CASE("moves between VRFs and undos respect the observations and reservation
 // kept for compatibility with old Raft logs.
 TEST_CASE("the model finds the faults of command version 3") {
   std::set<std::string> missing = {"quarantined address allocated", "observed address allocated",
-                                   "address of a former pool allocated", "lease shortened",
-                                   "named VLAN lost"};
+                                   "lease shortened", "named VLAN lost"};
   // Finding each of these two bugs takes about a hundred seeds, so a short run skips them.
   if (!unit::is_short)
     missing.insert({"permanent allocation got an expiry", "network restored into another VLAN"});

@@ -487,8 +487,7 @@ Parts bulk_change(Draw& draw) {
 
 // Returns a line of a lease file. Another program wrote it, so it may not shorten a lease.
 std::string lease_line(Draw& draw, const ipam::Address& address) {
-  const std::string hostname =
-      draw.claim({.address = address, .overrides = of_stated_address, .is_dhcp_lease = true});
+  const std::string hostname = draw.claim({.address = address, .overrides = of_stated_address});
   return fmt::format("{} 02:00:00:00:00:01 {} {} *\n", draw.future() / 1000, to_string(address),
                      hostname);
 }
@@ -558,7 +557,10 @@ Parts forget_observations(Draw& draw) {
   const ipam::VrfId vrf = draw.vrf("vrf").id;
   const ipam::Prefix within = draw.prefix();
   draw.intent.forgets = {vrf, within};
-  return {.query = fmt::format("within={}&vrf={}", to_string(within), to_string(vrf))};
+  // The draw is derived from the prefix, so that recorded seeds keep their requests.
+  draw.intent.forgets_vacated = within.length % 3 == 0;
+  return {.query = fmt::format("within={}&vrf={}&vacated={}", to_string(within), to_string(vrf),
+                               draw.intent.forgets_vacated)};
 }
 
 // ---- the rest ----

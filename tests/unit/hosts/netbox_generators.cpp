@@ -189,6 +189,7 @@ Parts change_several(Draw& draw, const Model& model, http::Method method) {
     object["id"] = std::stoull(parts.id);
     objects.push_back(std::move(object));
   }
+  draw.intent.is_transaction = objects.size() > 1;
   return {objects};
 }
 

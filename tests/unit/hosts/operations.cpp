@@ -78,6 +78,7 @@ void takes_free(Draw& draw) { draw.intent.other_claim = Claim(); }
 void takes_stated(Draw& draw) { draw.intent.other_claim = {.overrides = of_stated_address}; }
 void releases_silent(Draw& draw) { draw.release_silent_hosts(); }
 void forgets(Draw& draw) { draw.intent.forgets = {ipam::vrf_default, {spot_at(0).address, 29}}; }
+void of_vacated(Draw& draw) { draw.intent.forgets_vacated = true; }
 void edits_vlans(Draw& draw) { draw.intent.edits_vlans = draw.intent.links_networks = true; }
 void has_steps(Draw& draw) { draw.intent.is_transaction = true; }
 
@@ -340,6 +341,7 @@ std::vector<Operation> operation_table() {
   list.add(R"(POST observations {"hosts":[{"ip":"~2","mac":"02:00:00:00:00:98"},
       {"ip":"~4","mac":"02:00:00:00:00:97"},{"ip":"~25"}]})", {sees({2, 4, 25})});
   list.add("DELETE observations?within=~0/29", {forgets});
+  list.add("DELETE observations?within=~0/29&vacated=true", {forgets, of_vacated});
   list.add("POST revisions/@revision(1)/undo {}");
   list.add("POST revisions/@revision(2)/undo {}");
   return list.operations;

@@ -56,8 +56,13 @@ bool have_only_aged(const Step& step) {
 void Oracle::check(const Step& step, bool has_succeeded) {
   scopes_.check(step, has_succeeded);
   if (!has_succeeded || step.intent.is_dry_run) {
+    const auto running_vacated = [&step](const Plan& plan) {
+      std::vector<ipam::VacatedRange> ranges = plan.vacated;
+      std::erase_if(ranges, [&](const auto& one) { return one.last_day < ipam::day_of(step.now); });
+      return ranges;
+    };
     if (step.before != step.after || step.before.quarantines != step.after.quarantines ||
-        !have_only_aged(step))
+        !have_only_aged(step) || running_vacated(step.before) != running_vacated(step.after))
       throw Violation("change without a write", "the request was refused or was a dry run");
     return;
   }
@@ -75,6 +80,7 @@ void Oracle::check(const Step& step, bool has_succeeded) {
   addresses_.check(step, lineage_);
   check_vlans(step, lineage_);
   if (compares_protections_) check_protections(step);
+  if (checks_vacating_) check_vacating(step);
 }
 
 }  // namespace hosts

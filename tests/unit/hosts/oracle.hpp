@@ -12,7 +12,8 @@ class Oracle {
  public:
   // Command version 3 loses protections so often that a run would end before an address is given
   // away, and its runs exist to show that the oracle notices the latter.
-  explicit Oracle(ipam::CommandVersion version) : compares_protections_(version > 3) {}
+  explicit Oracle(ipam::CommandVersion version)
+      : compares_protections_(version > 3), checks_vacating_(version >= 12) {}
 
   void check(const Step& step, bool has_succeeded);
   // Applies the grace period of a restore. A lease or quarantine that was active at `backup_time`
@@ -25,6 +26,7 @@ class Oracle {
 
  private:
   bool compares_protections_;
+  bool checks_vacating_;  // Version 12 vacates nothing, and shows that the oracle notices that.
   Lineage lineage_;
   AddressOracle addresses_;
   ScopeOracle scopes_;
@@ -32,6 +34,10 @@ class Oracle {
 
 // Checks that no address lost a protection by accident.
 void check_protections(const Step& step);
+
+// Checks that exactly the addresses which the manual names become vacated, that they stay so, and
+// that no choice takes one.
+void check_vacating(const Step& step);
 
 // Checks that each VID belongs to only one VLAN, and that no named VLAN disappears. If an implicit
 // VLAN merely gets a new id, that id is recorded in `lineage`.

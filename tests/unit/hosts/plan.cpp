@@ -30,10 +30,15 @@ Plan::Plan(const ipam::StateMachine& state, Quarantines stored)
   custom_fields = state.catalog().custom_fields();
   state.for_each_token(into(tokens));
   for (const auto& [vrf, unused] : vrfs)
-    for (const ipam::Family family : {ipam::Family::ipv4, ipam::Family::ipv6})
+    for (const ipam::Family family : {ipam::Family::ipv4, ipam::Family::ipv6}) {
       state.visit_observations(vrf, {family, 0}, [this](const ipam::Observation& seen) {
         return observations.emplace(Spot{seen.vrf, seen.address}, seen).second;
       });
+      state.visit_vacated(vrf, {{family, 0}, {family, ~ipam::U128{0}}}, [this](const auto& range) {
+        vacated.push_back(range);
+        return true;
+      });
+    }
   for (const auto& [id, pool] : reservations) {
     if (!has_tag(pool.tags, "dhcp")) continue;
     const ipam::Network& network = networks.at(pool.network_id);
@@ -73,6 +78,14 @@ const ipam::Vlan* Plan::vlan_of(const ipam::Network& network) const {
   if (!place) return nullptr;
   for (const auto& [id, vlan] : vlans)
     if (vlan.vid == place->vid && vlan.group == place->group) return &vlan;
+  return nullptr;
+}
+
+const ipam::VacatedRange* Plan::vacated_at(const Spot& spot, ipam::TimeMs now) const {
+  for (const ipam::VacatedRange& range : vacated)
+    if (range.vrf == spot.vrf && range.first <= spot.address && spot.address <= range.last &&
+        range.last_day >= ipam::day_of(now))
+      return &range;
   return nullptr;
 }
 

@@ -47,6 +47,8 @@ struct Plan {
   const ipam::Allocation* holder_of(const Spot& spot) const;
   const ipam::Vlan* vlan_of(const ipam::Network& network) const;
 
+  // Returns the range that keeps the address vacated at that time, or nullptr.
+  const ipam::VacatedRange* vacated_at(const Spot& spot, ipam::TimeMs now) const;
   Protection protection_of(const Spot& spot) const;
   std::set<Spot> protected_spots() const;
 
@@ -59,7 +61,7 @@ struct Plan {
     return spots_between(vrf_of(range), range.first, range.last);
   }
 
-  // Ignores the quarantines and observations, which have no history and cannot be undone.
+  // Ignores the quarantines, observations and vacated ranges, which have no history.
   bool operator==(const Plan& other) const;
 
   std::map<ipam::VrfId, ipam::Vrf> vrfs;
@@ -75,8 +77,8 @@ struct Plan {
   std::set<Spot> leasable;  // the addresses that a DHCP server may give to its clients
   Quarantines quarantines;
   std::map<Spot, ipam::Observation> observations;
+  std::vector<ipam::VacatedRange> vacated;
 
- private:
   static std::vector<Spot> spots_between(ipam::VrfId vrf, ipam::Address first, ipam::Address last);
 };
 

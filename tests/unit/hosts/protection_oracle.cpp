@@ -1,6 +1,8 @@
 // Compares the protections of each address before and after a write. A protection may end or become
 // shorter only if the request declared that, or if it cannot stay and a warning names the address.
 // AddressOracle checks the allocations themselves, and the quarantines that a write must start.
+// check_vacating() checks what follows when a gateway or a pool ends, for which no warning
+// suffices.
 #include <algorithm>
 
 #include "oracle.hpp"
@@ -99,23 +101,16 @@ bool was_requested(const Step& step, const Spot& spot, Kind kind) {
 // A release says that its host is gone. It says nothing about another device at the same address.
 bool may_forget(const Step& step, const Spot& spot, const Protection& before) {
   if (const auto& forgotten = step.intent.forgets)
-    return forgotten->first == spot.vrf && forgotten->second.contains(spot.address);
+    return !step.intent.forgets_vacated && forgotten->first == spot.vrf &&
+           forgotten->second.contains(spot.address);
   return before.holder != nullptr && is_meant(step.intent.releases, *before.holder) &&
          !shows_other_device(*before.seen, *before.holder, step.now);
 }
 
-bool is_back_in_pool(const Protection& before, const Protection& after) {
-  return after.is_pooled && !before.quarantine.allocation_id;
-}
-
+// AddressOracle decides whether a new holder was allowed to take the address.
 bool has_lost_quarantine(const Step& step, const Protection& before, const Protection& after) {
-  if (before.quarantine.ends_at <= std::max(step.now, after.quarantine.ends_at)) return false;
-  // AddressOracle decides whether a new holder was allowed to take the address.
-  if (after.holder != nullptr) return false;
-  // A pool takes its addresses back, and starts a new quarantine when they leave it again. That
-  // lasts at least a day, because no network here has dhcp.lease.
-  const ipam::TimeMs seconds = std::max<ipam::TimeMs>(after.period_seconds, 86'400);
-  return !is_back_in_pool(before, after) || before.quarantine.ends_at > step.now + 1000 * seconds;
+  return before.quarantine.ends_at > std::max(step.now, after.quarantine.ends_at) &&
+         after.holder == nullptr;
 }
 
 // A reservation can protect a router, but a pool would give the router's address to a client.
@@ -145,8 +140,8 @@ class Comparison {
     const bool has_network = home_ != nullptr && step_.after.networks.contains(home_->id);
     if (before_.is_reserved && !after_.is_reserved && !after_.is_gateway)
       demand_request(Kind::reservation, "reservation ended", has_network || !may_drop_ranges());
-    if (before_.is_pooled && !after_.is_pooled)
-      demand_request(Kind::pool, "pool ended", has_network || !may_drop_ranges());
+    if (before_.is_pooled && !after_.is_pooled && (has_network || !may_drop_ranges()))
+      demand_request(Kind::pool, "pool ended", true);
     if (step_.intent.pool_start && before_.is_reserved && !before_.is_pooled && after_.is_pooled)
       demand_warning("file gave a reservation to DHCP");
     check_quarantine();
@@ -246,12 +241,10 @@ class Comparison {
         demand_warning("quarantine period left with other hosts");
     }
     if (step_.intent.undoes && has_lost_host() && after_.period_seconds > 0 &&
-        after_.quarantine.ends_at <= step_.now &&
-        !(after_.is_pooled && may_skip_quarantine(step_, *before_.holder)))
+        after_.quarantine.ends_at <= step_.now && !may_skip_quarantine(step_, *before_.holder))
       demand_warning("address freed without a quarantine");
     if (!has_lost_quarantine(step_, before_, after_)) return;
-    if (later_home_ != nullptr && !is_back_in_pool(before_, after_))
-      throw Violation("quarantine shortened", describe(spot_));
+    if (later_home_ != nullptr) throw Violation("quarantine shortened", describe(spot_));
     demand_warning("quarantine ended");
   }
 

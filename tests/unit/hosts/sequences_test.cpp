@@ -153,3 +153,15 @@ TEST_CASE("the pairs find the faults of command version 4") {
     pairs.run(seed);
   CHECK_MESSAGE(has_found_all(), fmt::format("found: {}", fmt::join(pairs.report.rules, ", ")));
 }
+
+// Command version 12 vacates nothing, so it stands for a server without that function.
+TEST_CASE("the pairs find the addresses that command version 12 does not vacate") {
+  const std::set<std::string> wanted = {"former gateway not vacated",
+                                        "former pool address not vacated",
+                                        "moved host's address not vacated"};
+  Sequences pairs(2, 12);
+  const auto has_found_all = [&] { return std::ranges::includes(pairs.report.rules, wanted); };
+  for (std::uint64_t seed = 1; seed <= pairs.seed_count() && !has_found_all(); ++seed)
+    pairs.run(seed);
+  CHECK_MESSAGE(has_found_all(), fmt::format("found: {}", fmt::join(pairs.report.rules, ", ")));
+}

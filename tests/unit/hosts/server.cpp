@@ -41,6 +41,7 @@ class Tables {
     for (const auto& [key, row] : vlans_) state.load_vlan(row);
     for (const auto& [key, row] : fields_) state.load_record(row);
     for (const auto& [key, row] : observations_) state.load_observation(row);
+    for (const auto& [key, row] : vacated_) state.load_vacated(row);
     for (const auto& [key, row] : networks_) state.load_network(row);
     for (const ipam::Allocation& row : active_allocations()) state.load_allocation(row);
     for (const auto& [key, row] : quarantines) state.load_quarantine(row);
@@ -76,6 +77,7 @@ class Tables {
   }
   void note(const ipam::DeparturePut& put) { departures_.push_back(put.departure); }
   void note(const ipam::PoolUsePut& put) { pool_uses_[put.use.network_id] = put.use; }
+  void note(const ipam::VacatedPut& put) { vacated_[{put.range.vrf, put.range.first}] = put.range; }
   void note(const ipam::LastHeldPut& put) {
     last_held_[{put.held.network_id, put.held.owner}] = put.held;
   }
@@ -87,6 +89,7 @@ class Tables {
   void note(const ipam::TokenRevoked& gone) { tokens_.erase(gone.id); }
   void note(const ipam::GrantDeleted& gone) { grants_.erase(gone.id); }
   void note(const ipam::DepartureForgotten& gone) { std::erase(departures_, gone.departure); }
+  void note(const ipam::VacatedEnded& gone) { vacated_.erase({gone.vrf, gone.first}); }
   void note(const ipam::KeyRemoved& gone) { keys_.erase(gone.revision); }
   void note(const ipam::LastHeldForgotten& gone) {
     last_held_.erase({gone.network_id, gone.owner});
@@ -94,6 +97,7 @@ class Tables {
   void note(const ipam::VrfDeleted& gone) {
     vrfs_.erase(gone.id);
     std::erase_if(observations_, [&](const auto& row) { return row.first.vrf == gone.id; });
+    std::erase_if(vacated_, [&](const auto& row) { return row.first.vrf == gone.id; });
   }
   void note(const ipam::NetworkDeleted& gone) {
     networks_.erase(gone.id);
@@ -112,6 +116,7 @@ class Tables {
   std::map<ipam::VlanId, ipam::Vlan> vlans_;
   std::map<ipam::CustomFieldId, ipam::CustomField> fields_;
   std::map<Spot, ipam::Observation> observations_;
+  std::map<Spot, ipam::VacatedRange> vacated_;
   std::vector<ipam::Departure> departures_;
   std::map<ipam::NetworkId, ipam::PoolUse> pool_uses_;
   std::map<ipam::NetworkId, ipam::Network> networks_;

@@ -25,7 +25,6 @@ struct Claim {
   ipam::Overrides overrides = {};
   std::string owner = {};
   std::optional<ipam::Strategy> strategy = {};
-  bool is_dhcp_lease = false;
 };
 
 // A successful write, with the revision that its response had in X-Ipam-Revision.
@@ -76,6 +75,9 @@ struct Intent {
   std::vector<AllocationTest> sets_leases = {};
   std::vector<std::pair<Spot, ipam::TimeMs>> sightings = {};
   std::optional<std::pair<ipam::VrfId, ipam::Prefix>> forgets = {};
+  bool forgets_vacated = false;  // `forgets` applies to vacated addresses instead of observations.
+  bool ignores_leases = false;
+  bool chooses_subnets = false;
   std::optional<PastWrite> undoes = {};
   bool links_networks = false;  // True if the request may set the VLAN of an existing network.
   bool is_generated = false;    // True if another program wrote the imported file.
@@ -126,7 +128,8 @@ inline Spot followed(const Step& step, Spot spot) {
 // host has changed since the import or had come back from a quarantine.
 inline bool may_skip_quarantine(const Step& step, const ipam::Allocation& host) {
   const auto& undone = step.intent.undoes;
-  if (!undone || !undone->imported_at || host.revision != undone->revision || ipam::mac_of(host))
+  if (!undone || !undone->imported_at || host.revision != undone->revision || ipam::mac_of(host) ||
+      !step.after.networks.contains(host.network_id))
     return false;
   return std::ranges::all_of(step.before.spots_of(host), [&](const Spot& spot) {
     const Protection now = step.before.protection_of(spot);

@@ -17,14 +17,20 @@ class Warnings {
 
   // Returns true if a warning has the address, or a range such as 10.0.0.1-10.0.0.9 that contains
   // it. The CIDR of a network does not name its addresses.
-  bool names(const ipam::Address& address) const;
+  bool names(const ipam::Address& address) const { return has(ranges_, address); }
+  // Returns true if a warning has a command that ends the address's time as a vacated one.
+  bool says_how_to_forget(const ipam::Address& address) const { return has(vacated_, address); }
 
   friend bool operator==(const Warnings&, const Warnings&) = default;
 
  private:
-  void read(std::string_view text);
+  using Ranges = std::set<std::pair<ipam::Address, ipam::Address>>;
 
-  std::set<std::pair<ipam::Address, ipam::Address>> ranges_;
+  static bool has(const Ranges& ranges, const ipam::Address& address);
+  void read(std::string_view text, bool is_excuse);
+
+  Ranges ranges_;
+  Ranges vacated_;
 };
 
 }  // namespace hosts

@@ -342,4 +342,14 @@ void adopt_reserved_gateways(const StateMachine& machine, NaivePlan& naive,
     REQUIRE_FALSE(machine.is_free(gateway, naive.networks.at(id).vrf));
 }
 
+// Checks that only former gateways were vacated, and ends that, because the model has no such
+// state. The oracle in tests/unit/hosts has the whole rule.
+void forget_former_gateways(const StateMachine& machine, const NaivePlan& naive,
+                            const std::map<NetworkId, Address>& before, const auto& apply) {
+  for (const VrfId vrf : naive.vrfs)
+    for (const auto& [id, gateway] : before)
+      if (machine.vacated_range_of(gateway, vrf)) apply(ForgetVacated{vrf, {gateway, gateway}});
+  REQUIRE(machine.vacated_count() == 0);
+}
+
 }  // namespace

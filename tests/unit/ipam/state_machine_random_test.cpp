@@ -84,6 +84,7 @@ class Comparison {
     else
       expire();
     adopt_reserved_gateways(machine_, naive_, gateways, [this](auto body) { return apply(body); });
+    forget_former_gateways(machine_, naive_, gateways, [this](auto body) { return apply(body); });
   }
 
   // How many were split, merged, grew and shrank.

@@ -21,6 +21,7 @@ struct Stored {
   std::map<std::pair<NetworkId, std::string>, LastHeld> last_held;
   std::map<ReservationId, Reservation> reservations;
   std::map<std::pair<VrfId, Address>, Observation> observations;
+  std::map<std::pair<VrfId, Address>, VacatedRange> vacated;
   std::vector<Departure> departures;
   std::uint64_t audits = 0;
 
@@ -50,6 +51,11 @@ struct Stored {
       } else if (const auto* gone = std::get_if<VrfDeleted>(&change)) {
         REQUIRE(vrfs.erase(gone->id) == 1);
         std::erase_if(observations, [&](const auto& one) { return one.first.first == gone->id; });
+        std::erase_if(vacated, [&](const auto& one) { return one.first.first == gone->id; });
+      } else if (const auto* given_up = std::get_if<VacatedPut>(&change)) {
+        vacated[{given_up->range.vrf, given_up->range.first}] = given_up->range;
+      } else if (const auto* freed = std::get_if<VacatedEnded>(&change)) {
+        REQUIRE(vacated.erase({freed->vrf, freed->first}) == 1);
       } else if (const auto* seen = std::get_if<ObservationPut>(&change)) {
         observations[{seen->observation.vrf, seen->observation.address}] = seen->observation;
       } else if (const auto* range = std::get_if<ObservationsDeleted>(&change)) {
@@ -81,6 +87,7 @@ inline StateMachine loaded_from(const Stored& stored, const Counters& counters,
   machine.load_counters(counters);
   for (const auto& [id, vrf] : stored.vrfs) machine.load_vrf(vrf);
   for (const auto& [key, observation] : stored.observations) machine.load_observation(observation);
+  for (const auto& [key, range] : stored.vacated) machine.load_vacated(range);
   for (const Departure& departure : stored.departures) machine.load_departure(departure);
   std::vector<Network> networks;
   networks.reserve(stored.networks.size());

@@ -85,7 +85,17 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
                      {ipam::NetworkId(1), {today, false, 7}}};
     write(all, observe);
     CHECK(machine.observation(left, ipam::VrfId(2)).value().released_on == today);
-    for (const std::string table : {"observation_evidence", "departures", "pool_uses"})
+
+    // Two former gateways are joined into one range, of which a part is forgotten.
+    position.command_version = 13;
+    for (const char* text : {"10.0.0.20", "10.0.0.21", "10.0.0.22"})
+      write(all,
+            ipam::UpdateNetwork{.id = ipam::NetworkId(1), .gateway = ipam::parse_address(text)});
+    const ipam::Address router = ipam::parse_address("10.0.0.20").value();
+    write(all, ipam::ForgetVacated{"red", {router, router}});
+    CHECK(machine.vacated_count() == 1);
+    for (const std::string table :
+         {"observation_evidence", "departures", "pool_uses", "vacated_ranges"})
       for (const std::string& edit : {"DELETE FROM " + table, "UPDATE " + table + " SET crc = 1"}) {
         const TemporaryDirectory edited;
         copy_files(directory.path(), edited.path());

@@ -194,6 +194,7 @@ GET /observations?limit=100&status=conflict => nothing
 GET /observations?limit=100&within=$container_cidr&count=true
 GET /observations/summary?vrf=default
 GET /networks/$subnet/observations
+GET /networks/$subnet/vacated => nothing
 GET /networks/$pool/observations?limit=100&from=$pool_ip
 admin: GET /audit?limit=50
 admin: GET /audit?limit=50&resource=$subnet

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/core/audit_actions.hpp"
+#include "api/core/inherited_periods.hpp"
 #include "api/core/metadata_warnings.hpp"
 #include "api/core/new_secrets.hpp"
 #include "api/core/problems.hpp"
@@ -151,7 +152,8 @@ Task<http::Response> serve_write(Steps& steps, Write& write) {
 }  // namespace
 
 bool Write::is_plain() const {
-  return !run && !early_response && !is_dry_run && !may_store_secret(command);
+  return !run && !early_response && !is_dry_run && !may_store_secret(command) &&
+         !creates_networks(command.body);
 }
 
 Task<const Decided*> propose(Steps& steps, Write& write) {
@@ -173,6 +175,7 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
     if (!has_key || write.early_response->status >= 500) co_await respond_early(steps, write);
     if_key_is_unknown = store_early_response(write, steps.view().version);
   }
+  inherit_periods(write.command.body, steps.state(), steps.view().version);
   const std::vector<std::string> warnings = metadata_warnings(write.command.body);
   co_await WriteSteps::propose(steps, write.command);
 

@@ -41,6 +41,7 @@ struct Known {
   bool vrf_exists = true;
   std::optional<ipam::TimeMs> quarantine_ends_at;
   std::optional<ipam::Reservation> reservation;  // that covers the address, whoever has it
+  std::optional<ipam::VacatedRange> vacated;     // The same holds here.
   std::optional<Finding> finding;                // if the address was observed
   ipam::Day newest_day = 0;                      // of the network's observations
 };
@@ -77,8 +78,10 @@ Known look_at_plan(const ipam::StateMachine& state, const ipam::Address& address
 Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
               const ipam::VrfReference& reference, const Caller& caller) {
   Known known = look_at_plan(state, address, reference, caller);
+  if (!known.vrf_exists) return known;
+  const ipam::VrfId vrf = state.vrf(reference)->id;
+  if (const auto* const range = state.vacated_range_of(address, vrf)) known.vacated = *range;
   if (!known.network) return known;
-  const ipam::VrfId vrf = known.network->vrf;
   if (const ipam::Reservation* reservation = state.reservation_of(address, vrf))
     known.reservation = *reservation;
   if (auto seen = state.observation(address, vrf))
@@ -90,6 +93,8 @@ Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
     known.quarantine_ends_at = quarantine->ends_at;
   } else if (known.status == "free" && !state.is_free(address, vrf)) {
     known.status = "reserved";
+  } else if (known.status == "free" && known.vacated) {
+    known.status = "vacated";
   }
   return known;
 }
@@ -120,6 +125,11 @@ std::string address_json(const ipam::Address& address, const Known& known,
     json.moment("quarantine_ends_at", *known.quarantine_ends_at);
   else
     json.null("quarantine_ends_at");
+  json.key("vacated");
+  if (known.vacated)
+    write_vacated(json, *known.vacated);
+  else
+    json.null();
   json.key("reservation");
   if (known.reservation)
     write_reservation(json, *known.reservation);

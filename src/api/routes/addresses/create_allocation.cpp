@@ -76,21 +76,6 @@ void read_network(Fields& fields, ipam::Allocate& command) {
   command.network = *id;
 }
 
-// "10.0.0.5", "10.0.0.5-10.0.0.9" or "10.0.0.0/28".
-std::optional<ipam::AddressRange> parse_range(std::string_view text) {
-  if (text.find('/') != std::string_view::npos) {
-    const auto prefix = ipam::parse_prefix(text);
-    if (!prefix) return std::nullopt;
-    return ipam::AddressRange{prefix->base, prefix->last()};
-  }
-  const std::size_t dash = text.find('-');
-  const auto first = ipam::parse_address(text.substr(0, dash));
-  const auto last =
-      dash == std::string_view::npos ? first : ipam::parse_address(text.substr(dash + 1));
-  if (!first || !last || first->family != last->family || *last < *first) return std::nullopt;
-  return ipam::AddressRange{*first, *last};
-}
-
 std::vector<ipam::AddressRange> read_exclude(Fields& fields) {
   std::vector<ipam::AddressRange> ranges;
   for (const std::string& text : fields.texts("exclude", ipam::exclude_max)) {

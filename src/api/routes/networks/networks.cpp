@@ -51,6 +51,11 @@ std::uint32_t read_small(Fields& fields, std::string_view name, std::uint32_t ma
   return static_cast<std::uint32_t>(fields.whole_number(name, max).value_or(0));
 }
 
+std::uint32_t read_period(Fields& fields) {
+  return static_cast<std::uint32_t>(
+      fields.whole_number("quarantine_seconds", ipam::quarantine_seconds_max, 0).value_or(0));
+}
+
 ipam::NetworkExtras read_extras(Fields& fields, const ipam::Prefix* prefix) {
   ipam::NetworkExtras extras;
   extras.status = read_status(fields).value_or(ipam::NetworkStatus::active);
@@ -148,8 +153,8 @@ Body create_network(const Call& call) {
   const std::string cidr = fields.unchecked_text("cidr").value_or("");
   command.description = fields.text("description", ipam::description_bytes_max);
   command.tags = fields.tags("tags");
-  command.quarantine_seconds =
-      read_small(fields, "quarantine_seconds", ipam::quarantine_seconds_max);
+  command.quarantine_seconds = read_period(fields);
+  command.states_quarantine = fields.has("quarantine_seconds");
   const auto prefix = parse_cidr(cidr);
   ipam::NetworkExtras extras = read_extras(fields, prefix ? &*prefix : nullptr);
   command.vlan = read_vlan_link(fields, extras.metadata);
@@ -206,9 +211,7 @@ Body update_network(const Call& call) {
   const GatewayField gateway = read_gateway_field(fields);
   command.gateway_position = gateway.position;
   if (fields.given("gateway") && !gateway.position) command.gateway = gateway.address;
-  if (fields.given("quarantine_seconds"))
-    command.quarantine_seconds =
-        read_small(fields, "quarantine_seconds", ipam::quarantine_seconds_max);
+  if (fields.given("quarantine_seconds")) command.quarantine_seconds = read_period(fields);
   if (fields.given("threshold_percent"))
     command.threshold_percent = read_small(fields, "threshold_percent", 100);
   if (fields.given("metadata")) command.metadata = fields.metadata_patch("metadata");

@@ -1,9 +1,10 @@
-// Adds and removes observations, and maintains each network's cache of the free addresses that have
-// no recent observation. This work is not counted in steps(). All nodes must count the same number
-// of steps, but they build their caches at different times.
+// Adds and removes observations and vacated ranges, and maintains each network's cache of the free
+// addresses that they leave. This work is not counted in steps(). All nodes must count the same
+// number of steps, but they build their caches at different times.
 #include <algorithm>
 #include <vector>
 
+#include "base/assert.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/index/observations/finding_index.hpp"
 #include "ipam/index/texts/text_index.hpp"
@@ -15,25 +16,41 @@
 namespace ipam {
 namespace {
 
-// Maintains `cache`, which holds the addresses of `source` that have no recent observation.
+// Maintains `cache`, which holds subsets of `source`.
 struct UnobservedUpkeep {
-  const ObservationTable& observations;
+  const AddressPlan& plan;
   const NetworkState& state;
   const AddressSet& source;
   Unobserved& cache;
+  const ObservationTable& observations = plan.observations();
 
-  const AddressSet& on(Day today) const {
-    if (observations.size() == 0) return source;
+  const AddressSet& unvacated() const {
+    if (plan.vacated().size() == 0) return source;
+    bring_up_to_date();
+    return cached_unvacated();
+  }
+
+  const AddressSet& allocatable() const {
+    if (observations.size() == 0) return unvacated();
+    bring_up_to_date();
+    return cache.set ? *cache.set : cached_unvacated();
+  }
+
+  const AddressSet& cached_unvacated() const { return cache.unvacated ? *cache.unvacated : source; }
+
+  void bring_up_to_date() const {
+    const Day today = plan.today();
+    if (cache.unvacated && cache.day != today) cache.is_valid = false;
     if (cache.is_valid && cache.set && cache.day != today) age(today);
-    if (!cache.is_valid) {
-      cache = {.day = today, .is_valid = true};
-      const UsableRange& usable = state.usable;
-      if (observations.first_in(state.network.vrf, usable.first, usable.last.value)) {
-        cache.set = std::make_unique<AddressSet>(usable.first.value, usable.last.value);
-        refresh(usable.first.value, usable.last.value);
-      }
-    }
-    return cache.set ? *cache.set : source;
+    if (cache.is_valid) return;
+    cache = {.day = today, .is_valid = true};
+    const VrfId vrf = state.network.vrf;
+    const auto& [first, last, count] = state.usable;
+    if (plan.vacated().first_in(vrf, first, last.value) != nullptr)
+      cache.unvacated = std::make_unique<AddressSet>(first.value, last.value);
+    if (observations.first_in(vrf, first, last.value))
+      cache.set = std::make_unique<AddressSet>(first.value, last.value);
+    refresh(first.value, last.value);
   }
 
   // Updates the cache for a new day. It reads every observation of the network, but changes the set
@@ -55,29 +72,56 @@ struct UnobservedUpkeep {
     if (!cache.is_valid) return;
     const VrfId vrf = state.network.vrf;
     const Family family = state.network.prefix.base.family;
-    if (!cache.set) {
-      cache.is_valid = !observations.first_in(vrf, {family, first}, last);
+    if ((!cache.unvacated && plan.vacated().first_in(vrf, {family, first}, last) != nullptr) ||
+        (!cache.set && observations.first_in(vrf, {family, first}, last))) {
+      cache.is_valid = false;
       return;
     }
-    take_runs(*cache.set, first, last);
-    for (auto run = source.run_from(first); run && run->first <= last;
-         run = source.run_from(run->last + 1)) {
+    if (cache.unvacated)
+      copy_runs(source, *cache.unvacated, first, last, [&](U128 from, U128 to, const auto& omit) {
+        plan.vacated().visit(vrf, {family, from}, to, cache.day, [&](const VacatedRange& part) {
+          omit(part.first.value, part.last.value);
+          return true;
+        });
+      });
+    if (cache.set)
+      copy_runs(cached_unvacated(), *cache.set, first, last,
+                [&](U128 from, U128 to, const auto& omit) {
+                  observations.visit(vrf, {family, from}, to, [&](PackedObservation one) {
+                    if (is_recent(one.last_seen(), cache.day)) omit(one.value(), one.value());
+                    return true;
+                  });
+                });
+  }
+
+  // Makes `copy` equal to `original` in [first, last], except for what `find_holes` omits from each
+  // run, in ascending order.
+  static void copy_runs(const AddressSet& original, AddressSet& copy, U128 first, U128 last,
+                        const auto& find_holes) {
+    take_runs(copy, first, last);
+    for (auto run = original.run_from(first); run && run->first <= last;
+         run = original.run_from(run->last + 1)) {
       U128 from = std::max(run->first, first);
       const U128 to = std::min(run->last, last);
       bool has_rest = true;
-      observations.visit(vrf, {family, from}, to, [&](PackedObservation one) {
-        if (!is_recent(one.last_seen(), cache.day)) return true;
-        const U128 seen = one.value();
-        if (seen > from) cache.set->give_back(from, seen - 1);
-        has_rest = seen < to;
-        from = seen + 1;
-        return true;
+      find_holes(from, to, [&](U128 hole_first, U128 hole_last) {
+        if (hole_first > from) copy.give_back(from, hole_first - 1);
+        has_rest = hole_last < to;
+        from = hole_last + 1;
       });
-      if (has_rest) cache.set->give_back(from, to);
+      if (has_rest) copy.give_back(from, to);
       if (to == last) break;
     }
   }
 };
+
+UnobservedUpkeep upkeep_of_free(const AddressPlan& plan, const NetworkState& state) {
+  return {plan, state, state.free, state.unobserved};
+}
+
+UnobservedUpkeep upkeep_of_withheld(const AddressPlan& plan, const NetworkState& state) {
+  return {plan, state, state.withheld->nobodys, state.withheld->unobserved};
+}
 
 bool has_texts_of(PackedObservation stored, const Observation& seen) {
   if (!stored) return false;
@@ -88,19 +132,60 @@ bool has_texts_of(PackedObservation stored, const Observation& seen) {
 }  // namespace
 
 const AddressSet& AddressPlan::allocatable(const NetworkState& state) const {
-  return UnobservedUpkeep{observations_, state, state.free, state.unobserved}.on(today_);
+  return upkeep_of_free(*this, state).allocatable();
 }
 
 const AddressSet& AddressPlan::allocatable_withheld(const NetworkState& state) const {
-  const Withheld& withheld = *state.withheld;
-  return UnobservedUpkeep{observations_, state, withheld.nobodys, withheld.unobserved}.on(today_);
+  return upkeep_of_withheld(*this, state).allocatable();
+}
+
+const AddressSet& AddressPlan::unvacated(const NetworkState& state) const {
+  return upkeep_of_free(*this, state).unvacated();
+}
+
+const AddressSet& AddressPlan::unvacated_withheld(const NetworkState& state) const {
+  return upkeep_of_withheld(*this, state).unvacated();
 }
 
 void AddressPlan::refresh_unobserved(const NetworkState& state, U128 first, U128 last) const {
-  UnobservedUpkeep{observations_, state, state.free, state.unobserved}.refresh(first, last);
-  if (const Withheld* const withheld = state.withheld.get())
-    UnobservedUpkeep{observations_, state, withheld->nobodys, withheld->unobserved}.refresh(first,
-                                                                                            last);
+  upkeep_of_free(*this, state).refresh(first, last);
+  if (state.withheld) upkeep_of_withheld(*this, state).refresh(first, last);
+}
+
+std::vector<const NetworkState*> AddressPlan::networks_over(VrfId vrf, const Address& first,
+                                                            const Address& last) const {
+  std::vector<const NetworkState*> found;
+  const PrefixTree<NetworkState>& tree = vrfs_.at(vrf).tree;
+  const Prefix single{first, bits_of(first.family)};
+  tree.for_each_containing(single, [&](const NetworkState& around) {
+    if (around.network.prefix.contains(last)) found.clear();
+    found.push_back(&around);
+  });
+  if (first < last)
+    tree.visit_from({first, single.length + 1}, [&](const NetworkState& next) {
+      if (last < next.network.prefix.base) return false;
+      found.push_back(&next);
+      return true;
+    });
+  return found;
+}
+
+void AddressPlan::replace_vacated(VacatedRange place, bool is_put) {
+  const VacatedRange* const there = vacated_.first_in(place.vrf, place.first, place.first.value);
+  ASSERT(there != nullptr ? there->first == place.first : is_put);
+  const Address last = there != nullptr ? std::max(there->last, place.last) : place.last;
+  const auto networks = networks_over(place.vrf, place.first, last);
+  for (const NetworkState* const state : networks) before_change(state);
+  if (const auto old = vacated_.remove(place.vrf, place.first))
+    journal_.note([old = *old](AddressPlan& plan) { plan.put_vacated(old); });
+  else
+    journal_.note([place](AddressPlan& plan) { plan.remove_vacated(place); });
+  if (is_put) vacated_.add(place);
+  for (const NetworkState* const state : networks) {
+    const U128 from = std::max(place.first, state->usable.first).value;
+    const U128 to = std::min(last, state->usable.last).value;
+    if (from <= to) refresh_unobserved(*state, from, to);
+  }
 }
 
 void AddressPlan::put_observation(const Observation& observation) {
@@ -123,7 +208,12 @@ void AddressPlan::put_observation(const Observation& observation) {
   if (text_index_ && state != nullptr)
     if (const PackedAllocation host = state->first_allocation_in(address.value, address.value))
       text_index_->note_observation(host.id());
-  if (state != nullptr) refresh_unobserved(*state, address.value, address.value);
+  if (state != nullptr) after_observation(*state, address);
+}
+
+void AddressPlan::after_observation(const NetworkState& state, const Address& address) const {
+  refresh_unobserved(state, address.value, address.value);
+  UsageIndex::note_observation(state);
 }
 
 std::size_t AddressPlan::remove_observations(VrfId vrf, const Address& first, U128 last) {
@@ -137,7 +227,7 @@ std::size_t AddressPlan::remove_observations(VrfId vrf, const Address& first, U1
     observations_.remove(vrf, address);
     forget_findings(vrf, address, address);
     if (finding_index_) finding_index_->forget_texts(vrf, address, address.value);
-    if (state != nullptr) refresh_unobserved(*state, address.value, address.value);
+    if (state != nullptr) after_observation(*state, address);
     ++count;
   }
   return count;

@@ -1,5 +1,5 @@
-// The cache behind AddressPlan::allocatable() and AddressPlan::allocatable_withheld(). It is not
-// part of the replicated state. This code does no I/O.
+// The cache behind AddressPlan::allocatable() and its relatives. It is not part of the replicated
+// state. This code does no I/O.
 #pragma once
 
 #include <memory>
@@ -9,11 +9,11 @@
 
 namespace ipam {
 
+// Two subsets of a source set, such as the network's free addresses, as of `day`. If `is_valid` is
+// true, a null set has no range or observation to leave out, and equals the one before it.
 struct Unobserved {
-  // The addresses of the source set (such as the network's free addresses) that have no recent
-  // observation as of `day`. If `is_valid` is true and this is null, no address of the source set
-  // has any observation.
-  std::unique_ptr<AddressSet> set = {};
+  std::unique_ptr<AddressSet> unvacated = {};  // the addresses of the source that are not vacated
+  std::unique_ptr<AddressSet> set = {};        // those of them without a recent observation
   Day day = 0;
   bool is_valid = false;
 };

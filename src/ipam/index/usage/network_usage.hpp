@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -42,12 +43,21 @@ class DailyChanges {
 using HostChanges = DailyChanges<std::int64_t>;
 using SubnetChanges = DailyChanges<U128>;
 
+// What the pools' addresses show besides the latest report of their use.
+struct PoolArrivals {
+  Day since = 0;  // the day of that report
+  // The allocations that no report has seen, and the clients that the pools have taken back.
+  U128 arrived = 0;
+  U128 observed = 0;  // the unallocated addresses with an observation
+};
+
 // Counts of usable addresses, including the gateway.
 struct ReservedSums {
   U128 all = 0;
   U128 in_pools = 0;
   U128 held_in_pools = 0;  // These are allocated or quarantined.
   std::vector<std::pair<U128, U128>> pools;  // the first and last usable address of each pool
+  std::optional<PoolArrivals> arrivals;
 };
 
 // Frequent writes update these sums. The others discard them, and the next read counts again.

@@ -4,6 +4,7 @@
 
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 
 namespace ipam {
 namespace {
@@ -56,13 +57,17 @@ U128 free_for_subnets(const NetworkState& state, const AddressSet& free) {
   return free.free_count() + std::min(ends, saturated_size(prefix) - free.free_count());
 }
 
-SupplyUse measure_subnets(const NetworkState& state, const AddressSet& free, const SupplyUse& hosts,
-                          Day today) {
+SupplyUse measure_subnets(const AddressPlan& plan, const NetworkState& state,
+                          const SupplyUse& hosts, Day today) {
   SupplyUse use{.size = saturated_size(state.network.prefix)};
   // If a parent also serves hosts, its static supply accounts for the space outside its children.
   const bool serves_hosts = state.network.status() != NetworkStatus::container &&
                             !state.allocations.empty() && hosts.size > 0;
-  if (!serves_hosts) use.used = use.size - free_for_subnets(state, free);
+  if (!serves_hosts) {
+    use.used = use.size - free_for_subnets(state, plan.allocatable(state));
+    use.vacated =
+        free_for_subnets(state, state.free) - free_for_subnets(state, plan.unvacated(state));
+  }
   if (state.children_count == 0) return use;
   const SubnetChanges& changes = *state.usage.subnets;
   use.used = std::max(use.used, changes.total());  // A subnet can consist of the first address.
@@ -99,6 +104,39 @@ U128 vacant_in_ranges(const NetworkState& state, const AddressSet& vacant) {
   return gateway ? count - vacant.free_count(*gateway, *gateway) : count;
 }
 
+PoolArrivals count_arrivals(const AddressPlan& plan, const NetworkState& state, Day since) {
+  PoolArrivals counts{since};
+  const VrfId vrf = state.network.vrf;
+  const Family family = state.network.prefix.base.family;
+  for (const auto& [first, last] : state.usage.reserved->pools) {
+    for (auto it = state.allocations.lower_bound(first);
+         it != state.allocations.end() && (*it).first_value() <= last; ++it)
+      if (const PackedAllocation host = *it;
+          usage_day(host.allocated_at()) >= since && !plan.observations().find(vrf, host.first()))
+        counts.arrived += std::min(host.last().value, last) - host.first_value() + 1;
+    plan.observations().visit(vrf, {family, first}, last, [&](PackedObservation one) {
+      if (state.withheld_in(one.value(), one.value()) == 0) return true;
+      const Observation seen = one.unpacked(vrf);
+      ++counts.observed;
+      if (is_leaving(seen) && seen.released_on >= since) ++counts.arrived;
+      return true;
+    });
+  }
+  return counts;
+}
+
+// A report counts the pools' addresses once. What has arrived since is added to its count, but only
+// as far as the allocations and observations can explain the sum, because the report may be of the
+// same day.
+void add_arrivals(const AddressPlan& plan, const NetworkState& state, MeasuredUse& use) {
+  PoolPeak& peak = use.peaks.latest;
+  if (peak.day == 0) return;
+  std::optional<PoolArrivals>& known = state.usage.reserved->arrivals;
+  if (!known || known->since != peak.day) known = count_arrivals(plan, state, peak.day);
+  const U128 sum = std::min(peak.count + known->arrived, use.pools.used + known->observed);
+  peak.count = static_cast<std::uint64_t>(std::clamp<U128>(sum, peak.count, UINT64_MAX));
+}
+
 }  // namespace
 
 MeasuredUse UsageIndex::measure(NetworkId id) const {
@@ -108,9 +146,12 @@ MeasuredUse UsageIndex::measure(NetworkId id) const {
   use.today = std::max(plan_.today(), usage_day(clock_));
   measure_addresses(state, use);
   use.hosts.history = history_of_hosts(state, use.today);
-  if (use.pools.size > 0) use.peaks = plan_.pool_use(id);
+  if (use.pools.size > 0) {
+    use.peaks = plan_.pool_use(id);
+    add_arrivals(plan_, state, use);
+  }
   if (state.children_count > 0 || state.network.status() == NetworkStatus::container)
-    use.subnets = measure_subnets(state, plan_.allocatable(state), use.hosts, use.today);
+    use.subnets = measure_subnets(plan_, state, use.hosts, use.today);
   return use;
 }
 
@@ -136,8 +177,11 @@ void UsageIndex::measure_addresses(const NetworkState& state, MeasuredUse& use) 
     }
   }
   use.hosts.used = use.hosts.size - plan_.allocatable(state).free_count();
-  if (use.ranges.size > 0)
-    use.ranges.used = use.ranges.size - vacant_in_ranges(state, plan_.allocatable_withheld(state));
+  use.hosts.vacated = state.free.free_count() - plan_.unvacated(state).free_count();
+  if (use.ranges.size == 0) return;
+  use.ranges.used = use.ranges.size - vacant_in_ranges(state, plan_.allocatable_withheld(state));
+  use.ranges.vacated = vacant_in_ranges(state, state.withheld->nobodys) -
+                       vacant_in_ranges(state, plan_.unvacated_withheld(state));
 }
 
 UsageHistory UsageIndex::history_of_hosts(const NetworkState& state, Day today) const {
@@ -207,6 +251,10 @@ void UsageIndex::note_reservation(const NetworkState& state, const Reservation& 
   state.usage.reserved.reset();
   if (state.first_allocation_in(reservation.first.value, reservation.last.value))
     state.usage.hosts.reset();
+}
+
+void UsageIndex::note_observation(const NetworkState& state) {
+  if (state.usage.reserved) state.usage.reserved->arrivals.reset();
 }
 
 void UsageIndex::note_ended(const Allocation& allocation) {

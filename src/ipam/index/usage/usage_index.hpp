@@ -34,6 +34,9 @@ struct SupplyUse {
   U128 size = 0;
   U128 used = 0;
   UsageHistory history = {};
+  U128 vacated = 0;  // These count as used, but will be free again without anybody's help.
+
+  U128 lasting() const { return used - vacated; }
 };
 
 // The gateway belongs to none of the supplies.
@@ -69,6 +72,8 @@ class UsageIndex {
   static void note_subnet(const NetworkState& parent, const NetworkState& child, int sign);
   // Call this when a reservation is added or removed.
   static void note_reservation(const NetworkState& state, const Reservation& reservation);
+  // Call this when an observation in the network changes.
+  static void note_observation(const NetworkState& state);
   // Without ended allocations, short leases would look like rapid growth. This call cannot be
   // rolled back. REQUIRES: the command is complete, or the reservations are loaded.
   void note_ended(const Allocation& allocation);

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "ipam/model/model.hpp"
 
 namespace ipam {
@@ -13,20 +15,29 @@ namespace ipam {
 inline constexpr std::string_view dhcp_pool_tag = "dhcp";
 // A shorter `dhcp.lease` is invalid, and does not reach a DHCP server.
 inline constexpr std::uint32_t dhcp_lease_seconds_min = 60;
+inline constexpr std::string_view dhcp_lease_key = "dhcp.lease";
 
-// What the addresses that leave a pool wait for, besides the quarantine period of their network.
+// Returns the seconds of a valid `dhcp.lease`. Decisions depend on this, so it must not change.
+inline std::optional<std::uint32_t> parse_dhcp_lease(std::string_view text) {
+  const auto seconds = base::parse_integer<std::uint32_t>(base::trim(text));
+  return seconds >= dhcp_lease_seconds_min ? seconds : std::nullopt;
+}
+
+// How addresses leave a pool.
 enum class PoolExit : std::uint8_t {
-  after_leases,
-  forced,  // The caller knows that no client has a lease, or no network remains to hold them.
+  edit,
+  forced,        // The caller knows that no client has a lease.
+  with_network,  // The network is deleted.
   undo,
+  with_undone_network,  // An undo removes the network.
 };
 
 inline bool is_dhcp_pool(const Reservation& reservation) {
   return std::ranges::find(reservation.tags, dhcp_pool_tag) != reservation.tags.end();
 }
 
-// Returns true if the addresses are in quarantine because they left a DHCP pool, rather than
-// because an allocation ended.
+// Returns true if the addresses are in quarantine because they left a DHCP pool under a command
+// version before 13, rather than because an allocation ended.
 inline bool follows_dhcp_pool(const Quarantine& quarantine) { return !quarantine.allocation_id; }
 
 }  // namespace ipam

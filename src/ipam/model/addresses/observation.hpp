@@ -15,6 +15,11 @@ namespace ipam {
 using Day = std::uint32_t;  // UTC days since 1970
 // REQUIRES: 0 <= time <= time_ms_max.
 constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / 86'400'000); }
+// Formats the day like "2024-01-15".
+inline std::string date_text(Day day) {
+  const std::string time = to_rfc3339(TimeMs{day} * 86'400'000);
+  return time.substr(0, time.find('T'));
+}
 
 // Automatic allocation skips an address for this many days after the day on which it was seen.
 inline constexpr Day observation_days_max = 30;

@@ -215,4 +215,15 @@ struct ForgetObservations {
   friend bool operator==(const ForgetObservations&, const ForgetObservations&) = default;
 };
 
+// Declares that no device uses the vacated addresses of a range any more. It is audited.
+struct ForgetVacated {
+  static constexpr CommandTraits traits{.since = 13, .permission = Permission::targets,
+                                        .in_transaction = false, .cost = CommandCost::one_record};
+  VrfReference vrf = vrf_default;
+  AddressRange within = {};
+
+  static void fields(auto& it, auto visit) { visit(it.vrf, it.within); }
+  friend bool operator==(const ForgetVacated&, const ForgetVacated&) = default;
+};
+
 }  // namespace ipam

@@ -48,11 +48,12 @@ struct CreateNetwork {
   base::Boxed<NetworkExtras> extras = {};
   VlanId vlan = {};  // links the metadata to this VLAN
   base::Boxed<NetworkModel> like = {};
+  bool states_quarantine = false;  // Even a period of 0 replaces that of the hosts it takes over.
 
   // The codec writes the VRF and the extras, if there are any, before these fields.
   static void fields(auto& it, auto visit) {
     visit(it.prefix, it.description, it.tags, it.quarantine_seconds, base::since(3, it.vlan));
-    visit(base::since(10, it.like));
+    visit(base::since(10, it.like), base::since(13, it.states_quarantine));
   }
   friend bool operator==(const CreateNetwork&, const CreateNetwork&) = default;
 };

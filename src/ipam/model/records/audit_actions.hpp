@@ -27,8 +27,8 @@ inline constexpr auto audit_actions = std::to_array<std::string_view>({
     "observations_forgotten", "person_resumed", "person_suspended", "person_updated", "pool_low",
     "reservation_created", "reservation_deleted", "reservation_updated", "restored", "signed_in",
     "signed_out", "threshold_cleared", "threshold_reached", "token_created", "token_revoked",
-    "token_updated", "unknown_hosts_found", "vlan_created", "vlan_deleted", "vlan_updated",
-    "vrf_created", "vrf_deleted", "vrf_updated", "write_undone",
+    "token_updated", "unknown_hosts_found", "vacated_forgotten", "vlan_created", "vlan_deleted",
+    "vlan_updated", "vrf_created", "vrf_deleted", "vrf_updated", "write_undone",
 });
 static_assert(std::ranges::is_sorted(audit_actions));
 

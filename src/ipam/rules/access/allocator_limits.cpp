@@ -57,10 +57,11 @@ std::string editor_purpose_of_metadata(const Decision& decision, const Metadata&
 }
 
 std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
-                                     const AddressRange& range, AllocationId restored) {
+                                     const AddressRange& range, bool takes_vacated,
+                                     AllocationId restored) {
   // Ignore observations, so that an allocator may allocate an address at which a scan has found a
   // host. Recording such hosts is routine work for an allocator.
-  Claim claim{.overrides = {.observation = true}};
+  Claim claim{.overrides = {.observation = true}, .takes_vacated = takes_vacated};
   if (restored)
     claim.is_own = [restored](const Quarantine& one) { return one.allocation_id == restored; };
   const auto found = find_obstacle(plan, network, range, claim);
@@ -71,6 +72,9 @@ std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState
   if (const auto* const waiting = std::get_if<obstacle::InQuarantine>(&*found))
     return fmt::format("to allocate {}, which is in quarantine",
                        to_string(std::max(range.first, waiting->quarantine->first)));
+  if (const auto* const vacated = std::get_if<obstacle::Vacated>(&*found))
+    return fmt::format("to allocate {}, which has left a DHCP pool",
+                       to_string(vacated->part.first));
   const std::string part =
       range.first <= range.last ? withheld_part_of(network, range.first, range.last) : "";
   return "to allocate " + (part.empty() ? "an address that is not free" : part);

@@ -17,8 +17,10 @@ std::string editor_purpose_of_metadata(const Decision& decision, const Metadata&
 
 // Checks the allocation of a range. An allocator may allocate only free addresses in an active
 // network. The quarantine that the release of `restored` began does not count.
+// `takes_vacated` is that of the Claim.
 std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
-                                     const AddressRange& range, AllocationId restored = {});
+                                     const AddressRange& range, bool takes_vacated,
+                                     AllocationId restored = {});
 
 // Checks a change to an existing allocation. An allocator may not change an allocation that is on
 // the gateway, in a reservation or outside the usable range. The network's status is ignored, so

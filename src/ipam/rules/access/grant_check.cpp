@@ -180,6 +180,10 @@ struct GrantCheck {
     for (const PoolCount& one : command.pools) add(plan.network(one.network_id));
     return needs.positions.empty() ? somewhere(Role::editor) : check_needs(decision, needs);
   }
+  Result operator()(const ForgetVacated& command) const {
+    const auto& [first, last] = command.within;
+    return (*this)(ForgetObservations{command.vrf, cover_of(first, last)});
+  }
   Result operator()(const ForgetObservations& command) const {
     const VrfState* const vrf = plan.vrf(command.vrf);
     if (vrf == nullptr) return std::nullopt;

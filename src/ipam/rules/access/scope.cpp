@@ -115,6 +115,7 @@ struct ScopeCheck {
   Result operator()(const RenewLease& command) const { return in(command.id); }
   Result operator()(const Observe& command) const { return in(command.vrf); }
   Result operator()(const ForgetObservations& command) const { return in(command.vrf); }
+  Result operator()(const ForgetVacated& command) const { return in(command.vrf); }
   // The decision checks the VRF of each network and of its contents.
   Result operator()(const Undo& command) const {
     for (const Reversal& reversal : command.reversals)

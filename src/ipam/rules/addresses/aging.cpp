@@ -9,6 +9,7 @@
 #include "ipam/model/addresses/host_macs.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/addresses/vacating.hpp"
 
 namespace ipam {
 namespace {
@@ -227,6 +228,7 @@ void copy_departures(Decision& decision, const Network& network, VrfId to) {
 }
 
 void forget_outdated(AddressPlan& plan, std::vector<Change>& changes) {
+  forget_past_vacated(plan, changes);
   const DepartureTable& departures = plan.departures();
   for (std::size_t count = 0; count < observations_pruned_max; ++count) {
     if (departures.size() == 0) break;

@@ -29,8 +29,9 @@ void note_remaining_host(Decision& decision, VrfId vrf, const Allocation& ended)
 // Call this before a network moves to another VRF. The originals stay in case it moves back.
 void copy_departures(Decision& decision, const Network& network, VrfId to);
 
-// Deletes the departures and the observations of unallocated addresses that are no longer recent.
-// The first log entry of each day calls it, so it also covers networks that nobody reports on.
+// Deletes the vacated ranges that have ended, and the departures and the observations of
+// unallocated addresses that are no longer recent. The first log entry of each day calls it, so it
+// also covers networks that nobody reports on.
 void forget_outdated(AddressPlan& plan, std::vector<Change>& changes);
 
 }  // namespace ipam

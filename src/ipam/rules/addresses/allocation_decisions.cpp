@@ -13,6 +13,7 @@
 #include "ipam/rules/addresses/reuse.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/addresses/taking.hpp"
+#include "ipam/rules/addresses/vacated_texts.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/tenants.hpp"
 
@@ -69,6 +70,13 @@ struct Refusal {
   Error operator()(obstacle::InQuarantine found) const {
     return in_quarantine(*found.quarantine, advice);
   }
+  Error operator()(const obstacle::Vacated& found) const {
+    const Vrf& vrf = decision.plan.vrf(found.part.vrf)->vrf;
+    return {ErrorCode::address_in_quarantine,
+            fmt::format("{} and may still be leased through {}, unless you end that with {}; {}",
+                        vacated_origin(found.part), date_text(found.part.last_day),
+                        forgetting_command(vrf, {&found.part, 1}), advice)};
+  }
   Error operator()(obstacle::Reserved found) const {
     return in_reservation(*found.reservation, advice);
   }
@@ -82,7 +90,8 @@ std::optional<Error> check_withheld_address(Decision& decision, const NetworkSta
                                             const Allocation& allocation, const Claim& claim) {
   const AddressRange range{allocation.first, allocation.last};
   if (decision.permissions == nullptr) return std::nullopt;
-  const std::string purpose = editor_purpose_of_taking(decision.plan, state, range);
+  const std::string purpose =
+      editor_purpose_of_taking(decision.plan, state, range, claim.takes_vacated);
   if (purpose.empty() || find_obstacle(decision, state, range, claim)) return std::nullopt;
   return check_role_in(decision, Role::editor, state.network, purpose);
 }
@@ -124,7 +133,7 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
   const bool was_reached = state.is_threshold_reached();
   if (const auto found = take_addresses(decision, state, allocation, claim))
     return std::visit(Refusal{decision, state, allocation.first, count}, *found);
-  if (decision.vacated != nullptr) decision.vacated->note_taken(allocation);
+  if (decision.released != nullptr) decision.released->note_taken(allocation);
   if (claim.overrides.observation) warn_of_other_device(decision, state.network.vrf, allocation);
   ++decision.counters.next_allocation;
   decision.changes.emplace_back(std::in_place_type<AllocationPut>, allocation);
@@ -139,9 +148,10 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
 // Returns the number of free addresses that the command could have had without observations.
 U128 skipped_count(const AddressPlan& plan, const NetworkState& state, const Allocate& command) {
   const AddressSet& allocatable = plan.allocatable(state);
-  if (allocatable.free_count() == state.free.free_count()) return 0;
+  const AddressSet& unvacated = plan.unvacated(state);
+  if (allocatable.free_count() == unvacated.free_count()) return 0;
   const AllocateOptions options = command.options.value_or_default();
-  return Placement(state, state.free, options, 0).free_count() -
+  return Placement(state, unvacated, options, 0).free_count() -
          Placement(state, allocatable, options, 0).free_count();
 }
 
@@ -193,6 +203,13 @@ Overrides overrides_of(const AllocateOptions& options, const Network& network,
   return overrides;
 }
 
+// An import or an adoption records a host that already uses its address.
+bool records_host(const Decision& decision, const Network& network, const Allocate& command) {
+  const AllocateOptions& options = *command.options;
+  return decision.is_importing || (options.adopts == true && command.count == 1 &&
+                                   decision.plan.observations().find(network.vrf, *options.ip));
+}
+
 Outcome allocate_in_reservation(Decision& decision, const NetworkState& state,
                                 const Allocate& command, const Claim& claim) {
   const ReservationId id = command.options->reservation;
@@ -200,8 +217,8 @@ Outcome allocate_in_reservation(Decision& decision, const NetworkState& state,
   if (reservation == nullptr || reservation->network_id != state.network.id)
     return Error{ErrorCode::reservation_not_found, "reservation not found: " + to_string(id)};
   auto found = free_addresses_in(decision.plan, *reservation, 0, 1, decision.version);
-  while (!found.empty() && decision.vacated != nullptr) {
-    const auto end = decision.vacated->end_of_range(state.network.vrf, found.front());
+  while (!found.empty() && decision.released != nullptr) {
+    const auto end = decision.released->end_of_range(state.network.vrf, found.front());
     if (!end) break;
     decision.plan.note_steps(1);
     found.clear();
@@ -248,8 +265,8 @@ std::optional<U128> sticky_address(Decision& decision, const NetworkState& state
   if (held == nullptr) return std::nullopt;
   const Address& address = held->address;
   // Several hosts of a move may have the same owner.
-  if (decision.vacated != nullptr && decision.vacated->has_moved_host() &&
-      decision.vacated->end_of_range(state.network.vrf, address))
+  if (decision.released != nullptr && decision.released->has_moved_host() &&
+      decision.released->end_of_range(state.network.vrf, address))
     return std::nullopt;
   const auto excludes = [&](const AddressRange& range) {
     return range.first <= address && address <= range.last;
@@ -284,8 +301,10 @@ Outcome allocate_with_options(Decision& decision, const NetworkState& state,
     if (holder) return hostname_in_use(state, command.hostname, holder);
   }
   Claim claim{overrides_of(options, state.network, decision.version)};
-  if (options.ip)
+  if (options.ip) {
+    claim.takes_vacated = records_host(decision, state.network, command);
     return hand_out(decision, state, command, options.ip->value, command.count, claim);
+  }
   if (options.reservation) return allocate_in_reservation(decision, state, command, claim);
   const bool is_sticky = strategy_of(state.network, options) == Strategy::sticky &&
                          !options.owner.empty() && command.count == 1 && !options.scattered;
@@ -366,7 +385,7 @@ Outcome Decision::decide(const Allocate& command) {
       if (!hands_out_addresses(one.network.status())) return false;
       if (has_room_for(command, one, choosable(*this, one))) return true;
       skipped += skipped_count(plan, one, command);
-      if (one.quarantined > 0) full.push_back(&one);
+      if (has_waiting_addresses(plan, one)) full.push_back(&one);
       return false;
     };
     const auto chosen = select_network(
@@ -375,7 +394,7 @@ Outcome Decision::decide(const Allocate& command) {
         has_room);
     if (!chosen && chosen.error().code == ErrorCode::forbidden && !purpose.empty())
       return grant_refusal(*this, "the role editor is required " + purpose);
-    if (!chosen) return with_quarantines(*this, with_skipped(chosen.error(), skipped), full);
+    if (!chosen) return with_waiting(*this, with_skipped(chosen.error(), skipped), full);
     state = chosen.value();
     if (command.options) warn_of_other_tenant(*this, state->network, command.options->metadata);
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
@@ -399,11 +418,12 @@ Outcome Decision::decide(const Allocate& command) {
   if (command.options || (network.extras && network.extras->strategy != Strategy::first)) {
     Outcome outcome = allocate_with_options(*this, *state, command);
     if (auto* const error = std::get_if<Error>(&outcome))
-      *error = with_quarantines(*this, std::move(*error), state);
+      *error = with_waiting(*this, std::move(*error), state,
+                            plan.reservation(command.options.value_or_default().reservation));
     return outcome;
   }
   const auto first = choosable(*this, *state).first_fit(command.count);
-  if (!first) return with_quarantines(*this, network_full(plan, *state, command), state);
+  if (!first) return with_waiting(*this, network_full(plan, *state, command), state);
   return hand_out(*this, *state, command, *first, command.count);
 }
 

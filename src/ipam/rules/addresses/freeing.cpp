@@ -6,29 +6,20 @@
 #include <vector>
 
 #include "base/assert.hpp"
-#include "base/text.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/earlier_moves.hpp"
+#include "ipam/rules/addresses/earlier_pools.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/host_moves.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
+#include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
+#include "ipam/rules/addresses/vacating.hpp"
 
 namespace ipam {
 namespace {
-
-// A DHCP server's own default is unknown, and this covers the usual ones.
-constexpr std::uint32_t assumed_lease_seconds = 86'400;
-
-// Puts the addresses into quarantine, unless `seconds` is 0. `former` is the allocation that held
-// them, or 0 if they were in a DHCP pool.
-void free_addresses(Decision& decision, const Network& network, const AddressRange& range,
-                    AllocationId former, std::uint32_t seconds) {
-  if (seconds == 0) return;
-  const TimeMs ends_at = decision.counters.now + TimeMs{1000} * seconds;
-  decision.put_quarantine({network.id, range.first, range.last, ends_at, former});
-}
 
 // Remembers the owner of a single address, so that the strategy `sticky` can allocate it to that
 // owner again.
@@ -57,6 +48,14 @@ std::optional<ProtectedFrom> protection_of_move(const Decision& decision, const 
     return has_just_moved(decision, ended) ? std::optional(ProtectedFrom::release) : std::nullopt;
   const auto found = decision.host_moves->hosts.find(ended.id);
   return found != decision.host_moves->hosts.end() ? std::optional(found->second) : std::nullopt;
+}
+
+// A lease outlasts the release of its host, so the result is that of importing it again afterwards.
+void keep_lease(Decision& decision, const NetworkState& state, const Observation& seen) {
+  const Sighting lease{seen.address, seen.last_seen, seen.mac, seen.hostname, true,
+                       Evidence::lease};
+  const SightingContext context = decision.plan.sighting_context(state, seen.address, {});
+  put_observations(decision, seen.vrf, {merged(nullptr, seen.vrf, lease, context).value()});
 }
 
 // Deletes the observations of a host that is gone. Outdated observations are deleted too, because
@@ -89,6 +88,7 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
   std::vector<AddressRange> runs;
   bool is_in_run = false;
   std::optional<AddressRange> pooled;
+  std::vector<Observation> leases;
   observations.visit(vrf, ended.first, ended.last.value, [&](PackedObservation one) {
     const Observation seen = one.unpacked(vrf);
     const bool stays =
@@ -96,6 +96,9 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
     if (!stays && is_in_run) runs.back().last = seen.address;
     else if (!stays) runs.push_back({seen.address, seen.address});
     is_in_run = !stays;
+    if (!stays && (seen.evidence & seen_as_lease) != 0 && is_recent(seen.last_seen, today) &&
+        decision.rules.releases_keep_leases)
+      leases.push_back(seen);
     const Reservation* const range =
         stays ? state.first_reservation_in(seen.address.value, seen.address.value) : nullptr;
     if (range != nullptr && is_dhcp_pool(*range))
@@ -103,59 +106,22 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
     return true;
   });
   for (const AddressRange& run : runs) decision.delete_observations(vrf, run.first, run.last);
+  for (const Observation& lease : leases) keep_lease(decision, state, lease);
   if (pooled && ending == Ending::release)
     decision.warn(fmt::format("A host was recently seen at {}, which returns to a DHCP pool. Make "
                               "sure that it has left, or the DHCP server may lease its address.",
                               held_range(pooled->first, pooled->last)));
 }
 
-void append_runs(const AddressSet& set, const FreeRun& within, std::vector<FreeRun>& runs) {
-  for (auto run = set.run_from(within.first); run && run->first <= within.last;
-       run = set.run_from(run->last + 1)) {
-    runs.push_back({std::max(run->first, within.first), std::min(run->last, within.last)});
-    if (run->last >= within.last) return;
-  }
-}
-
-// Frees the addresses in `part` that a DHCP server may have leased. The gateway, allocated
-// addresses and quarantined addresses are skipped.
-void free_leasable(Decision& decision, const NetworkState& state, const FreeRun& part,
-                   std::uint32_t seconds) {
-  std::vector<FreeRun> runs;
-  append_runs(state.free, part, runs);
-  if (state.withheld) append_runs(state.withheld->nobodys, part, runs);
-  decision.plan.note_steps(runs.size());
-  const Family family = state.network.prefix.base.family;
-  const auto free_run = [&](U128 first, U128 last) {
-    free_addresses(decision, state.network, {{family, first}, {family, last}}, {}, seconds);
-  };
-  const auto gateway = state.network.gateway();
-  for (const auto& [first, last] : runs) {
-    if (!gateway || gateway->value < first || last < gateway->value) {
-      free_run(first, last);
-      continue;
-    }
-    if (first < gateway->value) free_run(first, gateway->value - 1);
-    if (gateway->value < last) free_run(gateway->value + 1, last);
-  }
-}
-
-// Returns how long a DHCP client may keep an address that leaves a pool of the network now.
-std::uint32_t lease_seconds_of(const AddressPlan& plan, const Network& network) {
-  std::uint32_t seconds = assumed_lease_seconds;
-  plan.vrf(network.vrf)->tree.for_each_containing(network.prefix, [&](const NetworkState& around) {
-    if (const std::string* const text = find_value(metadata_of(around.network), "dhcp.lease"))
-      seconds = base::parse_integer<std::uint32_t>(*text).value_or(0);
-  });
-  return seconds < dhcp_lease_seconds_min ? assumed_lease_seconds
-                                          : std::min(seconds, quarantine_seconds_max);
-}
-
-std::uint32_t seconds_after_pool(const Decision& decision, const Network& network, PoolExit exit) {
-  if (!decision.rules.pools_follow_quarantine) return 0;
-  if (!decision.rules.former_pools_outlast_leases || exit != PoolExit::after_leases)
-    return network.quarantine_seconds;
-  return std::max(network.quarantine_seconds, lease_seconds_of(decision.plan, network));
+// Returns the addresses of `pool` that are not in `other`, which may be nullptr or no pool.
+std::vector<AddressRange> outside_pool(const Reservation& pool, const Reservation* other) {
+  std::vector<FreeRun> holes;
+  if (other != nullptr && is_dhcp_pool(*other))
+    holes.push_back({other->first.value, other->last.value});
+  std::vector<AddressRange> parts;
+  for (const FreeRun& run : runs_outside({pool.first.value, pool.last.value}, holes))
+    parts.push_back({{pool.first.family, run.first}, {pool.first.family, run.last}});
+  return parts;
 }
 
 }  // namespace
@@ -174,12 +140,14 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending) {
   const AddressRange range{ended.first, ended.last};
   remember_owner(decision, ended);
   const std::optional<ProtectedFrom> move = protection_of_move(decision, ended);
-  if (decision.vacated != nullptr)
-    decision.vacated->add(state.network.vrf, range, move == ProtectedFrom::release);
+  if (decision.released != nullptr)
+    decision.released->add(state.network.vrf, range, move == ProtectedFrom::release);
   forget_ended_host(decision, state.network.vrf, ended, ending, move);
   decision.changes.emplace_back(AllocationPut{std::move(ended)});
-  if (ending != Ending::undo_into_pool)
-    free_addresses(decision, state.network, range, id, state.network.quarantine_seconds);
+  if (const std::uint32_t seconds = state.network.quarantine_seconds;
+      seconds > 0 && ending != Ending::undo_into_pool)
+    decision.put_quarantine({state.network.id, range.first, range.last,
+                             decision.counters.now + TimeMs{1000} * seconds, id});
   decision.audit(expires ? "ip_expired" : "ip_released", to_string(id), std::move(details));
   decision.note_threshold(state, was_reached);
 }
@@ -192,21 +160,12 @@ void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reserv
   if (!is_dhcp_pool(before)) return;
   note_former_clients(decision, before, after != nullptr && is_dhcp_pool(*after) ? after : nullptr);
   const NetworkState& state = *decision.plan.network(before.network_id);
-  const std::uint32_t seconds = seconds_after_pool(decision, state.network, exit);
-  const bool may_be_leased =
-      exit != PoolExit::forced && seconds < lease_seconds_of(decision.plan, state.network);
-  const Family family = before.first.family;
-  const auto leave = [&](U128 first, U128 last) {
-    if (seconds > 0 || may_be_leased)
-      decision.notes.pools.push_back(
-          {state.network.vrf, {family, first}, {family, last}, seconds, may_be_leased});
-    if (seconds > 0) free_leasable(decision, state, {first, last}, seconds);
-  };
-  const U128 first = before.first.value;
-  const U128 last = before.last.value;
-  if (after == nullptr || !is_dhcp_pool(*after)) return leave(first, last);
-  if (before.first < after->first) leave(first, std::min(last, after->first.value - 1));
-  if (after->last < before.last) leave(std::max(first, after->last.value + 1), last);
+  for (const AddressRange& part : outside_pool(before, after)) {
+    if (decision.rules.addresses_are_vacated)
+      give_up_pool(decision, state.network, part, exit);
+    else
+      quarantine_former_pool(decision, state, part, exit);
+  }
 }
 
 void enter_dhcp_pool(Decision& decision, const Reservation& reservation,
@@ -214,25 +173,9 @@ void enter_dhcp_pool(Decision& decision, const Reservation& reservation,
   if (!decision.rules.pools_follow_quarantine || !is_dhcp_pool(reservation)) return;
   warn_of_hosts_in_pool(decision, reservation, before);
   const NetworkState& state = *decision.plan.network(reservation.network_id);
-  const U128 last = reservation.last.value;
-  const std::uint32_t seconds = seconds_after_pool(decision, state.network, PoolExit::after_leases);
-  U128 from = reservation.first.value;
-  while (const Quarantine* const found =
-             decision.plan.first_quarantine_in(reservation.network_id, from, last)) {
-    const U128 to = std::min(found->last.value, last);
-    decision.plan.note_steps(1);
-    if (follows_dhcp_pool(*found)) {
-      if (found->ends_at > decision.counters.now + TimeMs{1000} * seconds)
-        decision.warn(fmt::format(
-            "The DHCP pool ends the quarantine of {}. If the addresses leave it again, they may "
-            "become free before {}.",
-            held_range(std::max(found->first, reservation.first), {found->last.family, to}),
-            to_rfc3339(found->ends_at)));
-      decision.cut_quarantines(state, from, to);
-    }
-    if (to == last) return;
-    from = to + 1;
-  }
+  for (const auto& [first, last] : outside_pool(reservation, before))
+    decision.notes.pooled.push_back({state.network.vrf, first, last});
+  end_quarantines_of_pools(decision, state, {reservation.first, reservation.last});
 }
 
 void warn_of_lost_quarantine(Decision& decision, const Quarantine& quarantine) {

@@ -1,6 +1,6 @@
 // Frees addresses that a host may have used. All such addresses are freed by these functions, which
-// first put them into the network's quarantine. taking.hpp is the counterpart for allocating. This
-// code does no I/O.
+// put them into quarantine or vacate them. taking.hpp is the counterpart for allocating. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +17,11 @@ enum class Ending : std::uint8_t { release, expiry, undo, undo_into_pool };
 // Ends an active allocation, and records the change and its audit entry.
 void end_allocation(Decision& decision, AllocationId id, Ending ending);
 
-// Puts the addresses that have left a DHCP pool into quarantine. Call it after removing or changing
-// a reservation. `before` is the old reservation, and `after` is the new reservation or nullptr.
+// Gives up the addresses that have left a DHCP pool. Call it after removing or changing a
+// reservation. `before` is the old reservation, and `after` is the new reservation or nullptr.
 void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after,
                      PoolExit exit);
-// Ends the quarantine of addresses that left a DHCP pool earlier and are now in a pool again. That
-// is safe because the DHCP server knows which of them are leased. Call it after creating or
+// Hands the addresses that have entered a DHCP pool to the DHCP server. Call it after creating or
 // changing a reservation. `before` is the old reservation or nullptr.
 void enter_dhcp_pool(Decision& decision, const Reservation& reservation, const Reservation* before);
 

@@ -3,6 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string>
+#include <vector>
+
+#include "ipam/rules/addresses/vacated_texts.hpp"
 
 namespace ipam {
 namespace {
@@ -10,12 +14,8 @@ namespace {
 // An error is not counted against the cost of a command, so its search needs a limit of its own.
 constexpr std::size_t quarantines_read_max = 1000;
 
-}  // namespace
-
-Error with_quarantines(const Decision& decision, Error error,
-                       std::span<const NetworkState* const> networks) {
-  if (!decision.rules.full_networks_name_quarantines || error.code != ErrorCode::network_full)
-    return error;
+std::string quarantines_text(const Decision& decision,
+                             std::span<const NetworkState* const> networks) {
   U128 count = 0;
   U128 earliest_count = 0;
   TimeMs earliest = time_ms_max;
@@ -34,12 +34,60 @@ Error with_quarantines(const Decision& decision, Error error,
       from = one->last.value + 1;
     }
   }
-  if (count == 0) return error;
-  error.detail += fmt::format(
+  if (count == 0) return "";
+  return fmt::format(
       "; {} in quarantine{} until {}",
       count == 1 ? "1 address is" : to_string(count) + " addresses are",
       earliest_count == count ? "" : fmt::format(", {} of them", to_string(earliest_count)),
       to_rfc3339(earliest));
+}
+
+// Names the vacated addresses that the request could otherwise have had in one network.
+std::string vacated_text(const Decision& decision, const NetworkState& state,
+                         const Reservation* source) {
+  const AddressPlan& plan = decision.plan;
+  const Network& network = state.network;
+  const Address first = source != nullptr ? source->first : network.prefix.base;
+  const Address last = source != nullptr ? source->last : network.prefix.last();
+  const AddressSet& unused = source != nullptr ? state.withheld->nobodys : state.free;
+  std::vector<VacatedRange> ranges;
+  U128 count = 0;
+  plan.vacated().visit(network.vrf, first, last.value, plan.today(), [&](const auto& part) {
+    const U128 here = unused.free_count(part.first.value, part.last.value);
+    if (here > 0) ranges.push_back(part);
+    count += here;
+    return true;
+  });
+  if (count == 0) return "";
+  const auto [soonest, latest] = std::ranges::minmax(ranges, {}, &VacatedRange::last_day);
+  const std::string fact = fmt::format(
+      "; {} vacated{} through {}",
+      count == 1 ? "1 address is" : to_string(count) + " addresses are",
+      soonest.last_day == latest.last_day ? "" : ", some of them", date_text(soonest.last_day));
+  // What the refused write itself has vacated cannot be forgotten beforehand.
+  const auto is_here = [&](const VacatedRange& one) {
+    return one.vrf == network.vrf && one.first <= last && first <= one.last;
+  };
+  if (std::ranges::any_of(decision.notes.vacated, is_here)) return fact;
+  return fmt::format("{}; if no device uses {} any more, run {}", fact, count == 1 ? "it" : "them",
+                     forgetting_command(plan.vrf(network.vrf)->vrf, ranges));
+}
+
+}  // namespace
+
+bool has_waiting_addresses(const AddressPlan& plan, const NetworkState& state) {
+  return state.quarantined > 0 || plan.unvacated(state).free_count() < state.free.free_count();
+}
+
+Error with_waiting(const Decision& decision, Error error,
+                   std::span<const NetworkState* const> networks, const Reservation* source) {
+  if (!decision.rules.full_networks_name_quarantines || error.code != ErrorCode::network_full)
+    return error;
+  error.detail += quarantines_text(decision, networks);
+  std::string vacated;
+  for (const NetworkState* const state : networks)
+    if (vacated.empty()) vacated = vacated_text(decision, *state, source);
+  error.detail += vacated;
   return error;
 }
 

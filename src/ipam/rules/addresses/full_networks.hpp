@@ -1,4 +1,4 @@
-// Explains why networks that seem to have room could not serve a request. This code does no I/O.
+// Tells a client that finds no room which addresses will become free. This code does no I/O.
 #pragma once
 
 #include <span>
@@ -7,12 +7,18 @@
 
 namespace ipam {
 
-// Adds to an error how many addresses of the networks are in quarantine, and until when.
-Error with_quarantines(const Decision& decision, Error error,
-                       std::span<const NetworkState* const> networks);
+// Returns true if some addresses of the network are in quarantine, or free except for being
+// vacated.
+bool has_waiting_addresses(const AddressPlan& plan, const NetworkState& state);
 
-inline Error with_quarantines(const Decision& decision, Error error, const NetworkState* network) {
-  return with_quarantines(decision, std::move(error), {&network, 1});
+// Adds the quarantines and the vacated addresses of the networks to a network_full error, and
+// returns any other error unchanged. `source` is the reservation that the request allocates from.
+Error with_waiting(const Decision& decision, Error error,
+                   std::span<const NetworkState* const> networks,
+                   const Reservation* source = nullptr);
+inline Error with_waiting(const Decision& decision, Error error, const NetworkState* network,
+                          const Reservation* source = nullptr) {
+  return with_waiting(decision, std::move(error), std::span(&network, 1), source);
 }
 
 }  // namespace ipam

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
@@ -150,6 +151,7 @@ Outcome Decision::decide(const RenewLease& command) {
 
 Outcome Decision::decide(const Release& command) {
   if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
+  if (command.is_move) give_up_host(*this, plan.allocation(command.id));
   end_allocation(*this, command.id, Ending::release);
   return std::monostate();
 }

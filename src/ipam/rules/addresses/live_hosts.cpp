@@ -29,7 +29,7 @@ bool may_be_other_device(const Decision& decision, const Observation& seen,
 
 }  // namespace
 
-void Vacated::add(VrfId vrf, const AddressRange& range, bool has_moved) {
+void ReleasedRanges::add(VrfId vrf, const AddressRange& range, bool has_moved) {
   has_moved_host_ = has_moved_host_ || has_moved;
   AddressRange joined = range;
   for (auto next = ranges_.upper_bound({vrf, range.last}); next != ranges_.begin();) {
@@ -44,7 +44,7 @@ void Vacated::add(VrfId vrf, const AddressRange& range, bool has_moved) {
   ranges_[{vrf, joined.first}] = joined.last;
 }
 
-std::optional<U128> Vacated::end_of_range(VrfId vrf, const Address& address) const {
+std::optional<U128> ReleasedRanges::end_of_range(VrfId vrf, const Address& address) const {
   const auto next = ranges_.upper_bound({vrf, address});
   if (next == ranges_.begin()) return std::nullopt;
   const auto& [start, last] = *std::prev(next);
@@ -52,7 +52,7 @@ std::optional<U128> Vacated::end_of_range(VrfId vrf, const Address& address) con
   return last.value;
 }
 
-const AddressSet& Vacated::remainder(AddressPlan& plan, const NetworkState& state) {
+const AddressSet& ReleasedRanges::remainder(AddressPlan& plan, const NetworkState& state) {
   const Network& network = state.network;
   if (const auto known = remainders_.find(network.id); known != remainders_.end())
     return known->second;
@@ -69,7 +69,7 @@ const AddressSet& Vacated::remainder(AddressPlan& plan, const NetworkState& stat
   return rest;
 }
 
-void Vacated::note_taken(const Allocation& allocation) {
+void ReleasedRanges::note_taken(const Allocation& allocation) {
   if (const auto known = remainders_.find(allocation.network_id); known != remainders_.end())
     take_runs(known->second, allocation.first.value, allocation.last.value);
 }

@@ -11,7 +11,7 @@
 namespace ipam {
 
 // The addresses that a transaction has released so far. It lives as long as the transaction.
-class Vacated {
+class ReleasedRanges {
  public:
   void add(VrfId vrf, const AddressRange& range, bool has_moved);
   bool empty() const { return ranges_.empty(); }
@@ -36,8 +36,8 @@ class Vacated {
 
 // Returns the addresses from which ipam may choose. The set stays current while it allocates them.
 inline const AddressSet& choosable(Decision& decision, const NetworkState& state) {
-  return decision.vacated != nullptr ? decision.vacated->remainder(decision.plan, state)
-                                     : decision.plan.allocatable(state);
+  return decision.released != nullptr ? decision.released->remainder(decision.plan, state)
+                                      : decision.plan.allocatable(state);
 }
 
 // Warns if a device that may not be the new host was recently seen at one of its addresses.

@@ -18,18 +18,7 @@ std::vector<FreeRun> windows_of(const NetworkState& network, const AllocateOptio
   std::vector<FreeRun> excluded;
   for (const AddressRange& range : options.exclude)
     excluded.push_back({range.first.value, range.last.value});
-  std::sort(excluded.begin(), excluded.end(),
-            [](const FreeRun& a, const FreeRun& b) { return a.first < b.first; });
-  std::vector<FreeRun> windows;
-  for (const FreeRun& hole : excluded) {
-    if (first > last || hole.first > last) break;
-    if (hole.last < first) continue;
-    if (hole.first > first) windows.push_back({first, hole.first - 1});
-    if (hole.last >= last) return windows;
-    first = hole.last + 1;
-  }
-  if (first <= last) windows.push_back({first, last});
-  return windows;
+  return runs_outside({first, last}, std::move(excluded));
 }
 
 }  // namespace

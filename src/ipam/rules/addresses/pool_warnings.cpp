@@ -16,38 +16,7 @@ constexpr std::size_t pool_hosts_named_max = 10;
 // A warning is not counted against the cost of a command, so its search needs a limit of its own.
 constexpr std::size_t pool_observations_read_max = 4096;
 
-// Returns the network of the pool's first address that is no longer in any pool, or nullptr.
-const NetworkState* network_outside_pools(const AddressPlan& plan,
-                                          const ProtectionNotes::Pool& former) {
-  Address address = former.first;
-  while (const NetworkState* const home = plan.network_of(former.vrf, address)) {
-    const Reservation* const now = home->first_reservation_in(address.value, address.value);
-    if (now == nullptr || !is_dhcp_pool(*now)) return home;
-    if (now->last >= former.last) break;
-    address.value = now->last.value + 1;
-  }
-  return nullptr;
-}
-
 }  // namespace
-
-void warn_of_former_pools(Decision& decision) {
-  for (const ProtectionNotes::Pool& pool : decision.notes.pools) {
-    if (network_outside_pools(decision.plan, pool) == nullptr) continue;
-    const std::string event =
-        "The addresses at " + held_range(pool.first, pool.last) + " left the DHCP pool";
-    const std::string until =
-        to_rfc3339(decision.counters.now + TimeMs{1000} * pool.quarantine_seconds);
-    if (!pool.may_be_leased)
-      decision.warn({fmt::format("{}, and are in quarantine until {}, because clients may still "
-                                 "lease them.",
-                                 event, until),
-                     "POOL_QUARANTINE"});
-    else
-      decision.warn(fmt::format("{}, and are free {}. A DHCP client may still lease them.", event,
-                                pool.quarantine_seconds > 0 ? "from " + until : "now"));
-  }
-}
 
 void warn_of_hosts_in_pool(Decision& decision, const Reservation& pool, const Reservation* before) {
   const AddressPlan& plan = decision.plan;

@@ -6,10 +6,6 @@
 
 namespace ipam {
 
-// Says how long the addresses that have left the noted pools are protected. It runs after the
-// command, because a later operation may put them into a pool again.
-void warn_of_former_pools(Decision& decision);
-
 // Warns of recently seen hosts without an allocation whose addresses the pool has gained. `before`
 // is the reservation before the change, or nullptr.
 void warn_of_hosts_in_pool(Decision& decision, const Reservation& pool, const Reservation* before);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/vacated_range.hpp"
 #include "ipam/model/model.hpp"
 #include "ipam/model/warning.hpp"
 
@@ -22,25 +23,35 @@ struct ProtectionNotes {
     Address last = {};
     bool is_former_gateway = false;  // `first` was the gateway of `prefix`, which is gone.
   };
-  // A DHCP pool that may have lost addresses, and their quarantine (pool_warnings.hpp).
-  struct Pool {
+  // Addresses that may have entered a DHCP pool (vacating.hpp).
+  struct Pooled {
     VrfId vrf = {};
     Address first = {};
     Address last = {};
-    std::uint32_t quarantine_seconds = 0;
-    bool may_be_leased = false;  // after that quarantine, although nobody has ruled that out
+  };
+  // Addresses that are about to be vacated, or that carry that state to another VRF.
+  struct GivenUp {
+    VacatedRange range = {};
+    bool is_new = true;
   };
 
-  using Mark = std::array<std::size_t, 3>;
-  Mark mark() const { return {ranges.size(), pools.size(), warnings.size()}; }
+  using Mark = std::array<std::size_t, 5>;
+  Mark mark() const {
+    return {ranges.size(), pooled.size(), given_up.size(), vacated.size(), warnings.size()};
+  }
   void roll_back(const Mark& to) {
     ranges.resize(std::min(ranges.size(), to[0]));
-    pools.resize(to[1]);
-    warnings.erase(warnings.begin() + static_cast<std::ptrdiff_t>(to[2]), warnings.end());
+    pooled.resize(std::min(pooled.size(), to[1]));
+    given_up.resize(std::min(given_up.size(), to[2]));
+    vacated.resize(to[3]);
+    warnings.erase(warnings.begin() + static_cast<std::ptrdiff_t>(to[4]), warnings.end());
   }
 
-  std::vector<ChangedRange> ranges = {};  // Decision::finish_operation() empties it.
-  std::vector<Pool> pools = {};
+  // Decision::finish_operation() empties these three.
+  std::vector<ChangedRange> ranges = {};
+  std::vector<Pooled> pooled = {};
+  std::vector<GivenUp> given_up = {};
+  std::vector<VacatedRange> vacated = {};  // what the command has vacated so far
   std::vector<Warning> warnings = {};
 };
 

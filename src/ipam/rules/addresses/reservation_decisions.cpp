@@ -69,7 +69,7 @@ Error reservation_not_found(const AddressPlan& plan, ReservationId id, NetworkId
 }
 
 PoolExit exit_of(const auto& command) {
-  return command.ignores_leases ? PoolExit::forced : PoolExit::after_leases;
+  return command.ignores_leases ? PoolExit::forced : PoolExit::edit;
 }
 
 }  // namespace

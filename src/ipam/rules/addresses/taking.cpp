@@ -19,6 +19,19 @@ const Quarantine* find_foreign_quarantine(const AddressPlan& plan, NetworkId net
   }
 }
 
+std::optional<Obstacle> find_vacated(const AddressPlan& plan, VrfId vrf, const AddressRange& range,
+                                     const Claim& claim) {
+  std::optional<Obstacle> found;
+  if (claim.takes_vacated) return found;
+  const Overrides& overrides = claim.overrides;
+  plan.vacated().visit(vrf, range.first, range.last.value, plan.today(), [&](const auto& part) {
+    if (!(part.cause == VacatedBy::pool ? overrides.quarantine : overrides.observation))
+      found = obstacle::Vacated{part};
+    return !found;
+  });
+  return found;
+}
+
 // Returns what prevents the claim from taking the range. Call it for a range that is not completely
 // free.
 std::optional<Obstacle> find_occupant(const AddressPlan& plan, const NetworkState& network,
@@ -31,6 +44,7 @@ std::optional<Obstacle> find_occupant(const AddressPlan& plan, const NetworkStat
   if (!overrides.quarantine)
     if (const Quarantine* found = find_foreign_quarantine(plan, network.network.id, range, claim))
       return obstacle::InQuarantine{found};
+  if (auto vacated = find_vacated(plan, network.network.vrf, range, claim)) return vacated;
   if (!overrides.reservation)
     if (const Reservation* const found = network.first_reservation_in(first.value, last.value))
       return obstacle::Reserved{found};
@@ -61,8 +75,10 @@ std::optional<Obstacle> find_obstacle(const AddressPlan& plan, const NetworkStat
   const Address lowest = overrides.usable_range ? prefix.base : network.usable.first;
   const Address highest = overrides.usable_range ? prefix.last() : network.usable.last;
   if (last < first || first < lowest || highest < last) return obstacle::NotUsable{};
-  if (!network.free.is_free(first.value, last.value))
-    if (auto occupant = find_occupant(plan, network, range, claim)) return occupant;
+  if (auto found = network.free.is_free(first.value, last.value)
+                       ? find_vacated(plan, network.network.vrf, range, claim)
+                       : find_occupant(plan, network, range, claim))
+    return found;
   if (!overrides.observation && was_recently_seen(plan, network.network.vrf, range))
     return obstacle::Observed{};
   return std::nullopt;

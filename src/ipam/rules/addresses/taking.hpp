@@ -17,6 +17,10 @@ struct Claim {
   // An optional predicate that returns true for a quarantine that began when the same holder
   // released the addresses. Such a quarantine is not an obstacle.
   std::function<bool(const Quarantine&)> is_own = {};
+  // The caller records a host that exists, so not even a former pool address is an obstacle.
+  // Without this, such an address needs the override `quarantine`, and the other vacated ones
+  // `observation`.
+  bool takes_vacated = false;
 };
 
 // The reasons why addresses cannot be allocated. The pointers in these structs are valid until the
@@ -31,15 +35,18 @@ struct Child {};
 struct InQuarantine {
   const Quarantine* quarantine;
 };
+struct Vacated {
+  VacatedRange part;
+};
 struct Reserved {
   const Reservation* reservation;
 };
 struct Gateway {};
 struct Observed {};
 }  // namespace obstacle
-using Obstacle =
-    std::variant<obstacle::NotActive, obstacle::NotUsable, obstacle::Holder, obstacle::Child,
-                 obstacle::InQuarantine, obstacle::Reserved, obstacle::Gateway, obstacle::Observed>;
+using Obstacle = std::variant<obstacle::NotActive, obstacle::NotUsable, obstacle::Holder,
+                              obstacle::Child, obstacle::InQuarantine, obstacle::Vacated,
+                              obstacle::Reserved, obstacle::Gateway, obstacle::Observed>;
 
 // Returns the first obstacle that the claim does not override. Obstacles are checked in the order
 // of the Obstacle variant. A range that ends before it begins has wrapped around the address space,

@@ -12,6 +12,7 @@
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/addresses/reuse.hpp"
 #include "ipam/rules/addresses/selection.hpp"
+#include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/catalog/inherited_labels.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
@@ -190,6 +191,7 @@ void Decision::note_threshold(const NetworkState& state, bool was_reached) {
 
 void Decision::finish_operation() {
   if (!notes.ranges.empty()) keep_gateways(*this);
+  if (!notes.pooled.empty() || !notes.given_up.empty()) vacate_noted(*this);
   for (const auto& [id, was_reached] : plan.take_threshold_notes()) {
     const NetworkState* const state = plan.network(id);
     if (state == nullptr || !rules.thresholds_count_unavailable) continue;
@@ -261,8 +263,7 @@ void drop_reservations(Decision& decision, const NetworkState& state, bool was_t
       }
       names.back() = held_range(first, one->last);
     }
-    const bool has_parent = decision.plan.parent_of(network.vrf, network.prefix) != nullptr;
-    decision.delete_reservation(one->id, has_parent ? PoolExit::after_leases : PoolExit::forced);
+    decision.delete_reservation(one->id, PoolExit::with_network);
   }
   if (!names.empty())
     decision.warn(fmt::format("The reservations at {} end with {}.", fmt::join(names, ", "),
@@ -300,8 +301,8 @@ Outcome Decision::decide(const CreateNetwork& command) {
   const NetworkState* const parent = plan.parent_of(vrf->vrf.id, prefix);
   if (auto error = check_parent(*this, parent, prefix)) return *std::move(error);
   Holdings holdings = take_from_parent(*this, parent, prefix);
-  network.quarantine_seconds =
-      quarantine_period_for(*this, holdings, network, command.quarantine_seconds > 0);
+  network.quarantine_seconds = quarantine_period_for(
+      *this, holdings, network, command.quarantine_seconds > 0 || command.states_quarantine);
   const Network& added = create(std::move(network));
   const std::uint64_t moved = take_in(*this, std::move(holdings), added);
   note_threshold(*plan.network(added.id), false);
@@ -368,6 +369,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   }
   if (network.gateway() != state->network.gateway())
     warn_of_leftover_gateway(*this, state->network);
+  give_up_gateway(*this, state->network, network);
   note_tenancy(*this, state->network);
   note_change(network, state->network, counters.now, version);
   network.revision = revision;
@@ -390,6 +392,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   if (is_moved) {
     note_foreign_gateways(*this, state->network);
     copy_departures(*this, state->network, network.vrf);
+    carry_vacated(*this, network.prefix, vrf_before, network.vrf);
     std::vector<Observation> seen = take_observations(*this, state->network);
     plan.vrf(vrf_before)->tree.for_each_within(
         network.prefix, [this](const NetworkState& one) { note_tenancy(*this, one.network); });
@@ -469,14 +472,15 @@ base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveN
                     ? best_free_blocks(plan, *parent, room, command.prefix_length, command.count)
                     : free_blocks(plan, *parent, room, command.prefix_length, command.count);
   if (blocks.size() >= command.count) return ChosenBlocks{&parent->network, std::move(blocks)};
+  const U128 vacated = parent->free.free_count() - plan.unvacated(*parent).free_count();
   Error full{ErrorCode::network_full,
             fmt::format("no free /{} in {}: {} wanted, {} left{}", command.prefix_length,
                         to_string(whole), command.count, blocks.size(),
-                        room.free_count() == parent->free.free_count()
+                        room.free_count() + vacated >= parent->free.free_count()
                             ? ""
                             : "; a block with a recently seen host is not free, but can be added "
                               "by its CIDR")};
-  return base::fail(with_quarantines(decision, std::move(full), parent));
+  return base::fail(with_waiting(decision, std::move(full), parent));
 }
 
 Outcome Decision::decide(const CarveNetworks& command) {

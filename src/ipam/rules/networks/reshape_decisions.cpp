@@ -17,6 +17,7 @@
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/selection.hpp"
+#include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/holdings.hpp"
 #include "ipam/rules/records/change_times.hpp"
@@ -408,7 +409,10 @@ Outcome Decision::decide(const MergeNetworks& command) {
   note_threshold(*plan.network(whole.id), false);
   // The warnings about gateways come first, because a response has room for only a few dozen.
   keep_gateways(*this);
-  for (const Network& part : parts) warn_of_dropped_values(*this, part, whole);
+  for (const Network& part : parts) {
+    give_up_gateway(*this, part, whole);
+    warn_of_dropped_values(*this, part, whole);
+  }
   return NetworkView{whole, plan.context(whole)};
 }
 

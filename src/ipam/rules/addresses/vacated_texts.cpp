@@ -1,0 +1,88 @@
+#include "ipam/rules/addresses/vacated_texts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <vector>
+
+#include "base/shell_quoting.hpp"
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+namespace {
+
+constexpr std::size_t vacated_ranges_named_max = 8;  // A warning must fit into a header.
+
+// Sorts the ranges, and joins those that overlap or touch.
+void join_vacated(std::vector<VacatedRange>& ranges) {
+  std::ranges::sort(ranges, {}, &VacatedRange::first);
+  std::vector<VacatedRange> joined;
+  for (const VacatedRange& range : ranges) {
+    if (!joined.empty() &&
+        (range.first <= joined.back().last || range.first.value == joined.back().last.value + 1))
+      joined.back().last = std::max(joined.back().last, range.last);
+    else
+      joined.push_back(range);
+  }
+  ranges = std::move(joined);
+}
+
+std::string_view origin_of(VacatedBy cause, bool is_one) {
+  if (cause == VacatedBy::pool) return "left a DHCP pool";
+  if (cause == VacatedBy::gateway) return is_one ? "was a gateway" : "were gateways";
+  return is_one ? "belonged to a host that has moved" : "belonged to hosts that have moved";
+}
+
+Warning vacating_warning(const AddressPlan& plan, const std::vector<VacatedRange>& ranges) {
+  const VacatedRange& lowest = ranges.front();
+  const bool is_one = lowest.first == ranges.back().last;
+  const bool is_pool = lowest.cause == VacatedBy::pool;
+  const std::string_view amount = ranges.size() > 1 ? "Some addresses of " : "";
+  return {
+      fmt::format("{}{} {}, and {} vacated through {}. When no {} uses {} any more, run {}.",
+                  amount.empty() && !is_one ? "The addresses " : amount,
+                  held_range(lowest.first, ranges.back().last), origin_of(lowest.cause, is_one),
+                  is_one ? "is" : "are", date_text(lowest.last_day), is_pool ? "client" : "device",
+                  is_one ? "it" : "them", forgetting_command(plan.vrf(lowest.vrf)->vrf, ranges)),
+      is_pool ? "POOL_QUARANTINE" : "VACATES_ADDRESS"};
+}
+
+}  // namespace
+
+std::string vacated_origin(const VacatedRange& range) {
+  return fmt::format("{} {}", held_range(range.first, range.last),
+                     origin_of(range.cause, range.first == range.last));
+}
+
+std::string forgetting_command(const Vrf& vrf, std::span<const VacatedRange> ranges) {
+  std::string text = "`ipam observation forget --vacated";
+  if (ranges.size() > vacated_ranges_named_max)
+    text += ' ' + held_range(ranges.front().first, ranges.back().last);
+  else
+    for (const VacatedRange& range : ranges) text += ' ' + held_range(range.first, range.last);
+  if (vrf.id != vrf_default)
+    text += (vrf.name.starts_with('-') ? " --vrf=" : " --vrf ") + base::shell_word(vrf.name);
+  return text + '`';
+}
+
+void warn_of_vacated(Decision& decision) {
+  const AddressPlan& plan = decision.plan;
+  std::map<std::tuple<VrfId, Family, VacatedBy, Day>, std::vector<VacatedRange>> alike;
+  for (const VacatedRange& noted : decision.notes.vacated)
+    plan.vacated().visit(
+        noted.vrf, noted.first, noted.last.value, plan.today(), [&](const VacatedRange& part) {
+          alike[{part.vrf, part.first.family, part.cause, part.last_day}].push_back(part);
+          return true;
+        });
+  // These come first, because the last warnings of a large write do not fit into its response.
+  std::vector<Warning>& warnings = decision.notes.warnings;
+  auto place = warnings.begin();
+  for (auto& [kind, ranges] : alike) {
+    join_vacated(ranges);
+    place = warnings.insert(place, vacating_warning(plan, ranges)) + 1;
+  }
+}
+
+}  // namespace ipam

@@ -1,0 +1,25 @@
+// Tells clients which addresses are vacated, until when, and how to end that. This code does no
+// I/O.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "ipam/model/addresses/vacated_range.hpp"
+
+namespace ipam {
+
+struct Decision;
+
+// Returns words such as "10.0.0.1 was a gateway".
+std::string vacated_origin(const VacatedRange& range);
+
+// Returns the command, in backticks, that ends the ranges. If there are many, it names one range
+// that spans them. REQUIRES: they are sorted, and are of one address family in that VRF.
+std::string forgetting_command(const Vrf& vrf, std::span<const VacatedRange> ranges);
+
+// Names what the command has vacated. It runs after the command, because a later operation may put
+// the addresses into a pool again.
+void warn_of_vacated(Decision& decision);
+
+}  // namespace ipam

@@ -1,0 +1,192 @@
+// States the rule of vacated addresses once, for all operations. It compares the plans before and
+// after a write, and accepts neither a warning nor an undo as an excuse.
+#include <algorithm>
+
+#include "oracle.hpp"
+
+namespace hosts {
+namespace {
+
+constexpr ipam::TimeMs vacating_day_ms = 86'400'000;
+
+// The last day through which an address that a write gives up must be vacated, and why.
+struct Due {
+  ipam::Day last_day = 0;
+  const char* rule = "";
+};
+
+class VacatingJudge {
+ public:
+  explicit VacatingJudge(const Step& step) : step_(step) {}
+
+  void judge() {
+    note_gateways();
+    note_pools();
+    note_moves();
+    for (const auto& [spot, due] : given_up_) check_vacated(spot, due, true);
+    for (const ipam::VacatedRange& range : before_.vacated)
+      for (const Spot& spot : Plan::spots_between(range.vrf, range.first, range.last))
+        if (!is_forgotten(spot)) check_vacated(spot, {range.last_day, "vacating ended early"});
+    if (!has_steps_) check_nothing_else_vacated();
+    check_new_hosts();
+    check_chosen_subnets();
+  }
+
+ private:
+  ipam::Day day_in(ipam::TimeMs ms) const { return ipam::day_of(step_.now + ms); }
+  bool is_removed(const ipam::Network& network) const {
+    return !after_.networks.contains(network.id);
+  }
+  // A split or a merge replaces a network, whereas a deletion leaves its addresses to an older one.
+  bool is_replaced_at(const Spot& spot) const {
+    const ipam::Network* const heir = after_.network_of(spot);
+    return !has_steps_ && !step_.intent.undoes && heir && !before_.networks.contains(heir->id);
+  }
+  void give_up(const Spot& spot, const Due& due) {
+    if (given_up_[spot].last_day < due.last_day) given_up_[spot] = due;
+  }
+
+  void note_gateways() {
+    for (const auto& [id, network] : before_.networks) {
+      if (!network.gateway()) continue;
+      const Spot spot{network.vrf, *network.gateway()};
+      const bool has_ended =
+          is_removed(network)
+              ? is_replaced_at(spot) &&
+                    std::ranges::none_of(after_.networks,
+                                         [&](auto& entry) {
+                                           return !before_.networks.contains(entry.first) &&
+                                                  entry.second.gateway() == spot.address;
+                                         })
+              : after_.networks.at(id).gateway() != spot.address;
+      if (has_ended) give_up(spot, {day_in(30 * vacating_day_ms), "former gateway not vacated"});
+    }
+  }
+
+  void note_pools() {
+    for (const auto& [id, pool] : before_.reservations) {
+      if (!has_tag(pool.tags, "dhcp")) continue;
+      const ipam::Network& network = before_.networks.at(pool.network_id);
+      if (is_removed(network) && step_.intent.undoes) continue;
+      // No network here has dhcp.lease, or a period of 30 days.
+      ipam::TimeMs ms = is_removed(network) ? vacating_day_ms : 30 * vacating_day_ms;
+      if (step_.intent.ignores_leases) ms = ipam::TimeMs{1000} * network.quarantine_seconds;
+      for (const Spot& spot : before_.spots_of(pool)) {
+        const Protection later = after_.protection_of(followed(step_, spot));
+        // A transaction may have made the address the gateway first.
+        const bool is_router =
+            network.gateway() == spot.address || (has_steps_ && later.is_gateway);
+        if (!later.is_pooled && !is_router && ms > 0)
+          give_up(spot, {day_in(ms), "former pool address not vacated"});
+      }
+    }
+  }
+
+  // Any other transaction that moves a host is a release and an allocation.
+  void note_moves() {
+    if (step_.intent.is_transaction) return;
+    for (const auto& [id, host] : before_.allocations)
+      if (!after_.allocations.contains(id) && is_meant(step_.intent.moves, host))
+        for (const Spot& spot : before_.spots_of(host))
+          give_up(spot, {day_in(30 * vacating_day_ms), "moved host's address not vacated"});
+  }
+
+  bool is_forgotten(const Spot& spot) const {
+    const auto& forgets = step_.intent.forgets;
+    return step_.intent.forgets_vacated && forgets && forgets->first == spot.vrf &&
+           forgets->second.contains(spot.address);
+  }
+
+  // An address that two networks share in one write may follow either of them.
+  std::set<Spot> places_of(const Spot& spot) const {
+    std::set<Spot> places{followed(step_, spot)};
+    for (const auto& [id, network] : before_.networks) {
+      const ipam::Network* const later = lookup(after_.networks, id);
+      const bool may_carry = has_steps_ || (step_.intent.undoes && network.vrf == spot.vrf);
+      if (may_carry && later != nullptr && later->prefix.contains(spot.address))
+        places.insert({later->vrf, spot.address});
+    }
+    return places;
+  }
+
+  // A pool may have come and gone within a transaction, and then leaves its own range.
+  void check_vacated(const Spot& spot, const Due& due, bool is_new = false) const {
+    if (due.last_day < day_in(0)) return;
+    for (const Spot& later : places_of(spot)) {
+      const bool is_covered = after_.protection_of(later).is_pooled &&
+                              (!before_.protection_of(spot).is_pooled || has_steps_ ||
+                               later != spot || step_.intent.undoes);
+      if (is_covered || !after_.vrfs.contains(later.vrf)) return;
+      const ipam::VacatedRange* const range = after_.vacated_at(later, step_.now);
+      if (range == nullptr || range->last_day < due.last_day) continue;
+      if (is_new && !step_.warnings.says_how_to_forget(spot.address))
+        throw Violation("vacating not reported", describe(spot));
+      return;
+    }
+    throw Violation(due.rule, describe(spot));
+  }
+
+  void check_nothing_else_vacated() const {
+    for (const ipam::VacatedRange& range : after_.vacated)
+      for (const Spot& spot : Plan::spots_between(range.vrf, range.first, range.last)) {
+        if (is_forgotten(spot)) throw Violation("vacating not ended", describe(spot));
+        ipam::Day explained = 0;
+        for (const auto& [vrf, unused] : before_.vrfs) {
+          const Spot origin{vrf, spot.address};
+          if (const auto* const old = before_.vacated_at(origin, 0))
+            explained = std::max(explained, old->last_day);
+          if (const Due* const due = lookup(given_up_, origin))
+            explained = std::max(explained, due->last_day);
+        }
+        // Plan::spots_of() leaves out most of a huge range.
+        const bool is_huge = range.last.value - range.first.value >= 31;
+        if (explained < range.last_day && !is_huge)
+          throw Violation("vacated without a cause", describe(spot));
+      }
+  }
+
+  const ipam::VacatedRange* vacated_throughout(const Spot& spot) const {
+    const bool is_still = after_.vacated_at(spot, step_.now) != nullptr;
+    const bool has_arrived = has_steps_ && before_.networks != after_.networks;
+    return is_still && !has_arrived ? before_.vacated_at(spot, step_.now) : nullptr;
+  }
+
+  void check_new_hosts() const {
+    if (step_.intent.undoes || step_.intent.is_import) return;
+    for (const auto& [id, host] : after_.allocations) {
+      if (before_.allocations.contains(id)) continue;
+      const Claim& claim = *step_.intent.claim_of(host);
+      for (const Spot& spot : after_.spots_of(host)) {
+        const ipam::VacatedRange* const range = vacated_throughout(spot);
+        if (range == nullptr || claim.overrides.quarantine) continue;
+        if (!claim.address || range->cause == ipam::VacatedBy::pool)
+          throw Violation("vacated address allocated", describe(spot));
+      }
+    }
+  }
+
+  void check_chosen_subnets() const {
+    if (!step_.intent.chooses_subnets) return;
+    for (const auto& [id, network] : after_.networks) {
+      if (before_.networks.contains(id)) continue;
+      const ipam::Network* const parent = before_.network_of({network.vrf, network.prefix.base});
+      for (const Spot& spot :
+           Plan::spots_between(network.vrf, network.prefix.base, network.prefix.last()))
+        if (vacated_throughout(spot) != nullptr && is_usable_in(*parent, spot.address))
+          throw Violation("vacated address carved", describe(spot));
+    }
+  }
+
+  const Step& step_;
+  const Plan& before_ = step_.before;
+  const Plan& after_ = step_.after;
+  // Such a write can create something and give it up again, which the plans do not show.
+  const bool has_steps_ = step_.intent.is_transaction;
+  std::map<Spot, Due> given_up_;
+};
+
+}  // namespace
+
+void check_vacating(const Step& step) { VacatingJudge(step).judge(); }
+
+}  // namespace hosts
