@@ -198,6 +198,7 @@ const exempt = {
   'system/services.js forget': 'The next report of the service restores it.',
   'addresses/observations.js dismiss': 'The next scan restores an observation.',
   'addresses/observations.js adopt': 'It only allocates, which fails if the address is taken.',
+  'addresses/address-forms.js endVacated': 'vacated.mjs tests that it ends no unseen range.',
   'overview/first-run.js show': 'The sample data only creates objects, and fails if one exists.',
   'addresses/gateway-offer.js recordGateway': 'previews.mjs tests that it replaces no gateway.',
 };

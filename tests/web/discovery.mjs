@@ -174,16 +174,17 @@ await flow('the search lists observed hosts, and released ones are not adopted',
   await observe(...[30, 31, 32].map((host) =>
     ({ip: ip(host), mac: mac(host), hostname: `cached-${host}`, evidence: 'cache'})));
   await page.reload();
-  await line(page, ip(30)).getByText('Vacated').click();
-  await sheet(page).getByText('This host was released on').waitFor();
+  await line(page, ip(30)).getByText('Former holder').click();
+  await sheet(page).getByText('This host has not held the address since').waitFor();
   checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
   await page.getByRole('combobox', {name: 'Search'}).fill('cached-');
-  await page.getByRole('option', {name: 'cached-30 · seen by discovery · vacated'}).waitFor();
+  await page.getByRole('option', {name: 'cached-30 · seen by discovery · former holder'})
+      .waitFor();
   await page.getByRole('option', {name: 'Show all results'}).click();
   await page.getByText('The search covers all VRFs').waitFor();
   await select(page, 30, 31, 32);
   await press(page, 'Adopt selected');
-  await page.getByText(`Adopted ${ip(31)}. Skipped 2 released hosts.`).waitFor();
+  await page.getByText(`Adopted ${ip(31)}. Skipped 2 former holders.`).waitFor();
   checkEqual([await holder(30), await holder(32)], [null, null]);
 }, at(office));
 

@@ -87,18 +87,18 @@ await flow('the checkbox of a DHCP pool and the other tags are independent', asy
   await press(page.getByRole('row', {name: 'Guests'}), 'Edit');
   await dialog(page).getByLabel('DHCP pool').uncheck();
   await press(dialog(page), 'Save');
-  await submit(page, 'Save with the quarantine');
+  await submit(page, 'Save and wait');
   checkEqual(await tags(), ['wifi']);
 }, at('10.160.2.0/24', '', 'reservations'));
 
-await flow('addresses leave a DHCP pool with a quarantine, or without waiting', async (page) => {
+await flow('addresses that leave a DHCP pool are vacated, or free at once', async (page) => {
   const status = async (host) => (await api(`addresses/10.160.2.${host}?vrf=${vrf}`)).status;
   const {id} = await networkOf('10.160.2.0/24');
   for (const [start, end, reason] of [[100, 119, 'Laptops'], [200, 209, 'Phones']]) {
     await api(`networks/${id}/reservations`,
         {start: `10.160.2.${start}`, end: `10.160.2.${end}`, reason, tags: ['dhcp']});
   }
-  for (const [start, answer] of [[105, 'with the quarantine'], [110, 'without waiting']]) {
+  for (const [start, answer] of [[105, 'and wait'], [110, 'without waiting']]) {
     await press(page.getByRole('row', {name: 'Laptops'}), 'Edit');
     await enter(dialog(page), {'First address': `10.160.2.${start}`});
     await press(dialog(page), 'Save');
@@ -110,7 +110,7 @@ await flow('addresses leave a DHCP pool with a quarantine, or without waiting', 
   await dialog(page).getByLabel('No client has a lease').check();
   await submit(page, 'Delete');
   checkEqual(await Promise.all([100, 105, 110, 200].map(status)),
-      ['quarantined', 'free', 'quarantined', 'free']);
+      ['vacated', 'free', 'vacated', 'free']);
 }, at('10.160.2.0/24', '', 'reservations'));
 
 await flow('the form says that an invalid hostname becomes a display name', async (page) => {

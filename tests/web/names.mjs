@@ -127,8 +127,8 @@ await flow('a shrunk pool counts only its clients, and a former one is adopted',
   await api(`networks/${id}/reservations/${pool.id}`, {end: '10.89.6.29'}, 'PATCH');
   await page.goto(`${url}/${at(`net/${cidr}?sel=10.89.6.30`).hash}`);
   await pane(page).getByText('2 of 20 addresses').waitFor();
-  await sheet(page).getByText('This address left its DHCP pool').waitFor();
-  check(!(await sheet(page).textContent()).includes('was released'), 'the host is called released');
+  await sheet(page).getByText('Former DHCP pool').waitFor();
+  check(!/released|has not held/.test(await sheet(page).textContent()), 'it is called released');
   await press(sheet(page), 'Adopt this host');
   await page.getByRole('button', {name: /^(Adopt anyway|Undo)$/}).waitFor();
   if (await dialog(page).isVisible()) await submit(page, 'Adopt anyway');

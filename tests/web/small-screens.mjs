@@ -64,6 +64,10 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
     await page.keyboard.press('e');
     await submit(page, 'Save', {Gateway: ''});
     await divide();
+    await inView(page, '1 address is vacated');
+    await press(dialog(page), 'Create');
+    await press(dialog(page), 'End the vacated state');
+    await press(page.getByRole('dialog', {name: 'End the vacated state'}), 'End now');
     await inView(page, 'This creates 2 subnets');
   }, at('net/10.76.0.0/24'));
 

@@ -35,8 +35,9 @@ export const withoutRenewals = {action: ['allocation_updated', 'allocations_move
   'node_promoted', 'node_removed', 'observations_forgotten', 'person_resumed', 'person_suspended',
   'person_updated', 'pool_low', 'reservation_created', 'reservation_deleted', 'reservation_updated',
   'restored', 'signed_in', 'signed_out', 'threshold_cleared', 'threshold_reached', 'token_created',
-  'token_revoked', 'token_updated', 'unknown_hosts_found', 'vlan_created', 'vlan_deleted',
-  'vlan_updated', 'vrf_created', 'vrf_deleted', 'vrf_updated', 'write_undone'].join()};
+  'token_revoked', 'token_updated', 'unknown_hosts_found', 'vacated_forgotten', 'vlan_created',
+  'vlan_deleted', 'vlan_updated', 'vrf_created', 'vrf_deleted', 'vrf_updated',
+  'write_undone'].join()};
 /** The filters that can hide some of a write's history entries. */
 const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
 /**

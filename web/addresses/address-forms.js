@@ -1,11 +1,14 @@
-// The forms that allocate, edit, move, renew and release addresses, and the forms for reservations.
+// The forms that allocate, edit, move, renew and release addresses, and the forms for reservations
+// and vacated addresses.
 import {formatAddress, lastOf, parseAddress, parsePrefix, usableRange} from '../core/addresses.js';
-import {Refusal, isPast, missingRole, read, screenOf, write} from '../core/api.js';
+import {Refusal, isPast, missingRole, permissionIn, read, reload, screenOf, withQuery, write}
+  from '../core/api.js';
 import {requiredBuiltIns} from '../core/custom-fields.js';
-import {hostName, localTime, make, networkName} from '../core/elements.js';
+import {fill, hostName, localTime, make, networkName, vacatedCause} from '../core/elements.js';
+import {unitOf} from '../networks/capacity.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
-const [{Objection, ask, dryRunWarnings, form, reviewedWrite}, {checkGateway},
+const [{Objection, ask, dryRunWarnings, form, reviewedWrite, withoutWarnings}, {checkGateway},
   {ifUnchanged}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('addresses/gateway-offer'), screenOf('forms/changed')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
@@ -22,6 +25,7 @@ const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, pa
 const examinedMax = 10;
 const poolTag = 'dhcp';
 
+const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 const rangeText = (/** @type {string} */ first, /** @type {string | null} */ last) =>
   (last && last !== first ? `${first} – ${last}` : first);
 
@@ -84,7 +88,6 @@ export async function explain(error, hasAddress, place = '', request) {
  */
 export async function findProtected(allocations, element) {
   if (isPast() || missingRole('allocator', element) || !missingRole('editor', element)) return null;
-  const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
   for (const id of [...new Set(allocations.map((one) => one.network_id))].slice(0, examinedMax)) {
     /** @type {[Partial<Api.Network>, Api.Reservation[]]} */
     const [{cidr = '', gateway, pool}, reservations] = await Promise.all(
@@ -187,7 +190,9 @@ export function allocate(network, ip, seen, last) {
   const act = async (/** @type {Values} */ {ip: typed, ...values}, /** @type {Once} */ once) => {
     const allocateAt = (/** @type {Values} */ choice) =>
       makeAllocation(network, {...values, ...choice}, once, recorded);
-    if (!typed || typed !== proposed) return allocateAt(addressChoice(typed, network.cidr));
+    if (!typed || typed !== proposed)
+      return allocateAt(addressChoice(typed, network.cidr))
+          .catch((error) => offerToEndVacated(error, network));
     const count = Number(values.count || 1);
     try {
       return await allocateAt(proposedRange(typed, count));
@@ -226,7 +231,8 @@ export function allocate(network, ip, seen, last) {
 export const allocateFrom = (network, {id, start, end, reason, tags}) =>
   ask('Allocate a reserved address', 'Allocate', newFields([]),
       (values, once) => makeAllocation(network, {...values, reservation_id: id}, once,
-          (changed) => (network = changed)),
+          (changed) => (network = changed))
+          .catch((error) => offerToEndVacated(error, network, rangeText(start, end))),
       {said: allocated, subtitle: networkLine({cidr: rangeText(start, end), description: reason}),
         text: `The host gets the next free address of this reservation.${tags.includes(poolTag) ?
           ' It is a DHCP pool, so check that the DHCP server has not leased that address.' : ''}`});
@@ -357,18 +363,22 @@ export const reserve = (network, first) =>
     subtitle: networkLine(network)});
 
 /**
- * Saves a reservation. If addresses leave a DHCP pool, the question also offers to free them
- * without waiting for their leases.
+ * Saves a reservation. Addresses that leave a DHCP pool are vacated, so the question also offers to
+ * free them without waiting for their leases.
  * @param {string} path @param {object} body @param {Once} once
  */
 function saveReservation(path, body, once) {
-  if (once.accepted.has('force')) return reviewedWrite('PATCH', path, {...body, force: true}, once);
+  const reason = 'POOL_QUARANTINE';
+  // The network's quarantine period still applies, which is no reason for a second question.
+  if (once.accepted.has('force'))
+    return reviewedWrite('PATCH', path, {...body, force: true},
+        {...once, review: (trial) => once.review(withoutWarnings(trial, reason))});
   return reviewedWrite('PATCH', path, body, {...once, review: (trial) => {
     try {
       once.review(trial);
     } catch (error) {
-      if (!Object.values(trial.warningReasons).includes('POOL_QUARANTINE')) throw error;
-      throw Object.assign(/** @type {Error} */ (error), {button: 'Save with the quarantine',
+      if (!Object.values(trial.warningReasons).includes(reason)) throw error;
+      throw Object.assign(/** @type {Error} */ (error), {button: 'Save and wait',
         alternative: {button: 'Save without waiting', reason: 'force'}});
     }
   }});
@@ -409,7 +419,82 @@ export function deleteReservation(network, reservation) {
     [{name: 'force', label: 'No client has a lease, so do not wait', type: 'checkbox'}] : [],
   ({force}, once) => guarded(once,
       (options) => write('DELETE', `${path}${force ? '?force=true' : ''}`, undefined, options)),
-  {text: `${rangeText(start, end)}${reason && ` (${reason})`} will become available for ` +
-    `automatic allocation${tags.includes(poolTag) ? ' when its DHCP leases have ended' : ''}.`,
+  {text: `${rangeText(start, end)}${reason && ` (${reason})`} will ${tags.includes(poolTag) ?
+    'be vacated for at least 30 days, because DHCP clients may still use the addresses' :
+    'become available for automatic allocation'}.`,
   isDanger: true, said: () => `Deleted the reservation of ${rangeText(start, end)}.`});
+}
+
+/**
+ * Returns the parts of the ranges that lie within the bounds.
+ * @param {Api.VacatedRange[]} ranges @param {{start: string, end: string}} bounds
+ */
+const partsWithin = (ranges, {start, end}) => ranges.map((one) => ({...one,
+  start: valueOf(one.start) < valueOf(start) ? start : one.start,
+  end: valueOf(one.end) > valueOf(end) ? end : one.end}))
+    .filter((one) => valueOf(one.start) <= valueOf(one.end));
+
+/**
+ * Opens the dialog that ends the vacated state of an address, a range or a network.
+ * @param {{vrf: string, id?: string, cidr?: string}} scope a network, or the VRF of an address that
+ *   lies in none
+ * @param {string} within the addresses that the form starts with
+ */
+export async function endVacated({vrf, id, cidr = ''}, within = cidr) {
+  const {previewTable} = await screenOf('table/bulk');
+  const {amount} = unitOf(cidr, null);
+  const boundsOf = (/** @type {Values} */ values) => rangeOf(values.within ?? within, '', cidr);
+  const preview = async (/** @type {Values} */ values) => {
+    const [bounds, whole] = [boundsOf(values), rangeOf(cidr || within, '', cidr)];
+    const text = rangeText(bounds.start, bounds.end);
+    if (valueOf(bounds.start) < valueOf(whole.start) || valueOf(bounds.end) > valueOf(whole.end))
+      throw invalid(`${text} is not inside ${cidr}. Enter a part of that network.`);
+    const parts = partsWithin(id ? (await read(`networks/${id}/vacated`)).data :
+      [(await read(`addresses/${within}`, {vrf})).data.vacated].filter(Boolean), bounds);
+    if (parts.length === 0) throw invalid(`Nothing is vacated at ${text}.`);
+    const count = parts.reduce((sum, one) => sum + valueOf(one.end) - valueOf(one.start) + 1n, 0n);
+    return make('div', {}, make('p', {}, `${amount(count)} will no longer be vacated.`),
+        previewTable('Vacated addresses', ['Addresses', 'Cause', 'Last day'], parts.map((one) =>
+          [make('span', {class: 'mono'}, rangeText(one.start, one.end)), vacatedCause(one),
+            one.last_day])));
+  };
+  return ask('End the vacated state', 'End now', !id ? [] : [{name: 'within', label: 'Addresses',
+    value: within, required: true, isMono: true, hint: 'An address, a range or a CIDR.'}],
+  async (values, once) => {
+    if (!once.isRepeat) await preview(values);
+    const {start, end} = boundsOf(values);
+    const path = withQuery('observations', {within: `${start}-${end}`, vacated: 'true', vrf});
+    return (await write('DELETE', path, undefined, once)).data;
+  }, {vrf, preview, isPreviewBinding: true, isDanger: true,
+    said: ({forgotten}) => `Ended the vacated state of ${amount(forgotten)}.`,
+    text: 'Continue only if no device uses these addresses any more, because this cannot be ' +
+      'undone. Automatic allocation still skips an address at which a host was observed.'});
+}
+
+/**
+ * Rethrows an error. If a full network has vacated addresses, its button ends that state.
+ * @param {unknown} error
+ * @param {Api.Network | undefined} network that had no room
+ * @param {string} [within] the part of it that the request was limited to
+ * @returns {Promise<never>}
+ */
+export async function offerToEndVacated(error, network, within) {
+  if (!network || !(error instanceof Refusal) || error.reason !== 'NETWORK_FULL') throw error;
+  /** @type {Partial<NonNullable<Api.Network['stats']>>} */
+  const stats = await readOptional(`networks/${network.id}/stats`);
+  if (!stats.vacated_ips && !stats.capacity?.shown?.some(({vacated}) => vacated)) throw error;
+  const onclick = async () => {
+    const {form} = button;
+    const problem = button.closest('.problem');
+    if (!await endVacated(network, within) || !problem) return;
+    fill(problem);
+    form?.dispatchEvent(new window.Event('input'));
+    /** @type {HTMLElement | null | undefined} */ (form?.querySelector('.first'))?.focus();
+    await reload();
+  };
+  /** @type {HTMLButtonElement} */
+  const button = make('button', {type: 'button', class: 'do', 'data-writes': 'editor', onclick,
+    'data-permission': await permissionIn(network)}, 'End the vacated state');
+  error.remedy = button;
+  throw error;
 }

@@ -1,11 +1,12 @@
 // The table that lists the addresses of a network and its subnets, or of a whole VRF. Without a
-// filter, it also shows what lies between the allocations: the gateway, reservations and free
-// ranges. An observed host without an allocation is represented by an object without an `id`.
+// filter, it also shows what lies between the allocations: the gateway, reservations, and vacated
+// and free ranges. An observed host without an allocation is represented by an object without `id`.
 import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRange}
   from '../core/addresses.js';
 import {isPast, read, readNext, screenOf, shownTime} from '../core/api.js';
 import {inheritedFields} from '../core/custom-fields.js';
-import {counted, hostName, localTime, make, reservationName, timeLeft} from '../core/elements.js';
+import {counted, hostName, localTime, make, reservationName, timeLeft, vacatedText}
+  from '../core/elements.js';
 import {countStates, nameOfState} from '../map/map.js';
 import {prefixOfNetwork} from '../networks/network-columns.js';
 import {go, place} from '../core/place.js';
@@ -24,6 +25,7 @@ const countedMax = 10_000;
 const wideCountedMax = 100_000;
 const networksPerRead = 32; // A filter can have at most this many terms.
 const unfoldedMax = 64; // the maximum number of addresses that an expanded range lists at once
+const vacatedMax = 1000; // If a network has more vacated ranges, only the map shows the others.
 
 /**
  * @typedef {import('../table/table.js').Row} Row
@@ -95,11 +97,14 @@ function columnsOf(scope) {
   ];
 }
 
-/** @typedef {{first: bigint, last: bigint, text: string, isPool: boolean}} Reserved */
+/**
+ * @typedef {'gateway' | 'reservation' | 'pool' | 'vacated'} Kind
+ * @typedef {{first: bigint, last: bigint, kind: Kind, text: string}} Reserved
+ */
 
 /**
- * Returns the gateway and the reservations. The reservations are not read if the network's
- * statistics show that there are none.
+ * Returns the gateway and the reservations in address order, and then the vacated ranges, which can
+ * lie under them. A list is not read if the network's statistics show that it is not needed.
  * @param {Api.Network | null} network
  * @returns {Promise<Reserved[]>}
  */
@@ -107,14 +112,20 @@ export async function readReserved(network) {
   if (!network) return [];
   const {id, stats, gateway} = network;
   const hasReservations = stats && BigInt(stats.reserved_ips) >
-    BigInt(stats.delegated_ips ?? 0) + BigInt(stats.quarantined_ips ?? 0);
-  /** @type {Api.Reservation[]} */
-  const reservations = hasReservations ? (await read(`networks/${id}/reservations`)).data : [];
-  return [...(gateway ? [{start: gateway, end: gateway, text: 'Gateway', isPool: false}] : []),
-    ...reservations.map((one) => ({...one, isPool: one.tags.includes('dhcp'),
-      text: ['Reserved', reservationName(one)].filter(Boolean).join(': ')}))]
-      .map(({start, end, ...one}) => ({...one, first: valueOf(start), last: valueOf(end)}))
-      .sort((a, b) => Number(a.first - b.first));
+    BigInt(stats.delegated_ips ?? 0) + BigInt(stats.quarantined_ips ?? 0) +
+    BigInt(stats.vacated_ips ?? 0);
+  /** @type {[{data: Api.Reservation[]}, {data: Api.VacatedRange[]}]} */
+  const [{data: reservations}, {data: vacated}] = await Promise.all([
+    hasReservations ? read(`networks/${id}/reservations`) : {data: []},
+    stats?.vacated_ips ? read(`networks/${id}/vacated`, {limit: vacatedMax}) : {data: []}]);
+  /** @type {(of: {start: string, end: string}, kind: Kind, text: string) => Reserved} */
+  const range = ({start, end}, kind, text) =>
+    ({first: valueOf(start), last: valueOf(end), kind, text});
+  return [...(gateway ? [range({start: gateway, end: gateway}, 'gateway', 'Gateway')] : []),
+    ...reservations.map((one) => range(one, one.tags.includes('dhcp') ? 'pool' : 'reservation',
+        ['Reserved', reservationName(one)].filter(Boolean).join(': ')))]
+      .sort((a, b) => Number(a.first - b.first))
+      .concat(vacated.map((one) => range(one, 'vacated', vacatedText(one))));
 }
 
 /** @param {Reserved[]} reserved @param {string} ip */
@@ -149,11 +160,19 @@ async function addNetworks(hosts, {network}) {
   return hosts;
 }
 
+/**
+ * Returns the function that draws the button of a row without an allocation.
+ * @param {string} target @param {string} text @param {import('../core/api.js').Need} needs
+ * @param {(target: string) => unknown} act
+ */
+const rowAction = (target, text, needs, act) => () => make('button', {class: 'link', tabindex: -1,
+  'data-writes': needs, 'aria-label': `${target}: ${text}`, onclick: () => act(target)}, text);
+
 export class AddressList {
   /**
    * @param {import('../map/map.js').AddressMap} map supplies the state of unallocated addresses
    * @param {{openAddress: (ip: string) => void, allocate: (ip: string) => unknown,
-   *   changed: () => Promise<void>}} actions
+   *   endVacated: (within: string) => unknown, changed: () => Promise<void>}} actions
    */
   constructor(map, actions) {
     this.map = map;
@@ -389,8 +408,10 @@ export class AddressList {
     const rows = isFirst ? [] : [{key: 'earlier', kind: 'link', text: 'Show previous addresses',
       open: () => this.moveTo('')}];
     let free = from ? valueOf(from) : 0n;
+    const layers = [false, true].map((isVacated) =>
+      this.reserved.filter(({kind}) => (kind === 'vacated') === isVacated));
     const addGaps = (/** @type {bigint} */ last) => filled && this.addGaps(rows,
-        free > filled.start ? free : filled.start, last < filled.end ? last : filled.end);
+        free > filled.start ? free : filled.start, last < filled.end ? last : filled.end, layers);
     const {data: seen, rest} = this.seen;
     const objects = this.observations?.join(this.allocations, seen,
         (ip) => reasonOf(this.reserved, ip)) ?? this.allocations;
@@ -425,17 +446,20 @@ export class AddressList {
    * @param {Row[]} rows
    * @param {bigint} first
    * @param {bigint} last
+   * @param {Reserved[][]} layers of sorted ranges. Each layer hides the later ones.
    */
-  addGaps(rows, first, last) {
-    for (const one of this.reserved) {
+  addGaps(rows, first, last, [ranges, ...below]) {
+    if (first > last) return;
+    if (!ranges) return this.addRange(rows, first, last);
+    for (const one of ranges) {
       if (one.first > last || first > last) break;
       if (one.last < first) continue;
-      if (one.first > first) this.addRange(rows, first, one.first - 1n, '');
+      this.addGaps(rows, first, one.first - 1n, below);
       const end = one.last < last ? one.last : last;
-      this.addRange(rows, one.first > first ? one.first : first, end, one.text);
+      this.addRange(rows, one.first > first ? one.first : first, end, one);
       first = end + 1n;
     }
-    if (first <= last) this.addRange(rows, first, last, '');
+    this.addGaps(rows, first, last, below);
   }
 
   /**
@@ -443,20 +467,23 @@ export class AddressList {
    * @param {Row[]} rows
    * @param {bigint} first
    * @param {bigint} last
-   * @param {string} reserved why the range is not free, or empty
+   * @param {Reserved} [reserved] why the range is not free
    */
   addRange(rows, first, last, reserved) {
     const {cidr = '', stats} = this.scope.network ?? {};
     const family = cidr.includes(':') ? 6 : 4;
     const kind = reserved ? 'kept' : 'gap';
-    const offer = (/** @type {string} */ ip) => () => make('button', {class: 'link', tabindex: -1,
-      'data-writes': 'allocator', 'aria-label': `${ip}: Allocate`,
-      onclick: () => this.actions.allocate(ip)}, 'Allocate');
+    const offer = (/** @type {string} */ ip) => rowAction(ip, 'Allocate', 'allocator',
+        this.actions.allocate);
+    const canEnd = reserved?.kind === 'vacated' && !phone.matches; // A phone has no room for it.
+    const ending = (/** @type {string} */ within) =>
+      (canEnd ? rowAction(within, 'End now', 'editor', this.actions.endVacated) : undefined);
     const single = (/** @type {string} */ state) => {
       const ip = formatAddress({family, value: first});
       const name = nameOfState(this.map.statesOf(first, first) || state) || 'not allocated';
-      rows.push({key: ip, kind, head: ip, text: reserved || name[0].toUpperCase() + name.slice(1),
-        action: !reserved && name === 'free' ? offer(ip) : undefined,
+      rows.push({key: ip, kind, head: ip,
+        text: reserved?.text ?? name[0].toUpperCase() + name.slice(1),
+        action: !reserved && name === 'free' ? offer(ip) : ending(ip),
         open: () => this.actions.openAddress(ip)});
       ++first;
     };
@@ -465,7 +492,8 @@ export class AddressList {
     if (first === last) single('');
     if (first > last) return;
     const known = this.map.statesOf(first, last);
-    const isMixed = Number(stats?.delegated_ips) + Number(stats?.quarantined_ips) > 0;
+    const isMixed = Number(stats?.delegated_ips) + Number(stats?.quarantined_ips) > 0 ||
+      this.reserved.at(-vacatedMax)?.kind === 'vacated';
     const offset = reserved ? -1 : known ? known.indexOf('.') : isMixed ? -1 : 0;
     const start = first;
     // If the end of the range cannot be abbreviated, it goes into the row's text, because it would
@@ -473,9 +501,9 @@ export class AddressList {
     const [head, end] = formatRange({family, value: first}, last).split(' – ');
     rows.push({key: formatAddress({family, value: first}), kind, head,
       open: () => this.unfold(family, start, last),
-      action: offset < 0 ? undefined :
-        offer(formatAddress({family, value: first + BigInt(offset)})),
-      text: (reserved || (known ? countStates(known) :
+      action: offset >= 0 ? offer(formatAddress({family, value: first + BigInt(offset)})) :
+        ending([first, last].map((value) => formatAddress({family, value})).join(' – ')),
+      text: (reserved?.text ?? (known ? countStates(known) :
         `${shortNumber(last - first + 1n)} ${isMixed ? 'not allocated' : 'free'}`)) +
         (end && !phone.matches ? `, up to ${end}` : '')});
   }

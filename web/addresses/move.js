@@ -3,8 +3,8 @@ import {formatPrefix, parseAddress} from '../core/addresses.js';
 import {read, screenOf, write} from '../core/api.js';
 import {counted, hostName, make, networkName} from '../core/elements.js';
 
-const [{ask, reviewedWrite, warningLines}, {blockOf, fullAddress, invalid, readOptional}, {explain},
-  {previewTable}, {gatewayOffer}, {Previewed}] = await Promise.all([
+const [{ask, reviewedWrite, warningLines}, {blockOf, fullAddress, invalid, readOptional},
+  {explain, offerToEndVacated}, {previewTable}, {gatewayOffer}, {Previewed}] = await Promise.all([
   screenOf('forms/dialogs'), screenOf('forms/fields'),
   screenOf('addresses/address-forms'), screenOf('table/bulk'),
   screenOf('addresses/gateway-offer'), screenOf('table/previewed')]);
@@ -108,13 +108,13 @@ export async function moveHosts(selected, given, filter) {
   const preview = async (/** @type {Values} */ values) => {
     /** @type {{id?: string, title?: string, new_ip?: string}[]} */
     let rows = previewed.objects.map(({id, ip}) => ({id, title: ip}));
-    /** @type {string[]} */
+    /** @type {Node[]} */
     let warnings = [];
     let offer = null;
     if (values.to && rows.length > 0) {
       const {fields, network, isRandom} = await destinationOf(values, source, hosts.length);
       const trial = await dryRun(fields);
-      [rows, warnings] = [trial.data.objects, trial.warnings];
+      [rows, warnings] = [trial.data.objects, warningLines(trial.warnings, trial.warningReasons)];
       if (isRandom) rows = rows.map((one) => ({...one, new_ip: 'random'}));
       else shown = {values: JSON.stringify(values), ips: ipsOf(rows)};
       if (network && !values.keep)
@@ -125,7 +125,7 @@ export async function moveHosts(selected, given, filter) {
     const table = previewTable('Hosts that will move', ['Host', 'Address', 'New address'],
         rows.map(({id, title, new_ip: ip}) => [names.get(id), make('span', {class: 'mono'}, title),
           ip && make('b', {class: 'mono'}, `→ ${ip}`)]));
-    return make('div', {}, previewed.note(), offer, table, ...warningLines(warnings));
+    return make('div', {}, previewed.note(), offer, table, ...warnings);
   };
 
   return ask(() => `Move ${what()}`, 'Move', [
@@ -136,7 +136,7 @@ export async function moveHosts(selected, given, filter) {
     ...(isOne ? [] : [{name: 'keep', type: 'checkbox',
       label: 'Keep the host part of each address, so that .77 stays .77'}]),
   ], (values, once) => previewed.confirm(once, async (objects) => {
-    const {cidr, fields} = await destinationOf(values, source, hosts.length);
+    const {cidr, fields, network} = await destinationOf(values, source, hosts.length);
     if ('ip' in fields && fields.ip === hosts[0].ip)
       throw invalid(`${fields.ip} is the current address. Enter another one.`);
     const {data} = await reviewedWrite('POST', 'bulk',
@@ -146,14 +146,14 @@ export async function moveHosts(selected, given, filter) {
             error.message = (await obstaclesOf(Object.keys(previewed.times), fields))
                 .join('.\n') || error.message;
           return refused(error, fields);
-        });
+        }).catch((error) => offerToEndVacated(error, network));
     // Another write can still come between the last check of the preview and the move.
     const differs = data.objects && shown.values === JSON.stringify(values) &&
       shown.ips !== ipsOf(data.objects);
     return {ip: data.objects?.[0].new_ip ?? ('ip' in fields ? fields.ip : ''), cidr, differs};
   }), {vrf: source.vrf, preview, isPreviewBinding: true,
     isReady: () => previewed.objects.length > 0,
-    subtitle: `All details move too. The old ${isOne ? 'address is' : 'addresses are'} released.`,
+    subtitle: `All details move too. The old ${isOne ? 'address is' : 'addresses are'} vacated.`,
     said: ({ip, cidr, differs}) => `Moved ${what()} ${isOne ? `from ${hosts[0].ip} ` : ''}` +
       `to ${(isOne && ip) || cidr}.` +
       (differs ? ' The result differs from the preview, so check the new addresses.' : '')});

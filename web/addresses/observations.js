@@ -10,7 +10,6 @@ import {vrfsOf} from '../core/place.js';
 import {actionButton, pairs, stateBadge} from '../core/widgets.js';
 
 const poolTag = 'dhcp';
-const protectedDays = 30; // how long a vacated address stays reserved
 const numberWidthMin = 28; // the minimum cell width in pixels for a symbol and a number
 
 /**
@@ -33,13 +32,12 @@ export const findingNames = [...findings.keys()];
 const findingOf = (/** @type {string} */ status) =>
   findings.get(/** @type {'conflict'} */ (status));
 /** Whether a host is still seen although its allocation has ended or its DHCP pool has shrunk. */
-const isVacated = (/** @type {Api.Observation | null | undefined} */ one) =>
+const isFormerHolder = (/** @type {Api.Observation | null | undefined} */ one) =>
   one?.status === 'reserved' && Boolean(one.released_on);
 
-/** Whether a vacated address was never allocated to its host. @param {Api.AddressInfo} data */
-const isFormerClient = ({observation, history}) => isVacated(observation) &&
-  !history.some(({released_at: end}) =>
-    !end || daysSince(end) <= daysSince(observation?.released_on ?? '') + protectedDays);
+/** A former holder is adopted only if its DHCP pool has shrunk. @param {Api.AddressInfo} data */
+const isAdoptable = ({observation, vacated}) =>
+  !isFormerHolder(observation) || vacated?.cause === 'pool';
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 const dayOf = (/** @type {string | null | undefined} */ time) => time?.slice(0, 10);
 
@@ -171,7 +169,7 @@ export class Observations {
       const text = status === 'stale' ? `Stale, ${daysSince(seen ?? '')} d` : labelOf(status);
       if (finding) return stateBadge(finding.tone, text, finding.icon);
       return make('span', {class: 'quiet', title: `discovery=${status}`},
-          isVacated(one.observation) ? 'Vacated' :
+          isFormerHolder(one.observation) ? 'Former holder' :
           status === 'unseen' ? 'Never seen' : daysAgo(seen).replace(/^(?=[a-z])/, 'Seen '));
     };
     /** @type {Column[]} */
@@ -282,7 +280,7 @@ let isAdopting = false; // true during an adoption, so that a double click does 
 
 /**
  * Returns the operations that allocate the observed hosts. A reserved address in a DHCP pool is
- * allocated with `force`, and so is one that has left a pool. Other reserved addresses are skipped.
+ * allocated with `force`. Other reserved addresses are skipped.
  * @param {Api.Network} network
  * @param {Api.Observation[]} observations
  */
@@ -297,11 +295,9 @@ async function operationsFor(network, observations) {
     const value = valueOf(ip);
     return ranges.some(({start, end}) => value >= valueOf(start) && value <= valueOf(end));
   };
-  const isReserved = (/** @type {Api.Observation} */ one) => one.status === 'reserved' ||
-    (one.status === 'conflict' && (one.ip === network.gateway || isIn(reservations, one.ip)));
-  return observations.filter((one) =>
-    !isReserved(one) || (one.ip !== network.gateway &&
-      (isIn(pools, one.ip) || (isVacated(one) && !isIn(reservations, one.ip)))))
+  const isReserved = (/** @type {Api.Observation} */ one) => isIn(reservations, one.ip);
+  return observations
+      .filter((one) => one.ip !== network.gateway && (!isReserved(one) || isIn(pools, one.ip)))
       .map((one) => ({op: 'allocation.create', network_id: network.id, ip: one.ip, adopt: true,
         ...(one.mac && {mac: one.mac}),
         ...(one.hostname && {hostname: one.hostname, unique_hostname: true}),
@@ -362,14 +358,14 @@ export async function adopt(network, observations) {
   try {
     const present = [];
     for (const one of observations)
-      if (!isVacated(one) || isFormerClient(
+      if (!isFormerHolder(one) || isAdoptable(
           (await read(`addresses/${one.ip}`, {vrf: vrfsOf([one], network?.vrf)})).data))
         present.push(one);
     const [{announce, ask, warningLines}, operations] =
       await Promise.all([screenOf('forms/dialogs'), operationsForAll(network, present)]);
-    const released = observations.length - present.length;
+    const former = observations.length - present.length;
     const reserved = present.length - operations.length;
-    const note = (released === 0 ? '' : ` Skipped ${counted(released, 'released host')}.`) +
+    const note = (former === 0 ? '' : ` Skipped ${counted(former, 'former holder')}.`) +
       (reserved === 0 ? '' :
         ` Skipped ${counted(reserved, 'host')} with a reserved address outside a DHCP pool.`);
     if (operations.length === 0) {
@@ -459,13 +455,11 @@ export function noteOf({ip, network, observation, allocation}, needs, changed) {
  * @param {() => Promise<void>} adopted
  */
 export function sectionOf(data, adopted) {
-  const {ip, observation, allocation, network, reservation, status} = data;
+  const {ip, observation, allocation, network, reservation, status, vacated} = data;
   if (!observation) return null;
-  const hasLeftPool = isFormerClient(data);
-  const isReleased = isVacated(observation) && !hasLeftPool;
   const isInPool = reservation?.tags.includes(poolTag) && ip !== network?.gateway;
-  const canAdopt = canWrite('allocator') && !allocation && !isReleased &&
-    (status === 'free' || isInPool || (hasLeftPool && !reservation && ip !== network?.gateway));
+  const canAdopt = canWrite('allocator') && !allocation && isAdoptable(data) &&
+    (status === 'free' || status === 'vacated' || isInPool);
   const mac = (/** @type {string | null | undefined} */ text) =>
     text && !allocation && make('span', {class: 'mono'}, text);
   const both = allocation && observation.other_mac &&
@@ -477,16 +471,13 @@ export function sectionOf(data, adopted) {
             `${observation.mac} ${observation.other_mac}`) : mac(observation.mac)],
         ['Also with', mac(observation.other_mac)],
         ['Seen as', observation.hostname !== allocation?.hostname && observation.hostname]]),
-      hasLeftPool && make('p', {class: 'small quiet'},
-          `This address left its DHCP pool on ${observation.released_on}. Automatic allocation ` +
-          'skips it while the client may still use it.'),
-      isReleased && make('p', {class: 'small quiet'},
-          `This host was released on ${observation.released_on}. Automatic allocation skips the ` +
-          'address while a neighbor cache or a DHCP lease still shows the host.'),
+      isFormerHolder(observation) && !vacated && make('p', {class: 'small quiet'},
+          `This host has not held the address since ${observation.released_on}. Automatic ` +
+          'allocation skips the address while the host may still use it.'),
       observation.status === 'unseen' &&
         make('p', {class: 'small quiet'}, 'Only the former holder of this address was seen.'),
       canAdopt && make('button', {class: 'do first adopt',
-        'data-writes': status === 'free' && !hasLeftPool ? 'allocator' : 'editor',
+        'data-writes': isInPool ? 'editor' : 'allocator',
         title: 'Allocate this address with the observed MAC address and hostname',
         onclick: async () => await adopt(network, [observation]) && adopted()}, 'Adopt this host'));
 }

@@ -5,8 +5,8 @@ import {counted, hostName, make, sentence} from '../core/elements.js';
 
 const {Objection, ask, reviewedWrite, warningLines} = await screenOf('forms/dialogs');
 const [{addressChoice, bodyOf, halves, invalid, tagsField, withCustomFields},
-  {explain, hostOf, networkLine, overridesOf, proposedRange}, {previewTable}, {gatewayOffer},
-  {readLines}, {errorText}] =
+  {explain, hostOf, networkLine, offerToEndVacated, overridesOf, proposedRange}, {previewTable},
+  {gatewayOffer}, {readLines}, {errorText}] =
   await Promise.all([screenOf('forms/fields'), screenOf('addresses/address-forms'),
     screenOf('table/bulk'), screenOf('addresses/gateway-offer'), screenOf('addresses/paste-lines'),
     screenOf('forms/error-text')]);
@@ -71,12 +71,15 @@ async function dryRun(id, hosts, shared) {
  * @param {Record<string, string>} values of the form
  * @param {import('../forms/dialogs.js').Once} once
  */
-async function preview({id, cidr}, {rows, ...shared}, once) {
+async function preview(network, {rows, ...shared}, once) {
+  const {id, cidr} = network;
   const {lines, problems, headerLine} = readLines(rows, cidr);
   // Hosts with an address come first, so that no other host is given one of their addresses.
   const hosts = hostsOf(lines, cidr).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
   /** @type {Problem[]} */
   const objections = [];
+  /** @type {Node | undefined} */
+  let remedy;
   const note = async (/** @type {unknown} */ error) => {
     const host = error instanceof Refusal && hosts[error.problem.operation];
     if (!host || error.problem.field in shared) throw error;
@@ -87,6 +90,7 @@ async function preview({id, cidr}, {rows, ...shared}, once) {
       return;
     }
     const refusal = await explain(error, 'ip' in host.values).catch((explained) => explained);
+    remedy ??= await offerToEndVacated(refusal, network).catch((offered) => offered.remedy);
     const isObjection = refusal instanceof Objection && !overrides.has(refusal.reason);
     (isObjection ? objections : problems).push({line, text: sentence(errorText(refusal, []))});
     if (isObjection) overrides.add(refusal.reason);
@@ -96,8 +100,9 @@ async function preview({id, cidr}, {rows, ...shared}, once) {
   while (!plan && hosts.length > 0 && lines.length - hosts.length < refusedLinesMax)
     plan = await dryRun(id, hosts, shared).catch(note);
   if (problems.length > 0)
-    throw invalid(listOf([...problems, ...objections]) +
-      (!plan && hosts.length > 0 ? '\nThe other lines are checked once these are fixed.' : ''));
+    throw Object.assign(invalid(listOf([...problems, ...objections]) +
+      (!plan && hosts.length > 0 ? '\nThe other lines are checked once these are fixed.' : '')),
+    {remedy});
   if (!plan) throw invalid('The list contains no hosts.');
   if (objections.length > 0)
     once.object(new Objection('lines', listOf(objections), 'Continue anyway'));

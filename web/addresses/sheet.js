@@ -3,7 +3,7 @@
 import {isPast, missingRole, permissionIn, read, screenOf, shownTime} from '../core/api.js';
 import {customField, customFields, fieldEntries, fieldLabel, inheritedFields, isInvalid, labelOf,
   metadataValue, valueText} from '../core/custom-fields.js';
-import {copy, fill, hostName, localTime, make, reservationName, tagList, timeLeft}
+import {copy, fill, hostName, localTime, make, reservationName, tagList, timeLeft, vacatedCause}
   from '../core/elements.js';
 import {go, place} from '../core/place.js';
 import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tenantLink,
@@ -47,6 +47,19 @@ const networkEntries = (network) => [
 const statusText = ({status, observation}) =>
   (status === 'free' && observation && !['unseen', 'stale'].includes(observation.status) ?
     'not allocated' : status);
+
+/**
+ * Returns the section about the vacated state, which can also lie under another status.
+ * @param {string} vrf @param {Api.AddressInfo} data @param {() => Promise<void>} changed
+ */
+const vacatedSection = (vrf, {ip, status, network, vacated}, changed) => vacated &&
+  make('section', {class: 'parts', 'aria-label': 'Vacated'},
+      pairs([['Vacated', `through ${vacated.last_day}`], ['Cause', vacatedCause(vacated)]]),
+      make('p', {class: 'small quiet'}, status === 'vacated' ?
+        'A device may still use this address, so automatic allocation skips it.' :
+        'Until then, automatic allocation skips this address even if nothing else protects it.'),
+      actionButton({text: 'End now', needs: 'editor',
+        act: async () => await forms.endVacated(network ?? {vrf}, ip) && changed()}));
 
 export class Sheet extends Panel {
   /**
@@ -110,11 +123,13 @@ export class Sheet extends Panel {
     void this.related.show(vrf, data);
     if (this.isEdited) return this.updateHead(data, discovery?.noteOf(data, this.needs, changed));
     const observed = discovery?.sectionOf(data, changed);
+    const vacated = vacatedSection(vrf, data, changed);
     this.body = data.allocation ? this.holder(data.allocation, data) : this.nobody(data);
     if (observed?.querySelector('.first'))
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
     this.draw(isNew, this.head(data, discovery?.noteOf(data, this.needs, changed)),
-        ...(data.allocation ? [this.body, observed] : [observed, this.body]), this.related.element);
+        ...(data.allocation ? [this.body, vacated, observed] : [vacated, observed, this.body]),
+        this.related.element);
   }
 
   /**
@@ -199,7 +214,10 @@ export class Sheet extends Panel {
       data.status === 'unmanaged' ? 'No network in this VRF contains this address.' :
       data.status === 'unusable' ?
         'Network and broadcast addresses are not allocated automatically.' : '';
-    const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && !isPast();
+    const canHave = ['free', 'vacated', 'reserved', 'quarantined'].includes(data.status) &&
+      !isPast();
+    const needsOverride = data.status === 'vacated' ? data.vacated?.cause === 'pool' :
+      data.status !== 'free';
     const [last] = data.history;
     const entries = networkEntries(network);
     if (last)
@@ -210,7 +228,7 @@ export class Sheet extends Panel {
         isPast() && reservation?.tags.includes('dhcp') && make('p', {class: 'quiet'},
             'Past leases are unknown, so check the log of the DHCP server.'),
         canHave && network && actionButton({text: 'Allocate this address',
-          needs: data.status === 'free' ? 'allocator' : 'editor',
+          needs: needsOverride ? 'editor' : 'allocator',
           act: () => this.allocate(network, data)}, 'do first'));
   }
 

@@ -28,6 +28,8 @@ export class Refusal extends Error {
     this.reason = reason;
     /** Whether the server or its cluster is unavailable, so that a later request may succeed. */
     this.isOutage = reason === 'NO_ANSWER' || status >= 500;
+    /** A button that removes the cause, which a form shows. @type {Node | undefined} */
+    this.remedy = undefined;
   }
 }
 
@@ -404,14 +406,16 @@ async function send(method, path, headers, body, signal, sender = ask) {
 }
 
 /**
- * Replaces the IDs in the messages of a response with the addresses or names of their objects.
+ * Replaces the IDs in the messages of a response with the addresses or names of their objects, and
+ * removes the command that ends a vacated state.
  * @template {Answer | Refusal} Result
  * @param {Result} result
  * @param {string} text contains its messages
  * @param {string} path @param {unknown} body of the request
  */
 async function withNames(result, text, path, body) {
-  if (/\b(net|alloc|res|vrf|vlan|label)-\d/.test(text) && !path.startsWith('history?resource'))
+  if (/\b(net|alloc|res|vrf|vlan|label)-\d|--vacated/.test(text) &&
+      !path.startsWith('history?resource'))
     await screenOf('core/names').then(({nameObjects}) => nameObjects(result, path, body), () => {});
   return result;
 }

@@ -136,6 +136,12 @@ export function tagList(tags) {
 export const reservationName = ({reason, tags}) =>
   reason || (tags?.includes('dhcp') ? 'DHCP pool' : '');
 
+export const vacatedCause = (/** @type {Api.VacatedRange} */ {cause}) =>
+  ({gateway: 'Former gateway', move: 'Moved host', pool: 'Former DHCP pool'})[cause];
+
+/** @param {Api.VacatedRange} range */
+export const vacatedText = (range) => `Vacated through ${range.last_day}: ${vacatedCause(range)}`;
+
 /**
  * Turns the ids, addresses and networks in a text from the API into links.
  * @param {string} text

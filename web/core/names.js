@@ -50,12 +50,18 @@ const phrases = [
   [/(?<=^(?:allocation|network|reservation)) not found(?: in net-\d+)?: [a-z]+-\d+$/,
     ' not found. Someone else may have deleted it.']];
 
+// The web UI has its own controls for this command. A quoted VRF name can contain a backtick.
+const vacatedAdvice = new RegExp(
+    '(?:(?:\\. When|; if) no \\w+ uses \\w+ any more, run|, unless you end that with) ' +
+    "`ipam observation forget --vacated (?:'[^']*'|\\\\.|[^`'\\\\])*`", 'g');
+
 // Quotation marks hold people's own words, and so can parentheses.
 const idsInText = new RegExp(`"[^"]*"|(?<=^|[ (])${idPattern}(?=[ ,:;)]|\\.(?: |$)|$)`, 'g');
 
 /** @param {string} message @param {(word: string) => boolean} isTyped */
 async function withNames(message, isTyped) {
-  const text = phrases.reduce((rest, [from, to]) => rest.replace(from, to), message);
+  const text = phrases.reduce((rest, [from, to]) => rest.replace(from, to),
+      message.replace(vacatedAdvice, ''));
   const ids = [...new Set(text.match(idsInText))].filter((word) => isId(word) && !isTyped(word));
   const names = await Promise.all(ids.slice(0, namedMax).map(nameOfId));
   return ids.reduce((rest, id, i) => {

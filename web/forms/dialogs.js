@@ -91,12 +91,26 @@ export class Objection extends Refusal {
 export const undoWarnings = (/** @type {import('../core/api.js').Answer} */ {warnings, data}) =>
   [...warnings, ...(data.warnings ?? []).map((/** @type {string} */ text) => `${text}.`)];
 
-/** Returns the paragraphs that show the warnings of a dry run. */
-export const warningLines = (/** @type {string[]} */ warnings) =>
-  [...new Set(warnings)].map((text) => make('p', {class: 'warn'}, text));
+// This warning only reports a usual effect of its write, and is no reason to ask.
+const noticeReason = 'VACATES_ADDRESS';
 
 /**
- * Returns the warnings of a write's dry run. An error is left to the write, which can retry.
+ * Returns the paragraphs that show the warnings of a dry run.
+ * @param {string[]} warnings @param {Warnings['warningReasons']} reasons
+ */
+export const warningLines = (warnings, reasons = {}) => [...new Set(warnings)].map((text) =>
+  make('p', {class: reasons[warnings.indexOf(text)] === noticeReason ? 'quiet' : 'warn'}, text));
+
+/** @param {Warnings} trial @param {string} reason @returns {Warnings} */
+export function withoutWarnings({warnings, warningReasons: reasons, data}, reason) {
+  const kept = [...warnings.keys()].filter((i) => reasons[i] !== reason);
+  return {data, warnings: kept.map((i) => warnings[i]),
+    warningReasons: kept.map((i) => reasons[i])};
+}
+
+/**
+ * Returns the warnings of a write's dry run that need a question. An error is left to the write,
+ * which can retry.
  * @param {string} method @param {string} path @param {object} body
  * @param {string | null} [etag]
  * @returns {Promise<Warnings>}
@@ -105,7 +119,7 @@ export const dryRunWarnings = (method, path, body, etag) =>
   write(method, path, {...body, dry_run: true}, {key: '', etag}).catch((error) => {
     if (!(error instanceof Refusal)) throw error;
     return {warnings: [], warningReasons: {}};
-  });
+  }).then((trial) => withoutWarnings(trial, noticeReason));
 
 /**
  * Removes from a warning what differs in each dry run: times, which can count from now, and the
@@ -432,10 +446,11 @@ export function form({button, fields, version, current, said, back, act, done, d
       isRepeat && error.status >= 500 ? 'The server could not confirm the change.' :
         inputs.describe(error),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
-      error instanceof Objection && make('div', {class: 'anyway'}, error.remedy,
+      error instanceof Objection ? make('div', {class: 'anyway'}, error.remedy,
           error.alternative &&
             overrideButton(error, error.alternative.button, error.alternative.reason),
-          overrideButton(error, error.button ?? `${button} anyway`)));
+          overrideButton(error, error.button ?? `${button} anyway`)) :
+        error.remedy && make('div', {class: 'anyway'}, error.remedy));
 
   /** Prevents further attempts. A request that is in flight cannot be called back. */
   const stop = () => {

@@ -305,7 +305,7 @@ export function vidOf(text) {
  */
 const conversions = {
   tags: tagsOf, add_tags: tagsOf, remove_tags: tagsOf, gateway: String, mac: String,
-  vlan: String, vid: vidOf, ttl: secondsOf, quarantine_seconds: (text) => secondsOf(text) || null,
+  vlan: String, vid: vidOf, ttl: secondsOf, quarantine_seconds: secondsOf,
   threshold_percent: Number, prefix_length: Number, count: Number, pool: Boolean,
   expires_at: leaseEndOf,
 };

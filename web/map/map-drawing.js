@@ -55,17 +55,19 @@ export function blocksIn({first, size, count, data}, subnets) {
 }
 
 /**
- * Returns the cells that have reserved addresses of a DHCP pool.
+ * Returns the cells that have unallocated addresses of a kind of range, each with such a range.
  * @param {Shown} shown
  * @param {import('./map.js').Reserved[]} reserved
+ * @param {'pool' | 'vacated'} kind
  */
-export function poolCellsIn({first, size, count, data}, reserved) {
-  /** @type {Set<number>} */
-  const cells = new Set();
-  for (const pool of reserved.filter((one) => one.isPool && one.last >= first.value)) {
-    const [from, to] = [pool.first, pool.last].map((value) => Number((value - first.value) / size));
+export function cellsOfKind({first, size, count, data}, reserved, kind) {
+  /** @type {Map<number, import('./map.js').Reserved>} */
+  const cells = new Map();
+  const letter = kind === 'pool' ? 'r' : 'v';
+  for (const one of reserved.filter((range) => range.kind === kind && range.last >= first.value)) {
+    const [from, to] = [one.first, one.last].map((value) => Number((value - first.value) / size));
     for (let cell = Math.max(from, 0); cell <= Math.min(to, count - 1); ++cell)
-      if (data.states ? data.states[cell] === 'r' : data.reserved?.[cell]) cells.add(cell);
+      if (data.states ? data.states[cell] === letter : data.reserved?.[cell]) cells.set(cell, one);
   }
   return cells;
 }
@@ -218,6 +220,11 @@ export class Paint {
       for (let at = x + 1; at < x + width - 2; at += 4)
         context.fillRect(at, y + height - bar - 1, 2, bar);
     }
+    if (state === 'v') {
+      context.beginPath();
+      context.roundRect(x + 0.75, y + 0.75, width - 1.5, height - 1.5, 2);
+      Object.assign(context, {strokeStyle: colours.rest, lineWidth: 1.5}).stroke();
+    }
     if (!text) return;
     context.fillStyle = {'a': colours.onTaken, '.': colours.quiet}[state] ?? colours.text;
     context.fillText(text, x + width / 2, y + height / 2 + (isKept ? -0.5 : 0.5), width - 2);
@@ -229,14 +236,14 @@ export class Paint {
    * @param {Api.NetworkMap} data
    * @param {number} cell
    * @param {Box} box
-   * @param {boolean} isPool whether the cell has a part of a DHCP pool
+   * @param {'kept' | 'pool' | 'rest'} reserved the color of its reserved addresses
    */
-  share(data, cell, box, isPool) {
+  share(data, cell, box, reserved) {
     const {colours, context} = this;
     this.box(colours.free, box);
     if (data.delegated?.[cell]) this.subnets(data.covered?.[cell], box);
     for (const [parts, colour] of /** @type {const} */ ([
-      [data.reserved, isPool ? colours.pool : colours.kept], [data.allocated, colours.taken]])) {
+      [data.reserved, colours[reserved]], [data.allocated, colours.taken]])) {
       if (!parts?.[cell]) continue;
       const least = 0.35;
       context.globalAlpha = least + ((1 - least) * parts[cell]) / 1000;

@@ -5,7 +5,7 @@ import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix, prefixOf
   sizeOf} from '../core/addresses.js';
 import {isPast, read, screenOf} from '../core/api.js';
 import {counted, fill, make, networkName} from '../core/elements.js';
-import {Grid, Paint, blocksIn, poolCellsIn} from './map-drawing.js';
+import {Grid, Paint, blocksIn, cellsOfKind} from './map-drawing.js';
 import {go} from '../core/place.js';
 
 const singleMax = 1024; // A range of up to this many addresses gets one cell for each address.
@@ -20,7 +20,7 @@ const styleName = 'ipam-map-style';
 
 /** The meaning of each letter in the `states` string of the API's map response. */
 const states = {'.': 'free', a: 'allocated', d: 'in a subnet', g: 'gateway',
-  r: 'reserved', q: 'in quarantine', '-': 'network or broadcast address'};
+  r: 'reserved', q: 'in quarantine', v: 'vacated', '-': 'network or broadcast address'};
 /** @type {Record<string, string>} */
 const plurals = {[states.d]: 'in subnets', [states['-']]: 'network and broadcast addresses'};
 
@@ -78,8 +78,10 @@ export class AddressMap {
     this.changed = new Set();
     /** @type {import('../addresses/observations.js').Marks | null} */
     this.marks = null;
-    /** The cells that have reserved addresses of a DHCP pool. @type {Set<number>} */
-    this.poolCells = new Set();
+    /** The cells that have reserved addresses of a DHCP pool. @type {Map<number, Reserved>} */
+    this.poolCells = new Map();
+    /** @type {Map<number, Reserved>} */
+    this.vacatedCells = new Map();
     this.findings = make('div', {class: 'findings', hidden: true});
     /** The map's legend. The network page places it beside the table's filter. */
     this.legend = make('div', {class: 'legend'}, make('div', {class: 'keys'}), this.findings);
@@ -245,7 +247,8 @@ export class AddressMap {
       this.flash(before.data);
     this.active = Math.min(this.active, this.shown.count - 1);
     this.blocks = blocksIn(this.shown, subnets);
-    this.poolCells = poolCellsIn(this.shown, ranges);
+    this.poolCells = cellsOfKind(this.shown, ranges, 'pool');
+    this.vacatedCells = cellsOfKind(this.shown, ranges, 'vacated');
     this.drawCrumbs();
     this.drawLegend(data);
     this.draw();
@@ -280,10 +283,13 @@ export class AddressMap {
       // A point-in-time view says "Not allocated" instead of "Free", because reservations have no
       // history.
       ['kept', 'Reserved', !isPast()], ['pool', 'DHCP pool', this.poolCells.size > 0],
+      [letters ? 'vacated' : 'vacated shaded', 'Vacated',
+        letters?.includes('v') ?? this.vacatedCells.size > 0],
       ['free', isPast() ? 'Not allocated' : 'Free', true],
       ['rest', 'In quarantine', letters?.includes('q')]].filter(([, , isShown]) => isShown);
     const [holder] = this.legend.children;
-    if (holder.textContent === keys.map(([, text]) => text).join('')) return;
+    if (holder.getAttribute('data-keys') === String(keys)) return;
+    holder.setAttribute('data-keys', String(keys));
     fill(holder, ...keys.map(([name, text]) =>
       make('span', {class: 'key'}, make('i', {class: name}), String(text))));
   }
@@ -341,8 +347,9 @@ export class AddressMap {
       const number = grid.hasNumbers ? this.lastNumber(cell) : '';
       const block = blockOfCell[cell];
       const isPool = this.poolCells.has(cell);
+      const reserved = isPool ? 'pool' : this.vacatedCells.has(cell) ? 'rest' : 'kept';
       if (!block && data.states) paint.address(isPool ? 'p' : data.states[cell], number, box);
-      else if (!block) paint.share(data, cell, box, isPool);
+      else if (!block) paint.share(data, cell, box, reserved);
       else if (!block.isLeaf && data.covered?.[cell]) paint.subnets(data.covered[cell], box);
       if (data.observed?.[cell]) paint.mark('unknown', '?', box);
       this.marks?.draw(paint, cell, number, box);
@@ -421,7 +428,8 @@ export class AddressMap {
       const name = this.names.get(ip);
       const isUsed = data.states[cell] === '.' &&
         (data.observed?.[cell] || this.marks?.cells.has(cell));
-      const state = isUsed ? 'not allocated' : nameOfState(data.states[cell]);
+      const state = isUsed ? 'not allocated' :
+        this.vacatedCells.get(cell)?.text ?? nameOfState(data.states[cell]);
       return `${ip}: ${name ? `${name}, ` : ''}${state}${title ? ` (${title})` : ''}${marked}`;
     }
     const part = (/** @type {number[]} */ of = []) =>
@@ -432,7 +440,8 @@ export class AddressMap {
     if (title) return `Subnet ${title}${inside}${marked}`;
     return `${name}, ${shortNumber(size)} addresses: ${part(data.allocated)} allocated, ` +
       `${part(data.delegated)} in subnets` +
-      (isPast() ? '' : `, ${part(data.reserved)} reserved${marked}`);
+      (isPast() ? '' : `, ${part(data.reserved)} reserved` +
+        `${this.vacatedCells.has(cell) ? ' or vacated' : ''}${marked}`);
   }
 }
 

@@ -82,23 +82,30 @@ export function supplyText(cidr, {kind, used, size, state}, adjective = '') {
 export const reservedText = (cidr, {kind, reserved = 0}) =>
   `${unitOf(cidr, kind).format(reserved)} reserved`;
 
+/** Names the vacated part of the used addresses. @param {string} cidr @param {Api.Supply} supply */
+export const vacatedNote = (cidr, {kind, vacated}) =>
+  (vacated ? ` (${unitOf(cidr, kind).format(vacated)} vacated)` : '');
+
 /**
- * Is like supplyText(), but names vacant reserved addresses, as in "40 of 53, 200 reserved".
+ * Is like supplyText(), but names vacated and vacant reserved addresses, as in
+ * "40 of 53 (2 vacated), 200 reserved".
  * @param {string} cidr
  * @param {Api.Supply} supply
  */
 export function figureText(cidr, supply) {
-  const {kind, used, size, reserved} = supply;
-  if (!reserved) return supplyText(cidr, supply);
+  const {kind, used, size, reserved, vacated} = supply;
+  if (!reserved && !vacated) return supplyText(cidr, supply);
   if (size === 0) return `all ${reservedText(cidr, supply)}`;
   const {format} = unitOf(cidr, kind);
-  return `${format(used ?? 0)} of ${format(size)}, ${reservedText(cidr, supply)}`;
+  return `${format(used ?? 0)} of ${format(size)}${vacatedNote(cidr, supply)}` +
+    (reserved ? `, ${reservedText(cidr, supply)}` : '');
 }
 
 /** Marks a pool in a list, as in "98 of 100 DHCP addresses". @param {Api.Supply} supply */
 export function listedText(/** @type {string} */ cidr, supply) {
   if (supply.used === null) return 'No DHCP data';
-  return supply.kind === 'dhcp' ? supplyText(cidr, supply, 'DHCP') : figureText(cidr, supply);
+  return supply.kind === 'dhcp' ? supplyText(cidr, supply, 'DHCP') :
+    figureText(cidr, supply.reserved ? {...supply, vacated: 0} : supply); // Only one count fits.
 }
 
 /**

@@ -3,7 +3,8 @@ import {formatRange, lastOf, maskOf} from '../core/addresses.js';
 import {screenOf} from '../core/api.js';
 import {customField, customFields, fieldEntries, labelOf} from '../core/custom-fields.js';
 import {duration, fill, localTime, make, tagList} from '../core/elements.js';
-import {leaseImportCommand} from './capacity.js';
+import {linkTo} from '../core/place.js';
+import {leaseImportCommand, unitOf} from './capacity.js';
 import {prefixOfNetwork, vlanOf} from './network-columns.js';
 import {isParent} from './network.js';
 import {card, pairs, siteLink, tenantLink, withLinks} from '../core/widgets.js';
@@ -59,7 +60,9 @@ export function showDetails(element, network, ancestors, vlan) {
         ['Warning threshold', threshold ? `${threshold}%` : ''],
         ['Allocation order', network.strategy],
         ['Pool', network.pool && 'Every address is usable'],
-        ['Quarantine', quarantine ? duration(quarantine) : '']])),
+        ['Quarantine', quarantine ? duration(quarantine) : ''],
+        ['Vacated', stats?.vacated_ips ? make('a', {href: linkTo({view: 'reservations'})},
+            unitOf(network.cidr, null).amount(stats.vacated_ips)) : '']])),
       card('Network', [], pairs([['Description', text(network.description)],
         ['Status', labelOf(network.status)], ['Site', siteLink(site)],
         ['VLAN', vlanOf(network, vlan)], ['Tenant', tenantLink(tenant)], ['Role', role],

@@ -34,6 +34,12 @@ const gatewayField = textField('gateway', 'Gateway', {isMono: true,
   suggest: async () => [['first'], ['last']], hint: (values) =>
     (hasCidr(values) ? 'Example: .1, first or last' : 'Enter first or last, or leave empty.')});
 
+/** @param {string} hint says what an empty value means */
+const quarantineField = (hint) => ({name: 'quarantine_seconds', label: 'Quarantine after release',
+  hint: `Example: 1 h or 7 d. ${hint}`,
+  of: (/** @type {Api.Network} */ {quarantine_seconds: seconds}) =>
+    (seconds ? duration(seconds) : '')});
+
 /** Returns the form values that a subnet of this network starts with. @param {Api.Network} [one] */
 function subnetValues(one) {
   const {site = '', tenant = ''} = inheritedFrom(one);
@@ -92,7 +98,7 @@ function usualLength(cidr) {
 
 /**
  * Proposes a gateway for a subnet that has the size of a LAN. Blocks and links get none, and
- * neither does one that has subnets or whose first address belongs to a host.
+ * neither does one that has subnets or whose first address a host may use.
  * @param {Values} values
  * @param {Api.Network} [parent]
  */
@@ -107,7 +113,8 @@ async function usualGateway(values, parent) {
   const [first, subnets] = await Promise.all([
     readOptional(`addresses/${ip}`, {vrf}),
     readOptional('networks', {vrf, within: cidr, limit: 1})]);
-  return first.status === 'allocated' || subnets.length > 0 ? '' : 'first';
+  const hasHost = first.status === 'allocated' || ['move', 'pool'].includes(first.vacated?.cause);
+  return hasHost || subnets.length > 0 ? '' : 'first';
 }
 
 /**
@@ -150,6 +157,8 @@ async function newFields(vrf, within, model) {
   const size = within && `/${usualLength(within.cidr)}`;
   const hint = size ? `Example: ${size} or ${within.cidr.split('/')[0]}${size}` :
     'Example: 10.0.0.0/16 or /24';
+  const quarantine = quarantineField(
+      `Leave empty for the period of the ${model ? 'model' : 'parent'}, or enter 0 for none.`);
   return withMetadata([
     ...halves(textField('cidr', 'CIDR or size', {required: true, isMono: true, hint}),
         model?.gateway ? {...gatewayField, hint: 'By default, it is placed as in the model.'} :
@@ -157,7 +166,8 @@ async function newFields(vrf, within, model) {
     ...vrfField, ...(within ? [count] : halves(parent, count)),
     textField('description', 'Description'), ...halves(labelField('site'), vlanField()),
     ...more([...halves(labelField('tenant'), labelField('role'), groupField(), tagsField()),
-      ...[statusField(), ...attributes].map((field) => ({...field, isShown: hasCidr}))]),
+      ...[...halves(statusField(), quarantine), ...attributes]
+          .map((field) => ({...field, isShown: hasCidr}))]),
   ], 'network');
 }
 
@@ -187,7 +197,7 @@ function cidrRequest(values, within) {
 function sizeRequest(values, parent) {
   if (!parent)
     throw invalid(`There is no network ${values.parent} in this VRF. Choose another parent.`);
-  const body = bodyOf({...values, prefix_length: sizeIn(values) ?? '',
+  const body = bodyOf({...values, prefix_length: sizeIn(values) ?? '', quarantine_seconds: '',
     gateway: values.gateway?.toLowerCase() ?? ''}, 'network');
   for (const name of ['cidr', 'vrf', 'parent', 'status', ...attributes.map((one) => one.name)])
     delete body[name];
@@ -198,16 +208,17 @@ function sizeRequest(values, parent) {
 }
 
 /**
- * Names the parent's gateway if there is no room, because that network may look empty.
+ * Names the parent's gateway if there is no room, because that network may look empty. It also
+ * offers to end the state of vacated addresses.
  * @param {unknown} error
  * @param {Api.Network} [parent]
- * @returns {never}
+ * @returns {Promise<never>}
  */
-function explainLackOfRoom(error, parent) {
+async function explainLackOfRoom(error, parent) {
   if (error instanceof Refusal && error.reason === 'NETWORK_FULL' && parent?.gateway)
     error.message += `. The subnets leave out the gateway ${parent.gateway}. To divide all of ` +
-      `${parent.cidr}, first edit it and clear its gateway.`;
-  throw error;
+      `${parent.cidr}, first clear its gateway and end the vacated state of that address.`;
+  return (await screenOf('addresses/address-forms')).offerToEndVacated(error, parent);
 }
 
 /** @param {Api.Network[]} made */
@@ -255,8 +266,11 @@ export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = fals
   const preview = async (/** @type {Values} */ values) => {
     const parent = await findParent(values);
     if (!parent) return null;
-    if (hasCidr(values))
-      return parent === within ? null : make('p', {}, `It will be a subnet of ${parent.cidr}.`);
+    if (hasCidr(values)) {
+      const period = !values.quarantine_seconds && parent.quarantine_seconds;
+      return parent === within && !period ? null : make('p', {}, `It will be a subnet of ${
+        parent.cidr}${period ? `, and take its quarantine period of ${duration(period)}` : ''}.`);
+    }
     const needed = fields.filter(({name, required}) =>
       required || inheritedFields().some(({key}) => name === `metadata.${key}`));
     const {path, body} =
@@ -330,8 +344,7 @@ export async function editNetwork(version) {
     ...more([...halves(labelField('tenant'), labelField('role'), tagsField(), groupField(),
         statusField(),
         textField('vrf', 'VRF', {options: vrfs}),
-        {name: 'quarantine_seconds', label: 'Quarantine after release', hint: 'Example: 1 h or 7 d',
-          of: ({quarantine_seconds: seconds}) => (seconds ? duration(seconds) : '')},
+        quarantineField('Leave empty for none.'),
         textField('threshold_percent', 'Warning threshold (%)', {type: 'number'}),
         {name: 'strategy', label: 'Allocation order', of: (network) => network.strategy ?? 'first',
           options: [...new Set(['first', 'last', 'random', 'sparse', 'sticky',

@@ -85,7 +85,8 @@ export class NetworkPane {
     this.known = {vlan: /** @type {Api.Vlan | undefined} */ (undefined), reservations: 0};
     this.map = new AddressMap({openAddress: actions.openAddress, openNetwork: actions.choose,
       zoom: (zoom) => go({zoom})});
-    this.addresses = new AddressList(this.map, {...actions, allocate: (ip) => this.allocate(ip)});
+    this.addresses = new AddressList(this.map, {...actions, allocate: (ip) => this.allocate(ip),
+      endVacated: (within) => this.endVacated(within)});
     this.subnets = new NetworkTable(false, actions);
   }
 
@@ -128,7 +129,8 @@ export class NetworkPane {
     }
     drawHeader(isPlanSame && !isOther);
     const completed = Promise.all([this.vlan, reserved]).then(([vlan, ranges]) => {
-      const known = {vlan, reservations: ranges.filter(({text}) => text !== 'Gateway').length};
+      const known = {vlan,
+        reservations: ranges.filter(({kind}) => kind === 'reservation' || kind === 'pool').length};
       if (scope !== this.scope || JSON.stringify(known) === JSON.stringify(this.known)) return;
       this.known = known;
       drawHeader(true);
@@ -266,6 +268,8 @@ export class NetworkPane {
         {text: 'Add one like this', needs: 'editor', act: () => this.addCopy()},
         {text: 'Resize', needs: 'editor', act: () => this.resize()},
         {text: 'Split', needs: 'editor', act: () => this.split()},
+        Boolean(network.stats?.vacated_ips) &&
+          {text: 'End the vacated state', needs: 'editor', act: () => this.endVacated()},
         {text: 'Copy CIDR', key: 'y', act: () => copy(network.cidr)},
         {text: isHidden ? 'Show map' : 'Hide map', act: () => {
           localStorage.setItem(setting, isHidden ? 'on' : 'off');
@@ -335,6 +339,9 @@ export class NetworkPane {
   }
   reserve = async (/** @type {string} */ start) =>
     this.after((await screenOf('addresses/address-forms')).reserve(this.network, start));
+  /** @param {string} [within] the default is the whole network */
+  endVacated = async (within) =>
+    this.after((await screenOf('addresses/address-forms')).endVacated(this.network, within));
   async edit() {
     const {id} = this.network;
     const [forms, version] =
@@ -370,8 +377,8 @@ async function readVlanOf({id, metadata: {vlan: vid} = {}}) {
 /** @param {Api.Network} network @returns {import('../core/widgets.js').Entries} */
 function usageFacts(network) {
   // The unused static addresses of a parent only repeat what its subnets leave free.
-  const supplies = shownSupplies(network.stats?.capacity).filter(({kind, used}) =>
-    kind !== 'static' || Number(used) > 0 || !isParent(network));
+  const supplies = shownSupplies(network.stats?.capacity).filter(({kind, used, vacated = 0}) =>
+    kind !== 'static' || Number(used) > Number(vacated) || !isParent(network));
   return supplies.length ? capacityFacts(network, supplies) :
     [['Usage', usageOf(network), 'used']];
 }

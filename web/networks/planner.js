@@ -154,10 +154,11 @@ async function confirm(network, networks, drafts) {
       operationsOf(network, networks, drafts, shared).map((step) => step.operation)};
   };
   const warningsOf = async (values = {}) => {
-    const {data, warnings} =
+    const {data, warnings, warningReasons} =
       await write('POST', 'transactions', {...requestOf(values), dry_run: true}, {key: ''});
     // Only the result of a split is a list.
-    return [...data.filter(Array.isArray).map(gatewayWarning), ...warningLines(warnings)];
+    return [...data.filter(Array.isArray).map(gatewayWarning),
+      ...warningLines(warnings, warningReasons)];
   };
   const check = editCheck('networks', networks.filter((one) => drafts.some(({kind, prefix}) =>
     ['split', 'merged'].includes(kind) && contains(prefix, prefixOf(one)))));

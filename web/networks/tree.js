@@ -254,7 +254,8 @@ export class NetworkTable {
   gapRow({whole, first, last}, {vrf, network: parent}, depth) {
     const blocks = blocksOf({family: whole.family, value: first}, last);
     const block = blocks.reduce((largest, one) => (one.length < largest.length ? one : largest));
-    const hasHosts = Number(parent?.stats?.allocated_ips) > 0 || parent?.stats?.observed_ips;
+    const stats = parent?.stats;
+    const hasHosts = Number(stats?.allocated_ips) > 0 || stats?.observed_ips || stats?.vacated_ips;
     const state = hasHosts ? 'No subnet' : 'Free';
     const open = () => {
       const length = Math.max(block.length, whole.length + 1);

@@ -130,7 +130,8 @@ function chartCard(cidr, usage, shown) {
         makeSvg('circle', {cx: `${x}%`, cy: y, r: 4}));
     fill(value, kind === 'subnets' ? 'In subnets ' : subject,
         week === weeks.length - 1 ? 'today: ' : `on ${date}: `,
-        make('b', {}, supplyText(cidr, {kind, used, size})));
+        make('b', {}, supplyText(cidr, {kind, used, size})),
+        shown.some((one) => one.kind === kind && one.vacated) && ', without the vacated ones');
   });
   const save = async (/** @type {string} */ format) => (await screenOf('table/table-tools'))
       .saveRows(`usage.${format}`, ['network', 'supply', 'date', 'used', 'size'],
@@ -146,7 +147,7 @@ export async function showUsage(element, {id, cidr, stats}) {
   /** @type {Api.Usage | undefined} */
   const usage = stats && (await unlessRefused(read(`networks/${id}/usage`)))?.data;
   const shown = shownSupplies(stats?.capacity);
-  const key = JSON.stringify([cidr, usage, shown.map(({size}) => size)]);
+  const key = JSON.stringify([cidr, usage, shown.map(({size, vacated}) => [size, vacated])]);
   if (drawn.get(element) === key) return;
   drawn.set(element, key);
   const chart = () => /** @type {SVGElement | null} */ (element.querySelector('.chart'));

@@ -5,7 +5,8 @@ import {counted, icon, make, networkName, sentence, unbroken} from '../core/elem
 import {checkHealth, lastHealth, nodeStates, troubledNodes} from '../shell/health.js';
 import {beginNavigation, go, linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink, stateBadge, timeAgo} from '../core/widgets.js';
-import {isRunningOut, reservedText, supplyText, timeUntil} from '../networks/capacity.js';
+import {isRunningOut, reservedText, supplyText, timeUntil, vacatedNote}
+  from '../networks/capacity.js';
 
 const [{countTag, numberText, redraw, repeatWhileShown, unlessRefused}, {networksWithCapacity}] =
   await Promise.all([screenOf('core/cards'), screenOf('overview/running-out')]);
@@ -91,7 +92,8 @@ function supplyProblem({network, supply}) {
     ...(kind === 'dhcp' ? {action: 'Show pool', to: {vrf, view: 'reservations', cidr}} :
       {action: 'Find space', to: () => findSpace(network)}),
     what: [kind === 'dhcp' && 'The DHCP pool of ', networkLink(network), inVrf(vrf), outlook],
-    why: `${name && `${name}: `}${figure} in ${kind === 'subnets' ? kind : 'use'}${reserved}.`};
+    why: `${name && `${name}: `}${figure} in ${kind === 'subnets' ? kind : 'use'}` +
+      `${vacatedNote(cidr, supply)}${reserved}.`};
 }
 
 /** @param {Ranking} ranking @returns {Problem[]} */

@@ -33,9 +33,12 @@ export async function readRanking(vrf) {
 
 /** Draws a year from zero to the supply's size. @param {Api.Supply} shown */
 function sparkline(/** @type {Api.FullNetwork} */ {weeks = [], capacity}, shown) {
-  // The weeks lack the hosts of named ranges, and can belong to another supply.
+  // The weeks lack vacated addresses and the hosts of named ranges, and can belong to another
+  // supply.
   const supply = capacity?.supplies.find(({kind}) => kind === shown.kind);
-  if (!supply?.used || !hasChart(supply, weeks) || weeks.at(-1) !== supply.used) return null;
+  const lasting = BigInt(supply?.used ?? 0) - BigInt(supply?.vacated ?? 0);
+  if (!supply || !lasting || !hasChart(supply, weeks) || BigInt(weeks.at(-1) ?? 0) !== lasting)
+    return null;
   const left = yearWeeks - weeks.length;
   const line = weeks.map((used, i) =>
     `${i ? 'L' : 'M'}${left + i} ${1 - Number(used) / Number(supply.size)}`).join('');

@@ -3,7 +3,8 @@
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, canWrite, isPast, read, screenOf} from '../core/api.js';
 import {customField, fieldLabel} from '../core/custom-fields.js';
-import {fill, hostName, localTime, make, networkName, reservationName} from '../core/elements.js';
+import {fill, hostName, localTime, make, networkName, reservationName, vacatedText}
+  from '../core/elements.js';
 import {focusPage} from '../core/focus.js';
 import {go, hasSeveralVrfs, listedVrf} from '../core/place.js';
 import {Table, tagsColumn} from '../table/table.js';
@@ -90,7 +91,7 @@ function observedResult(observation) {
   const {ip, vrf, network, hostname, status} = observation;
   return {id: '', type: 'observation', isMention: false, observation, ip, vrf, network, tags: [],
     text: ip, title: hostname ?? '',
-    match: `seen by discovery · ${isFormer(observation) ? 'vacated' : status}`};
+    match: `seen by discovery · ${isFormer(observation) ? 'former holder' : status}`};
 }
 
 /**
@@ -333,10 +334,11 @@ export class Search {
     const ip = addressIn(text);
     if (ip) {
       if (!isPast() && objects.some((one) => isHolder(one) && one.vrf === vrf)) return [];
-      const {data: {status, observation}} = await read(`addresses/${ip}`, {vrf}, signal);
+      const {data: {status, observation, vacated}} = await read(`addresses/${ip}`, {vrf}, signal);
       // The search omits observations if it ends early.
       const isSeen = observation && !isPast() && !isFormer(observation);
-      const more = isSeen ? observedResult(observation).match :
+      const more = status === 'vacated' ? vacatedText(vacated) :
+        isSeen ? observedResult(observation).match :
         status === 'free' && canWrite('allocator') ? 'Allocate this free address' :
         status === 'unmanaged' ? 'not in any network' : `${status} address`;
       return [{text: ip, more, vrf, open: () => this.actions.openAddress(ip)}];
