@@ -40,7 +40,7 @@ struct Request {
   std::string body;
   bool keep_alive = true;
   std::string client_address;  // of the connection, without its port; empty where there is none
-  bool is_from_own_machine = false;  // That address is loopback, or the one that it connected to.
+  std::string server_address;  // at which the connection arrived, in the same form
   bool is_over_tls = false;
   std::uint8_t minor_version = 1;  // of HTTP/1.x: 0 or 1
   Client client = {};              // whose turns it takes

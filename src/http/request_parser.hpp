@@ -36,9 +36,9 @@ class RequestParser {
   void feed(std::string_view bytes);
 
   // Of the connection: each of its requests has it.
-  void set_client_address(std::string address, bool is_of_own_machine) {
-    request_.client_address = std::move(address);
-    request_.is_from_own_machine = is_of_own_machine;
+  void set_addresses(std::string client, std::string server) {
+    request_.client_address = std::move(client);
+    request_.server_address = std::move(server);
   }
   void set_over_tls(bool is_over_tls) { request_.is_over_tls = is_over_tls; }
   void set_client(Client client) { request_.client = std::move(client); }

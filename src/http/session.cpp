@@ -132,8 +132,7 @@ Session::Session(std::shared_ptr<SessionContext> context, asio::ip::tcp::socket 
   parser_.set_client(Client(account_, has_abandoned_read_));
   std::error_code ec;
   const asio::ip::address own = unmapped(stream_.socket().local_endpoint(ec).address());
-  if (!client.is_unspecified())
-    parser_.set_client_address(client.to_string(), client.is_loopback() || client == own);
+  if (!client.is_unspecified()) parser_.set_addresses(client.to_string(), own.to_string());
   parser_.set_over_tls(stream_.has_tls());
 }
 

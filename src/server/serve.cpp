@@ -235,8 +235,8 @@ class Process {
                                "machines, use --auth required (docs/run/security.md)");
     } else if (!is_on_loopback || !options_.origins.contains("auth")) {
       logger_.warning("server",
-                      "this server is open, so whoever can reach {} can read and change all data. "
-                      "Start it with --auth required (docs/run/security.md)",
+                      "this server is open, so whoever can reach {} can read and change the "
+                      "address plan. Start it with --auth required (docs/run/security.md)",
                       client::to_string(client::Endpoint{options_.host, http_->port()}));
     }
   }

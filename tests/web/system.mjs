@@ -20,3 +20,13 @@ await flow('a request that is not local shows why it was refused', async (page, 
   await page.close();
   noise.length = 0; // The browser logs each 403.
 }, {isAlone: true, notLimited: 'Only a server without tokens refuses this.'});
+
+await flow('an editor on another machine is not promised full access', async (page) => {
+  const badge = page.locator('#bar').getByText('No sign-in');
+  checkEqual(/full access/.test(await badge.getAttribute('title')), true);
+  // The test's server listens only on loopback, so it has no such callers.
+  await page.route('**/api/v1/whoami', async (route) =>
+    route.fulfill({json: {...await (await route.fetch()).json(), role: 'editor'}}));
+  await page.reload();
+  checkEqual(/full access/.test(await badge.getAttribute('title')), false);
+}, {isAlone: true, notLimited: 'Only a server without tokens has this badge.'});

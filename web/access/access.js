@@ -216,8 +216,8 @@ export async function tokensCard(vrfsOf, again, isOpen) {
   };
   return card('Tokens', [note('Of programs and people, with sessions'),
     actionButton({text: 'New token', needs: 'admin', act: create}, 'do push')],
-  isOpen && make('div', {class: 'notice warn'}, 'Authentication is off, so whoever can open ' +
-    'this page has full access. To require tokens, start the server with ',
+  isOpen && make('div', {class: 'notice warn'}, 'Authentication is off, so this server ' +
+    'ignores tokens. To require them, start it with ',
   make('code', {}, '--auth required'), '.'),
   tokens.length === 0 ? !isOpen && make('p', {class: 'quiet'}, 'There are no tokens yet.') :
     table('Tokens', ['Name', ['Role', 'key'], ['VRFs', 'desktop'], ['Groups', 'desktop'],

@@ -118,8 +118,7 @@ const account = menuButton(() => [
   (caller?.credential === 'session' || token() !== '') &&
     {text: 'Sign out', icon: 'leave', act: signOut}], 'Account');
 
-const openBadge = make('span', {class: 'open-server',
-  title: 'Authentication is off, so whoever can open this page has full access'});
+const openBadge = make('span', {class: 'open-server'});
 
 /** Reads the user's name and roles, which change with a new token or a new grant. */
 export async function readWho() {
@@ -127,6 +126,9 @@ export async function readWho() {
   const name = caller.user === 'system' ? '' : caller.user;
   fill(who, name || null);
   fill(openBadge, !name && 'No sign-in');
+  openBadge.title = caller.role === 'admin' ?
+    'Authentication is off, so you have full access without a token' :
+    'Authentication is off, so you can edit. Only its own machine can administer this server';
   account.ariaLabel = `Account ${name}`.trim();
   who.title = caller.grants?.length > 0 ? 'The System screen lists your grants' :
     `Your role is ${caller.role}`;

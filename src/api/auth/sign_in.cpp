@@ -104,10 +104,9 @@ Authentication::Authentication(const SignInRules& rules, const http::Request& re
   secret_hash_ = base::sha256(*cookie);
 }
 
-Identity Authentication::anybody() const {
+Identity Authentication::anybody(Caller caller) const {
   ASSERT(!rules_.is_required);
-  if (!is_of_foreign_page(request_) || is_of_named_origin(rules_.origins, request_))
-    return Identity(std::in_place_type<Caller>);
+  if (!is_of_foreign_page(request_) || is_of_named_origin(rules_.origins, request_)) return caller;
   return Forbidden{fmt::format("a web page from {} may not make changes while authentication is "
                                "off. Start the server with --auth required, list the origin in "
                                "--cors-origins, or omit the Origin header",
@@ -116,7 +115,7 @@ Identity Authentication::anybody() const {
 
 Identity Authentication::identify(const ipam::StateMachine& state,
                                   const ipam::ExpiryClock& clock) const {
-  if (!rules_.is_required) return anybody();
+  if (!rules_.is_required) return anybody({});
   if (is_open_) return Caller{"nobody", ipam::Role::viewer};
   // The proxy's user header takes precedence over a token, because some proxies also send their own
   // token.

@@ -13,7 +13,7 @@
 namespace api {
 
 struct SignInRules {
-  bool is_required = false;  // If this is false, every client has full access.
+  bool is_required = false;  // If this is false, no client needs a token.
   // This is the hash of the secret in the data directory, which gives full access.
   std::optional<base::Sha256> local_hash = {};
   ProxyRules proxy = {};
@@ -30,9 +30,9 @@ class Authentication {
   // Returns the Caller that the credentials identify in this state, or the reason why
   // authentication failed.
   Identity identify(const ipam::StateMachine& state, const ipam::ExpiryClock& clock) const;
-  // Identifies the caller when authentication is off. Writes from other websites are refused,
+  // Admits the caller while authentication is off. Writes from other websites are refused,
   // because a web page could otherwise attack any server that its visitor can reach.
-  Identity anybody() const;
+  Identity anybody(Caller caller) const;
   // Returns the key under which the request counts for rate limits. The key names the user or the
   // token, or the client's address if authentication is off. It is empty if the request is not
   // limited.

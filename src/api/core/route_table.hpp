@@ -57,6 +57,9 @@ enum class Trait : std::uint8_t {
   if_none_match = 1U << 5U,
   // The handler parses the request body itself, so the router passes it no Fields.
   own_body = 1U << 6U,
+  // If peers must authenticate, the route gives a stranger no access to data. A server without
+  // tokens then lets other machines use it, although they lack its role.
+  guarded_by_peer_auth = 1U << 7U,
 
   // Every write to the address plan has these traits.
   plan_write = keyed | dry_run,

@@ -11,11 +11,12 @@
 namespace cli {
 namespace {
 
-// These commands take no target, or messages only mention them as other processes.
+// These commands take no target, or messages only mention them as other processes. The first
+// token is created on the server's machine, and a command with --server would need a token itself.
 constexpr std::string_view hints_without_target[] = {
     "backup", "cluster create", "cluster init", "cluster join", "cluster recover",
     "cni",    "config",         "dhcp sync",    "dns sync",     "login",
-    "logout", "restore",        "server"};
+    "logout", "restore",        "server", "token create"};
 
 // In other commands, --vrf may move a network or limit a token.
 constexpr std::string_view hints_with_vrf[] = {

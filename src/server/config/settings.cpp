@@ -209,7 +209,8 @@ std::vector<Setting> make_settings() {
        .help = "API authentication: 'required' accepts only requests with a valid token; 'off' "
                "gives every client full access. The default is 'required' if the data has ever "
                "been served that way. Otherwise, no token is needed, but only this machine is "
-               "served, unless --host or the Raft address is set to something other than loopback",
+               "served. If --host or the Raft address is set to something other than loopback, "
+               "other machines are editors",
        .must_match = true,
        .is_remembered = true},
       {.option = "proxy-sign-in", .variable = "IPAM_PROXY_SIGN_IN", .file_key = "proxy_sign_in",

@@ -208,12 +208,12 @@ void Gate::perform_anonymously(const Visit& visit, const api::Identity& identity
       if (auth_.mode() == AuthMode::required) return perform(visit, std::move(done));
       done(std::move(response));
     };
-  } else if (creates_token_or_grant(action.route)) {
+  } else if (std::holds_alternative<api::IssueToken>(action.body) ||
+             new_grant_in(action) != nullptr) {
     done = [done = std::move(done)](http::Response response) mutable {
       if (response.status < 300)
-        api::add_warnings(response, {"Authentication is off, so every client of this server has "
-                                     "full access. To enforce tokens and grants, start it with "
-                                     "--auth required."});
+        api::add_warnings(response, {"Authentication is off, so this server ignores tokens and "
+                                     "grants. To enforce them, start it with --auth required."});
       done(std::move(response));
     };
   }
@@ -249,10 +249,11 @@ api::Identity Gate::identify(const Visit& visit) const {
   const api::Authentication& authentication = visit.authentication;
   if (options_.sign_in.is_required)
     return authentication.identify(replica_.state_machine(), replica_.expiry_clock());
-  if (!authentication.is_open())
-    if (auto why = options_.open_access.refuse(visit.request, authentication.match().route))
-      return api::Forbidden{*std::move(why)};
-  return authentication.anybody();
+  if (authentication.is_open()) return authentication.anybody({});
+  api::Identity identity =
+      options_.open_access.identify(visit.request, authentication.match().route);
+  auto* const caller = std::get_if<api::Caller>(&identity);
+  return caller != nullptr ? authentication.anybody(std::move(*caller)) : std::move(identity);
 }
 
 void Gate::note_use(const api::Caller& caller) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 
 #include "api/core/text.hpp"
@@ -28,6 +29,26 @@ bool was_told_to_listen_beyond_loopback(const ServerOptions& options) {
          options.cluster.value().api_addr != ClusterConfig().api_addr;
 }
 
+bool is_proxy_header(const http::Header& header) {
+  const std::string_view name = header.name;
+  return base::equal_ignoring_case(name.substr(0, 12), "X-Forwarded-") ||
+         std::ranges::any_of(std::array{"Forwarded", "Via", "X-Real-IP"}, [name](const char* one) {
+           return base::equal_ignoring_case(name, one);
+         });
+}
+
+std::optional<ipam::Address> address_without_zone(std::string_view text) {
+  return ipam::parse_address(text.substr(0, text.find('%')));
+}
+
+std::string advice_to_strangers(bool is_node) {
+  return fmt::format(
+      "Send the request to localhost on {}, or require tokens (docs/run/security.md): restart the "
+      "server with --auth required (IPAM_AUTH=required), and run `ipam token create root --role "
+      "admin{}` there, with --db if you chose the data directory",
+      is_node ? "a node" : "that machine", is_node ? " --cluster" : "");
+}
+
 }  // namespace
 
 OpenAccess::OpenAccess(const ServerOptions& options)
@@ -35,6 +56,8 @@ OpenAccess::OpenAccess(const ServerOptions& options)
       serves_other_machines_(
           was_chosen_ || was_told_to_listen_beyond_loopback(options) ||
           (options.cluster && !net::is_loopback(host_in(options.cluster->raft_addr)))),
+      is_node_(options.cluster.has_value()),
+      authenticates_peers_(is_node_ && options.peer_auth_required),
       // The CLI on this machine connects to the name that the server listens on.
       own_names_{base::lower_case(options.host)} {
   std::vector<std::string> origins = options.cors_origins;
@@ -44,38 +67,42 @@ OpenAccess::OpenAccess(const ServerOptions& options)
       own_names_.push_back(base::lower_case(url->endpoint.host));
 }
 
-std::optional<std::string> OpenAccess::refuse(const http::Request& request,
-                                              const api::Route* route) const {
-  // Tokens and grants outlive the time in which the server is open.
-  if (was_chosen_ || (serves_other_machines_ && !creates_token_or_grant(route))) return {};
-  const auto why = why_not_local(request);
-  if (!why) return {};
-  return fmt::format(
-      "this server requires no tokens, so it {} requests from its own machine, and this one {}. "
-      "Send the request to localhost on that machine, or restart the server with --auth required "
-      "(IPAM_AUTH=required) and run `ipam token create` there. --auth off would give everybody "
-      "full access (see docs/run/security.md)",
-      serves_other_machines_ ? "creates tokens and grants only for" : "serves only", *why);
+api::Identity OpenAccess::identify(const http::Request& request, const api::Route* route) const {
+  const auto why = was_chosen_ ? std::nullopt : why_not_local(request);
+  if (!why) return api::Caller();
+  if (!serves_other_machines_)
+    return api::Forbidden{fmt::format(
+        "this server requires no tokens, so it serves only requests from its own machine, and this "
+        "one {}. {}. --auth off would give everybody full access",
+        *why, advice_to_strangers(is_node_))};
+  // What an admin does, such as adding a token or a node, outlives the time without tokens.
+  const ipam::Role needed = route != nullptr ? route->access.role.value() : ipam::Role::viewer;
+  if (ipam::includes(ipam::Role::editor, needed)) return api::Caller{.role = ipam::Role::editor};
+  if (authenticates_peers_ && route->has(api::Trait::guarded_by_peer_auth)) return api::Caller();
+  return api::Forbidden{fmt::format(
+      "this request needs the role {}. This server requires no tokens, so it gives that role only "
+      "to requests from its own machine, and this one {}. {}",
+      ipam::to_string(needed), *why, advice_to_strangers(is_node_))};
 }
 
 std::optional<std::string> OpenAccess::why_not_local(const http::Request& request) const {
-  if (!request.is_from_own_machine) return "came from " + request.client_address;
-  for (const char* const name : {"Forwarded", "X-Forwarded-For", "X-Real-IP"})
-    if (request.header(name) != nullptr) return "came through a proxy";
-  // A website can point its own name at this machine (DNS rebinding). The visitor's browser then
-  // sends that name, and it never omits the header.
+  const std::string& client = request.client_address;
+  if (client.empty() || (client != request.server_address && !net::is_loopback(client)))
+    return "came from " + client;
+  if (std::ranges::any_of(request.headers, is_proxy_header)) return "came through a proxy";
+  if (request.minor_version == 0) return "used HTTP/1.0, as proxies do";
   const std::string* const header = request.header("Host");
   const std::string host = header != nullptr ? host_in(*header) : "";
-  if (host.empty() || net::is_loopback(host) || ipam::parse_address(host) ||
-      std::ranges::count(own_names_, host) > 0)
-    return {};
+  if (host.empty() || net::is_loopback(host)) return {};
+  // A proxy or a forwarded port passes on the address that its client has used.
+  if (const auto address = address_without_zone(host)) {
+    if (address->value == 0 || address == address_without_zone(request.server_address)) return {};
+    return fmt::format("was sent to {} and then forwarded", ipam::to_string(*address));
+  }
+  // A website can point its own name at this machine (DNS rebinding). The visitor's browser then
+  // sends that name, and it never omits the header.
+  if (std::ranges::count(own_names_, host) > 0) return {};
   return "was sent to the name " + api::quoted(host);
-}
-
-bool creates_token_or_grant(const api::Route* route) {
-  if (route == nullptr || route->method != http::Method::post) return false;
-  const std::string_view pattern = route->pattern;
-  return pattern == "/tokens" || pattern == "/grants";
 }
 
 }  // namespace server

@@ -1,9 +1,14 @@
 """Tests whom a server serves if it requires no tokens."""
+import contextlib
+import http.client
 import itertools
 import json
+import re
+import shlex
+import shutil
 
 from harness import check, check_equal, check_has, free_port, test, wait_until
-from harness.machines import BRIDGE, address, make_machines
+from harness.machines import BRIDGE, address, ask, make_machines, start_guide_nodes
 from harness.programs import need
 from harness.proxies import private_nginx_folders
 
@@ -23,7 +28,7 @@ http {
 NAMES = ['--public-url', 'https://ipam.example.com/', '--cors-origins', 'http://Portal.example:81']
 
 # What a request that is not local may do.
-NOTHING, DATA, ALL = 'nothing', 'data', 'data, tokens and grants'
+NOTHING, DATA, ALL = 'nothing', 'what an editor may', 'everything'
 # The options of `cluster init` if it is a node, those of the server, and what strangers may do.
 SETTINGS = {
     'default': (None, [], NOTHING),
@@ -42,7 +47,11 @@ CLIENTS = [
     ('own', '127.0.0.1', None, True),
     ('own', '127.0.0.1', 'Host: LOCALHOST.:8080', True),
     ('own', '127.0.0.1', 'Host: [::1]:8080', True),
-    ('own', '127.0.0.1', 'Host: 192.0.2.1', True),
+    ('own', '127.0.0.1', 'Host: 0.0.0.0:8080', True),
+    ('own', '127.0.0.1', 'Host: [::]:8080', True),
+    ('own', '127.0.0.1', 'Host: 192.0.2.1', False),
+    ('own', '127.0.0.1', f'Host: {OWN}', False),
+    ('own', '127.0.0.1', f'Host: [{OWN_V6}]:8080', False),
     ('own', '127.0.0.1', 'Host: ipam.example.com', True),
     ('own', '127.0.0.1', 'Host: portal.example:8080', True),
     ('own', '127.0.0.1', 'Host: other.example:8080', False),
@@ -51,6 +60,8 @@ CLIENTS = [
     ('own', '127.0.0.1', 'Forwarded: for=192.0.2.1', False),
     ('own', '127.0.0.1', 'x-forwarded-for: 127.0.0.1', False),
     ('own', '127.0.0.1', 'X-Real-IP: 192.0.2.1', False),
+    ('own', '127.0.0.1', 'via: 1.1 proxy', False),
+    ('own', '127.0.0.1', 'X-FORWARDED-Proto: http', False),
     ('own', OWN, None, True),
     ('own', '[::1]', None, True),
     ('own', f'[{OWN_V6}]', None, True),
@@ -68,13 +79,11 @@ def listens_for(options, host):
     return '::' in options or not host.startswith('[')
 
 
-def start_nginx(env, machine, port):
+def start_nginx(env, prefix, configuration):
     with open(env.path('nginx.conf'), 'w', encoding='utf-8') as file:
-        file.write((NGINX % f'{OWN}:{port}').replace(*private_nginx_folders(env)))
-    env.start('nginx', [*machine.inside(), need('nginx'), '-c', env.path('nginx.conf'), '-e',
-                        'stderr', '-g', f'daemon off; master_process off; pid {env.path("pid")};'])
-    wait_until('nginx listens', lambda: env.run(
-        ['curl', '-s', f'http://{address(2)}/'], expect=None).returncode == 0)
+        file.write(configuration.replace(*private_nginx_folders(env)))
+    env.start('nginx', [*prefix, need('nginx'), '-c', env.path('nginx.conf'), '-e', 'stderr', '-g',
+                        f'daemon off; master_process off; pid {env.path("pid")};'])
 
 
 @test(180)
@@ -83,7 +92,9 @@ def server_without_tokens_serves_only_whom_it_should(env):
     env.run(['ip', 'addr', 'add', f'{OWN_V6}/64', 'dev', BRIDGE, 'nodad'])
     env.run([*other.inside(), 'ip', 'addr', 'add', 'fd77::1/64', 'dev', 'ipam1p', 'nodad'])
     port, numbers = free_port(), itertools.count()
-    start_nginx(env, proxy, port)
+    start_nginx(env, proxy.inside(), NGINX % f'{OWN}:{port}')
+    wait_until('nginx listens', lambda: env.run(
+        ['curl', '-s', f'http://{address(2)}/'], expect=None).returncode == 0)
 
     def send(client, path, body=None):
         machine, host, header, _ = client
@@ -93,7 +104,6 @@ def server_without_tokens_serves_only_whom_it_should(env):
                         f'http://{host}:{80 if machine == "nginx" else port}{path}'])
         if done.stdout.endswith('403'):
             check_has(done.stdout, '--auth required')
-            check_has(done.stdout, '--auth off')
         return int(done.stdout[-3:])
 
     for name, (node, options, for_strangers) in SETTINGS.items():
@@ -121,26 +131,148 @@ def server_without_tokens_serves_only_whom_it_should(env):
                     f'{name}: the warning at startup')
 
 
-@test()
+def advised_command(refusal):
+    return ['./ipam', *shlex.split(re.search('`(?:./)?ipam (.*?)`', refusal)[1])]
+
+
+@test(60)
 def refused_client_is_served_after_following_the_advice(env):
     [other] = make_machines(env, 1)
-    port = free_port()
+    port, numbers = free_port(), itertools.count()
 
     def start(*options):
-        server = env.start(f'server{len(options)}', ['./ipam', 'server', '--port', str(port),
-                                                     *options])
+        server = env.start(f'server{next(numbers)}', ['./ipam', 'server', '--port', str(port),
+                                                      *options])
         wait_until('the server serves', lambda: ' serves http' in server.log())
         return server
 
-    def networks(*options, expect):
-        return env.run([*other.inside(), './ipam', 'network', 'list', '--server',
-                        f'http://{OWN}:{port}', *options], expect=expect)
+    def remotely(*words, expect):
+        return env.run([*other.inside(), './ipam', *words, '--server', f'http://{OWN}:{port}'],
+                       expect=expect)
 
-    server = start()
-    check_has(networks(expect=1).stderr, f'came from {address(1)}')
-    token = json.loads(env.ipam('token', 'create', 'remote', '--role', 'viewer', '--output',
-                                'json').stdout)['secret']
-    check('--auth required' in networks('--token', token, expect=1).stderr, 'the token counts')
-    server.stop()
-    start('--auth', 'required')
-    check_has(networks('--token', token, expect=0).stdout, 'No networks found')
+    for data, options, words in (([], [], ['network', 'list']),
+                                 (['--db', 'open'], ['--host', '0.0.0.0'], ['backup', 'b.db'])):
+        server = start(*data, *options)
+        refusal = ' '.join(remotely(*words, expect=1).stderr.split())
+        check_has(refusal, f'came from {address(1)}')
+        env.ipam(*words, '--server', f'http://localhost:{port}')
+        server.stop()
+        server = start(*data, *options, '--auth', 'required')
+        made = env.run([*advised_command(refusal), *data, '--output', 'json'])
+        remotely(*(word.replace('b.db', 'c.db') for word in words), '--token',
+                 json.loads(made.stdout)['secret'], expect=0)
+        server.stop()
+
+
+LOCAL_NGINX = '''events {}
+http {
+    server { listen 81; location / { proxy_pass http://127.0.0.1:%(port)d; } }
+    server { listen 82; location / {
+        proxy_pass http://127.0.0.1:%(port)d; proxy_http_version 1.1;
+        proxy_set_header Host $host; } }
+    server { listen 83; location / {
+        proxy_pass http://127.0.0.1:%(port)d; proxy_http_version 1.1;
+        proxy_set_header X-Forwarded-Host $host; } }
+}
+'''
+LOCAL_HAPROXY = '''defaults
+    timeout connect 5s
+    timeout client 5s
+    timeout server 5s
+listen web
+    mode http
+    bind :84
+    server ipam 127.0.0.1:%(port)d
+listen bytes
+    mode tcp
+    bind :85
+    server ipam 127.0.0.1:%(port)d
+'''
+
+
+@test()
+def proxy_on_the_servers_machine_makes_no_client_local(env):
+    [other] = make_machines(env, 1)
+    port = free_port()
+    env.start('server', ['./ipam', 'server', '--port', str(port)])
+    start_nginx(env, [], LOCAL_NGINX % {'port': port})
+    with open(env.path('haproxy.cfg'), 'w', encoding='utf-8') as file:
+        file.write(LOCAL_HAPROXY % {'port': port})
+    env.start('haproxy', [need('haproxy'), '-db', '-f', env.path('haproxy.cfg')])
+
+    def status_of(url):
+        return env.run([*other.inside(), 'curl', '-s', '-o', '/dev/null', '-w', '%{http_code}',
+                        url], expect=None).stdout
+
+    for proxy in (f'http://{OWN}:{number}/api/v1' for number in range(81, 86)):
+        wait_until(f'{proxy} is healthy', lambda url=proxy: status_of(f'{url}/health') == '200')
+        check_equal(status_of(f'{proxy}/tokens'), '403', proxy)
+
+
+# The objects that the examples of the routes refer to.
+OBJECTS = [('/vrfs', {'name': 'empty'}), ('/networks', {'cidr': '192.168.1.0/24'}),
+           ('/allocations', {'network_id': 'net-1', 'ttl': 600}),
+           ('/networks/net-1/reservations', {'start': '192.168.1.90'}), ('/vlans', {'vid': 7}),
+           ('/labels', {'kind': 'site', 'name': 'London'}),
+           ('/custom-fields', {'key': 'rack', 'kinds': ['vlan']})]
+IDS = {'networks': 'net-1', 'allocations': 'alloc-1', 'reservations': 'res-1', 'vrfs': 'vrf-2',
+       'vlans': 'vlan-1', 'labels': 'label-1', 'custom-fields': 'field-1', 'tokens': 'tok-1',
+       'grants': 'grant-1', 'nodes': '4', 'addresses': '192.168.1.1', 'revisions': '1'}
+
+
+def answers_to_every_route(headers):
+    """Sends the example of each route to node 1, deletions last. Returns the status and reason."""
+    def send(method, path, body):
+        with contextlib.closing(http.client.HTTPConnection(address(1), 8080, timeout=30)) as link:
+            link.request(method, f'/api/v1{path}', body and json.dumps(body),
+                         {'Content-Type': 'application/json', **headers})
+            response = link.getresponse()  # A watch has no end, so only an error is read.
+            if path == '/openapi.json':
+                document.update(json.load(response))
+            return response.status, response.status >= 400 and json.load(response)['reason']
+
+    document, answers = {}, {}
+    send('GET', '/openapi.json', None)
+    for path, body in OBJECTS:
+        check_equal(send('POST', path, body), (201, False), path)
+    routes = [(method.upper(), pattern, operation) for pattern, methods in document['paths'].items()
+              for method, operation in methods.items()]
+    for method, pattern, operation in sorted(routes, key=lambda route: route[0] == 'DELETE'):
+        path = re.sub(r'([\w-]+)/\{\w+\}', lambda it: f'{it[1]}/{IDS.get(it[1], "x")}', pattern)
+        content = operation.get('requestBody', {}).get('content', {})
+        body = content.get('application/json', {}).get('example')
+        answers[f'{method} {pattern}'] = send(method, path, body)
+    return answers
+
+
+@test(120)
+def other_machines_are_editors_of_the_guides_cluster(env):
+    machines, advice = make_machines(env), []
+    secret = {'IPAM_CLUSTER_SECRET': 'a-secret-that-only-these-three-nodes-know'}
+
+    def answers_with(**variables):
+        env.variables.update(variables)
+        servers = start_guide_nodes(env, machines)
+        if not variables:
+            check_equal(ask(1, 'GET', '/whoami').json()['role'], 'editor', 'the role')
+            advice.extend(advised_command(ask(1, 'GET', '/tokens').json()['detail']))
+        options = ['--db', 'node1-data', '--output', 'json']
+        env.run([*machines[0].inside(), *advice, *options])
+        made = env.run([*machines[0].inside(), './ipam', 'token', 'create', 'editor', '--role',
+                        'editor', '--cluster', *options])
+        token = {'Authorization': 'Bearer ' + json.loads(made.stdout)['secret']}
+        answers = answers_to_every_route(token if 'IPAM_AUTH' in variables else {})
+        for node, server in enumerate(servers, 1):
+            server.stop()
+            shutil.rmtree(env.path(f'node{node}-data'))
+        return answers
+
+    stranger = answers_with()
+    with_peer_auth = answers_with(IPAM_PEER_AUTH='required', **secret)
+    editor = answers_with(IPAM_AUTH='required')
+    check(len(editor) > 80 and editor['POST /cluster/backup'] == (403, 'FORBIDDEN'), repr(editor))
+    check_equal(stranger.items() ^ editor.items(), set(), 'answers that differ')
+    check_equal(with_peer_auth.items() - editor.items(),
+                {('POST /cluster/nodes', (204, False)),
+                 ('DELETE /cluster/nodes/{id}', (204, False))},
+                'answers that differ with peer authentication')

@@ -65,12 +65,16 @@ def make_machines(env, count=3):
 
 def start_guide_cluster(env):
     machines = make_machines(env)
+    return machines, start_guide_nodes(env, machines)
+
+
+def start_guide_nodes(env, machines):
     run_commands(env, commands_of('Three machines')[:3])
     servers = [start_command(env, command, machine.inside()) for machine, command in
                zip(machines, commands_of('Three machines')[3:])]
     for machine, server in zip(machines, servers):
         wait_healthy(8080, server, host=address(machine.node))
-    return machines, servers
+    return servers
 
 
 def ask(node, method, path, body=None):
