@@ -22,6 +22,8 @@ struct SecretText {
   friend auto operator<=>(const SecretText&, const SecretText&) = default;
 };
 
+constexpr std::string_view vrf_field = "vrf";
+
 // Reads commands and stored objects alike, because their members have the same names.
 struct SecretFinder {
   std::set<SecretText> found;
@@ -42,6 +44,11 @@ struct SecretFinder {
   template <class Value>
   void add(std::string_view field, const std::optional<Value>& value) {
     if (value) add(field, *value);
+  }
+  // The error for a VRF that does not exist repeats its name, and is stored for retries.
+  void add_vrf(const std::optional<ipam::VrfReference>& vrf) {
+    if (const auto* const name = vrf ? std::get_if<std::string>(&*vrf) : nullptr)
+      add(vrf_field, *name);
   }
   void add_entry(std::string_view field, const std::string& key, const std::string& value) {
     add("a key of metadata", key);
@@ -64,6 +71,11 @@ struct SecretFinder {
     if constexpr (requires { one.label; }) add("label", one.label);
     if constexpr (requires { one.choices; }) add("choices", one.choices);
     if constexpr (requires { one.default_value; }) add("default", one.default_value);
+    if constexpr (requires { one.vrf; }) add_vrf(one.vrf);
+    if constexpr (requires { one.vrfs; })
+      for (const auto& vrf : one.vrfs) add_vrf(vrf);
+    if constexpr (requires { one.where->vrf; })
+      if (one.where) add_vrf(one.where->vrf);
     if constexpr (std::is_base_of_v<ipam::AllocationExtras, One>)
       for (const ipam::Attribute& each : ipam::attributes) add(each.name, one.*each.member);
     if constexpr (requires { one.attributes; })
@@ -141,8 +153,10 @@ std::set<SecretText> secrets_of_target(const ipam::CommandBody& body,
   return target ? secrets_of(*target) : std::set<SecretText>();
 }
 
-// Returns true if the text only names a label, a VLAN, a custom field or one of its choices.
-bool refers_to_record(const SecretText& secret, const ipam::Catalog& catalog) {
+// Returns true if the text only names a VRF, a label, a VLAN, a custom field or one of its choices.
+bool refers_to_record(const SecretText& secret, const ipam::StateMachine& state) {
+  if (secret.field == vrf_field) return state.vrf(secret.text) != nullptr;
+  const ipam::Catalog& catalog = state.catalog();
   const auto is_label = [&](ipam::LabelKind kind) {
     return catalog.labels().find_name(kind, secret.text).has_value();
   };
@@ -171,7 +185,7 @@ std::optional<std::string> find_in_operation(const ipam::CommandBody& body,
   const std::set<SecretText> stored = secrets_of_target(body, state);
   for (const SecretText& secret : written) {
     const bool is_moved = std::holds_alternative<ipam::Allocate>(body) && moved.contains(secret);
-    if (!is_moved && !stored.contains(secret) && !refers_to_record(secret, state.catalog()))
+    if (!is_moved && !stored.contains(secret) && !refers_to_record(secret, state))
       return secret_complaint(secret.field);
   }
   return std::nullopt;

@@ -456,10 +456,6 @@ bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::Sta
 
 void withhold_rows_with_secrets(ImportPlan& plan, const ipam::StateMachine& state) {
   const auto complaint_of = [&state](const transfer::Row& row) -> std::optional<std::string> {
-    // The import would create a VRF that does not exist.
-    if (const std::string vrf = vrf_named_by(row.object);
-        has_secret(vrf) && state.vrf(vrf) == nullptr)
-      return secret_complaint("vrf");
     auto complaint = find_new_secret(import_command_of(row.object), state);
     if (complaint || row.column_values.empty()) return complaint;
     transfer::Object with_columns = row.object;

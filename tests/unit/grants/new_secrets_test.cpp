@@ -172,6 +172,37 @@ TEST_CASE("an import refuses only the rows with a token's secret") {
   }
 }
 
+TEST_CASE("a token's secret is refused as the name of a VRF that does not exist") {
+  const auto world = filled_world();
+  const auto with_secret = [](const char* target, std::string_view body) {
+    return post(around_secret(target), around_secret(body));
+  };
+  for (const http::Request& sent : {
+           with_secret("networks", R"({{"cidr":"10.9.0.0/24","vrf":"{}"}})"),
+           with_secret("allocations", R"({{"cidr":"10.0.1.0/24","vrf":"{}"}})"),
+           with_secret("allocations", R"({{"network_id":"10.0.1.0/24","vrf":"{}"}})"),
+           with_secret("allocations", R"({{"where":{{"site":"a","vrf":"{}"}}}})"),
+           with_secret("transactions", R"({{"operations":[{{"op":"network.create",
+                                           "cidr":"10.9.0.0/24","vrf":"{}"}}]}})"),
+           with_secret("grants", R"({{"group":"a","role":"viewer","vrfs":["{}"]}})"),
+           with_secret("tokens", R"({{"name":"a","role":"viewer","vrfs":["{}"]}})"),
+           with_secret("observations", R"({{"vrf":"{}","hosts":[{{"ip":"10.0.1.7"}}]}})"),
+           with_secret("import?format=csv&vrf={}", "ip\n10.0.1.7\n"),
+           patch("networks/net-1", around_secret(R"({{"vrf":"{}"}})")),
+           patch("vrfs/" + leaked(), R"({"description":"a"})"),
+           del("vrfs/" + leaked()),
+           get("networks?vrf=" + leaked()),
+       }) {
+    INFO(sent.path, " ", sent.body);
+    const bool takes_key = !sent.path.ends_with("/tokens") && !sent.path.ends_with("/observations");
+    const std::string key = std::to_string(world->revision().value());
+    const http::Response response = send(*world, takes_key ? with_key(sent, key) : sent);
+    CHECK_MESSAGE(response.status == 400, response.body);
+    CHECK(response.body.find("vrf must not contain a token's secret") != std::string::npos);
+    CHECK(response.body.find(leaked()) == std::string::npos);
+  }
+}
+
 TEST_CASE("references, filters and unchanged values may have a stored secret") {
   const std::string exported = succeed(*world_with_stored_secrets(), get("export?format=csv"));
   for (const http::Request& sent : {

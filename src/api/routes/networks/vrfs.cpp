@@ -3,9 +3,11 @@
 
 #include "api/catalog/record_handlers.hpp"
 #include "api/core/field_parsers.hpp"
+#include "api/core/new_secrets.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/token_secret.hpp"
 #include "api/query/plan_list.hpp"
 #include "api/query/records_at.hpp"
 
@@ -36,6 +38,8 @@ void check_name_of_vrf(Fields& fields) {
 
 http::Response vrf_not_found(const ipam::VrfReference& vrf) {
   const auto* id = std::get_if<ipam::VrfId>(&vrf);
+  if (id == nullptr && has_secret(std::get<std::string>(vrf)))
+    return problem(Problem::invalid_parameter, secret_complaint("vrf"));
   return problem(Problem::vrf_not_found,
                  "VRF not found: " +
                      (id ? ipam::to_string(*id)
