@@ -178,6 +178,7 @@ base::Result<FilledDirectory, std::string> fill_directory(
   auto checked = state::check_backup(files, draft);
   if (!checked) return base::fail(checked.error());
   TRY(auto provenance, take_provenance(files, source, draft));
+  TRY_VOID(state::vacuum_copy(files, draft));
   // This comes first, so that an interruption leaves no data without its retention.
   TRY(auto note, inherit_retention(provenance, cluster, spec.data_dir));
   note += describe_missing_writes(source, checked->loaded.position.index);
@@ -193,7 +194,7 @@ base::Result<FilledDirectory, std::string> fill_directory(
 // Removes what a failed attempt has left, so that it can be repeated.
 void discard_attempt(const std::filesystem::path& directory, bool was_created) {
   std::error_code ec;
-  for (const char* suffix : {"-wal", "-journal", ""})
+  for (const char* suffix : {"-wal", "-journal", state::vacuum_suffix, ""})
     std::filesystem::remove(sqlite::with_suffix(restoration_draft(directory), suffix), ec);
   if (!std::filesystem::exists(directory / "state.db", ec))
     for (const char* name : {state::provenance_name, restored_retention_name})

@@ -171,6 +171,33 @@ base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& fil
   return base::Ok();
 }
 
+// A plain VACUUM would need room for a journal too, and would put its copy into TMPDIR.
+base::Result<base::Ok, std::string> vacuum_copy(sqlite::FileSystem& files,
+                                                const std::filesystem::path& file) {
+  const std::filesystem::path target = sqlite::with_suffix(file, vacuum_suffix);
+  try {
+    sqlite::remove_database(files, target);
+    if (!sqlite::has_room(files.space(file.parent_path()), files.file_size(file)))
+      return base::fail(fmt::format("{}: too little free disk space, because a restore needs room "
+                                    "for two copies of the backup. Free some disk space, or choose "
+                                    "another --data-dir",
+                                    file.parent_path().string()));
+    files.open(target, sqlite::FileMode::create_new);  // SQLite would let everybody read it.
+    {
+      sqlite::Connection connection(file, sqlite::OpenMode::existing, files.vfs());
+      connection.execute("PRAGMA cell_size_check=ON; PRAGMA trusted_schema=OFF");
+      connection.prepare("VACUUM INTO ?").run(std::filesystem::absolute(target).string());
+    }
+    sqlite::sync_file(files, target);
+    sqlite::rename_durably(files, target, file);
+    return base::Ok();
+  } catch (const std::exception& error) {
+    return base::fail(fmt::format("{}: cannot be written ({}). Check the disk, and run the restore "
+                                  "again",
+                                  target.string(), error.what()));
+  }
+}
+
 base::Result<WrittenGap, std::string> write_gap(sqlite::FileSystem& files,
                                                 const std::filesystem::path& file, Position last,
                                                 const GapOptions& options, std::string_view cause,

@@ -45,6 +45,13 @@ BackupCluster cluster_of_backup(sqlite::FileSystem& files, const std::filesystem
 base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& files,
                                                          const std::filesystem::path& file);
 
+// Rewrites a private copy without its unused space, which can hold deleted values. The rewritten
+// file is created beside it, with the suffix below, and has no trailer.
+// REQUIRES: check_backup() has accepted the file, and it is not open.
+base::Result<base::Ok, std::string> vacuum_copy(sqlite::FileSystem& files,
+                                                const std::filesystem::path& file);
+inline constexpr const char* vacuum_suffix = "-vacuum";
+
 // The protections against lost writes (ipam/gap.hpp). A value of 0 turns one off.
 struct GapOptions {
   std::uint64_t size = 0;
