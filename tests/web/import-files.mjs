@@ -68,6 +68,14 @@ await flow('task: import a workbook or a Windows CSV file', async (page) => {
       ['Genève', 'Zürich']);
 });
 
+await flow('a code page is refused for a UTF-8 file', async (page) => {
+  await upload(page, 'hosts.csv', 'IP,Contraseña\n10.10.10.101,hunter2\n');
+  await page.getByRole('combobox', {name: 'Encoding'}).selectOption('windows-1252');
+  await page.getByRole('alert').getByText('Choose UTF-8').waitFor();
+  await page.getByRole('combobox', {name: 'Read as'}).selectOption('UTF-8');
+  await page.getByRole('combobox', {name: 'Contraseña'}).waitFor();
+});
+
 await flow('task: import NetBox data', async (page) => {
   const record = (model, pk, fields) => ({model, pk, fields});
   await upload(page, 'no-sites.json',

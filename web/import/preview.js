@@ -293,8 +293,10 @@ export class Preview {
   encodingNotice({position}) {
     const {encoding} = this.options;
     return make('div', {class: 'notice bad toolbar'},
-        make('span', {role: 'alert'}, `Line ${position} is not ${encoding} text. Save the file ` +
-          'as UTF-8 (in Excel: CSV UTF-8), or choose its encoding.'),
+        make('span', {role: 'alert'}, `Line ${position} is not ${encoding} text. ` +
+          (encoding === 'UTF-8' ?
+            'Save the file as UTF-8 (in Excel: CSV UTF-8), or choose its encoding.' :
+            'Choose UTF-8 or another encoding.')),
         menu('Read as', encodings, encoding, (value) => {
           this.encodingMenu.value = value;
           this.encodingMenu.dispatchEvent(new Event('change', {bubbles: true}));

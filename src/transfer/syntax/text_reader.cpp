@@ -45,16 +45,38 @@ void TextReader::begin(std::string& text, Findings& findings) {
     break;
   }
   if (!encoding_.name.empty() && encoding_.name != "utf-8") decoder_.emplace(encoding_);
+  if (decoder_ && !has_mark_) as_utf8_.emplace(Encoding{"utf-8"});
   take_encoded(bytes, text, findings);
   start_ = {};
 }
 
 void TextReader::take_encoded(std::string_view bytes, std::string& text, Findings& findings) {
   if (!decoder_) return take(bytes, text, findings);
-  std::string decoded;
-  const bool is_valid = decoder_->feed(bytes, decoded);
-  take(decoded, text, findings);
-  if (!is_valid) stop_at_invalid_byte(findings);
+  check_for_utf8(bytes);
+  if (!has_invalid_byte_) {
+    std::string decoded;
+    has_invalid_byte_ = !decoder_->feed(bytes, decoded);
+    take(decoded, text, findings);
+  }
+  // If the whole file turns out to be UTF-8, finish() gives better advice.
+  if (has_invalid_byte_ && !as_utf8_) stop_at_invalid_byte(findings);
+}
+
+void TextReader::check_for_utf8(std::string_view bytes) {
+  if (!as_utf8_) return;
+  // UTF-16 can pass as UTF-8 with NUL bytes.
+  std::string text;
+  if (bytes.find('\0') != std::string_view::npos || !as_utf8_->feed(bytes, text))
+    return as_utf8_.reset();
+  if (utf8_line_ > 0) return;
+  for (const char c : text) {
+    if ((c & 0x80) != 0) {
+      utf8_line_ = ascii_line_;
+      return;
+    }
+    if (c == '\r' || (c == '\n' && last_ascii_ != '\r')) ++ascii_line_;
+    last_ascii_ = c;
+  }
 }
 
 void TextReader::stop_at_invalid_byte(Findings& findings) const {
@@ -64,9 +86,10 @@ void TextReader::stop_at_invalid_byte(Findings& findings) const {
                                             "order mark names: correct the line, and save the file "
                                             "again", name));
   const std::string mixed =
-      utf8_line_ == 0 ? ":"
-                      : fmt::format(", but line {} is: if the file mixes encodings, correct this "
-                                    "line. Otherwise,", utf8_line_);
+      utf8_line_ == 0 || decoder_
+          ? ":"
+          : fmt::format(", but line {} is: if the file mixes encodings, correct this line. "
+                        "Otherwise,", utf8_line_);
   findings.stop(line_,
                 fmt::format("this line is not {} text{} save the file as UTF-8 (in Excel: CSV "
                             "UTF-8), or specify its encoding (--encoding in the CLI, encoding in "
@@ -77,9 +100,16 @@ void TextReader::stop_at_invalid_byte(Findings& findings) const {
 
 void TextReader::finish(std::string& text, Findings& findings) {
   if (!has_begun_) begin(text, findings);
-  if (decoder_) {
+  if (std::string rest; as_utf8_ && utf8_line_ > 0 && as_utf8_->finish(rest))
+    return findings.stop(utf8_line_,
+                         fmt::format("the file is valid UTF-8, so {0} would garble this line: "
+                                     "remove the encoding (--encoding in the CLI, encoding in the "
+                                     "API). If the file is {0} nevertheless, save it as UTF-8",
+                                     encoding_.name),
+                         "WRONG_ENCODING");
+  if (decoder_ && !findings.is_over()) {
     std::string rest;
-    if (!decoder_->finish(rest)) stop_at_invalid_byte(findings);
+    if (has_invalid_byte_ || !decoder_->finish(rest)) stop_at_invalid_byte(findings);
     take(rest, text, findings);
   }
   if (unfinished_.empty()) return;

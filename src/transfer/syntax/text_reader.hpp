@@ -13,8 +13,9 @@
 namespace transfer {
 
 // A byte order mark names the encoding, or else the user does, or else it is UTF-8. The first line
-// that is not valid stops the reading. Lines may end with "\r\n", "\r" or "\n". If the text is
-// wrapped in a Markdown code fence (```csv), the two fence lines become empty lines.
+// that is not valid stops the reading, and so does the end of a UTF-8 file that the named encoding
+// has garbled. Lines may end with "\r\n", "\r" or "\n". If the text is wrapped in a Markdown code
+// fence (```csv), the two fence lines become empty lines.
 class TextReader {
  public:
   // `encoding` is nullptr unless the user named one.
@@ -29,6 +30,7 @@ class TextReader {
  private:
   void begin(std::string& text, Findings& findings);
   void take_encoded(std::string_view bytes, std::string& text, Findings& findings);
+  void check_for_utf8(std::string_view bytes);
   void stop_at_invalid_byte(Findings& findings) const;
   void take(std::string_view bytes, std::string& text, Findings& findings);
   void end_line(std::string_view line, std::string& text, Findings& findings);
@@ -36,6 +38,9 @@ class TextReader {
 
   Encoding encoding_;  // The name is empty if neither a mark nor the user gave one.
   std::optional<Decoder> decoder_;
+  // It exists while all bytes of a file in a named encoding are also valid UTF-8.
+  std::optional<Decoder> as_utf8_;
+  bool has_invalid_byte_ = false;  // True if `decoder_` has failed.
   std::string start_;  // The first bytes wait here until they can hold a byte order mark.
   bool has_begun_ = false;
   bool has_mark_ = false;
@@ -46,6 +51,9 @@ class TextReader {
   bool is_fenced_ = false;
   std::uint64_t line_ = 1;
   std::uint64_t utf8_line_ = 0;  // the first line that is UTF-8 but not ASCII, if any
+  // With a named encoding, these find that line in the undecoded bytes.
+  std::uint64_t ascii_line_ = 1;
+  char last_ascii_ = 0;
 };
 
 // An invalid line stops the import, as it does in the main file.

@@ -34,7 +34,11 @@ std::optional<Encoding> find_encoding(std::string_view name) {
     return std::nullopt;
   for (const auto& [alias, superset] : windows_supersets)
     if (encoding.name == alias) encoding.name = superset;
-  if (!Decoder(encoding).is_open()) return std::nullopt;
+  Decoder decoder(encoding);
+  if (!decoder.is_open()) return std::nullopt;
+  // iconv has several names for UTF-8.
+  constexpr std::string_view probe = "é€";
+  if (std::string text; decoder.feed(probe, text) && text == probe) encoding.name = "utf-8";
   return encoding;
 }
 

@@ -230,6 +230,8 @@ OF_VALUES = [
            'Zürich', ('\xf6', '\xc3\xb6')),
     Remedy('specify its encoding', CYRILLIC, 'Сервер', options='--encoding windows-1251',
            first_options='--encoding shift_jis'),
+    Remedy('remove the encoding', 'ip,description\n10.0.0.8,Z\xc3\xbcrich\n', 'Zürich',
+           options='--format csv', first_options='--encoding windows-1252'),
     replaced('save the file again', CSV.decode().encode('utf-16')[:-1],
              CSV.decode().encode('utf-16')),
     Remedy('add a line of column names', 'a,at 10.0.0.9 now\n', NINE, ('.+', CSV.decode()),

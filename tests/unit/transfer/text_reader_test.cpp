@@ -83,6 +83,34 @@ TEST_CASE("a byte order mark wins over the named encoding") {
             .starts_with("1: this line is not valid utf-16le, which the file's byte order mark"));
 }
 
+TEST_CASE("a named encoding is refused if the file is UTF-8 but not ASCII") {
+  const auto first_error = [](const char* name, std::string_view bytes, std::size_t piece) {
+    const Encoding encoding = find_encoding(name).value();
+    Reader reader(Format::csv, 10, &encoding);
+    for (; !bytes.empty(); bytes.remove_prefix(std::min(piece, bytes.size())))
+      reader.feed(bytes.substr(0, piece));
+    reader.finish();
+    const auto& errors = reader.findings().errors();
+    return errors.empty() ? "" : std::to_string(errors[0].position) + ": " + errors[0].text;
+  };
+  const std::string start = "cidr,description\r\n10.0.0.0/8,";
+  const std::string gap(FormatReader::head_bytes, '\n');
+  for (const std::size_t piece : {1u, 1u << 20}) {
+    // "Á" has a byte that windows-1252 lacks.
+    for (const char* name : {"windows-1252", "koi8-r", "gbk"})
+      for (const std::string& rest : {std::string("Zürich"), "Ávila" + gap, "сеть" + gap})
+        CHECK(first_error(name, start + rest, piece).starts_with("2: the file is valid UTF-8"));
+    CHECK(first_error("windows-1252", start + "a" + gap + "11.0.0.0/8,ü", piece)
+              .starts_with(std::to_string(gap.size() + 2) + ": the file is valid UTF-8"));
+    CHECK(first_error("windows-1252", start + "Ávila" + gap + "\xfc", piece)
+              .starts_with("2: this line is not windows-1252 text: "));
+    for (const std::string& rest :
+         {std::string("plain"), std::string("caf\xe9"), "Ã©" + gap + "11.0.0.0/8,B\xfcro"})
+      CHECK(first_error("windows-1252", start + rest, piece) == "");
+    CHECK(first_error("UTF8", start + "Zürich", piece) == "");
+  }
+}
+
 TEST_CASE("colours of a terminal, NULs at the end and no-break spaces are no part of a text") {
   const Read read_text =
       read(Format::csv, std::string("\ufeffcidr,description\n10.0.0.0/8,\x1b[32mB\xc2\xa0"
