@@ -106,9 +106,11 @@ transfer_sources = files(
   'rows/row_ledger.cpp',
   'tables/row_account.cpp',
   'tables/secret_columns.cpp',
+  'tables/secret_spans.cpp',
+  'tables/earlier_tables.cpp',
   'tables/column_remedies.cpp',
 )
 transfer_lib = static_library('transfer', transfer_sources,
-  dependencies: [usual, base, ipam, boost_json, file_libraries])
+  dependencies: [usual, base, ipam, boost_json, file_libraries, utf8proc])
 transfer = declare_dependency(link_with: transfer_lib,
-  dependencies: [base, ipam, boost_json, file_libraries])
+  dependencies: [base, ipam, boost_json, file_libraries, utf8proc])

@@ -27,7 +27,7 @@ LAYERS = {
     'raft/replica': {'raft/core', 'raft/storage', 'raft/transport', 'raft/node', 'sqlite', 'asio'},
     'src/ipam': {'absl', 'boost/unordered'},
     'src/state': {'ipam', 'sqlite', 'sqlite3'},
-    'src/transfer': {'ipam', 'boost/json'},
+    'src/transfer': {'ipam', 'boost/json', 'utf8proc'},
     'src/http': {'net', 'asio', 'boost/url'},
     'src/api': {'ipam', 'transfer', 'http', 'boost/json', 'utf8proc'},
     'src/netbox': {'api', 'ipam', 'http', 'transfer', 'boost/json'},

@@ -155,11 +155,28 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
   return problem_with_file(Problem::invalid_argument, errors, piece);
 }
 
+// The catalog counts the keys of all other objects.
+std::set<std::string> keys_of_vlans_and_labels(const ipam::Catalog& catalog) {
+  constexpr std::size_t visits_max = 50'000;  // for each kind, because this runs in one step
+  std::set<std::string> keys;
+  std::size_t visits = 0;
+  const auto add = [&](const auto& record) {
+    for (const auto& entry : record.metadata) keys.insert(entry.first);
+    visits += 1 + record.metadata.size();
+    return visits < visits_max;
+  };
+  catalog.visit(ipam::VlanId(1), add);
+  visits = 0;
+  catalog.labels().visit(ipam::LabelId(1), add);
+  return keys;
+}
+
 struct ImportUpload {
   std::string body;
   std::size_t offset = 0;
   std::optional<transfer::Encoding> encoding;
   std::optional<std::vector<ipam::CustomField>> fields;
+  std::optional<std::set<std::string>> catalog_keys;
   std::optional<transfer::Reader> reader;
 
   // Returns whether a part of the body remains.
@@ -169,6 +186,11 @@ struct ImportUpload {
       fields.emplace();
       for (const auto& [id, field] : state.catalog().custom_fields()) fields->push_back(field);
       return *fields;
+    };
+    reader->options().is_key_in_use = [&](const std::string& key) {
+      if (state.catalog().metadata_keys().contains(key)) return true;
+      if (!catalog_keys) catalog_keys = keys_of_vlans_and_labels(state.catalog());
+      return catalog_keys->contains(key);
     };
     const std::string_view part = std::string_view(body).substr(
         offset, reader->findings().ledger().is_preview() ? preview_part_bytes : body.size());

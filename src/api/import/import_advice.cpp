@@ -7,7 +7,6 @@
 
 #include "api/core/text.hpp"
 #include "base/text.hpp"
-#include "base/unicode.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/secret_headings.hpp"
 #include "transfer/rows/values.hpp"
@@ -70,9 +69,10 @@ std::vector<transfer::ColumnUse> name_candidates(const transfer::Findings& findi
   // A mapping applies to every table, so it must not take a heading that has a field in another.
   std::set<std::string> taken;
   for (const transfer::ColumnUse& use : uses)
-    if (!use.field.starts_with("metadata.")) taken.insert(base::fold_case(use.header));
+    if (!use.field.starts_with("metadata.")) taken.insert(transfer::folded_heading(use.header));
   std::erase_if(uses, [&taken](const transfer::ColumnUse& use) {
-    return use.field.starts_with("metadata.") && taken.contains(base::fold_case(use.header));
+    return use.field.starts_with("metadata.") &&
+           taken.contains(transfer::folded_heading(use.header));
   });
   const auto has_vlan_names = [](const transfer::ColumnUse& use) {
     return use.field == "metadata" || transfer::squeezed(use.header).ends_with("vlanname");

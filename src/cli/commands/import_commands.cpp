@@ -153,6 +153,11 @@ class Importer {
   void set_options() {
     transfer::ReadOptions& options = reader_.options();
     options.custom_fields = std::bind_front(&Importer::custom_fields, this);
+    options.is_key_in_use = [this](const std::string& key) {
+      const auto is_used = is_metadata_key_in_use(context_.client, key);
+      if (!is_used) fields_error_ = is_used.error();
+      return is_used && *is_used;
+    };
     for (const std::string& text : context_.arguments.all("column"))
       options.columns.push_back(*transfer::parse_column_use(text));
     if (const auto lengths = context_.arguments.get("create-subnets"))

@@ -122,7 +122,8 @@ class CloudReader : public DocumentReader {
 
   static void add_cloud_tag(Resource& resource, std::string_view key, std::string_view value,
                             Findings& findings) {
-    if (const auto stored = key_unless_secret(key, fmt::format("tag_{}", key), findings))
+    if (const auto stored =
+            key_unless_secret(key, fmt::format("tag_{}", key), findings, kind_of_value(value)))
       put_metadata(resource.metadata, *stored, value, findings);
   }
 

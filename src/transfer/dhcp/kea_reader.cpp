@@ -24,7 +24,8 @@ namespace {
 // Returns whether the node or a descendant has a key that suggests a secret. The recursion is
 // bounded because the parser limits the nesting.
 bool has_secret(const KeaNode& node) {
-  return is_secret_name(node.key) || is_secret_heading(node.key) ||
+  return is_secret_name(node.key) ||
+         is_secret_value(secrecy_of_heading(node.key), kind_of_value(node.text)) ||
          std::ranges::any_of(node.children, [](const KeaNode* one) { return has_secret(*one); });
 }
 

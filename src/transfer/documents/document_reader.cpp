@@ -43,8 +43,8 @@ bool is_exported_row(const std::vector<Field>& fields) {
 // A member that is no field becomes metadata, like a column of a table.
 void settle_unknown_member(Field& field, Findings& findings) {
   if (!is_secret_heading(field.label)) return;
-  const auto key =
-      key_unless_secret(field.label, metadata_key(field.label), findings, !field.value.empty());
+  const auto key = key_unless_secret(field.label, metadata_key(field.label), findings,
+                                     kind_of_value(field.value));
   field.name = key ? "" : shown_field;
   if (key) field.label = "metadata." + *key;
 }

@@ -111,6 +111,11 @@ bool says_something(const json::value& value) {
   return !value.is_null() && value != json::value("");
 }
 
+ValueKind kind_of_json(const json::value& value) {
+  if (!says_something(value)) return ValueKind::empty;
+  return value.is_structured() ? ValueKind::other : kind_of_value(text_of(value));
+}
+
 // What nobody changed says nothing, unlike in a field of their own.
 bool is_set(const json::value& value) {
   return says_something(value) && value != json::value(false);
@@ -387,7 +392,8 @@ class Converter {
     for (const auto& field : fields_)
       if (!is_passed_over(field.key()) && is_set(field.value()) &&
           !(is_catalog && is_catalog_field(field.key())))
-        if (const auto key = key_unless_secret(field.key(), field.key(), findings_))
+        if (const auto key = key_unless_secret(field.key(), field.key(), findings_,
+                                               kind_of_json(field.value())))
           keep(*key, records_.name_of(field.value(), model_of(field.key())), metadata);
     add_vlan(metadata);
     add_scope(metadata);
@@ -404,7 +410,7 @@ class Converter {
       const std::string_view name = field.key();
       const json::value& given = field.value();
       const std::string own_key = key_of_netbox_field(record_.model, name);
-      const auto key = key_unless_secret(name, own_key, findings_, says_something(given));
+      const auto key = key_unless_secret(name, own_key, findings_, kind_of_json(given));
       if (!key || !says_something(given)) continue;
       const bool is_json =
           given.is_structured() && (records_.is_json_field(name) || is_free_json(given));

@@ -1,11 +1,16 @@
 #include "transfer/rows/columns.hpp"
 
+#include <utf8proc.h>
+
 #include <algorithm>
 #include <array>
+#include <cstdlib>
+#include <memory>
 #include <unordered_map>
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "ipam/model/attributes.hpp"
 #include "transfer/rows/values.hpp"
 
@@ -75,13 +80,64 @@ std::unordered_map<std::string, std::string_view> by_name() {
   return fields;
 }
 
+bool is_printable_ascii(std::string_view text) {
+  return std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; });
+}
+
+bool is_combining_mark(char32_t c) {
+  const utf8proc_property_t& property = *utf8proc_get_property(static_cast<utf8proc_int32_t>(c));
+  return property.category == UTF8PROC_CATEGORY_MN || property.category == UTF8PROC_CATEGORY_MC ||
+         property.category == UTF8PROC_CATEGORY_LM;
+}
+
+// Returns the heading on one line, in the normalization form that `normalize` produces.
+std::string normalized_heading(std::string_view heading, decltype(utf8proc_NFC) normalize) {
+  // utf8proc sorts the marks of a letter in quadratic time, and no language has this many.
+  constexpr std::size_t marks_max = 8;
+  const std::string line = on_one_line(cleaned(heading));
+  std::string text;
+  std::size_t marks = 0;
+  for (std::string_view rest = line; !rest.empty();) {
+    const char32_t c = base::take_code_point(rest);
+    marks = is_combining_mark(c) ? marks + 1 : 0;
+    if (c != 0 && marks <= marks_max) base::append_utf8(text, c);
+  }
+  const std::unique_ptr<utf8proc_uint8_t, void (*)(void*)> normal(
+      normalize(reinterpret_cast<const utf8proc_uint8_t*>(text.c_str())), std::free);
+  return normal ? reinterpret_cast<const char*>(normal.get()) : text;
+}
+
+std::string with_small_letters(std::string_view text) {
+  std::string small;
+  while (!text.empty()) {
+    const char32_t c = base::take_code_point(text);
+    // Greek has another sigma at the end of a word.
+    const bool is_last = text.empty() || (text.front() & 0x80) == 0;
+    if (c == U'Σ' && is_last && !small.empty() && small.back() != ' ')
+      small += "ς";
+    else
+      base::append_utf8(small,
+                        static_cast<char32_t>(utf8proc_tolower(static_cast<utf8proc_int32_t>(c))));
+  }
+  return small;
+}
+
 }  // namespace
+
+std::string folded_heading(std::string_view heading) {
+  std::string folded = is_printable_ascii(heading)
+                           ? base::lower_case(heading)
+                           : base::fold_case(normalized_heading(heading, utf8proc_NFKC));
+  if (folded.starts_with(' ') || folded.ends_with(' ')) folded = std::string(base::trim(folded));
+  if (folded.ends_with('.')) folded.pop_back();
+  return folded;
+}
 
 std::string squeezed(std::string_view column) {
   std::string name;
-  for (const char c : word_of(column)) {
+  for (const char c : folded_heading(column)) {
     const bool is_sign = c == ' ' || c == '_' || c == '-' || c == '*' || c == '.' || c == '(' ||
-                         c == ')' || c == '/' || c == '\t' || c == '\n' || c == ':';
+                         c == ')' || c == '/' || c == ':';
     if (!is_sign) name += c;
   }
   return name;
@@ -140,29 +196,15 @@ std::string on_one_line(std::string_view column) {
   return line;
 }
 
-std::string folded_word(std::string_view text) {
-  std::string word = word_of(text);
-  for (std::size_t i = 0; i + 1 < word.size(); ++i) {
-    const auto next = static_cast<unsigned char>(word[i + 1]);
-    const bool is_latin = word[i] == '\xc3' && next >= 0x80 && next <= 0x9e && next != 0x97;
-    if (is_latin || (word[i] == '\xd0' && next >= 0x90 && next <= 0x9f)) {
-      word[i + 1] = static_cast<char>(next + 0x20);
-    } else if (word[i] == '\xd0' && next >= 0xa0 && next <= 0xaf) {
-      word[i] = '\xd1';
-      word[i + 1] = static_cast<char>(next - 0x20);
-    }
-  }
-  return word;
-}
-
 bool is_same_heading(std::string_view a, std::string_view b) {
-  return folded_word(on_one_line(a)) == folded_word(on_one_line(b));
+  return folded_heading(a) == folded_heading(b);
 }
 
 std::string metadata_key(std::string_view column) {
   constexpr std::string_view prefix = "metadata.";
   if (column.starts_with(prefix)) return std::string(column.substr(prefix.size()));
-  return base::lower_case(on_one_line(cleaned(column)));
+  if (is_printable_ascii(column)) return base::lower_case(base::trim(column));
+  return with_small_letters(normalized_heading(column, utf8proc_NFC));
 }
 
 }  // namespace transfer

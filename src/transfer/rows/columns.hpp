@@ -7,7 +7,11 @@
 
 namespace transfer {
 
-// Returns the name in lower case without spaces and punctuation: "VLAN Name" becomes "vlanname".
+// Returns the form in which every lookup compares a heading. It is the same for all letter cases
+// and for all ways to encode a character (Unicode's NFKC). It has no line breaks, invisible
+// characters, surrounding spaces or final full stop.
+std::string folded_heading(std::string_view heading);
+// Like folded_heading(), but without spaces and punctuation: "VLAN Name" becomes "vlanname".
 std::string squeezed(std::string_view column);
 
 // Returns the field that a column name or a JSON key stands for, or "" if there is none. The fields
@@ -35,12 +39,10 @@ bool is_export_header(const std::vector<std::string>& header);
 // Replaces each line break or tab in a heading, together with the spaces around it, by one space.
 std::string on_one_line(std::string_view column);
 
-// Like word_of(), but also converts accented Latin letters and Cyrillic letters to lower case.
-std::string folded_word(std::string_view text);
-// Compares two headings, ignoring their letter case and line breaks.
 bool is_same_heading(std::string_view a, std::string_view b);
 
-// Returns the metadata key for a column that is not a known field.
+// Returns the metadata key for a column that is not a known field. People read the key, so it is
+// the heading in lower case, whereas folded_heading() would turn "Größe" into "grösse".
 std::string metadata_key(std::string_view column);
 
 }  // namespace transfer

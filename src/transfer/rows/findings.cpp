@@ -207,8 +207,7 @@ std::vector<ColumnUse> Findings::unused_corrections() const {
 
 void Findings::note_column(ColumnUse use) {
   for (std::size_t i = 0; i < options_.columns.size(); ++i)
-    if (word_of(on_one_line(options_.columns[i].header)) == word_of(on_one_line(use.header)))
-      used_corrections_.insert(i);
+    if (is_same_heading(options_.columns[i].header, use.header)) used_corrections_.insert(i);
   const auto known = std::ranges::find(columns_, use);
   if (known == columns_.end()) {
     // Other columns must not use up the limit, because only a recorded secret is masked.

@@ -89,6 +89,9 @@ struct ReadOptions {
   // Returns the custom fields. It is called only for a table with a column that might name one.
   // They must stay unchanged while the file is read.
   std::function<const std::vector<ipam::CustomField>&()> custom_fields = {};
+  // Returns whether a stored object has this metadata key. It is called only for a secret column
+  // in one of ipam's own exports.
+  std::function<bool(const std::string& key)> is_key_in_use = {};
   SkippedAddresses::Lengths subnet_lengths = {};  // The value of --create-subnets.
   OmittedRows omitted = {};
   bool accepts_missing_pages = false;  // True in the conflict mode `skip`.

@@ -81,4 +81,14 @@ void RowLedger::add_table(Table table) {
   sheet.tables.push_back(std::move(table));
 }
 
+void RowLedger::replace_column(std::uint64_t position, std::size_t index, const ColumnUse& column) {
+  std::vector<Table>& tables = sheets_.back().tables;
+  const auto table = std::find_if(tables.rbegin(), tables.rend(), [&](const Table& one) {
+    return one.first_column == first_column_ && one.start <= position;
+  });
+  if (table != tables.rend() && (table->heading == position || table->heading == 0) &&
+      index < table->columns.size())
+    table->columns[index] = column;
+}
+
 }  // namespace transfer

@@ -79,6 +79,8 @@ class RowLedger {
   void mark(std::uint64_t position, RowState state);
   // It replaces an unrecognized table with the same heading.
   void add_table(Table table);
+  // Changes the table in the selected columns whose header, or else first row, is at `position`.
+  void replace_column(std::uint64_t position, std::size_t index, const ColumnUse& column);
   // Records that every row of the file has been judged.
   void finish() { is_complete_ = true; }
 

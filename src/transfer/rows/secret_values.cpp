@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "transfer/rows/columns.hpp"
-#include "transfer/rows/secret_headings.hpp"
 
 namespace transfer {
 
@@ -27,6 +26,12 @@ void settle_secret_column(ColumnUse& column, std::string_view key, const ReadOpt
   column.is_left_out = true;
 }
 
+void note_late_secret(std::uint64_t header_line, std::size_t index, const ColumnUse& column,
+                      Findings& findings) {
+  findings.note_column(column);
+  findings.ledger().replace_column(header_line, index, column);
+}
+
 void report_if_left_out(const ColumnUse& column, Findings& findings) {
   if (!column.is_left_out) return;
   findings.warn_about_column(0,
@@ -37,15 +42,16 @@ void report_if_left_out(const ColumnUse& column, Findings& findings) {
 }
 
 std::optional<std::string> key_unless_secret(std::string_view name, std::string key,
-                                             Findings& findings, bool has_value) {
-  if (!is_secret_heading(name)) return key;
+                                             Findings& findings, ValueKind value) {
+  const Secrecy secrecy = secrecy_of_heading(name);
+  if (secrecy == Secrecy::none) return key;
+  const ColumnUse* const use = mapping_for(name, findings.options());
+  if (use == nullptr && !is_secret_value(secrecy, value)) return key;
   constexpr std::string_view prefix = "metadata.";
   ColumnUse column{std::string(name), std::string(prefix) + key};
   settle_secret_column(column, key, findings.options());
-  if (const ColumnUse* const use = mapping_for(name, findings.options());
-      use != nullptr && use->field != "metadata")
-    column.field = use->field;
-  if (has_value) report_if_left_out(column, findings);
+  if (use != nullptr && use->field != "metadata") column.field = use->field;
+  if (value != ValueKind::empty) report_if_left_out(column, findings);
   findings.note_column(column);
   if (column.field.starts_with(prefix) && column.field != prefix) return metadata_key(column.field);
   if (column.field != "ignore")

@@ -12,6 +12,12 @@ struct CsvRecord {
   std::uint64_t line = 0;  // the line on which the record begins
   std::vector<std::string> cells;
   std::string error;  // Describes a quoting error, or is empty.
+  // The cells of a workbook that are merged across columns.
+  struct Merge {
+    std::size_t first = 0;
+    std::size_t end = 0;
+  };
+  std::vector<Merge> merges = {};
 
   bool is_empty() const;
 };

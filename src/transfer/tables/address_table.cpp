@@ -119,9 +119,16 @@ void AddressTable::start(Findings& findings) {
         return names_network(title.text);
       }))
     setting_.title.insert(setting_.title.begin(), {header_.line, name});
-  const TableSample sample{header_.cells, sample_, setting_.dialect, has_titled_network(),
-                           setting_.groups};
+  std::vector<InheritedSecret> inherited;
+  if (setting_.earlier != nullptr)
+    inherited = setting_.earlier->secrets_for(header_, sample_, findings.options());
+  if (setting_.is_embedded) header_.cells.resize(std::max(header_.cells.size(), inherited.size()));
+  inherited.resize(header_.cells.size());
+  const TableSample sample{header_, sample_, setting_.dialect, has_titled_network(),
+                           setting_.above, inherited};
   columns_ = judge_columns(sample, header_.line, findings);
+  if (setting_.earlier != nullptr)
+    setting_.earlier->add(setting_.sheet_name, header_, setting_.first_column, columns_);
   has_addresses_ = has_column_for(columns_, {"cidr", "ip", "start", "range", "dhcp_range"});
   has_hosts_ = has_addresses_ && !has_column_for(columns_, {"cidr"});
   const auto has_own_name = [](const TableColumn& column) {
@@ -166,7 +173,7 @@ void AddressTable::report(const TableSample& sample, Findings& findings) {
       table.columns.push_back({column.header, {}});
       // The user's mapping may be the reason for skipping the table, and it did find its column.
       for (const ColumnUse& use : findings.options().columns) {
-        if (folded_word(use.header) != folded_word(column.header)) continue;
+        if (!is_same_heading(use.header, column.header)) continue;
         table.columns.back().field = use.field;
         findings.note_column(table.columns.back());
       }
@@ -236,6 +243,7 @@ void AddressTable::read_title(Findings& findings) {
 
 void AddressTable::read(const CsvRecord& row, Findings& findings) {
   if (!row.error.empty()) return findings.refuse(row.line, row.error);
+  if (!is_skipped_) find_late_secrets(row, findings);
   if (findings.omits(row.line)) {
     // An omitted heading still names the network of the last octets below it.
     if (!is_skipped_) skips_heading(row, findings);
@@ -254,6 +262,21 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
   if (skips_heading(row, findings) || skips_unused(row, findings)) return;
   read_fields(row, findings);
   mentions_.note(row, findings, interpreter_.strays().warned_columns());
+}
+
+void AddressTable::find_late_secrets(const CsvRecord& row, Findings& findings) {
+  for (std::size_t i = 0; i < std::min(row.cells.size(), columns_.size()); ++i) {
+    TableColumn& column = columns_[i];
+    if (row.cells[i].empty() ||
+        !reveals_secret(column, row.cells[i], setting_.dialect, findings.options()))
+      continue;
+    ColumnUse use{column.header, column.field == shown_field ? "ignore" : column.field};
+    if (use.field.empty()) use.field = "metadata." + metadata_key(column.label);
+    use.is_secret = true;
+    use.is_left_out = column.is_left_out;
+    note_late_secret(header_.line, i, use, findings);
+    if (use.is_left_out) unannounced_secrets_.emplace(i, std::move(use));
+  }
 }
 
 // Returns whether the row is a heading, a remark or a total, which is not imported as an object.
@@ -321,8 +344,13 @@ std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& r
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const std::string& value = row.cells[i];
     if (value.empty() && (!findings.clears_empty() || i >= columns_.size())) continue;
+    if (i < columns_.size() && columns_[i].is_left_out) continue;
     if (i >= columns_.size() && setting_.is_embedded) {
-      fields.push_back({"", value, fmt::format("column {}", i + 1)});
+      // A secret heading in the last column may span this one too.
+      if (!columns_.empty() && columns_.back().secrecy != Secrecy::none)
+        findings.ignore("value without a column name");
+      else
+        fields.push_back({"", value, column_header({}, i)});
     } else if (i >= columns_.size()) {
       findings.refuse(row.line, fmt::format("the row has {} values, but the header has only {}: a "
                                             "value that contains the separator must be in quotes",

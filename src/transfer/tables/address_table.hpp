@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "transfer/tables/earlier_tables.hpp"
 #include "transfer/tables/free_rows.hpp"
 #include "transfer/tables/mentioned_addresses.hpp"
 #include "transfer/tables/table_dialects.hpp"
@@ -27,7 +28,10 @@ struct TableSetting {
   std::vector<ipam::Prefix> networks = {};
   // The ranges that have been reserved so far. The object must outlive the table.
   KnownRanges* ranges = nullptr;
-  std::vector<std::string> groups = {};  // The upper row of a header with two rows.
+  // The tables above this one and on earlier sheets. The object must outlive the table.
+  EarlierTables* earlier = nullptr;
+  std::size_t first_column = 0;  // within the sheet
+  std::vector<UpperRow> above = {};
 };
 
 class AddressTable {
@@ -48,6 +52,7 @@ class AddressTable {
   void read_title(Findings& findings);
   void read_held_rows(Findings& findings);
   void read(const CsvRecord& row, Findings& findings);
+  void find_late_secrets(const CsvRecord& row, Findings& findings);
   bool skips_heading(const CsvRecord& row, Findings& findings);
   bool skips_unused(const CsvRecord& row, Findings& findings) const;
   std::optional<std::vector<Field>> fields_of_row(const CsvRecord& row, Findings& findings) const;

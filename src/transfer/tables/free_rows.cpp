@@ -138,7 +138,7 @@ FreeRows::Judged FreeRows::judge(const TableColumn& column, std::size_t index,
   if (field == "status") return {Role::status, {}};
   if (is_one_of(field, {"hostname", "name", "mac"})) return {Role::name, {}};
   if (is_one_of(field, {"gateway", "vlan", "vid", "vrf", "end", "end_ip"}) ||
-      is_one_of(name, {"#", "no", "nr", "n°", "№", "序号", "stt", "index"}))
+      is_one_of(name, {"#", "no", "nr", "n°", "序号", "stt", "index"}))
     return {Role::context, {}};
   if (is_one_of(name, {"used", "inuse", "assigned", "allocated", "belegt", "vergeben"}))
     return {Role::used_flag, {}};

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "transfer/rows/values.hpp"
+#include "transfer/rows/columns.hpp"
 #include "transfer/tables/table_dialects.hpp"
 
 namespace transfer {
@@ -14,16 +14,16 @@ namespace {
 class ExportHeader {
  public:
   explicit ExportHeader(const CsvRecord& header) {
-    for (const std::string& cell : header.cells) words_.push_back(word_of(cell));
+    for (const std::string& cell : header.cells) words_.push_back(folded_heading(cell));
   }
 
   bool has(std::initializer_list<std::string_view> names) const {
     return std::ranges::all_of(names, [this](std::string_view name) {
-      return std::ranges::count(words_, word_of(name)) > 0;
+      return std::ranges::count(words_, folded_heading(name)) > 0;
     });
   }
   bool has_at(std::size_t index, std::string_view name) const {
-    return index < words_.size() && words_[index] == word_of(name);
+    return index < words_.size() && words_[index] == folded_heading(name);
   }
 
  private:

@@ -125,7 +125,8 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
     if (field == "address") field = type == "network" ? "cidr" : "ip";
     if (column.starts_with(attribute_mark)) column.erase(0, attribute_mark.size());
     if (field.empty() && is_secret_heading(column)) {
-      const auto key = key_unless_secret(column, metadata_key(column), findings);
+      const auto key =
+          key_unless_secret(column, metadata_key(column), findings, kind_of_value(value));
       if (!key) continue;
       column = "metadata." + *key;
     }

@@ -233,7 +233,8 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
     end_title(findings);
     table_.emplace(*header_, TableSetting{.is_embedded = true,
                                           .networks = sections_.back().networks,
-                                          .ranges = &ranges_});
+                                          .ranges = &ranges_,
+                                          .earlier = &earlier_});
   }
   table_->add(std::move(row), findings);
 }

@@ -37,6 +37,7 @@ class MarkdownReader final : public FormatReader {
   void end_table(Findings& findings);
 
   KnownRanges ranges_;
+  EarlierTables earlier_;
   std::string partial_line_;
   std::uint64_t line_ = 0;
   std::uint64_t last_table_line_ = 0;

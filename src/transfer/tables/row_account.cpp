@@ -148,6 +148,13 @@ class SheetAccount {
     return &table.columns[index];
   }
 
+  // A cell beyond the last column counts as a part of that column.
+  bool is_in_secret_column(std::size_t column, const RowLedger::Entry& row) const {
+    const RowLedger::Table& table = table_at(column);
+    if (row.position < table.heading || table.columns.empty()) return false;
+    return table.columns[std::min(column - table.first_column, table.columns.size() - 1)].is_secret;
+  }
+
   // A row that gave no object and has no address may hold headings that were not recognized, or
   // labels with their values. A word such as "Password" in it hides the cells below and beside it.
   // A stored cell is hidden only in a secret column, because the import warns only about those.
@@ -160,13 +167,18 @@ class SheetAccount {
       if (use != nullptr && row.position == table_at(i).heading) {
         secrets_[i] = use->is_secret || is_secret_heading(use->header) ||
                       (secrets_[i] && previous_.state == RowState::heading);
+        // The first row of a table that continues another may have been taken for its headings.
+        if (use->is_secret && !cells[i].empty() && use->header != cells[i] &&
+            cells[i].size() <= preview_cell_bytes_max)
+          cells[i] = masked_value;
         continue;
       }
       if (cells[i].empty()) continue;
       const bool is_label = (may_have_labels || use == nullptr) && is_secret_heading(cells[i]);
       if (is_label && may_have_labels && may_be_heading) secrets_.set(i);
       const bool is_place = use != nullptr && is_address_field(use->field) && !may_have_labels;
-      const bool is_secret = secrets_[i] && !is_place && !row.is_prose;
+      const bool is_secret =
+          (secrets_[i] || is_in_secret_column(i, row)) && !is_place && !row.is_prose;
       const bool is_stored = row.state == RowState::used && stored.marked[i] && use != nullptr &&
                              !use->field.empty() && use->field != "ignore";
       if (is_stored ? use->is_secret

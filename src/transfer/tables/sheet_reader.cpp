@@ -30,6 +30,14 @@ std::vector<std::string> cells_between(const CsvRecord& record, std::size_t begi
   return {at(begin), at(end)};
 }
 
+CsvRecord part_of_row(const CsvRecord& record, std::size_t begin, std::size_t end) {
+  CsvRecord part{record.line, cells_between(record, begin, end), {}};
+  for (const CsvRecord::Merge& merge : record.merges)
+    if (merge.first >= begin && merge.first < end)
+      part.merges.push_back({merge.first - begin, merge.end - begin});
+  return part;
+}
+
 // Returns the first column of each table that has its header in this row. A new table begins after
 // an empty column, or at a repetition of the first column name.
 std::vector<std::size_t> table_starts_in(const CsvRecord& record, const ReadOptions& options) {
@@ -69,6 +77,7 @@ class SheetReader::Grid {
  public:
   explicit Grid(TableSetting setting) : setting_(std::move(setting)) {
     setting_.ranges = &ranges_;
+    if (setting_.earlier == nullptr) setting_.earlier = &earlier_;
     stacks_.emplace_back(setting_);
   }
 
@@ -117,7 +126,9 @@ class SheetReader::Grid {
     rows.erase(rows.begin());
     has_table = sites_->fits(rows);
     if (has_table) {
-      sites_->report_columns(header.line, findings);
+      std::vector<UpperRow> above;
+      for (const CsvRecord& title : waiting_) above.push_back({title});
+      sites_->judge_columns(header, above, rows, findings);
       for (const CsvRecord& title : std::exchange(waiting_, {}))
         if (!title.is_empty()) findings.ignore("line above the header");
     } else {
@@ -169,7 +180,10 @@ class SheetReader::Grid {
     while (follows_table && !std::ranges::all_of(waiting_, is_title)) pass_on(findings);
     finish_stacks(findings);
     starts_ = std::move(starts);
-    for (std::size_t i = 0; i < starts_.size(); ++i) stacks_.emplace_back(setting_);
+    for (const std::size_t start : starts_) {
+      setting_.first_column = start;
+      stacks_.emplace_back(setting_);
+    }
   }
 
   void pass_on(Findings& findings) {
@@ -179,8 +193,7 @@ class SheetReader::Grid {
     if (stacks_.size() == 1 || !record.error.empty())
       return select_stack(0, findings).add(std::move(record), findings);
     for (std::size_t i = 0; i < stacks_.size(); ++i)
-      select_stack(i, findings)
-          .add({record.line, cells_between(record, starts_[i], end_of_stack(i)), {}}, findings);
+      select_stack(i, findings).add(part_of_row(record, starts_[i], end_of_stack(i)), findings);
   }
 
   std::size_t end_of_stack(std::size_t index) const {
@@ -200,6 +213,7 @@ class SheetReader::Grid {
   }
 
   KnownRanges ranges_;
+  EarlierTables earlier_;
   TableSetting setting_;
   std::deque<CsvRecord> waiting_;
   std::vector<std::size_t> starts_ = {0};  // the first column of each stack
@@ -216,10 +230,10 @@ class SheetReader::Grid {
   bool has_header_ = false;
 };
 
-SheetReader::SheetReader(std::string name) {
+SheetReader::SheetReader(std::string name, EarlierTables* earlier) {
   const bool is_embedded = !name.empty();
   grid_ = std::make_unique<Grid>(
-      TableSetting{.sheet_name = std::move(name), .is_embedded = is_embedded});
+      TableSetting{.sheet_name = std::move(name), .is_embedded = is_embedded, .earlier = earlier});
 }
 
 SheetReader::SheetReader(TableDialect dialect)

@@ -7,14 +7,16 @@
 
 #include "transfer/rows/findings.hpp"
 #include "transfer/syntax/csv_records.hpp"
+#include "transfer/tables/earlier_tables.hpp"
 #include "transfer/tables/table_columns.hpp"
 
 namespace transfer {
 
 class SheetReader {
  public:
-  // `name` is the name of a workbook's sheet, which may name the subnet or the VLAN.
-  explicit SheetReader(std::string name = {});
+  // `name` is the name of a workbook's sheet, which may name the subnet or the VLAN. `earlier` has
+  // the tables of the workbook's other sheets, and must outlive the reader.
+  explicit SheetReader(std::string name = {}, EarlierTables* earlier = nullptr);
   // Creates a reader for a CSV file.
   explicit SheetReader(TableDialect dialect);
   ~SheetReader();

@@ -52,8 +52,6 @@ std::optional<SiteTable> SiteTable::with_header(const CsvRecord& header,
       field = "metadata." + metadata_key(name);
     if (*field == "name") table.name_column_ = table.columns_.size();
     table.columns_.push_back({name, *std::move(field)});
-    if (is_secret_heading(name.starts_with("metadata.") ? metadata_key(name) : name))
-      settle_secret_column(table.columns_.back(), metadata_key(name), options);
   }
   return fields.contains("name") ? std::optional(std::move(table)) : std::nullopt;
 }
@@ -72,19 +70,43 @@ bool SiteTable::fits(const std::vector<CsvRecord>& sample) const {
   return !names.empty();
 }
 
-void SiteTable::report_columns(std::uint64_t line, Findings& findings) const {
-  findings.ledger().add_table({line, line, columns_, true, true});
+bool SiteTable::reveals_secret(std::size_t column, std::string_view cell,
+                               const ReadOptions& options) {
+  if (column >= columns_.size()) return false;
+  ColumnUse& use = columns_[column];
+  if (column == name_column_ || use.is_secret || use.header.empty() ||
+      secrecy_[column] == Secrecy::none || !is_secret_value(secrecy_[column], kind_of_value(cell)))
+    return false;
+  settle_secret_column(use, metadata_key(use.header), options);
+  return true;
+}
+
+void SiteTable::judge_columns(const CsvRecord& header, const std::vector<UpperRow>& above,
+                              const std::vector<CsvRecord>& sample, Findings& findings) {
+  std::vector<std::string_view> fields;
+  fields.reserve(columns_.size());
+  for (const ColumnUse& column : columns_) fields.emplace_back(column.field);
+  secrecy_ = secrecy_of_columns({header, fields, name_column_}, above);
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    reveals_secret(i, {}, findings.options());
+    for (const CsvRecord& row : sample)
+      if (i < row.cells.size()) reveals_secret(i, row.cells[i], findings.options());
+  }
+  header_line_ = header.line;
+  findings.ledger().add_table({header.line, header.line, columns_, true, true});
   for (const ColumnUse& column : columns_)
     if (!column.header.empty()) findings.note_column(column);
 }
 
-void SiteTable::take(const CsvRecord& row, bool is_implied, Findings& findings) const {
+void SiteTable::take(const CsvRecord& row, bool is_implied, Findings& findings) {
   if (!row.error.empty()) return findings.refuse(row.line, row.error);
   if (row.is_empty()) return;
   std::vector<Field> fields = {{"type", "label", {}}, {"", "site", "kind"}};
   if (is_implied) fields.push_back({"implied", "true", {}});
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     if (row.cells[i].empty()) continue;
+    if (reveals_secret(i, row.cells[i], findings.options()))
+      note_late_secret(header_line_, i, columns_[i], findings);
     if (i >= columns_.size() || columns_[i].header.empty()) {
       findings.ignore("value without a column name");
     } else if (columns_[i].field == "ignore") {

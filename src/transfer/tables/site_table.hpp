@@ -9,6 +9,7 @@
 
 #include "transfer/rows/findings.hpp"
 #include "transfer/syntax/csv_records.hpp"
+#include "transfer/tables/secret_spans.hpp"
 
 namespace transfer {
 
@@ -20,13 +21,20 @@ class SiteTable {
 
   // Returns true if the rows name different sites and contain no IP address.
   bool fits(const std::vector<CsvRecord>& sample) const;
-  void report_columns(std::uint64_t line, Findings& findings) const;
+  // Leaves out the secret columns, and notes all columns in `findings`.
+  void judge_columns(const CsvRecord& header, const std::vector<UpperRow>& above,
+                     const std::vector<CsvRecord>& sample, Findings& findings);
   // Imports one row as a site. If `is_implied` is true, it is not a conflict if the site already
   // exists. This is for a list of sites that accompanies other sheets.
-  void take(const CsvRecord& row, bool is_implied, Findings& findings) const;
+  void take(const CsvRecord& row, bool is_implied, Findings& findings);
 
  private:
+  // Returns true if the cell is the first to show that its column is secret.
+  bool reveals_secret(std::size_t column, std::string_view cell, const ReadOptions& options);
+
   std::vector<ColumnUse> columns_;
+  std::vector<Secrecy> secrecy_;  // of each column
+  std::uint64_t header_line_ = 0;
   std::size_t name_column_ = 0;
 };
 

@@ -8,7 +8,6 @@
 #include <set>
 
 #include "base/text.hpp"
-#include "base/unicode.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
 #include "ipam/model/model.hpp"
@@ -31,11 +30,6 @@ constexpr auto correctable_fields = std::to_array<std::string_view>(
      "tags", "status", "expires_at", "vrf", "rd", "vlan", "vid", "type", "strategy", "pool",
      "quarantine_seconds", "threshold_percent", "implied", "revision", "metadata", "ignore"});
 
-std::string_view metadata_name(std::string_view header) {
-  return header.starts_with(metadata_column_prefix) ? header.substr(metadata_column_prefix.size())
-                                                    : header;
-}
-
 std::string_view sampled_cell(const CsvRecord& row, std::size_t column) {
   return column < row.cells.size() ? std::string_view(row.cells[column]) : std::string_view();
 }
@@ -48,9 +42,9 @@ TitleMatch match_title(std::string_view header, const ipam::CustomField& field) 
   constexpr std::size_t title_bytes_max = 2 * ipam::field_label_bytes_max;
   if (header == field.key) return TitleMatch::exact_key;
   if (header.size() > title_bytes_max) return TitleMatch::none;
-  std::string title = base::fold_case(on_one_line(cleaned(header)));
-  std::string key = base::fold_case(field.key);
-  std::string label = base::fold_case(field.label);
+  std::string title = folded_heading(header);
+  std::string key = folded_heading(field.key);
+  std::string label = folded_heading(field.label);
   if (title == key) return TitleMatch::key;
   if (title == label && !title.empty()) return TitleMatch::label;
   for (std::string* const name : {&title, &key, &label})
@@ -134,21 +128,28 @@ class ColumnJudge {
 
  private:
   void leave_out_secrets() {
-    std::string_view group;  // In CSV, a merged cell has its text only above its first column.
+    std::vector<std::string_view> fields;
+    std::size_t key = SIZE_MAX;
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      const std::string& field = columns_[i].field;
+      if (is_address_field(field)) key = std::min(key, i);
+      // "Router" can also stand above the passwords of routers.
+      const bool is_doubtful = std::ranges::count(guessed_, i) > 0 ||
+                               (field == "gateway" && contents_[i].is_something_else());
+      fields.push_back(is_doubtful ? std::string_view() : field);
+    }
+    const std::vector<Secrecy> secrecy =
+        secrecy_of_columns({sample_.header, fields, key}, sample_.above);
     for (std::size_t i = 0; i < columns_.size(); ++i) {
       TableColumn& column = columns_[i];
-      if (i < sample_.groups.size() && !sample_.groups[i].empty()) group = sample_.groups[i];
-      // The upper row may be a title, so it does not overrule a heading that names a field.
-      const bool is_in_group = field_of(column.header).empty() && is_secret_heading(group);
-      if (group == column.header) group = {};
-      column.is_secret = !is_address_field(column.field) &&
-                         (is_in_group || is_secret_heading(metadata_name(column.header)));
-      // A fixed field comes from a mapping, a custom field or one of ipam's own exports.
-      if (!column.is_secret || (column.is_fixed && !column.field.empty())) continue;
-      ColumnUse use{column.header, {}};
-      settle_secret_column(use, metadata_key(column.label), findings_.options());
-      column.is_left_out = use.is_left_out;
-      if (use.is_left_out) column.field = shown_field;
+      if (is_address_field(column.field)) continue;
+      column.secrecy = std::max(secrecy[i], sample_.inherited[i].secrecy);
+      // An empty column without a heading is not reported, so it waits for its first value.
+      if (!sample_.header.cells[i].empty())
+        reveals_secret(column, {}, sample_.dialect, findings_.options());
+      for (const CsvRecord& row : sample_.rows)
+        if (!sampled_cell(row, i).empty())
+          reveals_secret(column, row.cells[i], sample_.dialect, findings_.options());
     }
   }
 
@@ -197,8 +198,13 @@ class ColumnJudge {
   }
 
   void read_names() {
-    for (std::size_t i = 0; i < sample_.header.size(); ++i) {
-      const std::string& name = sample_.header[i];
+    for (std::size_t i = 0; i < sample_.header.cells.size(); ++i) {
+      const std::string& own = sample_.header.cells[i];
+      // With the earlier heading, one mapping applies to both parts of the table.
+      const std::string& earlier = sample_.inherited[i].heading;
+      const bool keeps_name =
+          earlier.empty() || mapping_for(column_header(own, i), findings_.options()) != nullptr;
+      const std::string& name = keeps_name ? own : earlier;
       const std::string header = column_header(name, i);
       const std::string_view field = table_field_of(name);
       const bool is_metadata = name.starts_with(metadata_column_prefix);
@@ -227,7 +233,7 @@ class ColumnJudge {
   // A custom field takes precedence over a synonym such as "Expires", but not over the name of a
   // built-in field or over a column that places the row.
   bool may_name_custom_field(const TableColumn& column) const {
-    if (column.is_fixed || word_of(column.header) == column.field) return false;
+    if (column.is_fixed || folded_heading(column.header) == column.field) return false;
     if (sample_.dialect != TableDialect::general)
       return column.field.empty() && !is_one_of(column.header, {"group", "kind", "slug"});
     return column.header != "revision" &&
@@ -348,7 +354,7 @@ class ColumnJudge {
     const std::size_t other = first_unknown({address});
     if (networks != SIZE_MAX && other != SIZE_MAX && has_gateways(networks, other))
       guess(other, "gateway");
-    if (!std::ranges::all_of(sample_.header, &std::string::empty)) return;
+    if (!std::ranges::all_of(sample_.header.cells, &std::string::empty)) return;
     const std::size_t names = first_unknown({text});
     if (names != SIZE_MAX && has({"ip"}) && contents_[names].has_only_hostnames)
       guess(names, "hostname");
@@ -364,6 +370,7 @@ class ColumnJudge {
       constexpr auto services = std::to_array<std::string_view>(
           {"dns", "ntp", "broadcast", "hop", "version", "firmware"});
       if (columns_[i].field.empty() && !columns_[i].is_fixed && contents_[i].is_mostly(kinds) &&
+          sample_.inherited[i].secrecy == Secrecy::none &&
           std::ranges::none_of(services, is_in_name))
         return i;
     }
@@ -475,6 +482,27 @@ TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findin
   return ColumnJudge(sample, line, findings).judge();
 }
 
+bool reveals_secret(TableColumn& column, std::string_view cell, TableDialect dialect,
+                    const ReadOptions& options) {
+  if (column.secrecy == Secrecy::none || column.is_secret ||
+      !is_secret_value(column.secrecy, kind_of_value(cell)))
+    return false;
+  column.is_secret = true;
+  // An export of the web UI has a column for each metadata key, but so may anybody who edits it.
+  const bool is_web_key = dialect == TableDialect::ipam_web_table &&
+                          column.field == std::string(metadata_column_prefix) + column.header;
+  // Any other fixed field comes from a mapping, a custom field or the dialect.
+  if (column.is_fixed && !column.field.empty() && !is_web_key) return true;
+  const std::string key = is_web_key ? column.header : metadata_key(column.label);
+  ColumnUse use{column.header, {}};
+  settle_secret_column(use, key, options);
+  const bool is_export = is_web_key || dialect == TableDialect::ipam_export;
+  column.is_left_out =
+      use.is_left_out && !(is_export && options.is_key_in_use && options.is_key_in_use(key));
+  if (column.is_left_out) column.field = shown_field;
+  return true;
+}
+
 std::string column_header(std::string_view heading, std::size_t index) {
   return heading.empty() ? fmt::format("column {}", index + 1) : std::string(heading);
 }
@@ -488,7 +516,7 @@ std::vector<ColumnUse> report_columns(const TableColumns& columns, const TableSa
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const auto is_empty = [i](const CsvRecord& row) { return sampled_cell(row, i).empty(); };
     uses.push_back({columns[i].header, {}});
-    if (sample.header[i].empty() && std::ranges::all_of(sample.rows, is_empty)) continue;
+    if (sample.header.cells[i].empty() && std::ranges::all_of(sample.rows, is_empty)) continue;
     std::string field = columns[i].field == shown_field ? "ignore" : columns[i].field;
     const bool fits_no_row =
         (has_hosts && !has_networks && field == "gateway" && !columns[i].is_fixed) ||

@@ -9,6 +9,7 @@
 
 #include "transfer/rows/findings.hpp"
 #include "transfer/syntax/csv_records.hpp"
+#include "transfer/tables/secret_spans.hpp"
 
 namespace transfer {
 
@@ -34,19 +35,32 @@ struct TableColumn {
   bool is_guessed = false;  // True if the field was chosen by the column's values.
   bool is_secret = false;   // These two are the same as in ColumnUse.
   bool is_left_out = false;
+  // What its headings say. The column may still wait for a value that makes it secret.
+  Secrecy secrecy = Secrecy::none;
 };
 using TableColumns = std::vector<TableColumn>;
 
+// What a table takes over from an earlier one that it continues.
+struct InheritedSecret {
+  Secrecy secrecy = Secrecy::none;
+  std::string heading = {};
+};
+
 struct TableSample {
-  const std::vector<std::string>& header;
+  const CsvRecord& header;
   const std::vector<CsvRecord>& rows;
   TableDialect dialect;
   bool has_network;  // True if a title names the network, so the rows may have only last octets.
-  const std::vector<std::string>& groups;  // The upper row of a header with two rows.
+  const std::vector<UpperRow>& above;
+  const std::vector<InheritedSecret>& inherited;  // It has an element for each column.
 };
 
 // Decides which field each column fills. Warns if it has to guess which column has the addresses.
 TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findings& findings);
+// Returns true if the cell is the first to show that its column is secret. The column is then left
+// out, unless the user has chosen to store it.
+bool reveals_secret(TableColumn& column, std::string_view cell, TableDialect dialect,
+                    const ReadOptions& options);
 // Notes the columns in `findings`, and returns the use of each one.
 std::vector<ColumnUse> report_columns(const TableColumns& columns, const TableSample& sample,
                                       Findings& findings);

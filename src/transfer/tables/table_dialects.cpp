@@ -28,7 +28,7 @@ constexpr std::string_view web_kind_column = "ipam_kind";
 void add_l2_domain(std::vector<Field>& fields) {
   std::string domain = "default";
   for (const Field& field : fields)
-    if (word_of(field.label) == "domain" && !field.value.empty()) domain = field.value;
+    if (folded_heading(field.label) == "domain" && !field.value.empty()) domain = field.value;
   fields.push_back({std::string(shown_field), std::move(domain), "l2 domain"});
 }
 
@@ -78,11 +78,11 @@ void take_netbox_notation(std::vector<Field>& fields) {
       more.push_back({"metadata.prefix_length", field.value.substr(slash + 1), {}});
     if (field.name == "ip") field.value = field.value.substr(0, slash);
     for (const std::string mark : {"populated", "utilized"})
-      if (word_of(field.label) == "marked " + mark && word_of(field.value) == "true")
+      if (folded_heading(field.label) == "marked " + mark && word_of(field.value) == "true")
         field = {"metadata.mark_" + mark, "true", {}};
     if (field.name == "cidr" && field.value.starts_with("•"))
       field.value.erase(0, field.value.find_last_of(" \n") + 1);
-    if (field.name == "cidr" && word_of(field.label) == "aggregate")
+    if (field.name == "cidr" && folded_heading(field.label) == "aggregate")
       more.push_back({"status", "container", {}});
     const std::size_t open = field.value.rfind(" (");
     if (field.name != "vlan" || open == std::string::npos || !field.value.ends_with(')')) continue;
@@ -94,7 +94,7 @@ void take_netbox_notation(std::vector<Field>& fields) {
 
 std::string labelled_value(const std::vector<Field>& fields, std::string_view label) {
   for (const Field& field : fields)
-    if (word_of(field.label) == label) return field.value;
+    if (folded_heading(field.label) == label) return field.value;
   return {};
 }
 
@@ -107,7 +107,7 @@ void fix_field(TableColumn& column, std::string_view field) {
 // key, as in "status__name".
 void name_nautobot_column(TableColumn& column, bool has_place) {
   constexpr std::string_view key_suffix = "__name";
-  std::string name = word_of(column.header);
+  std::string name = folded_heading(column.header);
   if (name.ends_with(key_suffix)) name.resize(name.size() - key_suffix.size());
   column.label = name;
   if (is_one_of(name, {"namespace", "parent__namespace"})) return fix_field(column, "vrf");
@@ -143,7 +143,7 @@ void translate_nautobot(std::vector<Field>& fields) {
 }
 
 void name_windows_column(TableColumn& column, bool has_scopes) {
-  const std::string name = word_of(column.header);
+  const std::string name = folded_heading(column.header);
   if (name == "scopeid") fix_field(column, has_scopes ? "cidr" : "metadata.scopeid");
   if (name == "startrange") fix_field(column, has_scopes ? "dhcp_start" : "start");
   if (name == "endrange") fix_field(column, has_scopes ? "dhcp_end" : "end");
@@ -157,7 +157,7 @@ void translate_windows(std::vector<Field>& fields) {
   const bool has_description = filled_field(fields, "description") != nullptr;
   const bool has_mac = filled_field(fields, "mac") != nullptr;
   for (Field& field : fields) {
-    const bool is_client = field.name.empty() && word_of(field.label) == "clientid";
+    const bool is_client = field.name.empty() && folded_heading(field.label) == "clientid";
     if (is_client && !has_mac && read_mac(field.value)) field.name = "mac";
     if (field.name == "expires_at" && is_reservation) field.name.clear();
     if (field.name == "name" && is_scope && !has_description) field.name = "description";
@@ -298,10 +298,9 @@ std::string_view unmarked_cell(TableDialect dialect, std::string_view cell) {
 TableDialect dialect_of_header(const std::vector<std::string>& header) {
   if (is_export_header(header))
     return header[0] == "type" ? TableDialect::ipam_export : TableDialect::ipam_web_table;
-  const auto has = [&header](std::string_view name) {
-    return std::ranges::any_of(header,
-                               [name](const std::string& cell) { return word_of(cell) == name; });
-  };
+  std::vector<std::string> names(header.size());
+  std::ranges::transform(header, names.begin(), folded_heading);
+  const auto has = [&names](std::string_view name) { return std::ranges::count(names, name) > 0; };
   if (has("valid_lifetime") && has("expire") && has("address")) return TableDialect::kea;
   if (has("scopeid") || has("addressstate")) return TableDialect::windows_dhcp;
   for (const std::string_view name : {"status__name", "namespace__name", "parent__namespace__name"})
@@ -358,11 +357,12 @@ void name_dialect_columns(TableDialect dialect, TableColumns& columns) {
   const bool has_place = std::ranges::any_of(columns, [](const TableColumn& column) {
     return is_one_of(column.header, {"address", "prefix"});
   });
-  const bool has_comments = std::ranges::any_of(
-      columns, [](const TableColumn& column) { return word_of(column.header) == "comments"; });
+  const bool has_comments = std::ranges::any_of(columns, [](const TableColumn& column) {
+    return folded_heading(column.header) == "comments";
+  });
   const bool has_labels = std::ranges::count(columns, web_kind_column, &TableColumn::header) > 0;
   for (TableColumn& column : columns) {
-    const std::string name = word_of(column.header);
+    const std::string name = folded_heading(column.header);
     switch (dialect) {
       case TableDialect::general: break;
       case TableDialect::ipam_export:

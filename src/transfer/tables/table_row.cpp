@@ -219,7 +219,7 @@ bool holds_dhcp_range(const Field& field) {
 bool indicates_scope(const Field& field) {
   const std::string name = squeezed(field.label);
   if (field.name.starts_with("dhcp_") && name.find("exclu") != std::string::npos) return true;
-  return word_of(field.label) == "startrange" ||
+  return folded_heading(field.label) == "startrange" ||
          is_one_of(name, {"scope", "scopename", "dhcpscope", "dhcpscopename", "leaseduration",
                           "leasetime"});
 }

@@ -101,7 +101,8 @@ void TableStack::take_first(Findings& findings) {
   } else if (has_second_header_row()) {
     if (row.shape != Shape::header) findings.ignore("line above the header");
     else findings.ledger().mark(row.record.line, RowState::heading);
-    open(joined_header(row.record, std::move(waiting_[1].record)), findings, row.record.cells);
+    remember_above({row.record, false});
+    open(joined_header(row.record, std::move(waiting_[1].record)), findings);
     waiting_.pop_front();
   } else if ((is_new_header(0) && (row.filled > 1 || !is_header_ahead())) || is_unknown_header()) {
     open(std::move(row.record), findings);
@@ -225,7 +226,7 @@ bool TableStack::continues_table(const GridRow& row, bool follows_gap) const {
   return !follows_gap || begins_like_number(grid_cell(row.record, key_));
 }
 
-void TableStack::open(CsvRecord header, Findings& findings, std::vector<std::string> groups) {
+void TableStack::open(CsvRecord header, Findings& findings) {
   close(findings);
   header_ = header.cells;
   const HeaderMatch match = match_header(header_, findings.options());
@@ -238,8 +239,14 @@ void TableStack::open(CsvRecord header, Findings& findings, std::vector<std::str
   follows_gap_ = false;
   TableSetting setting = setting_;
   setting.title = std::exchange(title_, {});
-  setting.groups = std::move(groups);
+  setting.above = std::exchange(above_, {});
   table_.emplace(std::move(header), std::move(setting));
+}
+
+void TableStack::remember_above(UpperRow row) {
+  constexpr std::size_t upper_rows_max = 3;
+  if (above_.size() == upper_rows_max) above_.erase(above_.begin());
+  above_.push_back(std::move(row));
 }
 
 void TableStack::close(Findings& findings) {
@@ -253,6 +260,7 @@ void TableStack::add_to_title(Findings& findings) {
     title_.erase(title_.begin());
   }
   title_.push_back(title_line_of(waiting_.front().record));
+  remember_above({waiting_.front().record});
   follows_gap_ = true;
 }
 
@@ -264,6 +272,11 @@ void TableStack::add_to_table(Findings& findings) {
   }
   has_rows_ = true;
   follows_gap_ = false;
+  // Without an empty row between two tables, a title of the second looks like a row of the first.
+  if (row.shape == Shape::title && row.address == SIZE_MAX)
+    remember_above({row.record});
+  else
+    above_.clear();
   if (table_) table_->add(std::move(row.record), findings);
 }
 

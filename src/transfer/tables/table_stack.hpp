@@ -53,7 +53,8 @@ class TableStack {
   bool starts_headerless_table() const;
   bool continues_table(const GridRow& row, bool follows_gap) const;
   std::size_t data_rows_from(std::size_t index) const;
-  void open(CsvRecord header, Findings& findings, std::vector<std::string> groups = {});
+  void open(CsvRecord header, Findings& findings);
+  void remember_above(UpperRow row);
   void close(Findings& findings);
   void add_to_title(Findings& findings);
   void add_to_table(Findings& findings);
@@ -61,6 +62,7 @@ class TableStack {
   TableSetting setting_;
   std::deque<GridRow> waiting_;
   std::vector<TitleLine> title_;
+  std::vector<UpperRow> above_;  // the last rows since the previous row of data
   std::optional<AddressTable> table_;
   std::vector<std::string> header_;
   // The index of the current table's column for addresses or VIDs.

@@ -24,7 +24,7 @@ bool is_in_word_list(std::string_view word, std::string_view list) {
 // Returns the text without case, spaces and punctuation, so that "<Not used>" is "notused".
 std::string bare_word(std::string_view text) {
   if (text.size() > fixed_word_bytes_max) return {};
-  std::string word = squeezed(folded_word(text));
+  std::string word = squeezed(text);
   std::erase_if(word,
                 [](char c) { return std::string_view("<>[]!'").find(c) != std::string::npos; });
   return word;

@@ -163,16 +163,16 @@ void Grid::end_row() {
   sheet_.width = std::max(sheet_.width, sheet_.cells.size());
   sheet_.cells.resize(sheet_.width);
   charge(row_cost_bytes + sheet_.width * column_cost_bytes);
-  apply_merges();
+  std::vector<CsvRecord::Merge> merges = apply_merges();
   if (is_over()) return;
   sheet_.is_export = sheet_.is_export || is_export_header(sheet_.cells);
   if (!std::exchange(sheet_.has_begun, true)) sink_.begin_sheet(sheet_.name);
-  sink_.add({sheet_.row, std::exchange(sheet_.cells, {}), {}});
+  sink_.add({sheet_.row, std::exchange(sheet_.cells, {}), {}, std::move(merges)});
 }
 
 // Applies the merged ranges to the current row. The first column of a range gets the range's value,
-// and its other cells are cleared.
-void Grid::apply_merges() {
+// and its other cells are cleared. Returns the ranges that have several columns.
+std::vector<CsvRecord::Merge> Grid::apply_merges() {
   std::vector<std::string>& cells = sheet_.cells;
   sheet_.covers.resize(cells.size());
   for (std::size_t i = 0; i < cells.size(); ++i) {
@@ -186,13 +186,19 @@ void Grid::apply_merges() {
     if (first.row < sheet_.row || first.column >= cells.size() || cells[first.column].empty())
       continue;
     charge(cells[first.column].size());
-    if (is_over()) return;
-    sheet_.covers[first.column] = {last.row, cells[first.column]};
+    if (is_over()) return {};
+    sheet_.covers[first.column] = {last.row, cells[first.column], last.column};
     for (std::size_t i = first.column + 1; i <= last.column && i < cells.size(); ++i) {
       sheet_.covers[i] = {last.row, {}};
       cells[i].clear();
     }
   }
+  std::vector<CsvRecord::Merge> wide;
+  for (std::size_t i = 0; i < cells.size(); ++i)
+    if (const Cover& cover = sheet_.covers[i];
+        cover.last_row >= sheet_.row && cover.last_column > i)
+      wide.push_back({i, cover.last_column + 1});
+  return wide;
 }
 
 }  // namespace transfer::workbook

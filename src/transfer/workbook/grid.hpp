@@ -72,6 +72,7 @@ class Grid {
   struct Cover {
     std::uint32_t last_row = 0;
     std::string text;
+    std::size_t last_column = 0;  // It is set only in the first column of the range.
   };
   struct Sheet {
     std::string name;
@@ -89,7 +90,7 @@ class Grid {
   void count_sheet();
   void note_unreadable(Tally& tally, CellPlace place, std::string_view text = {});
   void end_row();
-  void apply_merges();
+  std::vector<CsvRecord::Merge> apply_merges();
   void charge(std::size_t bytes);
 
   RowSink& sink_;

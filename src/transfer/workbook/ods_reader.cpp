@@ -150,8 +150,11 @@ class OdsContent final : public XmlHandler {
                         : type_ == "boolean" ? "boolean-value"
                         : type_ == "string"  ? "string-value"
                                              : "value"];
-    if (const std::uint32_t rows = repeat_count(attributes["number-rows-spanned"]); rows > 1)
-      grid_.merge({{next_.row, cell_.column}, {saturated_sum(next_.row, rows - 1), cell_.column}});
+    const std::uint32_t rows = repeat_count(attributes["number-rows-spanned"]);
+    const std::uint32_t columns = repeat_count(attributes["number-columns-spanned"]);
+    if (rows > 1 || columns > 1)
+      grid_.merge({{next_.row, cell_.column},
+                   {saturated_sum(next_.row, rows - 1), saturated_sum(cell_.column, columns - 1)}});
   }
 
   // A cell may also contain a comment and drawings, whose text is not part of its value.

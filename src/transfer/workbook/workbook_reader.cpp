@@ -24,7 +24,7 @@ class TableSink final : public RowSink {
   bool has_table() const { return has_table_; }
 
   void begin_sheet(const std::string& name) override {
-    sheet_ = std::make_unique<SheetReader>(name);
+    sheet_ = std::make_unique<SheetReader>(name, &earlier_);
   }
   void add(CsvRecord record) override {
     sheet_->add(std::move(record), findings_);
@@ -44,6 +44,7 @@ class TableSink final : public RowSink {
   }
 
   Findings& findings_;
+  EarlierTables earlier_;
   std::unique_ptr<SheetReader> sheet_;
   bool has_table_ = false;
 };

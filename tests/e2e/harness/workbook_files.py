@@ -2,6 +2,7 @@
 
 A workbook is a dictionary of sheets by name. A sheet is a list of rows, and a row is a list of
 strings and integers. A row with a single value is a title that is merged across three columns.
+In xlsx and ods, a `Pair` is merged with the empty string after it.
 """
 import io
 import struct
@@ -13,6 +14,10 @@ TRANSITIONAL = ('http://schemas.openxmlformats.org/spreadsheetml/2006/main',
 STRICT = ('http://purl.oclc.org/ooxml/spreadsheetml/main',
           'http://purl.oclc.org/ooxml/officeDocument/relationships')
 PACKAGE = 'http://schemas.openxmlformats.org/package/2006'
+
+
+class Pair(str):
+    """A cell that is merged across two columns."""
 
 
 def archive(parts):
@@ -33,6 +38,8 @@ def xlsx_sheet(rows, strings):
             elif value:
                 index = strings.setdefault(value, len(strings))
                 cells += f'<c r="{letter}{number}" t="s"><v>{index}</v></c>'
+            if isinstance(value, Pair):
+                merges.append(f'<mergeCell ref="{letter}{number}:{chr(ord(letter) + 1)}{number}"/>')
         if len(row) == 1:
             cells += f'<c r="B{number}" s="0"/><c r="C{number}" s="0"/>'
             merges.append(f'<mergeCell ref="A{number}:C{number}"/>')
@@ -77,6 +84,8 @@ def ods_row(row, count=1):
     for value in row:
         kind = f'"float" office:value="{value}"' if isinstance(value, int) else '"string"'
         span = ' table:number-columns-spanned="3"' if len(row) == 1 else ''
+        if isinstance(value, Pair):
+            span = ' table:number-columns-spanned="2"'
         cells += ('<table:table-cell/>' if value == '' else
                   f'<table:table-cell office:value-type={kind}{span}>'
                   f'<text:p>{escape(str(value))}</text:p></table:table-cell>')

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from harness import ROOT, Environment, check, check_equal, check_has, test
 from harness.mock_netbox import TOKEN, NetboxWithFields, defined_fields
-from harness.workbook_files import ods, xlsx
+from harness.workbook_files import Pair, ods, xlsx
 from imports.mock_phpipam import CODE, Phpipam, success
 from imports.results import options_for
 from imports.steps import UPDATE, Plan, import_bytes, preview, upload
@@ -18,6 +18,8 @@ FILES = {
     'MOT DE PASSE': 'Adresse IP\tMOT DE PASSE\n10.0.0.4\thunter2\n',
     'Admin pass': f'IP,Hostname,Admin pass\n{LATE}10.0.0.5,last,hunter2\n',
     'iLO': 'IP,Hostname,Password,,Rack\n,,Linux,iLO,\n10.0.0.6,a,,hunter2,R1\n',
+    'column 3': 'IP,Password,\n10.0.0.10,,hunter2\n',
+    'SNMP': f'IP,Hostname,SNMP\n{LATE}10.0.0.11,late,hunter2\n',
     'User/Pass': '| IP | User/Pass |\n|---|---|\n| 10.0.0.7 | hunter2 |\n',
     'Door PIN': 'Site,Door PIN\nLeeds,hunter2\n',
     'Root password': 'header-network,address*,netmask*,EA-Root password\n'
@@ -78,12 +80,60 @@ def workbooks_lose_only_their_secret_columns(env: Environment) -> None:
 
 
 @test()
+def a_secret_heading_covers_its_merged_columns_and_the_sheets_that_continue_it(
+        env: Environment) -> None:
+    first = [['IP', 'Hostname', 'Password', 'Rack'], ['10.0.0.2', 'kept1', 'hunter2', 'kept']]
+    books: list[dict[str, list[list[str]]]] = [
+        {'Hosts': [['', Pair('Passwords'), '', ''], ['IP', 'root', 'Router', 'Rack'],
+                   ['10.0.0.2', 'hunter1', 'hunter2', 'kept']]},
+        {'Hosts': [['IP', Pair('Password'), '', ''], ['10.0.0.2', 'hunter1', 'hunter2', 'kept']]},
+        {'Hosts': [['Password policy'], ['IP', 'Rack'], ['10.0.0.2', 'kept']]},
+        {'A': first, 'VLANs': [['VLAN', 'Name'], ['7', 'lab']],
+         'B': [['10.0.0.3', 'kept2', 'hunter3', 'kept'], ['10.0.0.13', 'kept6']],
+         'C': [['', '10.0.0.4', 'kept3', 'hunter4'], ['', '10.0.0.14', 'kept7']],
+         'D': [['IP', 'Hostname', 'Room'], ['10.0.0.5', 'kept4', 'kept']],
+         'E': [['10.0.0.6', 'kept5', 'kept'], ['10.0.0.16', 'kept8']]},
+        {'A': first, 'B': [['', 'spare', 'hunter3'], ['10.0.0.3', 'kept2', 'hunter4'],
+                           ['10.0.0.13', 'kept3', 'hunter5']]},
+        {'Sites': [['', Pair('Passwords'), '', ''], ['Site', 'Alarm', 'Safe', 'City'],
+                   ['Leeds', 'hunter1', 'hunter2', 'kept']]}]
+    for number, sheets in enumerate(books):
+        for book in (xlsx, ods):
+            Path(env.path('book')).write_bytes(book(sheets))
+            database = '--db', f'{book.__name__}{number}'
+            options = 'import', 'book', '--create-subnets', '24', *database
+            output = env.ipam(*options, '--dry-run').stdout + env.ipam(*options).stdout
+            export = env.ipam('export', '--format', 'json', *database).stdout
+            check('hunter' not in output + export, f'{sheets}: {output} {export}')
+            check_equal(export.count('kept'), str(sheets).count('kept'), export)
+
+    plan = Plan(env)
+    Path(env.path('book')).write_bytes(xlsx(books[3]))
+    check('hunter' not in json.dumps(preview(plan.client, xlsx(books[3]))), 'the preview')
+    plan.run('import', 'book', *KEEP)
+    check_equal(plan.export().count('"password":"hunter'), 3, 'one mapping for all sheets')
+
+
+@test()
+def a_secret_column_of_an_export_is_stored_only_if_its_key_is_in_use(env: Environment) -> None:
+    plan = Plan(env)
+    plan.run('vlan', 'add', '7', '--metadata', 'wifi key=a')
+    plan.run('label', 'add', 'site', 'Leeds', '--metadata', 'PIN=a')
+    plan.allocate(metadata={'psk': 'a'})
+    header = 'cidr,ipam_type,Password,psk,wifi key,PIN,Rack\n'
+    row = '10.{}.0.0/24,network,hunter2,kept,kept,kept,kept\n'
+    check_has(plan.load(header + row.format(1)), '"Password" is left out', 'Password=metadata')
+    report = upload(plan.client, 'format=csv', header + row.format(2))
+    check_equal([one['column'] for one in report['warnings']], ['Password'], 'the warnings')
+    check_equal((plan.export().count('kept'), plan.export().count('hunter2')), (8, 0), 'values')
+
+
+@test()
 def custom_fields_and_own_exports_keep_their_secrets(env: Environment) -> None:
     plan = Plan(env)
     plan.run('field', 'add', 'root_pw', '--for', 'allocation')
     plan.load('IP,Root PW,metadata.psk\n10.0.0.2,hunter1,hunter2\n', '--strict')
-    web_export = 'cidr,ip,ipam_type,psk,root_pw\n10.0.0.0/24,,network,hunter1,hunter2\n'
-    for export in (plan.export('json'), plan.export('csv'), web_export):
+    for export in (plan.export('json'), plan.export('csv')):
         check_has(import_bytes(env, export.encode())[1], 'hunter1', 'hunter2')
     header, *rows = plan.export('csv').splitlines()
     added = '\n'.join([f'{header},Password', *(f'{row},hunter3' for row in rows)])

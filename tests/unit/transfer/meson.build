@@ -13,4 +13,5 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'sightings_test.cpp',
   'field_cells_test.cpp',
   'secret_headings_test.cpp',
+  'headings_test.cpp',
   dependencies: [usual, unit, transfer]))

@@ -50,11 +50,37 @@ base::Result<StoredFields, CommandError> read_stored_fields(Client& client) {
   return stored;
 }
 
+base::Result<bool, CommandError> is_metadata_key_in_use(const Client& client,
+                                                        const std::string& key) {
+  // A filter cannot name such a key.
+  if (key.size() > ipam::metadata_key_bytes_max || key.find_first_of("\"\\\n\r\t") != key.npos)
+    return false;
+  const Query query = {{"filter", fmt::format(R"("metadata.{}"!="")", key)}, {"limit", "1"}};
+  // The server warns of a filter whose key is unused. A copy of the client keeps that to itself.
+  Client quiet = client;
+  TRY(const auto search, quiet.get("/search", query));
+  TRY(const auto found, quiet.object(search));
+  const boost::json::value* const results = found.if_contains("results");
+  if (results == nullptr || !results->is_array()) return base::fail(quiet.not_ipam());
+  if (!results->get_array().empty()) return true;
+  TRY(const auto body, quiet.get("/labels", query));
+  TRY(const auto labels, quiet.list(body));
+  return !labels.empty();
+}
+
 void FieldImport::leave_out_secrets() {
   findings_.set_source(field_list_name);
   for (transfer::SourceField& source : fields_) {
     if (source.field.kinds.empty()) continue;
-    auto key = transfer::key_unless_secret(source.name, source.field.key, findings_);
+    // A field such as "snmp" is secret only if its default or one of its values was.
+    const auto is_secret_column = [&source](const transfer::ColumnUse& column) {
+      return column.is_secret && column.header == source.name;
+    };
+    using enum transfer::ValueKind;
+    const bool has_secrets = transfer::kind_of_value(source.field.default_value) == other ||
+                             std::ranges::any_of(findings_.columns(), is_secret_column);
+    auto key = transfer::key_unless_secret(source.name, source.field.key, findings_,
+                                           has_secrets ? other : setting);
     source.is_left_out = !key;
     if (key) source.field.key = *std::move(key);
   }

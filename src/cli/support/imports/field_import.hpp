@@ -16,6 +16,9 @@ struct StoredFields {
   std::vector<std::pair<std::string, ipam::CustomField>> by_id = {};
 };
 base::Result<StoredFields, CommandError> read_stored_fields(Client& client);
+// Returns whether an object that the client may see has a value under this metadata key.
+base::Result<bool, CommandError> is_metadata_key_in_use(const Client& client,
+                                                        const std::string& key);
 
 class FieldImport {
  public:

@@ -84,8 +84,8 @@ ipam::Metadata Record::take_metadata(std::string* comments) {
   for (const auto& [field, value] : std::exchange(fields_, {})) {
     const std::string_view name =
         field.substr(field.starts_with(custom_prefix) ? custom_prefix.size() : 0);
-    if (const auto key =
-            transfer::key_unless_secret(name, key_of_field(field), findings_, !value.empty()))
+    if (const auto key = transfer::key_unless_secret(name, key_of_field(field), findings_,
+                                                     transfer::kind_of_value(value)))
       keep(*key, value);
   }
   const std::vector<std::string> incomplete = overflow_.move_into(comments);
