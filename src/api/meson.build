@@ -137,6 +137,7 @@ api_sources = files(
   'routes/transactions.cpp',
   'routes/networks/vrfs.cpp',
   'review/doubts.cpp',
+  'review/edited_values.cpp',
   'review/review.cpp',
   'watch/watch.cpp',
   'openapi/openapi.cpp',

@@ -94,6 +94,18 @@ constexpr ProbedType probed_types[] = {
     {listed::labels, std::nullopt, &MatchProbe::step<ipam::Label>},
     {listed::allocations, ipam::Table::allocations, &MatchProbe::step<ipam::Allocation>}};
 
+// A key whose value names a network or a VLAN, and the key by which that object is found.
+struct NamingKey {
+  std::string_view key;
+  unsigned type = 0;
+  std::string_view own_key;
+};
+constexpr NamingKey naming_keys[] = {
+    {"network", listed::networks, "cidr"},  {"cidr", listed::networks, "cidr"},
+    {"within", listed::networks, "cidr"},   {"contains", listed::networks, "cidr"},
+    {"network_id", listed::networks, "id"}, {"vlan", listed::vlans, "vid"},
+    {"vid", listed::vlans, "vid"},          {"vlan_id", listed::vlans, "id"}};
+
 std::string_view noun_of_types(unsigned types) {
   if (types == listed::networks) return "network";
   if (types == listed::allocations) return "allocation";
@@ -114,49 +126,19 @@ class TermReview {
              std::size_t& visits)
       : steps_(steps), review_(review), doubt_(doubt), term_(doubt.term()), step_visits_(visits) {}
 
-  // Returns an empty string if the term gives no cause for a warning.
-  Task<std::string> warning() {
-    if (is_misfit_term(scope(), term_)) co_return std::string();
-    if (const std::string hint = hint_at_network_field(scope(), term_.key);
-        !hint.empty() && may_expect_inheritance())
-      co_return hint + '.';
-    if (compares_usage(term_) && !doubt_.is_field && !doubt_.is_exact &&
-        (review_.scope.types & listed::networks) != 0)
-      co_return std::string(
-          "The filter usage compares the utilization, which can differ from the column Usage. To "
-          "find the networks that are running out, use 'capacity=low'.");
-    if (term_.operation.find_first_of("<>") != std::string::npos) co_return std::string();
-    if (!review_.has_matches && names_unknown_field())
-      co_return fmt::format("No custom field has the key '{}'.", term_.value);
-    corrections_ = doubt_.corrections();
-    if (std::string text = field_warning(); !text.empty()) co_return text;
-    if (key_ != nullptr && !term_.is_pattern() && !term_.value.empty())
-      unknown_label_ = ipam::parse_label_kind(key_->name);
-    if (unknown_label_) co_await look_up_label(*unknown_label_);
-    if (!is_suspect()) co_return std::string();
-    std::optional<Filter> own = filter_of_term();
-    if (!own) co_return std::string();
-    const bool has_effect = co_await finds(*own, SIZE_MAX);
-    if (has_effect) co_return std::string();
-
-    const bool is_guess = doubt_.is_exact && !review_.is_bulk;
-    for (const FilterCorrection& one : corrections_) {
-      std::optional<Filter> other = filter_of(one.terms, Filter());
-      if (!other) continue;
-      const std::size_t steps_max = is_guess && one.terms.size() == 1 ? guess_steps_max : SIZE_MAX;
-      bool is_better = one.is_certain;
-      if (!is_better) is_better = co_await finds(*other, steps_max);
-      // Repeated tags are all required above, whereas each excludes objects independently.
-      const bool excludes_tags =
-          term_.is_exclusion() && one.terms.size() > 1 && key_ != nullptr && key_->name == "tag";
-      for (std::size_t i = 0; excludes_tags && !is_better && i < one.terms.size(); ++i) {
-        std::optional<Filter> tag = filter_of(FilterTerms(1, one.terms[i]), Filter());
-        if (tag) is_better = co_await finds(*tag, steps_max);
-      }
-      if (is_better) co_return message(&one);
-    }
-    if (unknown_label_ || term_.is_exclusion()) co_return message(nullptr);
-    co_return std::string();
+  // The text is empty if the term gives no cause for a warning.
+  Task<ipam::Warning> review() {
+    if (review_.edited.are_excluded_by(term_)) co_return ipam::Warning("");
+    std::string text = co_await warning();
+    if (!term_.is_exclusion() || review_.scope.is_past || (text.empty() && !review_.is_bulk))
+      co_return text;
+    const bool is_known = co_await names_known_value();
+    if (is_known && !has_label_) co_return text;
+    const bool has_effect = co_await excludes_something_alone();
+    if (has_effect) co_return text;
+    // A label without objects is how a script keeps a standing exception.
+    if (has_label_) co_return review_.is_bulk ? std::string() : text;
+    co_return ipam::Warning(text.empty() ? message(nullptr) : text, unknown_exclusion_reason);
   }
 
   // Returns the metadata key without which no object can match the term, unless a field defines it.
@@ -193,16 +175,108 @@ class TermReview {
     co_return text + " Check its spelling.";
   }
 
-  // An implicit tag disappears with its last user, so a missing one need not be a mistake.
-  // REQUIRES: warning() has returned a text.
-  bool excludes_unknown_label() const {
-    return term_.is_exclusion() && unknown_label_ &&
-           unknown_label_ != ipam::LabelKind::vlan_group &&
-           (unknown_label_ != ipam::LabelKind::tag || has_similar_label_);
-  }
-
  private:
   FilterScope scope() const { return scope_in_step(review_.scope, steps_); }
+
+  Task<std::string> warning() {
+    if (is_misfit_term(scope(), term_)) co_return std::string();
+    if (const std::string hint = hint_at_network_field(scope(), term_.key);
+        !hint.empty() && may_expect_inheritance())
+      co_return hint + '.';
+    if (compares_usage(term_) && !doubt_.is_field && !doubt_.is_exact &&
+        (review_.scope.types & listed::networks) != 0)
+      co_return std::string(
+          "The filter usage compares the utilization, which can differ from the column Usage. To "
+          "find the networks that are running out, use 'capacity=low'.");
+    if (term_.operation.find_first_of("<>") != std::string::npos) co_return std::string();
+    if (!review_.has_matches && names_unknown_field())
+      co_return fmt::format("No custom field has the key '{}'.", term_.value);
+    corrections_ = doubt_.corrections();
+    if (std::string text = field_warning(); !text.empty()) co_return text;
+    if (key_ != nullptr && !term_.is_pattern() && !term_.value.empty())
+      unknown_label_ = ipam::parse_label_kind(key_->name);
+    if (unknown_label_) co_await look_up_label(*unknown_label_);
+    if (!is_suspect()) co_return std::string();
+    if (key_ != nullptr && key_->name == "vrf" && term_.is_exclusion() && !has_vrf(term_.value))
+      suggest_similar_vrf();
+    std::optional<Filter> own = filter_of_term();
+    if (!own) co_return std::string();
+    has_effect_ = co_await finds(*own, SIZE_MAX);
+    if (*has_effect_) co_return std::string();
+
+    const bool is_guess = doubt_.is_exact && !review_.is_bulk;
+    for (const FilterCorrection& one : corrections_) {
+      std::optional<Filter> other = filter_of(one.terms, Filter());
+      if (!other) continue;
+      const std::size_t steps_max = is_guess && one.terms.size() == 1 ? guess_steps_max : SIZE_MAX;
+      bool is_better = one.is_certain;
+      if (!is_better) is_better = co_await finds(*other, steps_max);
+      // Repeated tags are all required above, whereas each excludes objects independently.
+      const bool excludes_tags =
+          term_.is_exclusion() && one.terms.size() > 1 && key_ != nullptr && key_->name == "tag";
+      for (std::size_t i = 0; excludes_tags && !is_better && i < one.terms.size(); ++i) {
+        std::optional<Filter> tag = filter_of(FilterTerms(1, one.terms[i]), Filter());
+        if (tag) is_better = co_await finds(*tag, steps_max);
+      }
+      if (is_better) co_return message(&one);
+    }
+    if (unknown_label_ || term_.is_exclusion()) co_return message(nullptr);
+    co_return std::string();
+  }
+
+  Task<bool> excludes_something_alone() {
+    // A list has tried the term alone already, whereas a bulk change has added its other terms.
+    if (has_effect_ && (*has_effect_ || !review_.is_bulk)) co_return *has_effect_;
+    std::optional<Filter> alone = filter_of(FilterTerms(1, term_), Filter());
+    if (!alone) co_return true;
+    co_return co_await finds(*alone, SIZE_MAX);
+  }
+
+  // Returns true if the value cannot be a mistake, because only valid ones can be written.
+  bool is_valid_choice() const {
+    if (is_misfit_term(scope(), term_) || term_.value.empty()) return true;
+    const auto fields = fields_of_name(scope(), term_.key);
+    if (fields.empty())
+      return key_ != nullptr && (key_->name == "family" ||
+                                 (key_->type == KeyType::choice && key_->name != "id"));
+    return !term_.is_pattern() && std::ranges::any_of(fields, [this](const auto* field) {
+      return (field->type == ipam::FieldType::choice || field->type == ipam::FieldType::boolean) &&
+             ipam::normalized_value(*field, term_.value).has_value();
+    });
+  }
+
+  // REQUIRES: warning() has looked up the label.
+  Task<bool> names_known_value() {
+    if (is_valid_choice() || has_label_) co_return true;
+    if (key_ == nullptr || doubt_.is_field || term_.is_pattern()) co_return false;
+    if (key_->name == "vrf") co_return has_vrf(term_.value);
+    for (const NamingKey& naming : naming_keys) {
+      if (naming.key != key_->name) continue;
+      const FilterTerms own(1, FilterTerm{std::string(naming.own_key), "=", term_.value});
+      Filter filter;
+      if (add_filter_terms(own, scope_in_step({.types = naming.type}, steps_), filter)) break;
+      co_return co_await finds(filter, SIZE_MAX, naming.type);
+    }
+    co_return false;
+  }
+
+  bool has_vrf(const std::string& text) const {
+    const auto id = ipam::parse_vrf_id(text);
+    const ipam::Vrf* const vrf = id ? steps_.state().vrf(*id) : steps_.state().vrf(text);
+    return vrf != nullptr && review_.caller.may_see(vrf->id);
+  }
+
+  void suggest_similar_vrf() {
+    const std::string wanted = base::fold_case(term_.value);
+    std::size_t visits = 0;
+    steps_.state().visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
+      if (!review_.caller.may_see(vrf.id) || !is_one_typo_apart(base::fold_case(vrf.name), wanted))
+        return ++visits < list_visits_max;
+      corrections_.push_back({FilterTerms(1, {term_.key, term_.operation, vrf.name}), "", true});
+      return false;
+    });
+    step_visits_ += visits;
+  }
 
   std::vector<std::string> known_names() const {
     std::vector<std::string> names;
@@ -267,11 +341,7 @@ class TermReview {
     if (unknown_label_) return true;
     if (!term_.is_exclusion()) return !review_.has_matches && !corrections_.empty();
     // A list may well exclude a valid status or choice that no object has today.
-    const auto fields = fields_of_name(scope(), term_.key);
-    const bool is_checked =
-        fields.empty() ? key_ != nullptr && key_->type == KeyType::choice && !doubt_.is_field
-                       : fields.front()->type != ipam::FieldType::text && !term_.is_pattern();
-    return review_.is_bulk || (!term_.value.empty() && !is_checked);
+    return review_.is_bulk || !is_valid_choice();
   }
 
   bool may_see(const ipam::Label& label) const {
@@ -285,6 +355,7 @@ class TermReview {
     const auto exact = steps_.state().catalog().labels().find_name(kind, term_.value);
     if (exact && may_see(*exact)) {
       unknown_label_.reset();
+      has_label_ = true;
       // A common lookup in an index must stay cheap, even if it finds nothing.
       if (doubt_.is_exact && !review_.is_bulk) corrections_.clear();
       co_return;
@@ -310,8 +381,8 @@ class TermReview {
     }
     if (is_same && !doubt_.is_exact) {
       unknown_label_.reset();
+      has_label_ = true;
     } else if (!similar.empty()) {
-      has_similar_label_ = true;
       const FilterTerm respelled{term_.key, term_.operation, similar};
       corrections_.insert(is_same ? corrections_.begin() : corrections_.end(),
                           FilterCorrection{FilterTerms(1, respelled), "", true});
@@ -341,9 +412,12 @@ class TermReview {
   }
 
   Task<bool> finds(Filter& filter, std::size_t steps_max) {
+    return finds(filter, steps_max, review_.scope.types);
+  }
+  Task<bool> finds(Filter& filter, std::size_t steps_max, unsigned types) {
     filter.resolve(steps_.state());
     for (const ProbedType& type : probed_types) {
-      if ((type.type & review_.scope.types) == 0) continue;
+      if ((type.type & types) == 0) continue;
       MatchProbe probe{review_.caller, filter, step_visits_};
       if (type.indexed) probe.candidates = Candidates(*type.indexed, filter, review_.caller.vrfs);
       bool has_more = true;
@@ -375,7 +449,8 @@ class TermReview {
   std::size_t& step_visits_;  // All terms share this count of the work in the current step.
   const FilterKey* key_ = find_filter_key(term_.key);
   std::optional<ipam::LabelKind> unknown_label_;
-  bool has_similar_label_ = false;
+  bool has_label_ = false;
+  std::optional<bool> has_effect_;  // of filter_of_term(), once it has been tried
   bool is_cut_short_ = false;  // finds() ran out of steps.
   std::vector<FilterCorrection> corrections_;
 };
@@ -447,14 +522,13 @@ Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterRevie
   std::set<std::string> tried_keys;
   for (const FilterDoubt& doubt : doubts) {
     TermReview term(steps, review, doubt, step_visits);
-    std::string warning = co_await term.warning();
+    ipam::Warning warning = co_await term.review();
     const auto key = review.has_matches ? std::nullopt : term.needed_key();
-    if (key && warning.empty() && tried_keys.insert(*key).second)
-      warning = co_await term.key_warning(*key);
-    if (warning.empty() || std::ranges::count(warnings, warning, &ipam::Warning::text) > 0)
-      continue;
-    warnings.emplace_back(std::move(warning),
-                          term.excludes_unknown_label() ? unknown_exclusion_reason : "");
+    if (key && warning.text.empty() && tried_keys.insert(*key).second)
+      warning.text = co_await term.key_warning(*key);
+    if (!warning.text.empty() &&
+        std::ranges::count(warnings, warning.text, &ipam::Warning::text) == 0)
+      warnings.push_back(std::move(warning));
   }
   co_return warnings;
 }

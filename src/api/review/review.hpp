@@ -7,6 +7,7 @@
 
 #include "api/core/route_table.hpp"
 #include "api/filter/filter_language.hpp"
+#include "api/review/edited_values.hpp"
 
 namespace api {
 
@@ -18,11 +19,16 @@ struct FilterReview {
   // An exclusion of a bulk change must exclude one of the objects that the other terms select.
   bool is_bulk = false;
   bool has_matches = false;
+  EditedValues edited = {};
 };
 
-// The reason of a warning about an exclusion that names a site, tenant or role that does not exist,
-// or that misspells a tag. A bulk write with such a filter is refused.
+// The reason of a warning about an exclusion that, tried alone, matches no object that the caller
+// may see, and whose value is not known to be right. A bulk change that selects something with such
+// a filter is refused.
 inline constexpr std::string_view unknown_exclusion_reason = "UNKNOWN_EXCLUSION";
+inline constexpr std::string_view standing_exception_advice =
+    "If a script needs an exception that may match nothing, create a tag with `ipam label add tag "
+    "keep`, and exclude it with tag!=keep";
 
 Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterReview& review);
 

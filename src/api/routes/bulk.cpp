@@ -344,6 +344,7 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
   change.move = HostMove::read(fields, op == bulk_move_op);
   if (change.move && !object.empty()) fields.refuse("set", op + " cannot set fields");
   if (fields.problem()) return fields.problem();
+  change.review.edited = EditedValues(object, change.added_tags);
   change.operation_bytes = boost::json::serialize(object).size();
   if (change.only_lists) return std::nullopt;
   object["op"] = change.move ? "allocation.release" : op;
@@ -532,8 +533,9 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                                            const ipam::StateMachine& state,
                                            ipam::Command& command) {
   for (const ipam::Warning& warning : change.warnings)
-    if (warning.reason == unknown_exclusion_reason)
-      return problem(Problem::invalid_parameter, "nothing was changed. " + warning.text);
+    if (warning.reason == unknown_exclusion_reason && !change.ids.empty())
+      return problem(Problem::invalid_parameter, fmt::format("nothing was changed. {} {}",
+                                                             warning.text, standing_exception_advice));
   const std::size_t count_max =
       std::min(ipam::operations_max / change.operations_per_object(),
                bulk_copies_bytes_max / change.operation_bytes);

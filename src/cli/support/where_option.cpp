@@ -8,6 +8,7 @@
 #include "api/core/route_table.hpp"
 #include "api/filter/filter_names.hpp"
 #include "api/filter/filter_syntax.hpp"
+#include "api/review/review.hpp"
 #include "base/assert.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
@@ -208,6 +209,23 @@ CommandResult append_where(Context& context, Query& query,
   return base::Ok{};
 }
 
+// POST /bulk selects VLANs only by ID, so their list reviews the filter. It does not know the edit,
+// and therefore does not get the exclusions of the values that the edit sets.
+base::Result<bool, CommandError> has_unknown_exclusion(Context& context, const Query& filters,
+                                                       const api::EditedValues& edited) {
+  Query query{{"limit", "1"}};
+  for (const auto& [name, text] : filters) {
+    if (name != api::filter_parameter) continue;
+    auto terms = api::split_filter(text, [](std::string_view) { return true; });
+    if (!terms) return false;  // The list will refuse it.
+    std::erase_if(*terms, [&](const api::FilterTerm& term) { return edited.are_excluded_by(term); });
+    if (std::ranges::any_of(*terms, &api::FilterTerm::is_exclusion))
+      query.emplace_back(name, api::filter_text_of(*terms));
+  }
+  if (query.size() > 1) TRY_VOID(context.client.get("/vlans", query));
+  return context.client.was_warned_of(api::unknown_exclusion_reason);
+}
+
 // POST /bulk takes the filters of the list of its objects.
 bool is_bulk_filter(std::string_view op, std::string_view name) {
   if (op.starts_with("network.")) return api::is_among(name, list_route("/networks").filters);
@@ -308,14 +326,16 @@ CommandResult change_matching_vlans(Context& context, boost::json::object fields
   warn_of_cut_values(context);
   Query filters;
   TRY_VOID(add_where(context, "/vlans", filters));
+  const api::EditedValues edited(fields, context.arguments.all("add-tag"));
   boost::json::object body = bulk_body(context.arguments, op, std::move(fields));
   boost::json::array& ids = body["ids"].emplace_array();
   const auto take = [&ids](boost::json::object& vlan) { ids.emplace_back(text_of(vlan, "id")); };
-  const ListRequest request{"/vlans", std::move(filters)};
-  TRY_VOID(read_rows(context.client, request, take, [&ids] { ids.clear(); }));
-  if (context.client.was_warned_of("UNKNOWN_EXCLUSION"))
-    return base::fail(failed("nothing was changed, because the filter excludes a name that does "
-                             "not exist. Correct or remove that term"));
+  TRY(const bool is_refused, has_unknown_exclusion(context, filters, edited));
+  TRY_VOID(read_rows(context.client, {"/vlans", filters}, take, [&ids] { ids.clear(); }));
+  if (is_refused && !ids.empty())
+    return base::fail(failed(fmt::format("nothing was changed, because an exclusion of the filter "
+                                         "matches no VLAN. Correct or remove that term. {}",
+                                         api::standing_exception_advice)));
   const bool is_confirmed = needs_no_confirmation(context.arguments);
   if (ids.empty())  // The server refuses an empty list of ids.
     return print_bulk_report(context, BulkWords(op),

@@ -127,7 +127,7 @@ def a_mistaken_filter_gets_a_warning_with_its_correction(env):
                     warning_of(read(client, 'search', filter=text)),
                     env.ipam(*COMMANDS[kind], '--where', text, '--output', 'json').stderr]
         if kind != 'vlans':
-            bulk = preview(client, kind, text)  # It refuses to exclude a label that is missing.
+            bulk = preview(client, kind, text)  # It refuses an exclusion that matches nothing.
             messages.append(warning_of(bulk) if bulk.status == 200 else bulk.json()['detail'])
         check(all(advice in one if advice else not one for one in messages), f'{text}: {messages}')
     check('hostname~sw-*' in env.ipam('search', 'sw-*').stderr, 'a search with a wildcard')
