@@ -97,6 +97,7 @@ SeenFile read_seen_file(std::string_view bytes, std::string_view format, ipam::T
   if (const SeenFormat* const chosen =
           has_content(text) ? choose_seen_format(text, format, findings) : nullptr) {
     file.format = chosen->name;
+    file.may_lack_hosts = chosen->matches == is_neighbor_table && is_table_of_one_machine(text);
     chosen->parse(text, findings, [&](std::uint64_t /*line*/, SeenHost host) {
       host.evidence = chosen->evidence;
       file.hosts.push_back(std::move(host));

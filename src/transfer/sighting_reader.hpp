@@ -22,6 +22,8 @@ struct SeenFile {
   std::vector<ReadError> errors = {}, warnings = {};
   std::vector<Ignored> ignored = {};
   bool is_damaged = false;  // A lease could not be read.
+  // The file has only the hosts that one machine has talked to, unless that machine is the router.
+  bool may_lack_hosts = false;
 };
 
 // Returns "auto" and the name of each format.

@@ -32,6 +32,8 @@ CommandResult check_observation_import(const Arguments& arguments) {
   if (const auto name = arguments.get("encoding"); name && !transfer::find_encoding(*name))
     return base::fail(
         usage(fmt::format("--encoding must be {}, not '{}'", transfer::encoding_advice, *name)));
+  if (arguments.has("partial") && arguments.has("complete"))
+    return base::fail(usage("give either --partial or --complete, not both"));
   return base::Ok{};
 }
 
@@ -61,7 +63,7 @@ CommandResult observation_import(Context& context) {
   const auto encoding = transfer::find_encoding(arguments.get("encoding").value_or(""));
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
-  const transfer::sightings::SeenFile file = transfer::sightings::read_seen_file(
+  transfer::sightings::SeenFile file = transfer::sightings::read_seen_file(
       bytes, arguments.get("format").value_or("auto"), now.count(),
       encoding ? &*encoding : nullptr);
   if (file.errors.size() == 1)
@@ -75,6 +77,8 @@ CommandResult observation_import(Context& context) {
   for (const transfer::Ignored& ignored : file.ignored)
     summary += piped::line("Skipped", fmt::format("{} ({})", ignored.kind, ignored.count));
   TRY_VOID(print(context, {.piped = summary}));
+  if (file.may_lack_hosts && !arguments.has("complete"))
+    for (transfer::SeenHost& host : file.hosts) host.is_partial = true;
   return report_hosts(context, {.hosts = file.hosts, .is_damaged = file.is_damaged}).result;
 }
 
@@ -208,7 +212,10 @@ std::vector<Command> observation_commands() {
        fmt::format("format of the file: {}. The default, auto, detects the format. Use neighbors "
                    "for an ARP or IPv6 neighbor table", fmt::join(formats, ", ")),
        formats},
-      {"encoding", 0, "NAME", "encoding of a file that is not UTF-8, such as windows-1252"}};
+      {"encoding", 0, "NAME", "encoding of a file that is not UTF-8, such as windows-1252"},
+      {"complete", 0, "",
+       "let the output of 'ip neigh' or 'arp' make other hosts silent or stale; use it if the "
+       "table is a router's"}};
   for (OptionSpec& option : report_options()) import_options.push_back(std::move(option));
   return {
       {{"observation import",
@@ -216,7 +223,8 @@ std::vector<Command> observation_commands() {
         "walk, an nmap scan or a DHCP lease file.",
         {{"FILE", "file to read, or - for standard input"}},
         import_options,
-        {"ip neigh | ipam observation import -", "ipam observation import scan.xml --dry-run",
+        {"ip -s neigh | ipam observation import -",
+         "ipam observation import scan.xml --dry-run",
          "ipam observation import /var/lib/misc/dnsmasq.leases --vrf lab"}},
        check_observation_import,
        observation_import},

@@ -45,15 +45,34 @@ bool is_neighbor_column_row(std::string_view line) {
          !has_names && !has({"hostname", "description", "comment", "owner", "lease"});
 }
 
-bool is_neighbor_entry(std::string_view line) {
+// Recognizes the entries of `ip neigh`, and of `arp -a` on Unix.
+bool is_unix_neighbor_entry(std::string_view line) {
   const std::vector<std::string_view> words = base::split_list(line, base::blanks);
   if (words.size() < 3) return false;
   if (ipam::parse_address(words[0]))
     return words[1] == "lladdr" ||
            (words[1] == "dev" && words.size() > 3 &&
             is_one_of(words[3], {"lladdr", "FAILED", "INCOMPLETE", "router", "proxy"}));
-  if (words[0] == "Internet") return has_text(line, " ARPA");
   return words[1].starts_with('(') && words[1].ends_with(')') && words[2] == "at";
+}
+
+bool is_neighbor_entry(std::string_view line) {
+  const std::vector<std::string_view> words = base::split_list(line, base::blanks);
+  return is_unix_neighbor_entry(line) ||
+         (words.size() > 2 && words[0] == "Internet" && has_text(line, " ARPA"));
+}
+
+// People filter these tables with grep, so entries must be recognized without their heading.
+bool is_from_operating_system(std::string_view line) {
+  const std::vector<std::string_view> words = base::split_list(line, base::blanks);
+  // Only Windows writes a MAC address as six groups with hyphens.
+  const auto is_windows_mac = [](std::string_view word) {
+    return std::ranges::count(word, '-') == 5 && ipam::parse_mac(word);
+  };
+  return is_unix_neighbor_entry(line) || is_interface_heading(line) ||
+         has_text(line, " Netif ") ||  // `ndp -a`, and `arp -l` on macOS
+         (words.size() > 2 && is_one_of(words[1], {"ether", "0x1"})) ||  // `arp -n`, /proc/net/arp
+         std::ranges::any_of(words, is_windows_mac);
 }
 
 struct NeighborLine {
@@ -184,6 +203,14 @@ bool is_neighbor_table(std::string_view text) {
       return true;
   }
   return has_neighbor_signature(text);
+}
+
+bool is_table_of_one_machine(std::string_view text) {
+  for (Lines lines(text); lines.next();) {
+    const std::string_view line = base::trim(lines.text());
+    if (!line.starts_with('#') && is_from_operating_system(line)) return true;
+  }
+  return false;
 }
 
 void parse_neighbors(std::string_view text, Findings& findings, const TakeHost& take) {

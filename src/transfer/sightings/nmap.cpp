@@ -42,6 +42,8 @@ class NmapHandler final : public XmlHandler {
         record_->ip = ipam::parse_address(attributes["addr"]);
     } else if (depth_ == 4 && name == "hostname" && record_->hostname.empty()) {
       record_->hostname = attributes["name"];
+    } else if (depth_ == 5 && name == "state" && attributes["state"] == "open") {
+      record_->has_open_port = true;
     }
     return true;
   }
@@ -65,6 +67,7 @@ class NmapHandler final : public XmlHandler {
     // True if the host may not exist, because a firewall may have responded or nmap sent no probe
     // (-Pn).
     bool is_unproven = false;
+    bool has_open_port = false;  // This proves the host after all.
   };
 
   std::uint64_t line() const { return parser_.line() + skipped_lines_; }
@@ -79,10 +82,10 @@ class NmapHandler final : public XmlHandler {
 
   void finish_record(Record record) {
     if (!record.is_up) return findings_.ignore("host that is not up");
-    if (record.is_unproven) {
+    if (record.is_unproven && !record.has_open_port) {
       findings_.warn(record.line, "hosts with the reason reset, conn-refused or user-set were "
-                                  "skipped, because they may not exist. Scan as root and without "
-                                  "-Pn, so that nmap uses ARP or ICMP");
+                                  "skipped if they have no open port, because they may not exist. "
+                                  "Scan as root and without -Pn, so that nmap uses ARP or ICMP");
       return findings_.ignore("host without proof that it exists");
     }
     if (!record.ip) return findings_.refuse(record.line, "the host has no valid IP address");

@@ -30,6 +30,9 @@ bool has_neighbor_columns(std::string_view text);
 // Returns whether the text can be read as a neighbor table. Besides the two cases above, this
 // accepts any text that has a line with an IP address and a MAC address.
 bool is_neighbor_table(std::string_view text);
+// Returns whether a neighbor table comes from `ip neigh`, `arp` or a similar tool of an operating
+// system, and not from a router's `show arp`.
+bool is_table_of_one_machine(std::string_view text);
 // Passes each entry to `take`. The computer's own address, which Windows prints above its table, is
 // passed without a MAC address.
 void parse_neighbors(std::string_view text, Findings& findings, const TakeHost& take);

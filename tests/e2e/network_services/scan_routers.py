@@ -102,7 +102,7 @@ def scan_with_an_unread_router_is_partial_where_no_other_was_read(env):
                 'statuses in the other network')
 
     write(env, 'arp.txt', f'10.79.0.3 dev eth0 lladdr {hex_mac(3)} REACHABLE\n')
-    for options, status in ((['--partial'], 'ok'), ([], 'stale')):
+    for options, status in ((['--partial'], 'ok'), ([], 'ok'), (['--complete'], 'stale')):
         env.ipam('observation', 'import', 'arp.txt', *options)
         check_equal(observed(client, 'net-3')['10.79.0.2'], status, f'after an import {options}')
 

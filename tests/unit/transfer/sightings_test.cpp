@@ -114,6 +114,31 @@ TEST_CASE("an unreadable lease is skipped with a warning, and marks the file as 
                  "lease 10.0.0.3 { ends soon; }", "}"});
 }
 
+TEST_CASE("only an open port proves a host that nmap reports without a reply to ARP or ICMP") {
+  for (const std::string_view state : {"open", "closed", "filtered", "open|filtered"})
+    CHECK(seen_in(fmt::format(R"(<nmaprun><host><status state="up" reason="conn-refused"/>
+<address addr="10.0.0.4"/><ports><port portid="22"><state state="{}"/></port></ports>
+</host></nmaprun>)", state)) == (state == "open" ? "nmap\n10.0.0.4|||0\n" : "nmap\n"));
+}
+
+TEST_CASE("the neighbor table of an operating system may lack hosts, but not that of a router") {
+  const auto may_lack_hosts = [](std::string_view text) {
+    const auto file = transfer::sightings::read_seen_file(text, "auto", sightings_now);
+    REQUIRE(file.hosts.size() == 1);
+    return file.may_lack_hosts;
+  };
+  for (const char* text :
+       {"10.0.0.1 dev eth0 lladdr 00:00:5e:00:53:01 STALE", "10.0.0.1 lladdr 00:00:5e:00:53:01",
+        "? (10.0.0.1) at 00:00:5e:00:53:01 [ether] on eth0", "10.0.0.1 00-00-5e-00-53-01 dynamisch",
+        "10.0.0.1 ether 00:00:5e:00:53:01 C eth0", "10.0.0.1 0x1 0x2 00:00:5e:00:53:01 * eth0",
+        "Neighbor Linklayer Address Netif Expire\n2001:db8::1 00:00:5e:00:53:01 en0 23h"})
+    CHECK_MESSAGE(may_lack_hosts(text), std::string(text));
+  for (const char* text :
+       {"Internet 10.0.0.1 5 0000.5e00.5301 ARPA Vlan1", "10.0.0.1 0000-5e00-5301 20 D-0 GE0/0/1",
+        "00:00:5e:00:53:01 10.0.0.1 10.0.0.1 ge-0/0/0.0 none"})
+    CHECK_MESSAGE(!may_lack_hosts(text), std::string(text));
+}
+
 TEST_CASE("each format states its kind of evidence") {
   using Kind = transfer::SeenHost::Evidence;
   const auto kind_in = [](std::string_view text) {
