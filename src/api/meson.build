@@ -17,6 +17,7 @@ api_sources = files(
   'core/warnings.cpp',
   'core/steps/runner.cpp',
   'core/steps/steps.cpp',
+  'core/steps/refused_warnings.cpp',
   'core/steps/write.cpp',
   'auth/cross_origin.cpp',
   'auth/failed_attempts.cpp',

@@ -21,6 +21,7 @@ namespace ipam {
 struct BeforeWrite {
   struct EditedNetwork {
     Prefix prefix = {};
+    std::optional<Address> gateway = {};
     std::optional<VlanPlace> place = {};  // This is only set if the write may change it.
     VlanId vlan = {};
     std::string vlan_name = {};
@@ -70,7 +71,8 @@ bool may_cause_warning(const Body& body) {
     return body.options && (body.options->ip || body.options->reservation ||
                             find_value(body.options->metadata, mac_key) != nullptr);
   if constexpr (std::is_same_v<Body, UpdateAllocation>) return body.metadata.has_value();
-  if constexpr (std::is_same_v<Body, CreateNetwork>) return static_cast<bool>(body.like);
+  if constexpr (std::is_same_v<Body, CreateNetwork>)
+    return body.like || (body.extras && body.extras->gateway);
   return std::is_same_v<Body, CreateReservation> || std::is_same_v<Body, UpdateReservation> ||
          std::is_same_v<Body, UpdateNetwork> || std::is_same_v<Body, Transaction>;
 }
@@ -117,6 +119,7 @@ struct OperationNotes {
     if (network == nullptr) return;
     BeforeWrite::EditedNetwork& noted = before.networks[network->id];
     noted.prefix = network->prefix;
+    noted.gateway = network->gateway();
     if (!edit.metadata && !edit.vlan) return;
     noted.place = vlan_place_of(metadata_of(*network));
     noted.states_vlan = noted.states_vlan || states_vlan(edit, *network);
@@ -210,7 +213,10 @@ class WriteReview {
   void judge(const std::vector<Change>& changes) {
     std::set<AllocationId> hosts;
     std::set<ReservationId> ranges;
+    std::set<NetworkId> new_networks;
     for (const Change& change : changes) {
+      if (const auto* const put = std::get_if<NetworkPut>(&change); put && is_new(put->network.id))
+        new_networks.insert(put->network.id);
       if (const auto* const put = std::get_if<AllocationPut>(&change))
         if (is_new(put->allocation.id) || before_.edited_hosts.contains(put->allocation.id))
           hosts.insert(put->allocation.id);
@@ -228,7 +234,10 @@ class WriteReview {
       if (const Network* const network = state_.network(id)) {
         check_enclosure(*network, earlier.prefix);
         check_vlan(*network, earlier);
+        if (network->gateway() != earlier.gateway) check_new_gateway(*network);
       }
+    for (const NetworkId id : new_networks)
+      if (const Network* const network = state_.network(id)) check_new_gateway(*network);
     warn_of_pool_hosts();
     warn_of_vlan_moves();
   }
@@ -291,6 +300,17 @@ class WriteReview {
     if (!gateway || *gateway < host.first || host.last < *gateway) return;
     warn(gateway_reason, to_string(*gateway),
          fmt::format("{} is the gateway of {}.", to_string(*gateway), to_string(network.prefix)));
+  }
+
+  // check_gateway() reports a host of the same write.
+  void check_new_gateway(const Network& network) {
+    const auto gateway = network.gateway();
+    if (!gateway) return;
+    const auto host = state_.allocation_of(*gateway, network.vrf);
+    if (!host || is_new(host->id)) return;
+    warn(gateway_reason, to_string(*gateway),
+         fmt::format("The gateway of {} is the address of the host {}.", to_string(network.prefix),
+                     host_in_warning(*host)));
   }
 
   // A former pool address was refused unless the request overrode that.

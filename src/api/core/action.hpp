@@ -67,6 +67,7 @@ struct Write {
   bool is_dry_run = false;
   // The request is safe to repeat. It has no idempotency key and may propose several commands.
   bool is_repeatable = false;
+  bool needs_preview = false;  // See steps/refused_warnings.hpp.
 
   // A plain write is proposed at once, because nothing about it depends on the state.
   bool is_plain() const;

@@ -2,6 +2,7 @@
 // so that it has the same fields, checks and errors. References to earlier results are taken out
 // first: the handler sees a valid value in their place, and the state machine puts in the real one.
 #include "api/core/reused.hpp"
+#include "api/core/steps/refused_warnings.hpp"
 #include "api/routes/transactions.hpp"
 
 #include <fmt/format.h>
@@ -261,7 +262,7 @@ Body create_transaction(const Call& call) {
     if (!operation) return Answer{std::move(operation.error())};
     transaction.operations.push_back(*std::move(operation));
   }
-  return Write{{.body = std::move(transaction)}, render_transaction};
+  return refusing_harm({{.body = std::move(transaction)}, render_transaction});
 }
 
 }  // namespace

@@ -192,6 +192,8 @@ struct Rules {
   bool addresses_are_vacated = version >= 13;
   bool releases_keep_leases = version >= 13;
   bool has_stated_quarantine = version >= 13;
+  // Earlier versions let a filter choose a network of another tenant than the host's.
+  bool choices_respect_tenants = version >= 13;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -80,6 +80,8 @@ struct Decision {
                          rules.has_vlans_and_labels ? &changes : nullptr, version};
   ProtectionNotes notes = {};
   NetworkId first_new_network = NetworkId(counters.next_network);
+  AllocationId first_new_allocation = AllocationId(counters.next_allocation);
+  ReservationId first_new_reservation = ReservationId(counters.next_reservation);
   // The values from before the command, so they stay true if an Attempt is undone.
   std::map<NetworkId, Tenancy> former_tenancies = {};
   const std::function<void()>* on_progress = nullptr;  // check_cost() calls it.

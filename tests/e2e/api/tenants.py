@@ -79,14 +79,85 @@ def tenants_that_overlap_in_an_import_get_one_summary(env: Environment) -> None:
 
 
 @test()
-def tenants_of_a_request_and_its_chosen_network_are_compared(env: Environment) -> None:
+def tenants_get_no_address_from_another_tenants_network(env: Environment) -> None:
     client = start_server(env)[1]
-    client.post('/networks', network('10.0.0.0/24', 'A'))
-    client.post('/networks', network('10.0.1.0/24', 'B'))
-    host = {'where': LEEDS, 'metadata': {'tenant': 'B'}}
-    warned(client.post('/allocations', host), 'chose 10.0.0.0/24 of tenant A')
-    quiet(client.post('/allocations', {**host, 'where': {**LEEDS, 'tenant': 'B'}}))
-    quiet(client.post('/allocations', {'where': LEEDS}))
+    for cidr, tenant in (('10.0.0.0/24', 'A'), ('10.0.0.0/26', ''), ('10.0.1.0/24', 'B')):
+        client.post('/networks', network(cidr, tenant))
+
+    def host(tenant: str) -> dict[str, Any]:
+        return {'where': LEEDS, 'metadata': {'tenant': tenant}, 'hostname': 'web', 'reuse': True}
+    first = quiet(client.post('/allocations', host('A'))).json()
+    second = quiet(client.post('/allocations', host('B'))).json()
+    check_equal((first['network_id'], second['network_id']), ('net-1', 'net-3'), 'the networks')
+    check_equal(client.post('/allocations', host('B'), 200).json()['id'], second['id'], 'reused')
+    detail = client.post('/allocations', host('C'), 409).json()['detail']
+    check('other tenants than C were left out' in detail, detail)
+    operations = [{'op': 'allocation.create', 'where': LEEDS, 'metadata': {'tenant': tenant}}
+                  for tenant in 'BAB']
+    client.post('/transactions', {'operations': operations}, 200)
+    check_equal([one['network_id'] for one in client.get('/allocations').json()[2:]],
+                ['net-3', 'net-1', 'net-3'], 'the networks of a transaction')
+    client.post('/networks', network('10.0.2.0/24'))
+    check_equal(client.post('/allocations', host('C')).json()['network_id'], 'net-4', 'shared')
+
+
+def use_network(client: Client, use: str, cidr: str, address: str) -> None:
+    if use == 'host':
+        client.post('/allocations', {'cidr': cidr, 'ip': address})
+    elif use == 'pool':
+        client.post(f'/networks/{cidr}/reservations',
+                    {'start': address, 'end': address, 'tags': ['dhcp']})
+    else:
+        patch(client, f'/networks/{cidr}', **{use: address if use == 'gateway' else 20})
+
+
+@test()
+def tenants_cannot_intrude_on_a_network_that_is_in_use(env: Environment) -> None:
+    client = start_server(env)[1]
+    for number, use in enumerate(('gateway', 'vlan', 'pool', 'host')):
+        block = f'10.{number}.0'
+        lan, own = f'{block}.16/28', f'{block}.0/28'
+        client.post('/networks', network(lan, 'B'))
+        client.post('/networks', network(own, 'A'))
+        use_network(client, use, lan, f'{block}.18')
+        carve = {'prefix_length': 30, 'metadata': {'tenant': 'A'}}
+        writes: list[tuple[str, str, str, dict[str, Any]]] = [
+            ('create', 'POST', '/networks', network(f'{block}.0/24', 'A')),
+            ('create', 'POST', '/networks', network(f'{block}.16/29', 'A')),
+            ('update', 'PATCH', f'/networks/{own}', {'cidr': f'{block}.0/27'}),
+            ('carve', 'POST', f'/networks/{lan}/subnets', carve)]
+        before = client.get('/networks').json()
+        for verb, method, path, body in writes:
+            target = {} if verb == 'create' else {'id': own if verb == 'update' else lan}
+            both = {'operations': [{'op': f'network.{verb}', **target, **body}]}
+            key = {'Idempotency-Key': f'{use}-{len(str(both))}-{body.get("cidr")}'}
+            for response in (client.request(method, path, body),
+                             client.request(method, path + '?dry_run=true', body),
+                             client.request('POST', '/transactions', both, key),
+                             client.request('POST', '/transactions', both, key)):
+                check(response.status == 409 and 'of tenant B' in response.json()['detail'],
+                      f'{use}, {verb}: {response}')
+        check_equal(client.get('/networks').json(), before, 'the networks')
+        undo(client, warned(Client(client.port, root='/api/ipam').post(
+            '/prefixes/', {'prefix': f'{block}.0/24', 'tenant': {'name': 'A'}}), 'of tenant B'))
+        undo(client, quiet(client.post('/networks', network(f'{block}.0/24', 'B'))))
+        # The error advises a container.
+        quiet(patch(client, f'/networks/{own}', cidr=f'{block}.0/27', status='container'))
+        warned(patch(client, f'/networks/{own}', status='active'), 'of tenant B')
+
+
+@test()
+def networks_of_different_statuses_are_not_merged(env: Environment) -> None:
+    client = start_server(env)[1]
+    client.post('/networks', network('10.0.0.0/25'))
+    client.post('/networks', network('10.0.0.128/25', status='reserved'))
+    for ids in (['net-1', 'net-2'], ['net-2', 'net-1']):
+        merge = {'operations': [{'op': 'network.merge', 'ids': ids}]}
+        for path, body in (('/networks/merge', {'ids': ids}), ('/transactions', merge)):
+            detail = client.post(path, body, 409).json()['detail']
+            check('Give all networks one status' in detail, detail)
+    patch(client, '/networks/net-1', status='reserved')
+    check_equal(client.post('/networks/merge', {'ids': ids}).json()['status'], 'reserved', 'status')
 
 
 @test()

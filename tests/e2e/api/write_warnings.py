@@ -124,6 +124,9 @@ WARNINGS = {
         allocate(ip='10.0.0.120', force=True), allocate(ip='10.0.0.98', count=4, force=True),
         move(2, '10.0.0.120', force=True), netbox('POST', 'ip-addresses', address='10.0.0.120/24'),
         Write(cli='allocate 10.0.0.120 --force')],
+    ('GATEWAY_ADDRESS', 'is the address of the host 10.0.1.10'): [
+        edit_network(2, gateway='10.0.1.10'), Write(cli='network edit net-2 --gateway 10.0.1.10'),
+        Write(cli='network add 10.0.1.8/29 --gateway 10.0.1.10')],
     ('ENCLOSES_NETWORK', 'which has hosts, to 10.0.0.0/23 makes 10.0.1.0/24 its subnet.'): [
         edit_network(1, cidr='10.0.0.0/23'), netbox('PATCH', 'prefixes/1', prefix='10.0.0.0/23'),
         Write(cli='network edit net-1 --cidr 10.0.0.0/23')],

@@ -11,6 +11,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/refused_warnings.hpp"
 #include "api/core/warnings.hpp"
 #include "base/text.hpp"
 #include "ipam/rules/limits.hpp"
@@ -23,6 +24,12 @@ class WriteSteps {
   static void begin(Steps& steps, const Write& write) { steps.is_write_ = !write.is_dry_run; }
   static Steps::Wait<void> propose(Steps& steps, ipam::Command& command) {
     return steps.end_step(effect::Propose{&command, !steps.is_write_});
+  }
+  static Steps::Wait<void> preview(Steps& steps, ipam::Command& command) {
+    return steps.end_step(effect::Propose{&command, true});
+  }
+  static Decided take_preview(Steps& steps) {
+    return std::exchange(steps.decided_, std::nullopt).value();
   }
   static Steps::Wait<void> ask_for_last_entry(Steps& steps, ipam::Revision revision) {
     return steps.end_step(effect::Ask{ipam::AuditQuery{.limit = 1, .revision = revision}, true});
@@ -152,7 +159,7 @@ Task<http::Response> serve_write(Steps& steps, Write& write) {
 }  // namespace
 
 bool Write::is_plain() const {
-  return !run && !early_response && !is_dry_run && !may_store_secret(command) &&
+  return !run && !early_response && !is_dry_run && !needs_preview && !may_store_secret(command) &&
          !creates_networks(command.body);
 }
 
@@ -169,13 +176,17 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
     write.command.message.clear();
     write.early_response = std::move(refusal);
   }
+  inherit_periods(write.command.body, steps.state(), steps.view().version);
+  if (write.needs_preview && !write.early_response) {
+    co_await WriteSteps::preview(steps, write.command);
+    write.early_response = refusal_for(WriteSteps::take_preview(steps).warnings);
+  }
   std::optional<ipam::Error> if_key_is_unknown;
   if (write.early_response) {
     // A 5xx response is not stored, because the client is expected to retry.
     if (!has_key || write.early_response->status >= 500) co_await respond_early(steps, write);
     if_key_is_unknown = store_early_response(write, steps.view().version);
   }
-  inherit_periods(write.command.body, steps.state(), steps.view().version);
   const std::vector<std::string> warnings = metadata_warnings(write.command.body);
   co_await WriteSteps::propose(steps, write.command);
 

@@ -10,6 +10,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/refused_warnings.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/level_list.hpp"
 #include "api/query/network_name.hpp"
@@ -165,8 +166,8 @@ Body create_network(const Call& call) {
   if (!prefix) fields.complain(Problem::invalid_cidr, prefix.error());
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix = *prefix;
-  return warning_of_similar_metadata(fields,
-                                     Write{{.body = std::move(command)}, render_created_network});
+  return warning_of_similar_metadata(
+      fields, refusing_harm({{.body = std::move(command)}, render_created_network}));
 }
 
 Body get_network(const Call& call) {
@@ -224,8 +225,8 @@ Body update_network(const Call& call) {
   if (fields.given("comments"))
     command.comments = fields.text("comments", ipam::comments_bytes_max);
   if (fields.problem()) return Answer{*fields.problem()};
-  return warning_of_similar_metadata(
-      fields, keeping_vlan_name(fields, {{.body = std::move(command)}, render_updated_network}));
+  Write write = refusing_harm({{.body = std::move(command)}, render_updated_network});
+  return warning_of_similar_metadata(fields, keeping_vlan_name(fields, std::move(write)));
 }
 
 Body delete_network(const Call& call) {

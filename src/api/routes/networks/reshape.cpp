@@ -6,6 +6,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/refused_warnings.hpp"
 
 namespace api {
 
@@ -52,7 +53,7 @@ Body merge_networks(const Call& call) {
     if (!id) return Answer{network_not_found(text)};
     command.ids.push_back(*id);
   }
-  return Write{{.body = std::move(command)}, render_created_network};
+  return refusing_harm({{.body = std::move(command)}, render_created_network});
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/refused_warnings.hpp"
 #include "api/filter/where.hpp"
 #include "api/query/level_list.hpp"
 #include "api/routes/networks/model_field.hpp"
@@ -95,8 +96,8 @@ Body carve_networks(const Call& call) {
   command.reuses = fields.boolean("reuse").value_or(false);
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix_length = static_cast<std::uint8_t>(length.value_or(0));
-  return warning_of_similar_metadata(fields,
-                                     Write{{.body = std::move(command)}, render_created_networks});
+  return warning_of_similar_metadata(
+      fields, refusing_harm({{.body = std::move(command)}, render_created_networks}));
 }
 
 }  // namespace
@@ -127,7 +128,8 @@ Routes subnet_routes() {
        .status = 201,
        .returns = "[]Network",
        .problems = {invalid_field, invalid_argument, network_not_found, network_not_active,
-                    network_full, network_exists, invalid_cidr, too_much_to_move}},
+                    network_full, network_exists, invalid_cidr, too_much_to_move,
+                    network_in_the_way}},
       {.method = http::Method::post,
        .pattern = "/networks/subnets",
        .handler = carve_networks,
@@ -140,7 +142,8 @@ Routes subnet_routes() {
        .status = 201,
        .returns = "[]Network",
        .problems = {invalid_field, invalid_argument, vrf_not_found, network_not_found,
-                    network_full, network_exists, invalid_cidr, too_much_to_move}},
+                    network_full, network_exists, invalid_cidr, too_much_to_move,
+                    network_in_the_way}},
   };
 }
 

@@ -327,7 +327,7 @@ bool has_room_for(const Allocate& command, const NetworkState& state, const Addr
          Placement(state, free, *command.options, 0).find(command.count);
 }
 
-WantedRoom room_for(const Allocate& command) {
+WantedRoom room_for(const Allocate& command, std::string_view tenant) {
   if (!command.options) return {.count = command.count};
   const AllocateOptions& options = *command.options;
   return {.count = command.count,
@@ -335,7 +335,8 @@ WantedRoom room_for(const Allocate& command) {
           .range_end = options.range_end,
           .exclude = options.exclude,
           .align = options.align,
-          .is_scattered = options.scattered};
+          .is_scattered = options.scattered,
+          .tenant = std::string(tenant)};
 }
 
 }  // namespace
@@ -381,22 +382,32 @@ Outcome Decision::decide(const Allocate& command) {
   if (command.where) {
     U128 skipped = 0;
     std::vector<const NetworkState*> full;
+    const std::string_view tenant = requested_tenant(*this, command);
+    bool has_skipped_tenant = false;
     const auto has_room = [&](const NetworkState& one) {
       if (!hands_out_addresses(one.network.status())) return false;
+      if (has_other_tenant(plan, one.network, tenant)) {
+        has_skipped_tenant = true;
+        return false;
+      }
       if (has_room_for(command, one, choosable(*this, one))) return true;
       skipped += skipped_count(plan, one, command);
       if (has_waiting_addresses(plan, one)) full.push_back(&one);
       return false;
     };
-    const auto chosen = select_network(
-        *this, *command.where, purpose.empty() ? Role::allocator : Role::editor, room_for(command),
+    auto chosen = select_network(
+        *this, *command.where, purpose.empty() ? Role::allocator : Role::editor,
+        room_for(command, tenant),
         command.count == 1 ? "another address" : fmt::format("{} addresses", command.count),
         has_room);
     if (!chosen && chosen.error().code == ErrorCode::forbidden && !purpose.empty())
       return grant_refusal(*this, "the role editor is required " + purpose);
+    if (!chosen && has_skipped_tenant)
+      chosen.error().detail += fmt::format(
+          ". Networks of other tenants than {:.100} were left out: add a network, or name one "
+          "instead of the filter", tenant);
     if (!chosen) return with_waiting(*this, with_skipped(chosen.error(), skipped), full);
     state = chosen.value();
-    if (command.options) warn_of_other_tenant(*this, state->network, command.options->metadata);
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
     state = plan.network(*id);
     if (state == nullptr) return network_not_found(*id);

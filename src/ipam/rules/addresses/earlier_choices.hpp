@@ -24,7 +24,7 @@ struct WantedRoom {
   std::uint64_t align = 1;
   bool is_scattered = false;
   ParentRank rank = ParentRank::outermost;  // The worst rank that may become the parent.
-  std::string tenant = {};                  // The request's tenant, unless the rank is the best.
+  std::string tenant = {};                  // The request's tenant, if it limits the choice.
 
   friend bool operator==(const WantedRoom&, const WantedRoom&) = default;
 };

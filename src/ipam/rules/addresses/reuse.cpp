@@ -14,6 +14,7 @@
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/addresses/selection.hpp"
+#include "ipam/rules/networks/tenants.hpp"
 
 namespace ipam {
 namespace {
@@ -125,7 +126,9 @@ std::vector<PackedAllocation> hosts_matching(Decision& decision, const Allocate&
   std::vector<PackedAllocation> all;
   for (const NetworkState* const state :
        searched_networks(decision, command.where, network_named_by(plan, command))) {
-    if (state->allocations.empty()) continue;
+    if (state->allocations.empty() ||
+        has_other_tenant(plan, state->network, requested_tenant(decision, command)))
+      continue;
     const NetworkId id = state->network.id;
     for (auto one = plan.hostname_holder(id, command.hostname); one;
          one = plan.hostname_holder(id, command.hostname, one.id(), one.id()))

@@ -207,9 +207,13 @@ base::Result<Network, Error> merged(const std::vector<const NetworkState*>& stat
 void warn_of_dropped_values(Decision& decision, const Network& part, const Network& whole) {
   const NetworkExtras old = part.extras.value_or_default();
   const NetworkExtras now = whole.extras.value_or_default();
+  if (old.status != now.status)
+    decision.warn({fmt::format("{} has the status {}, but the merged network gets {}. Give all "
+                               "networks one status before you merge them.",
+                               name_of(part), to_string(old.status), to_string(now.status)),
+                   merged_status_reason});
   ChangedFields dropped;
   dropped.add(!part.description.empty() && part.description != whole.description, "description");
-  dropped.add(old.status != now.status, "status");
   dropped.add(old.strategy != now.strategy, "strategy");
   dropped.add(old.gateway && old.gateway != now.gateway, "gateway");
   dropped.add(old.threshold_percent > 0 && old.threshold_percent != now.threshold_percent,

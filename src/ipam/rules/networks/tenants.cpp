@@ -1,4 +1,6 @@
 #include "ipam/rules/networks/tenants.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/addresses/selection.hpp"
 
 #include <fmt/format.h>
 
@@ -45,19 +47,60 @@ class TenantOverlaps {
       check_changed(it->second);
   }
 
-  // Returns an empty string if there are none.
-  std::string summary() const {
-    if (pairs_.empty()) return {};
-    const auto [inner, outer] = pairs_.begin()->second;
-    return fmt::format(
-        "{} of tenant {:.100} lies inside {} of tenant {:.100}{}{}. Correct the CIDR or the "
-        "tenant, or give the outer network the status container if this is intended.",
-        to_string(inner->prefix), tenant_in(metadata_of(*inner)), to_string(outer->prefix),
-        tenant_in(metadata_of(*outer)), in_vrf(plan_.vrf(inner->vrf)->vrf),
-        pairs_.size() > 1 ? fmt::format(" (the first of {} such overlaps)", pairs_.size()) : "");
+  // The text is empty if there are none.
+  Warning summary() const {
+    if (pairs_.empty()) return "";
+    const auto harmful = std::ranges::find_if(
+        pairs_, [this](const auto& entry) { return intrudes_on_lan(entry.second); });
+    const bool is_harmful = harmful != pairs_.end();
+    const auto [inner, outer] = (is_harmful ? harmful : pairs_.begin())->second;
+    return {
+        fmt::format(
+            "{} of tenant {:.100} lies inside {} of tenant {:.100}{}{}. Correct the CIDR or the "
+            "tenant, or give the outer network the status container if this is intended.",
+            to_string(inner->prefix), tenant_in(metadata_of(*inner)), to_string(outer->prefix),
+            tenant_in(metadata_of(*outer)), in_vrf(plan_.vrf(inner->vrf)->vrf),
+            pairs_.size() > 1 ? fmt::format(" (the first of {} such overlaps)", pairs_.size())
+                              : ""),
+        is_harmful ? nested_tenant_reason : ""};
   }
 
  private:
+  using Pair = std::pair<const Network*, const Network*>;  // the inner and the outer network
+
+  bool is_new(const Network& network) const { return network.id >= decision_.first_new_network; }
+
+  bool is_resized(const Network& network) const {
+    return !is_new(network) && former_tenancy(network.id).prefix != network.prefix;
+  }
+
+  static bool is_in_use(const NetworkState& state) {
+    return state.network.status() != NetworkStatus::container &&
+           (is_lan(state) || !state.allocations.empty());
+  }
+
+  // A new subnet takes over the hosts and pools in its range, which belonged to the outer network.
+  bool has_taken_over(const NetworkState& state) const {
+    const auto is_older_pool = [this](const auto& entry) {
+      return is_dhcp_pool(*entry.second) && entry.second->id < decision_.first_new_reservation;
+    };
+    for (const PackedAllocation host : state.allocations)
+      if (host.id() < decision_.first_new_allocation) return true;
+    return state.withheld && std::ranges::any_of(state.withheld->reservations, is_older_pool);
+  }
+
+  // Returns true if one network was created or resized, and the other one is in use.
+  bool intrudes_on_lan(const Pair& pair) const {
+    const NetworkState& inner = *plan_.network(pair.first->id);
+    const NetworkState& outer = *plan_.network(pair.second->id);
+    const auto intrudes = [this](const Network& one, const Network& other) {
+      return is_resized(one) || (is_new(one) && other.id < one.id);
+    };
+    if (intrudes(outer.network, inner.network) && is_in_use(inner)) return true;
+    return intrudes(inner.network, outer.network) &&
+           (is_in_use(outer) || (is_new(inner.network) && has_taken_over(inner)));
+  }
+
   void check_changed(const NetworkState& state) {
     check_network(state.network);
     if (state.children_count > 0) check_subnets(state.network.vrf, state.network.prefix);
@@ -123,7 +166,7 @@ class TenantOverlaps {
   const Decision& decision_;
   const AddressPlan& plan_;
   std::map<NetworkRank, NetworkId> former_ids_;
-  std::map<NetworkRank, std::pair<const Network*, const Network*>> pairs_;
+  std::map<NetworkRank, Pair> pairs_;
 };
 
 }  // namespace
@@ -142,24 +185,25 @@ void warn_of_overlapping_tenants(Decision& decision, Outcome& outcome) {
   const bool changes_networks = !decision.former_tenancies.empty() ||
                                 decision.counters.next_network > decision.first_new_network.value();
   if (!changes_networks || !decision.rules.subnets_have_holders) return;
-  std::string text = TenantOverlaps(decision).summary();
-  if (text.empty()) return;
+  Warning warning = TenantOverlaps(decision).summary();
+  if (warning.text.empty()) return;
   constexpr std::uint32_t no_single_row = UINT32_MAX;
   if (auto* const report = std::get_if<ImportReport>(&outcome))
-    report->warnings.push_back({no_single_row, std::move(text)});
+    report->warnings.push_back({no_single_row, std::move(warning.text)});
   else
-    decision.warn(std::move(text));
+    decision.warn(std::move(warning));
 }
 
-void warn_of_other_tenant(Decision& decision, const Network& chosen, const Metadata& requested) {
-  const std::string_view tenant = tenant_in(requested);
-  if (tenant.empty() || !decision.rules.subnets_have_holders) return;
-  const Network* const held = tenant_network_at(*decision.plan.vrf(chosen.vrf), chosen.prefix);
-  if (held == nullptr || tenant_in(metadata_of(*held)) == tenant) return;
-  decision.warn(fmt::format(
-      "The filter chose {} of tenant {:.100}, but the request names tenant {:.100}. If that is "
-      "not intended, release the allocation and add the tenant to the filter.",
-      to_string(chosen.prefix), tenant_in(metadata_of(*held)), tenant));
+std::string_view requested_tenant(const Decision& decision, const Allocate& command) {
+  const bool has_choice = command.where && command.options;
+  return has_choice && decision.rules.choices_respect_tenants ? tenant_in(command.options->metadata)
+                                                              : std::string_view();
+}
+
+bool has_other_tenant(const AddressPlan& plan, const Network& network, std::string_view tenant) {
+  if (tenant.empty()) return false;
+  const Network* const held = tenant_network_at(*plan.vrf(network.vrf), network.prefix);
+  return held != nullptr && tenant_in(metadata_of(*held)) != tenant;
 }
 
 }  // namespace ipam

@@ -1,5 +1,6 @@
-// Warns if a command gives the addresses of one tenant to another. Nothing is refused, because
-// resellers nest their customers. This code does no I/O.
+// Warns if a command gives the addresses of one tenant to another. No decision fails, because
+// resellers nest their customers, but the API refuses the warning with nested_tenant_reason. This
+// code does no I/O.
 #pragma once
 
 #include <string_view>
@@ -18,7 +19,11 @@ void note_tenancy(Decision& decision, const Network& before);
 // report.
 void warn_of_overlapping_tenants(Decision& decision, Outcome& outcome);
 
-// Warns if a filter chose a network of another tenant than the one in `requested`.
-void warn_of_other_tenant(Decision& decision, const Network& chosen, const Metadata& requested);
+// Returns the tenant whose networks a filter may choose for the allocation, besides those without a
+// tenant. An empty string allows all networks.
+std::string_view requested_tenant(const Decision& decision, const Allocate& command);
+
+// Returns true if the network has another tenant than `tenant`, or inherits one.
+bool has_other_tenant(const AddressPlan& plan, const Network& network, std::string_view tenant);
 
 }  // namespace ipam
