@@ -15,6 +15,7 @@ TABLE = json.loads(Path(__file__).with_name('filter_table.json').read_text(encod
 TITLES = {'networks': 'cidr', 'addresses': 'ip', 'vlans': 'vid'}
 TYPES = {'networks': 'network', 'addresses': 'allocation', 'vlans': 'vlan'}
 COMMANDS = {'networks': ('network', 'list'), 'addresses': ('list',), 'vlans': ('vlan', 'list')}
+EXCLUDING_NOTHING = ('lease!=2020-01-01',)
 
 
 def start_with_table(env):
@@ -50,7 +51,11 @@ def a_filter_finds_the_same_objects_in_lists_exports_bulk_changes_and_the_cli(en
             rows = map(json.loads, read(client, 'export', filter=text).body.splitlines())
             found['export'] = [row for row in rows if row['type'] == name]
             change = preview(client, kind, text + '""' if text.endswith('=') else text).json()
-            check_equal(set(change['ids']), {one['id'] for one in listed}, f'bulk: {text}')
+            if text in EXCLUDING_NOTHING:
+                check('nothing was changed' in change['detail'], f'bulk: {text}: {change}')
+            else:
+                check_equal(set(change.get('ids', [change.get('detail')])),
+                            {one['id'] for one in listed}, f'bulk: {text}')
         for entrance, objects in found.items():
             check_equal(sorted(str(one[TITLES[kind]]) for one in objects), sorted(expected.split()),
                         f'{entrance} of {kind}: {text}')

@@ -36,7 +36,8 @@ def libraries_are_understood_or_told_why_not(env):
         check_equal(Client(client.port, root='').get(path).body, made.body, path)
     for encoding, words in (('utf-8', b'"net-1"'), ('latin-1', b'percent-encode')):
         with socket.create_connection(('127.0.0.1', client.port)) as raw:
-            raw.sendall('GET /api/v1/search?q=Büro HTTP/1.0\r\n\r\n'.encode(encoding))
+            raw.sendall('GET /api/v1/search?q=Büro HTTP/1.1\r\nHost: localhost\r\n'
+                        'Connection: close\r\n\r\n'.encode(encoding))
             check(words in raw.makefile('rb').read(), f'a query in {encoding}')
     for form in ('W/"{}"', '"{}-gzip"'):
         tag = {'If-Match': form.format(client.get('/networks/net-1').json()['revision'])}
@@ -106,7 +107,7 @@ def lists_are_counted(client):
 
 @test()
 def libraries_find_their_conventions(env):
-    _, client = start_server(env)
+    _, client = start_server(env, '--auth', 'off')
     made = [client.post('/vrfs', {'name': name}) for name in ('blue', 'red')]
     for number, (cidr, vrf) in enumerate((('10.0.0.0/16', None), ('10.0.0.0/24', None),
                                           ('10.0.0.0/24', 'blue'), ('2001:db8::/64', 'red')), 1):

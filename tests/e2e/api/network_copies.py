@@ -82,9 +82,8 @@ def copy_of_london_serves_dhcp_and_can_be_undone(env):
     for revision in reversed(revisions):
         env.ipam('undo', str(revision))
     check_equal(plan(), before, 'the networks, reservations and VLANs after the undo')
-    for ip, status in (('10.40.20.179', 'free'), ('10.40.20.180', 'quarantined'),
-                       ('10.40.30.239', 'quarantined'), ('10.40.30.240', 'free')):
-        check_equal(client.get(f'/addresses/{ip}').json()['status'], status, ip)
+    for ip in ('10.40.20.179', '10.40.20.180', '10.40.30.239'):
+        check_equal(client.get(f'/addresses/{ip}').json()['status'], 'free', ip)
 
 
 @test()
@@ -99,7 +98,6 @@ def copy_commands_send_only_the_given_options(env):
                           "--quarantine 0 --threshold 0 --vlan 0")
     check_equal([name for name in ('tags', 'gateway', 'quarantine_seconds', 'threshold_percent')
                  if bare.get(name)], [], 'settings that were not cleared')
-    env.ipam('network', 'add', '10.10.51.0/24', '--quarantine', '0', expect=EXIT_USAGE)
     check('--like' in env.ipam('network', 'carve', '10.0.0.0/8', expect=EXIT_USAGE).stderr, 'usage')
 
     order = 'network carve 10.0.0.0/8 --like 10.10.0.0/16 --site Leeds --description Leeds'

@@ -132,7 +132,7 @@ def tenants_cannot_intrude_on_a_network_that_is_in_use(env: Environment) -> None
             both = {'operations': [{'op': f'network.{verb}', **target, **body}]}
             key = {'Idempotency-Key': f'{use}-{len(str(both))}-{body.get("cidr")}'}
             for response in (client.request(method, path, body),
-                             client.request(method, path + '?dry_run=true', body),
+                             client.request(method, path, {**body, 'dry_run': True}),
                              client.request('POST', '/transactions', both, key),
                              client.request('POST', '/transactions', both, key)):
                 check(response.status == 409 and 'of tenant B' in response.json()['detail'],
@@ -140,10 +140,10 @@ def tenants_cannot_intrude_on_a_network_that_is_in_use(env: Environment) -> None
         check_equal(client.get('/networks').json(), before, 'the networks')
         undo(client, warned(Client(client.port, root='/api/ipam').post(
             '/prefixes/', {'prefix': f'{block}.0/24', 'tenant': {'name': 'A'}}), 'of tenant B'))
-        undo(client, quiet(client.post('/networks', network(f'{block}.0/24', 'B'))))
+        undo(client, quiet(client.post('/networks', network(f'{block}.24/29', 'B'))))
         # The error advises a container.
         quiet(patch(client, f'/networks/{own}', cidr=f'{block}.0/27', status='container'))
-        warned(patch(client, f'/networks/{own}', status='active'), 'of tenant B')
+        warned(patch(client, f'/networks/{block}.0/27', status='active'), 'of tenant B')
 
 
 @test()

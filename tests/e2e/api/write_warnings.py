@@ -202,8 +202,10 @@ def write_warnings_are_the_same_through_every_path(env):
             if write.netbox:
                 replies.append(send(next(servers), *write.netbox))
             for reply in replies:
-                check_equal(reply.reasons, [reason], f'the reasons of {write}')
-                check(text in reply.texts[0], f'{write}: {reply.texts}')
+                is_move = (write.bulk or {}).get('op') == 'allocation.move'
+                check_equal(reply.reasons, ['VACATES_ADDRESS'] * is_move + [reason],
+                            f'the reasons of {write}')
+                check(text in reply.texts[-1], f'{write}: {reply.texts}')
             if write.cli:
                 url = f'http://127.0.0.1:{next(servers).port}'
                 printed = env.ipam(*write.cli.split(), '--server', url).stderr
@@ -217,7 +219,9 @@ def write_warnings_concern_only_what_the_write_creates(env):
 
     def check_silent(writes):
         for request in (one for write in writes for one in requests_of(write)):
-            check_equal(dry_run(client, request).texts, [], f'the warnings of {request}')
+            is_move = request[2].get('op') == 'allocation.move'
+            check_equal(dry_run(client, request).reasons, ['VACATES_ADDRESS'] * is_move,
+                        f'the warnings of {request}')
     check_silent(HARMLESS)
     made = send(client, *requests_of(MISTAKES)[0])
     check_equal(sorted(made.reasons), sorted({reason for reason, _ in WARNINGS}), 'the reasons')

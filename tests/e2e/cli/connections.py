@@ -196,7 +196,7 @@ def command_continues_after_the_server_closes_its_connection(env):
 
 
 def behind_proxy(env, name, settings, command):
-    client, port = start_with_network(env), free_port()
+    client, port = start_with_network(env, '--auth', 'off'), free_port()
     with open(env.path('proxy.conf'), 'w', encoding='utf-8') as file:
         file.write(settings.replace('FRONT', f'127.0.0.1:{port}')
                    .replace('BACK', f'127.0.0.1:{client.port}'))

@@ -97,6 +97,7 @@ def both_imports_read_the_files_of_keas_lease_cleanup(env):
             check_equal(sorted(row['hostname'] for row in client.get(path).json()), expected, path)
         for row in client.get('/allocations').json():
             env.ipam('release', row['ip'])
+            env.ipam('observation', 'forget', row['ip'])  # The release has kept the lease.
 
     write('.2', (1, 'kept', 7200), (2, 'released', 7200), (3, 'old', 7200), (4, 'older', 7200))
     write('.1', (3, 'renamed', 7200), (4, 'old', 7200))

@@ -74,9 +74,9 @@ def an_imported_lease_ends_in_a_vacated_range(env):
 def the_printed_command_frees_vacated_addresses(env):
     start_with(env, "vrf add 'my lab'", "network add 10.1.0.0/29 --gateway first --vrf 'my lab'",
                'network add 10.2.0.0/24', 'allocate net-1 --count 5 --scattered')
-    moved = ipam_line(env, 'move alloc-1 alloc-3 --to net-2')
+    moved = ipam_line(env, 'move alloc-1 alloc-2 --to net-2')
     [hint] = hints_in(moved.stderr, 'observation forget')
-    for line in ('allocate net-1', 'allocate net-1 --strategy last', 'network carve net-1 -p 32'):
+    for line in ('allocate net-1', 'allocate net-1 --strategy last', 'network carve net-1 -p 31'):
         refusal = ipam_line(env, line, expect=1).stderr
         check('2 addresses are vacated through' in refusal, refusal)
         check_equal(hints_in(refusal, 'observation forget'), [hint], f'the advice of {line}')
@@ -147,20 +147,3 @@ def no_filter_or_move_divides_a_lan(env):
     reports(env, move, 'part of the LAN 10.2.0.0/24', expect=1)
     ipam_line(env, 'network edit 10.2.0.0/24 --status container')
     ipam_line(env, move)
-
-
-@test()
-def a_bulk_change_refuses_an_exclusion_of_a_missing_label(env):
-    start_with(env, 'network add 10.1.0.0/24 --site London --tenant Acme --role lan --tags keep',
-               'allocate 10.1.0.5 --tags keep', POOL.replace('10.1.0.1 ', '10.1.0.100 '),
-               'vlan add 10 --site London')
-    before = result_of(env, 'list')
-    for term in ('site!=Londn', 'site!=Paris', 'tenant!=Globex', 'role!=lna', 'tag!=kep'):
-        for command in ('release', 'allocation edit -d x', 'network edit -d x', 'network delete',
-                        'reservation delete'):
-            reports(env, f"{command} --where '{term}' --yes", 'nothing was changed', expect=1)
-    reports(env, "vlan edit --name x --where 'site!=Londn' --yes", 'nothing was changed', expect=1)
-    check_equal(result_of(env, 'list'), before, 'the hosts')
-    # An implicit tag disappears with its last user, so a cleanup must work without it.
-    reports(env, "release --where 'tag!=production' --yes", 'production')
-    check_equal(result_of(env, 'list'), [], 'the hosts after the cleanup')

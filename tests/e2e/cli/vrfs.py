@@ -11,9 +11,10 @@ def commands_find_the_only_vrf_of_an_address(env):
     shown = ipam_line(env, 'address show 10.9.0.1').stdout
     check('Status: allocated' in shown and 'VRF: blue' in shown, shown)
     client.post('/observations', {'vrf': 'blue', 'hosts': [{'ip': '10.9.0.7'}]}, 200)
-    for line in ('observation list 10.9.0.0/24', 'adopt 10.9.0.7', 'move 10.9.0.7 --to 10.9.0.8',
-                 'release 10.9.0.8'):
+    for line in ('observation list 10.9.0.0/24', 'adopt 10.9.0.7'):
         reports(env, line, '')
+    reports(env, 'move 10.9.0.7 --to 10.9.0.8', '--vacated 10.9.0.7 --vrf blue')
+    reports(env, 'release 10.9.0.8', '')
     reports(env, 'observation forget 10.9.0.0/24', '--vrf blue')
     ipam_line(env, 'vrf add red')
     ipam_line(env, 'network add 10.9.0.0/24 --vrf red')

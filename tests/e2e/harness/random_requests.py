@@ -196,4 +196,6 @@ class Requests:
         if pattern == '/networks/merge':
             # the two halves that make_objects() made before its last one
             body['ids'] = self.known.of('networks')[-3:-1]
+        if pattern == '/networks/subnets':  # A filter must not match networks of several VRFs.
+            body['where'] = {**body['where'], 'vrf': self.known.of('vrfs')[-1]}
         return path + ('?' + '&'.join(query) if query else ''), body or None

@@ -16,7 +16,8 @@ def warning_kinds_are_reported_and_survive_a_retry(env: Environment) -> None:
             f'{outdated}\n{{"ip":"10.0.0.2","hostname":"web"}}\n')
     refusal = plan.load(rows, code=1)
     check('row 3' in refusal and 'row 2' not in refusal, refusal)
-    reports = [json.loads(plan.load(rows, *UPDATE, '--dry-run', '--output', 'json'))]
+    printed = plan.load(rows, *UPDATE, '--dry-run', '--output', 'json')
+    reports = [json.loads(printed.splitlines()[0])]  # The warning about the gateway follows.
     reports += [plan.client.request('POST', '/import?format=json&on_conflict=update', rows.encode(),
                                     {'Idempotency-Key': 'once'}).json() for _ in range(2)]
     for report in reports:

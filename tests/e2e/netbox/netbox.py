@@ -125,7 +125,7 @@ def what_is_free_is_handed_out(box):
 
 @test()
 def netbox_objects_and_their_rules(env):
-    own, box = start(env)
+    own, box = start(env, '--auth', 'off')
     has(box.get('/'), status=box.url + '/status/')
     prefixes_keep_their_rules(own, box)
     addresses_keep_their_rules(own, box)

@@ -189,7 +189,7 @@ def dhcp_pools_leave_out_an_address_until_its_quarantine_ends(env):
 
 
 @test()
-def dhcp_pools_can_be_resized_and_leave_a_quarantine(env):
+def dhcp_pools_can_be_resized_and_vacate_their_addresses(env):
     server, client = start_plan(env)
     env.ipam('network', 'edit', NETWORK, '--quarantine', '3600')
     edit = ['reservation', 'edit', NETWORK, 'res-1']
@@ -198,7 +198,7 @@ def dhcp_pools_can_be_resized_and_leave_a_quarantine(env):
         return client.get(f'/addresses/10.77.0.{number}').json()['status']
     before = client.get('/networks').headers['x-ipam-revision']
     env.ipam(*edit, '--start', '10.77.0.2', '--end', '10.77.0.9')
-    complains(env.ipam(*edit, '--start', '10.77.0.5'), 0, 'are in quarantine until')
+    complains(env.ipam(*edit, '--start', '10.77.0.5'), 0, 'are vacated through')
     check_equal(exported_pools(env), ['10.77.0.5 - 10.77.0.9'], 'the smaller pool')
     check_equal(client.post('/allocations', {'cidr': NETWORK}).json()['ip'], '10.77.0.10',
                 'the first address that no DHCP client can have')
@@ -213,13 +213,13 @@ def dhcp_pools_can_be_resized_and_leave_a_quarantine(env):
     server.stop()
     _, client = start_server(env)
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
-    check_equal([status(4), status(5)], ['quarantined', 'reserved'], 'statuses after a restart')
+    check_equal([status(4), status(5)], ['vacated', 'reserved'], 'statuses after a restart')
     check(client.get('/audit/verify').json()['intact'], 'the stored data is not intact')
     client.post('/transactions', {'operations': [
         {'op': 'reservation.update', 'id': 'res-1', 'start': '10.77.0.4'}]}, 200)
-    check_equal([status(3), status(4)], ['quarantined', 'reserved'], 'statuses after growing')
+    check_equal([status(3), status(4)], ['vacated', 'reserved'], 'statuses after growing')
     Netbox(client.port)(200, 'PATCH', '/ipam/ip-ranges/1/', {'end_address': '10.77.0.7/24'})
-    check_equal((exported_pools(env), status(8)), (['10.77.0.4 - 10.77.0.7'], 'quarantined'),
+    check_equal((exported_pools(env), status(8)), (['10.77.0.4 - 10.77.0.7'], 'vacated'),
                 "the result of NetBox's API")
 
 
@@ -236,11 +236,11 @@ def dhcp_pools_say_how_long_leaving_addresses_are_protected(env):
     for arguments in ([*edit, '--end', '10.77.0.100'], [*edit, '--remove-tag', 'dhcp'],
                       [*edit, '--tags', ''], ['import', 'untagged.json', '--on-conflict', 'update'],
                       ['reservation', 'delete', '--where', 'tag=dhcp', '--yes']):
-        complains(env.ipam(*arguments), 0, '10.77.0.101 left the DHCP pool, and are in quarantine')
+        complains(env.ipam(*arguments), 0, '10.77.0.101 left a DHCP pool')
         check_equal(env.ipam('undo', latest()).stderr, '', f'warnings of the undo of {arguments}')
     check_equal(env.ipam('reservation', 'edit', NETWORK, 'res-2', '--end', '10.77.0.120').stderr,
                 '', 'warnings of a larger pool')
-    complains(env.ipam('undo', latest()), 0, 'and are free now')
+    complains(env.ipam('undo', latest()), 0, 'left a DHCP pool')
 
 
 @test()

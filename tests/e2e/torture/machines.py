@@ -62,7 +62,7 @@ class MachineNode(Node):
                 f'node{self.id}',
                 [*self.machine.inside(), './ipam', 'server', '--cluster', '--config', self.config,
                  '--host', '0.0.0.0', '--port', str(HTTP_PORT), '--log-entries-kept',
-                 str(LOG_ENTRIES_KEPT)])
+                 str(LOG_ENTRIES_KEPT), '--auth', 'off'])
             self.wanted = True
         return self
 
