@@ -165,6 +165,7 @@ api_sources = files(
   'catalog/placement.cpp',
   'import/host_sites.cpp',
   'import/doubled_hosts.cpp',
+  'history/host_links.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json, utf8proc])

@@ -58,8 +58,9 @@ await flow('a moved host is named at its old address and in the activity', async
     await page.getByLabel('About').inputValue() === office);
   await page.getByLabel('About').fill('desk-11.example.org');
   await press(page, 'Show');
-  await page.locator('.activity-note').getByRole('link', {name: ip(11), exact: true}).click();
-  await changes(page).getByText(`Released ${ip(11)} in`).waitFor();
+  await changes(page).getByText('quarantine: 1 d').waitFor({state: 'detached'});
+  await changes(page).getByText(`Allocated ${ip(11)} in`).waitFor();
+  checkEqual(await page.locator('.activity-note').textContent(), '');
 }, panelOf(11));
 
 await flow('the observed MAC address resolves a mismatch', async (page) => {

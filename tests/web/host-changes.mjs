@@ -1,6 +1,6 @@
 // Moves, renewals and releases of existing hosts, and the pages of their networks.
 import {api, check, flow, heading} from './browser.mjs';
-import {boxOf, checkNotTruncated, dialog, pick, press} from './steps.mjs';
+import {boxOf, checkNotTruncated, dialog, enter, pick, press, untilEqual} from './steps.mjs';
 import {address, addresses} from './three-sites.mjs';
 
 await api('vrfs', {name: 't-moves'});
@@ -29,6 +29,41 @@ await flow('a host moves to another network with its details and its lease', asy
     check(JSON.stringify(moved[key]) === JSON.stringify(laptopLease[key]), `${key} has changed`);
   check(!await holderOf('10.40.1.5'), 'the old address is still allocated');
 }, {hash: `${moves}/net/10.40.1.0/24?sel=10.40.1.5`});
+
+await flow('a host keeps its history and its open form through a move and an undo', async (page) => {
+  const panel = page.getByRole('complementary');
+  const printer = await holderOf('10.40.1.6');
+  const lastRevision = async () => (await api('history?limit=1'))[0].revision;
+  const showsHistory = (...lines) => untilEqual(async () => (await panel.getByRole('region',
+      {name: 'History'}).locator('.cut').allTextContents()).map((one) => one.replace(/^\S+ /, '')),
+  lines);
+  await press(panel, 'Edit');
+  await enter(panel, {Description: 'mine'});
+  await api(`allocations/${printer.id}`, {owner: 'bob'}, 'PATCH');
+  await api('bulk', {op: 'allocation.move', ids: [printer.id], network_id: office.id,
+    ip: '10.40.1.66'});
+  await panel.getByText('has moved to 10.40.1.66').waitFor();
+  await press(panel, 'Save');
+  await panel.getByRole('alert').getByText('bob').waitFor();
+  await press(panel, 'Save');
+  await heading(page, '10.40.1.66');
+  const moved = await holderOf('10.40.1.66');
+  check(moved.description === 'mine' && moved.owner === 'bob', 'an edit was lost');
+  await api(`allocations/${moved.id}/release`, {});
+  await api(`revisions/${await lastRevision()}/undo`, {});
+  await showsHistory('restored it', 'released it', 'changed the description',
+      'moved it from 10.40.1.6 to 10.40.1.66', 'changed the owner');
+  check(await panel.getByRole('region', {name: 'Previous holders'}).count() === 0,
+      'the host is its own previous holder');
+  await panel.getByRole('link', {name: 'Show all changes'}).click();
+  const rows = page.getByRole('table', {name: 'Changes'}).getByRole('row');
+  await rows.filter({hasText: 'Allocated 10.40.1.6 in'}).waitFor();
+  const move = rows.filter({hasText: 'Moved printer from 10.40.1.6 to 10.40.1.66'});
+  await move.getByRole('button', {name: 'Undo', exact: true}).waitFor();
+  check(!(await move.textContent()).includes('bob'), 'the move shows an earlier edit');
+  await api('bulk', {op: 'allocation.move', ids: [(await holderOf('10.40.1.66')).id],
+    network_id: office.id, ip: '10.40.1.6'});
+}, {hash: `${moves}/net/10.40.1.0/24?sel=10.40.1.6`});
 
 await flow('a renewal warns before it shortens a lease, and accepts weeks', async (page) => {
   await pick(page.getByRole('complementary'), 'Renew');

@@ -10,8 +10,11 @@ const header = ['time', 'user', 'action', 'object', 'details', 'changes', 'messa
 const valueOf = (/** @type {unknown} */ value) => String(value ?? '') || '(empty)';
 
 /** @param {Api.HistoryItem} entry */
-function lineOf({timestamp, user, action, name, resource, details, changes, message, revision}) {
-  const fields = changes?.map((one) => `${one.field}: ${valueOf(one.old)} → ${valueOf(one.new)}`);
+function lineOf({timestamp, user, action, name, resource, details, changes, message, revision,
+  predecessor: former}) {
+  const fields = former ?
+    [`${former.cause === 'move' ? 'moved' : 'restored'} from ${former.name ?? former.resource}`] :
+    changes?.map((one) => `${one.field}: ${valueOf(one.old)} → ${valueOf(one.new)}`);
   return [timestamp, user, action, name || resource, details ?? '',
     fields?.join('; ') ?? '(no longer kept)', message ?? '', String(revision)];
 }

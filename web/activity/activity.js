@@ -5,8 +5,8 @@ import {fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {earlierTimeAction, exportButton, pageHeader} from '../core/widgets.js';
 
-const [{showChanges, showFailure, showInstead, withoutRenewals}, {isId, nameOfId, nounOfId}] =
-  await Promise.all([screenOf('activity/changes'), screenOf('core/names')]);
+const [{showChanges, showFailure, showInstead, withoutRenewals}, {allocationsOfHost, isId, nameOfId,
+  nounOfId}] = await Promise.all([screenOf('activity/changes'), screenOf('core/names')]);
 
 const namesakesMax = 6; // the maximum number of allocations that are read for one hostname
 const candidatesMax = 1000;
@@ -21,7 +21,8 @@ const examinedMax = 5000;
  * @param {string} vrf
  */
 function filterFor(text, vrf) {
-  if (!text || /^(net|alloc|res|vrf|vlan|label|field|token|node)-\d+$/.test(text))
+  if (/^alloc-\d+$/.test(text)) return {resource: text, host: 'true'};
+  if (!text || /^(net|res|vrf|vlan|label|field|token|node)-\d+$/.test(text))
     return {resource: text};
   if (parseAddress(text)) return {ip: text, vrf, enclosing: 'true'};
   const prefix = parsePrefix(text);
@@ -67,8 +68,8 @@ async function findEntry(key, query, isWanted) {
 /** @typedef {{id: string, ip?: string}} Host */
 
 /**
- * Returns the allocations with a hostname, its first label or a display name, newest first and if
- * possible in this VRF. If there are none, it returns the one that had the name last.
+ * Returns the allocations with a hostname, its first label or a display name, if possible in this
+ * VRF. Active and newer ones come first. If there are none, it returns the last that had the name.
  * @param {string} text
  * @param {string} vrf
  * @returns {Promise<Host[]>}
@@ -84,6 +85,7 @@ async function hostsNamed(text, vrf) {
       const found = query ? (await read('allocations',
           {...query, vrf: where, all: 'true', sort: '-id', limit: candidatesMax})).data : [];
       const hosts = found.filter(({hostname, name}) => isName(hostname) || isName(name));
+      hosts.sort((a, b) => Number(b.status === 'allocated') - Number(a.status === 'allocated'));
       if (hosts.length > 0) return hosts.slice(0, namesakesMax);
     }
   const renamed = await findEntry(`host ${text}`, {action: 'allocation_updated'}, ({changes}) =>
@@ -102,7 +104,8 @@ async function userNamed(text) {
 
 /**
  * Returns the history query for the filters in the URL. For a host's name, the query selects the
- * first of `hostsNamed()`, and `earlier` lists the others. The query is null if there is none.
+ * host of the first of `hostsNamed()`, and `earlier` lists the allocations of other hosts. The query
+ * is null if there is none.
  * @param {import('../core/place.js').Place} place
  */
 async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
@@ -114,8 +117,9 @@ async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
   const end = Math.min(startOf(to, 1) || Infinity, Date.parse(at) + 1 || Infinity);
   const [since, until] = [startOf(from), end].map((time) =>
     (Number.isFinite(time) ? new Date(time).toISOString() : undefined));
-  return {earlier, query: filter || newest ?
-    {...filter ?? {resource: newest.id}, actor, q, since, until} : null};
+  const own = earlier.length > 0 ? (await allocationsOfHost(newest.id)).all : [];
+  return {earlier: earlier.filter(({id}) => !own.includes(id)), query: filter || newest ?
+    {...filter ?? {resource: newest.id, host: 'true'}, actor, q, since, until} : null};
 }
 
 /** @param {'csv' | 'xlsx'} format */

@@ -3,15 +3,15 @@
 import {Refusal, hasSeveralRoles, isPast, read, readNext, reload, screenOf, write}
   from '../core/api.js';
 import {attributeName, labelOf} from '../core/custom-fields.js';
-import {counted, duration, fill, hostName, icon, localTime, make, unbroken}
+import {counted, duration, fill, icon, localTime, make, unbroken}
   from '../core/elements.js';
 import {hasSeveralVrfs, linkTo} from '../core/place.js';
 import {timeAgo, withLinks} from '../core/widgets.js';
 
 const [{ask, previewUndo, undoWarnings, warningLines}, {ago, numberText, quiet, setPermission},
-  {briefAllocation, withoutFields, withoutNewId}, {nameOfId, nounOfId}] = await Promise.all(
-    [screenOf('forms/dialogs'), screenOf('core/cards'), screenOf('activity/released-text'),
-      screenOf('core/names')]);
+  {briefAllocation, movedHolder, withoutFields, withoutNewId, withoutSuccessor},
+  {nameOfId, nounOfId}] = await Promise.all([screenOf('forms/dialogs'), screenOf('core/cards'),
+  screenOf('activity/released-text'), screenOf('core/names')]);
 
 const pageSize = 50;
 const entriesPageSize = 100; // entries on one page of an expanded write
@@ -55,10 +55,7 @@ const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address']
 const isMain = (/** @type {{name: string}} */ {name}) =>
   /^(network_split|network_merged|label_updated)$/.test(name);
 
-/**
- * @typedef {Api.HistoryItem & {movedFrom?: string, holder?: string, isRename?: boolean}} Item
- *   `movedFrom` is the old address of a host that the write has moved, and `holder` is its name
- */
+/** @typedef {Api.HistoryItem & {isRename?: boolean}} Item */
 
 /** Returns an element that shows the name of an object as soon as it is known. */
 function nameLater(/** @type {string} */ id) {
@@ -76,10 +73,12 @@ function textOf(field, value) {
 }
 
 /**
- * Shows the old and new values of an entry.
- * @param {Pick<Item, 'action' | 'changes'> & {details?: string, kind?: string}} entry
+ * Shows the old and new values of an entry. A move or an undo has only copied those of a host.
+ * @param {Pick<Item, 'action' | 'changes' | 'predecessor' | 'successor'> &
+ *   {details?: string, kind?: string}} entry
  */
-function differences({action, changes, details, kind}) {
+function differences({action, changes, details, kind, predecessor, successor}) {
+  if (predecessor || successor) return [];
   const isWhole = /_(created|allocated|deleted|released|expired)$/.test(action);
   // The flag `implicit` only says that nobody had edited the record before.
   const shown = (changes ?? []).filter((one) => one.field !== 'implicit');
@@ -114,6 +113,8 @@ function plainSentence({action, name, changes}) {
 function sentence(entry, isBrief = false) {
   const {action, name, resource, details, changes} = entry;
   let text = details || plainSentence(entry);
+  if (entry.successor) text = withoutSuccessor(text);
+  if (entry.predecessor?.cause === 'undo') text = text.replace(/^Allocated/, 'Restored');
   if (isBrief && resource.startsWith('alloc-')) text = briefAllocation(text);
   if (details && action.endsWith('_updated') && changes?.length) text = withoutFields(text);
   if (name && action === 'restored') text = withoutNewId(text);
@@ -134,21 +135,33 @@ function objectActions({action, actions = {[action]: 1}}) {
 const sumOf = (/** @type {{count: number}[]} */ actions) =>
   actions.reduce((sum, {count}) => sum + count, 0);
 
+/** Counts the changes of a write. The two entries of a move are one. @param {Item} item */
+const changesIn = (item) => sumOf(objectActions(item)) -
+  Math.min(Number(item.moves ?? 0), Number(item.actions?.ip_allocated ?? 0));
+
+/** Describes a move, or returns null. A filter may have left only one of its two entries. */
+function moveSummary(/** @type {Item} */ item) {
+  const {predecessor: from = item, successor: to = item, changes, details = ''} = item;
+  if ((item.predecessor ?? item.successor)?.cause !== 'move') return null;
+  const holder = item.successor ? movedHolder(details) : ['hostname', 'name'].map(
+      (field) => changes?.find((one) => one.field === field)?.new).find(Boolean);
+  const count = changesIn(item);
+  const what = count > 1 ? `${counted(count, 'host')}, including ${holder || 'one'}` :
+    holder || 'a host';
+  return [`Moved ${what} from `, from.name ? make('span', {class: 'mono'}, from.name) :
+    'another address', ' to ', to.name ? objectLink(to) : 'another address'];
+}
+
 /** Describes a write, such as "Created 2 networks and allocated 1,000 addresses". */
 function summary(/** @type {Item} */ item, isBrief = false) {
   const actions = objectActions(item);
   const isUndo = Boolean(item.actions?.write_undone);
+  const move = moveSummary(item);
+  if (move) return move;
   if (Number(item.count ?? 1) === 1 || actions.length === 0 || item.isRename)
     return sentence(item, isBrief);
   if (isUndo && sumOf(actions) === 1 && actions[0].name === item.action)
     return ['Undid a change: ', ...sentence(item, isBrief)];
-  if (item.movedFrom) {
-    const [{count}] = actions;
-    const what = count > 1 ? `${counted(count, 'host')}, including ${item.holder || 'one'}` :
-      item.holder || 'a host';
-    return [`Moved ${what} from `, make('span', {class: 'mono'}, item.movedFrom), ' to ',
-      objectLink(item)];
-  }
   // The item is one of the write's history entries. If that entry is the main change, the summary
   // uses the entry's own sentence.
   const isNamed = !isUndo && actions[0].name === item.action && actions[0].count === 1;
@@ -165,29 +178,6 @@ function summary(/** @type {Item} */ item, isBrief = false) {
 }
 
 /**
- * Returns the item as a move if its write has released the same hosts that it has allocated.
- * @param {Item} item
- * @param {import('../core/api.js').Query} query
- * @returns {Promise<Item>}
- */
-async function asMove(item, query) {
-  /** @type {(Item & {after: Api.Allocation})[][]} */
-  const [made, ended] = await Promise.all(['ip_allocated', 'ip_released'].map(async (action) =>
-    (await read('history', {...query, revision: item.revision, action, objects: 'true',
-      limit: entriesPageSize})).data));
-  const identityOf = (/** @type {{after: Api.Allocation | null}} */ {after: host}) =>
-    (host ? hostName(host) || host.metadata?.mac || host.description : null);
-  const [now, before] = [made, ended].map((list) => list.map(identityOf));
-  // A host without a name or a MAC address has moved only if its allocation came first.
-  const isUnknown = now.includes(null) || (now.includes('') && item.action !== 'ip_allocated');
-  if (now.length === 0 || isUnknown || String(now.toSorted()) !== String(before.toSorted()))
-    return item;
-  const {resource, name} = made[made.length - 1];
-  const holder = now.at(-1) ?? '';
-  return {...item, resource, name, holder, movedFrom: ended[before.lastIndexOf(holder)].name};
-}
-
-/**
  * Returns the item with the history entry of the write's main object, so that the summary can name
  * that object. The API represents a write by its first entry, which is not always the main one. For
  * example, the deletion of a network begins with entries for its hosts.
@@ -196,10 +186,8 @@ async function asMove(item, query) {
  * @returns {Promise<Item>}
  */
 async function withMainEntry(item, query) {
-  const {actions, count, revision, changes} = item;
-  if (actions?.write_undone) return item;
-  if (actions?.ip_allocated === actions?.ip_released && count === 2 * Number(actions?.ip_released))
-    return asMove(item, query);
+  const {actions, revision, changes} = item;
+  if (actions?.write_undone || item.moves) return item;
   // A filter can hide the entry of a renamed label, and leave those of the objects that use it.
   if (objectActions(item).every(({verb}) => verb === 'updated') && (actions?.label_updated ||
       changes?.some(({field}) => /^(tags|metadata\.(site|tenant|role|vlan_group))$/.test(field)))) {
@@ -331,7 +319,7 @@ async function undo(shown, verb) {
   const report = trial.data;
   const outlook = text('', await explainUndo(report));
   for (const line of warningLines(undoWarnings(trial))) outlook.appendChild(line);
-  const count = report.objects.length;
+  const count = report.objects.length - Number(item.moves ?? 0);
   const title = count > 1 ? `Undo ${counted(count, 'change')}` : 'Undo this change';
   const done = await ask(title, count > 1 ? title : verb, [],
       (_, once) => write('POST', path, body, once), {subtitle, vrf, isDanger: body.force,
@@ -343,9 +331,9 @@ async function undo(shown, verb) {
 /** @param {Item} item @param {boolean} isWhole whether the item covers the complete write */
 function undoButton(item, isWhole) {
   const actions = objectActions(item);
-  const isRemoval = actions.length > 0 &&
+  const isRemoval = actions.length > 0 && !item.moves &&
     actions.every(({verb}) => ['released', 'deleted'].includes(verb));
-  const [verb, count] = [isRemoval ? 'Restore' : 'Undo', sumOf(actions)];
+  const [verb, count] = [isRemoval ? 'Restore' : 'Undo', changesIn(item)];
   const button = make('button', {class: 'plain revert', 'data-writes': needToUndo(item),
     onclick: () => undo(item, verb)}, icon('undo'),
   count > 1 && isWhole ? `${verb} ${numberText(count)}` : verb);
@@ -363,15 +351,16 @@ function undoButton(item, isWhole) {
 }
 
 /**
- * Appends the items of a response, and a button that reads the next page.
+ * Appends the items of a response, and a button that reads the next page. The last page ends with
+ * its warnings, which say that older changes have expired.
  * @param {Element} list
  * @param {import('../core/api.js').Answer<Item[]>} answer
  * @param {(item: Item) => Element} draw
  * @param {(button: Element) => Element} wrap makes the button a valid child of the list
  */
-function appendPage(list, {data, next}, draw, wrap) {
+function appendPage(list, {data, next, warnings}, draw, wrap) {
   list.append(...data.map(draw));
-  if (!next) return;
+  if (!next) return void list.append(...warnings.map((text) => wrap(make('span', {}, text))));
   const more = list.appendChild(wrap(make('button', {class: 'link', onclick: async () => {
     const page = await readNext(next);
     if (!more.isConnected) return;
@@ -474,8 +463,8 @@ export async function showChanges(element, query, {at = '', limit} = {}) {
     'aria-label': 'Changes', 'data-query': key});
   const note = (/** @type {Node | string} */ content) =>
     make('div', {class: 'last quiet', role: 'row'}, make('span', {role: 'cell'}, content));
-  appendPage(list, limit ? {...answer, next: null} : answer, draw, note);
-  if (!list.firstChild) list.append(note('No changes were found.'));
+  if (answer.data.length === 0) list.append(note('No changes were found.'));
+  appendPage(list, limit ? {...answer, next: null, warnings: []} : answer, draw, note);
   if (old) old.replaceWith(list);
   else element.append(list);
 }

@@ -4,6 +4,12 @@
 /** Removes the ID of a restored object. @param {string} details */
 export const withoutNewId = (details) => details.replace(/ as [a-z]+-\d+$/, '');
 
+/** Returns the name of the host in the release of a move. @param {string} details */
+export const movedHolder = (details) => /^\S+ \S+ in \S+ \(.*?\) for (.*)$/.exec(details)?.[1];
+
+/** Removes the ID from the release of a move. @param {string} details */
+export const withoutSuccessor = (details) => details.replace(/ \(moved to alloc-\d+\)/, '');
+
 /** Removes the network of an address and the domain of its hostname. @param {string} details */
 export const briefAllocation = (details) => details.replace(/ in [\da-f.:]+\/\d+/, '')
     .replace(/( for [\w-]+)(\.[a-z][\w-]*){2,}(?=$|:)/i, '$1');

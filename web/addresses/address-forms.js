@@ -9,8 +9,8 @@ import {unitOf} from '../networks/capacity.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
 const [{Objection, ask, dryRunWarnings, form, reviewedWrite, withoutWarnings}, {checkGateway},
-  {ifUnchanged}] = await Promise.all(
-    [screenOf('forms/dialogs'), screenOf('addresses/gateway-offer'), screenOf('forms/changed')]);
+  {ifUnchanged}, {followHost}] = await Promise.all([screenOf('forms/dialogs'),
+  screenOf('addresses/gateway-offer'), screenOf('forms/changed'), screenOf('core/names')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
 
@@ -243,18 +243,26 @@ export const allocateFrom = (network, {id, start, end, reason, tags}) =>
  * @param {(result: Api.Allocation | null) => void} done
  */
 export function allocationForm(version, done) {
-  const path = `allocations/${version.data.id}`;
+  // After a conflict, `version` can be that of the host's new allocation.
+  const path = () => `allocations/${version.data.id}`;
+  const current = async () => await followHost(version.data.id) ?? read(path());
+  /** @param {unknown} error */
+  const failed = async (error) => {
+    if (error instanceof Refusal && error.reason === 'ALREADY_RELEASED' &&
+        await followHost(version.data.id))
+      throw new Refusal(412, 'PRECONDITION_FAILED', error.message);
+    return explain(error, false);
+  };
   const fields = withMetadata([textField('hostname', 'Hostname'), nameField, macField,
     textField('description', 'Description'),
     ...furtherFields({name: 'expires_at', label: 'Lease ends', type: 'datetime-local',
       of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')}),
   ], 'allocation', version.data);
-  return form({button: 'Save', fields, version, done, current: () => read(path),
+  return form({button: 'Save', fields, version, done, current,
     said: (one) => `Saved ${one.ip}.`, act: async (values, once) => {
       const body = patchOf(values, version.data, fields);
       Object.assign(body, overridesOf(body, once.accepted));
-      return (await reviewedWrite('PATCH', path, body, once)
-          .catch((error) => explain(error, false))).data;
+      return (await reviewedWrite('PATCH', path(), body, once).catch(failed)).data;
     }});
 }
 

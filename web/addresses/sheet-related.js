@@ -2,7 +2,7 @@
 // the state of the DNS and DHCP synchronizers, and the history. This data is read after the panel
 // has opened, so it does not delay the panel.
 import {maskOf} from '../core/addresses.js';
-import {Refusal, isPast, read} from '../core/api.js';
+import {Refusal, isPast, read, screenOf} from '../core/api.js';
 import {attributeName} from '../core/custom-fields.js';
 import {copy, fill, hostName, localTime, make} from '../core/elements.js';
 import {lastHealth} from '../shell/health.js';
@@ -10,8 +10,11 @@ import {prefixOfNetwork} from '../networks/network-columns.js';
 import {linkTo} from '../core/place.js';
 import {addressLink, iconButton, pairs, stateBadge, timeAgo} from '../core/widgets.js';
 
+const {allocationsOfHost} = await screenOf('core/names');
+
 const othersMax = 10;
 const changesMax = 5;
+const entriesPerChangeMax = 3; // The undo of a move has the most.
 const holdersMax = 10;
 const keptMs = 10_000; // Live updates reuse the data of an unchanged address for this long.
 
@@ -46,26 +49,54 @@ async function readOthers(vrf, allocation) {
       .filter((one) => one.id !== id).slice(0, othersMax);
 }
 
+/** @typedef {Api.HistoryItem & {isElsewhere?: boolean, formerAddress?: string}} Change */
+
 /**
- * Reads the changes of an address. Those of its host count too if they were made in another VRF.
+ * Leaves one entry of a move or an undo, which is the one that creates the host's new allocation.
+ * @param {Change[]} changes
+ * @param {Change[]} own those that are about the host
+ * @returns {Change[]}
+ */
+function withOneLineEach(changes, own) {
+  const isOwn = (/** @type {Change} */ one) => own.some(({event_id: id}) => id === one.event_id);
+  const ownOf = (/** @type {Change} */ {revision}, /** @type {string} */ action) =>
+    own.find((one) => one.revision === revision && one.action === action);
+  return changes.filter((one) => one.action !== 'restored' &&
+      !(one.action === 'ip_released' && isOwn(one) && ownOf(one, 'ip_allocated')))
+      .map((one) => (one.predecessor && isOwn(one) ?
+        {...one, formerAddress: ownOf(one, 'ip_released')?.name} : one));
+}
+
+/**
+ * Reads the changes of an address. Those of its host count too if they were made at another address
+ * or in another VRF.
  * @param {string} vrf
  * @param {Api.AddressInfo} data
- * @returns {Promise<(Api.HistoryItem & {isElsewhere?: boolean})[]>}
+ * @returns {Promise<Change[]>}
  */
 async function readChanges(vrf, {ip, allocation, history}) {
   const host = allocation ?? history[0];
-  const query = {objects: 'true', limit: changesMax};
+  const query = {objects: 'true', limit: entriesPerChangeMax * changesMax};
   // The changes of enclosing networks would displace those of a host.
-  /** @type {Api.HistoryItem[]} */
+  /** @type {Change[]} */
   const here = await listOf(
       read('history', {ip, vrf, enclosing: allocation ? undefined : 'true', ...query}));
-  if (!host || here.some((one) => one.resource === host.id && one.action === 'ip_allocated'))
-    return here;
-  /** @type {Api.HistoryItem[]} */
-  const own = await listOf(read('history', {resource: host.id, ...query}));
-  return [...here, ...own.filter(({event_id: id}) => !here.some((one) => one.event_id === id))
-      .map((one) => ({...one, isElsewhere: true}))]
-      .sort((a, b) => Number(b.revision) - Number(a.revision)).slice(0, changesMax);
+  const isAllHere = !host || here.some((one) =>
+    one.resource === host.id && one.action === 'ip_allocated' && !(allocation && one.predecessor));
+  /** @type {Change[]} */
+  const own = isAllHere ? [] :
+    await listOf(read('history', {resource: host.id, host: allocation ? 'true' : '', ...query}));
+  const all = [...here, ...own.filter(({event_id: id}) => !here.some((one) => one.event_id === id))
+      .map((one) => ({...one, isElsewhere: true}))];
+  return withOneLineEach(all, own).sort((a, b) => Number(b.revision) - Number(a.revision))
+      .slice(0, changesMax);
+}
+
+/** Returns the earlier allocations of the address that belong to other hosts. */
+async function readHolders(/** @type {Api.AddressInfo} */ {allocation, history}) {
+  const earlier = history.filter(({id}) => id !== allocation?.id);
+  const own = allocation && earlier.length > 0 ? (await allocationsOfHost(allocation.id)).all : [];
+  return earlier.filter(({id}) => !own.includes(id)).slice(0, holdersMax);
 }
 
 /** Returns the `dhcp.dns` that an IPv4 network has or inherits. @param {Api.Network} network */
@@ -134,9 +165,13 @@ function synchronizers(vrf, {hostname, mac}) {
 
 /**
  * Describes a change in a short phrase. It omits the address, because the panel already shows it.
- * @param {Api.HistoryItem} item
+ * @param {Change} item
  */
-function phraseOf({action, kind, name, changes}) {
+function phraseOf({action, kind, name, changes, predecessor, successor, formerAddress}) {
+  const from = predecessor?.cause === 'move' ? predecessor.name : formerAddress;
+  if (from) return `moved it from ${from} to ${name}`;
+  if (predecessor) return predecessor.cause === 'move' ? `moved it to ${name}` : 'restored it';
+  if (successor) return `moved it from ${name} to ${successor.name ?? 'another address'}`;
   const verb = action.replace(/^[a-z]+_/, '').replaceAll('_', ' ');
   if (kind === 'reservation') return `${verb} a reservation`;
   const fields = (changes ?? []).map(({field}) =>
@@ -162,8 +197,8 @@ export class Related {
     this.element = make('div', {class: 'related'});
     this.key = '';
     this.readAt = 0;
-    /** @type {Promise<[Other[], Awaited<ReturnType<typeof readChanges>>, string]>} */
-    this.reading = Promise.resolve([[], [], '']);
+    /** @type {Promise<[Other[], Change[], string, Api.Allocation[]]>} */
+    this.reading = Promise.resolve([[], [], '', []]);
     /** @type {(() => Promise<void>) | null} */
     this.redraw = null;
     // The health check reads the states of the synchronizers.
@@ -180,7 +215,7 @@ export class Related {
     if (key !== this.key || Date.now() > this.readAt + keptMs) {
       [this.key, this.readAt] = [key, Date.now()];
       this.reading = Promise.all([readOthers(vrf, host), isPast() ? [] : readChanges(vrf, data),
-        network ? readNameServers(network) : '']);
+        network ? readNameServers(network) : '', readHolders(data)]);
     }
     this.redraw = () => this.draw(vrf, data, host);
     await this.redraw();
@@ -189,16 +224,16 @@ export class Related {
   /** @param {string} vrf @param {Api.AddressInfo} data @param {Api.Allocation} host */
   async draw(vrf, {ip, allocation, history, network}, host) {
     const {key} = this;
-    const [others, changes, nameServers] = await this.reading;
+    const [others, changes, nameServers, holders] = await this.reading;
     if (key !== this.key) return;
-    const holders = history.filter(({id}) => id !== allocation?.id).slice(0, holdersMax);
     const section = (/** @type {string} */ title, /** @type {Node[]} */ lines) =>
       lines.length > 0 && make('section', {'aria-label': title}, make('h3', {}, title), ...lines);
     const line = (/** @type {Node | string} */ what, /** @type {string} */ note, title = '') =>
       make('div', {class: 'line'}, make('span', {class: 'cut', title: title || null}, what),
           make('span', {class: 'push quiet small state'}, note));
     const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 10) : '');
-    const about = changes.some((one) => one.isElsewhere) ? host.id : ip;
+    const about = changes.some((one) => one.isElsewhere || (allocation && one.predecessor)) ?
+      host.id : ip;
     const fresh = make('div', {}, network && settings(ip, network, nameServers),
         section(allocation ? 'Other addresses of this host' : 'The last holder now has',
             others.map((one) => line(addressLink(one.ip, one.vrf), one.vrf !== vrf ?

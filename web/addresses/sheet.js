@@ -10,10 +10,11 @@ import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tena
   vrfTag, withLinks} from '../core/widgets.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
-const [{Panel}, forms, {Related, holderName}, {unlessKept}] = await Promise.all([
+const [{Panel}, forms, {Related, holderName}, {unlessKept}, {followHost}] = await Promise.all([
   screenOf('core/panel'), screenOf('addresses/address-forms'), screenOf('addresses/sheet-related'),
-  screenOf('forms/unsaved'), screenOf('networks/network-forms'), screenOf('networks/resize'),
-  screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('map/map-input')]);
+  screenOf('forms/unsaved'), screenOf('core/names'), screenOf('networks/network-forms'),
+  screenOf('networks/resize'), screenOf('forms/dialogs'), screenOf('forms/fields'),
+  screenOf('map/map-input')]);
 
 const day = (/** @type {string | null | undefined} */ time) =>
   (time ? localTime(time).slice(0, 16) : '');
@@ -136,10 +137,16 @@ export class Sheet extends Panel {
    * Updates the panel above an open form, whose entries a live update must not replace.
    * @param {Api.AddressInfo} data @param {import('../core/elements.js').Child} note
    */
-  updateHead(data, note) {
-    const head = this.head(data, data.allocation?.id === this.editedId ? note :
-      make('p', {class: 'warn', role: 'status'},
-          'The allocation in the form below has ended, so it can no longer be saved.'));
+  async updateHead(data, note) {
+    if (data.allocation?.id !== this.editedId) {
+      const host = (await followHost(this.editedId))?.data;
+      if (!this.isEdited || this.ip !== data.ip) return;
+      if (!host || host.id !== data.allocation?.id)
+        note = make('p', {class: 'warn', role: 'status'}, host ?
+          `The host in the form below has moved to ${host.ip}, and will be saved there.` :
+          'The allocation in the form below has ended, so it can no longer be saved.');
+    }
+    const head = this.head(data, note);
     const shown = this.element.querySelector('.sheet-head');
     if (shown?.textContent === head.textContent) return;
     const hadFocus = shown?.contains(document.activeElement);
@@ -266,7 +273,8 @@ export class Sheet extends Panel {
     this.editedId = version.data.id;
     const form = forms.allocationForm(version, async (result) => {
       await this.stopEditing();
-      if (result) await this.actions.changed();
+      if (result && result.ip !== this.ip) location.hash = `#/find/${result.id}`;
+      else if (result) await this.actions.changed();
     });
     fill(this.body, form);
     const [hostname, name] = form.querySelectorAll('input');

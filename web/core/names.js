@@ -96,3 +96,26 @@ export async function nameObjects(result, path, body) {
     ...conflicts.slice(0, namedMax).map((one) => rewrite(one, 'summary')),
     ...lists.flatMap((list) => list.slice(0, namedMax).map((_, i) => rewrite(list, i)))]);
 }
+
+/**
+ * Returns the IDs of the allocations that a host has had through moves and undos.
+ * @param {string} id of one of them
+ */
+export async function allocationsOfHost(id) {
+  /** @type {Api.HistoryItem[]} */
+  const items = (await read('history', {resource: id, host: 'true', limit: 1000,
+    action: 'ip_allocated,ip_released,ip_expired'})).data;
+  const all = [...new Set(items.map(({resource}) => resource))];
+  return {all, active: all.filter((one) =>
+    items.find(({resource}) => resource === one)?.action === 'ip_allocated')};
+}
+
+/**
+ * Reads the allocation that the host has now, or returns null unless it has exactly one.
+ * @param {string} id of an allocation that may have ended
+ * @returns {Promise<import('./api.js').Answer<Api.Allocation> | null>}
+ */
+export async function followHost(id) {
+  const {active} = await allocationsOfHost(id);
+  return active.length === 1 ? read(`allocations/${active[0]}`) : null;
+}

@@ -9,10 +9,14 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/warnings.hpp"
 #include "api/history/history_feed.hpp"
 #include "api/history/history_items.hpp"
+#include "api/history/host_links.hpp"
 #include "api/query/pages.hpp"
+#include "ipam/model/addresses/observation.hpp"
 #include "ipam/model/records/audit_actions.hpp"
+#include "ipam/model/released_text.hpp"
 
 namespace api {
 namespace {
@@ -78,7 +82,8 @@ class HistoryPage {
   // Reads the page of the entries that are older than `before`.
   Task<http::Response> read(Steps& steps, ipam::AuditId before) {
     HistoryFilter& filter = wanted_.filter;
-    if (auto refusal = filter.resolve(steps.state())) co_return *std::move(refusal);
+    auto refusal = co_await resolve_filter(steps, filter);
+    if (refusal) co_return *std::move(refusal);
     http::Response response = list_head(steps.view().applied);
     const ipam::Counters counters = steps.state().counters();
     ipam::AuditId oldest = counters.audit_cut.id + 1;
@@ -93,7 +98,7 @@ class HistoryPage {
     for (std::uint64_t count = std::min<std::uint64_t>(wanted_.limit + 1, list_objects_max);
          before > oldest; count = list_objects_max) {
       const ipam::AuditQuery query = entries_query(steps.state(), oldest, before, count);
-      auto audit = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+      auto audit = co_await ask_for_entries(steps, query);
       const auto second = filter.with_enclosing ? enclosing_search(query) : std::nullopt;
       if (second) {
         const auto networks = co_await steps.ask<std::vector<ipam::AuditEntry>>(*second);
@@ -108,12 +113,54 @@ class HistoryPage {
     if (has_more_)
       response.headers.push_back(
           next_page_link(wanted_.request, ipam::to_string(items_.back().entry.audit.id)));
+    if (filter.host.size() == host_allocations_max)
+      add_warning(response, "LONG_HISTORY",
+                  fmt::format("Only {} allocations of this host are listed. For the others, read "
+                              "the history of the oldest or newest one.",
+                              host_allocations_max));
+    co_await warn_of_expired_changes(steps, oldest, response);
     auto rendering = render_history(steps, wanted_, std::move(items_));
     response.body = co_await rendering;
     co_return response;
   }
 
  private:
+  // The index finds the entries of one resource, so a host needs a query for each allocation.
+  Task<std::vector<ipam::AuditEntry>> ask_for_entries(Steps& steps, ipam::AuditQuery query) const {
+    using Entries = std::vector<ipam::AuditEntry>;
+    if (!wanted_.filter.is_of_host) co_return co_await steps.ask<Entries>(query);
+    Entries newest;
+    for (const ipam::AllocationId id : wanted_.filter.host) {
+      query.resource = to_string(id);
+      Entries own = co_await steps.ask<Entries>(query);
+      std::ranges::move(own, std::back_inserter(newest));
+      std::ranges::sort(newest, std::greater<>(), &ipam::AuditEntry::id);
+      if (newest.size() > query.limit) newest.resize(query.limit);
+    }
+    co_return newest;
+  }
+
+  // The indexes forget the places of expired versions, so nothing shows which entries would match.
+  Task<> warn_of_expired_changes(Steps& steps, ipam::AuditId oldest, http::Response& response) {
+    const HistoryFilter& filter = wanted_.filter;
+    if (has_more_ || !filter.depends_on_place()) co_return;
+    const ipam::RevisionQuery present{steps.view().applied};
+    const auto history = co_await steps.ask<ipam::KnownRevision>(present);
+    const ipam::Revision last = history.oldest;
+    if (!last || filter.revision > last || object_created_in_ > last) co_return;
+    const ipam::AuditQuery query{.limit = 1, .from = oldest, .is_oldest_first = true};
+    const auto first = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+    if (first.empty() || first.front().revision > last) co_return;
+    const bool is_limited = filter.caller.is_limited();
+    const ipam::RevisionQuery expired{last};
+    const auto known = co_await steps.ask<ipam::KnownRevision>(expired);
+    const std::string day = ipam::date_text(ipam::day_of(known.time));
+    add_warning(response, "HISTORY_EXPIRED",
+                fmt::format("Older changes may be missing, because the history up to {0} has "
+                            "expired. `ipam history --until {0}` lists their audit entries{1}.",
+                            day, is_limited ? " for somebody who may read all VRFs" : ""));
+  }
+
   std::optional<ipam::AuditPlacesQuery> places(const ipam::StateMachine& state) const {
     const HistoryFilter& filter = wanted_.filter;
     ipam::AuditPlacesQuery places{.prefix = filter.prefix};
@@ -153,7 +200,9 @@ class HistoryPage {
       // The search ends at the entry that created the network, because no older entry can concern
       // that network.
       const bool is_last = entry.id == filter.object && entry.audit.action == "network_created";
-      if (filter.may_match(entry) && filter.matches(entry) && !add(std::move(entry))) return false;
+      const bool is_match = filter.may_match(entry) && filter.matches(entry);
+      if (is_last && is_match) object_created_in_ = entry.audit.revision;
+      if (is_match && !add(std::move(entry))) return false;
       if (is_last) return false;
     }
     return true;
@@ -173,6 +222,8 @@ class HistoryPage {
     ++counted_;
     if (entry.has_versions) ++compared_;
     if (is_by_write_) ++items_.back().counts[entry.audit.action];
+    if (is_by_write_ && entry.audit.action == "ip_released" && ipam::successor_id(entry.audit))
+      ++items_.back().moves;
     items_.back().entry = std::move(entry);
     return true;
   }
@@ -183,6 +234,7 @@ class HistoryPage {
   bool has_more_ = false;
   std::uint64_t counted_ = 0;
   std::uint64_t compared_ = 0;
+  ipam::Revision object_created_in_;  // This is set if the search has reached a network's creation.
   std::vector<HistoryItem> items_;
 };
 
@@ -245,7 +297,7 @@ Routes history_routes() {
        .traits = Trait::reads_data,
        .parameters = {"limit", "cursor", "resource", "ip", "within", "vrf", "actor", "revision",
                       "order", "since", "until", "action", "site", "tenant", "q", "objects",
-                      "group", "enclosing"},
+                      "group", "enclosing", "host"},
        .filters = {"action", "site", "tenant"},
        .group = "changes",
        .summary = "List changes with their old and new values",

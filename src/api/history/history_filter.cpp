@@ -48,6 +48,11 @@ std::optional<http::Response> read_history_place(const Query& query, HistoryFilt
       return invalid_parameter(fmt::format(
           "resource must be an id such as net-1 or alloc-7, not {}", quoted(*resource)));
   }
+  const auto is_of_host = query.boolean("host");
+  if (!is_of_host) return is_of_host.error();
+  if (*is_of_host && (!filter.object || filter.object->kind != ipam::ObjectKind::allocation))
+    return invalid_parameter("host needs a resource that is an allocation, such as alloc-7");
+  filter.is_of_host = *is_of_host;
   if (const std::string* within = query.find("within")) {
     const auto prefix = parse_cidr_or_address(*within);
     if (!prefix) return invalid_cidr(prefix.error());
@@ -110,12 +115,21 @@ std::optional<http::Response> HistoryFilter::resolve(const ipam::StateMachine& s
   return std::nullopt;
 }
 
+bool HistoryFilter::is_about_object(const HistoryEntry& entry) const {
+  return entry.id == object || (entry.id && entry.id->kind == ipam::ObjectKind::allocation &&
+                                host.contains(ipam::AllocationId(entry.id->number)));
+}
+
 bool HistoryFilter::may_match(const HistoryEntry& entry) const {
   const ipam::AuditEntry& audit = entry.audit;
   return (!actor || *actor == audit.user) && among(actions, audit.action) &&
-         (!object || entry.id == object || is_of_network()) &&
+         (!object || is_about_object(entry) || is_of_network()) &&
          (message_texts.empty() ||
           ipam::AuditQuery{.message_texts = message_texts}.matches_message(audit.message));
+}
+
+bool HistoryFilter::depends_on_place() const {
+  return caller.is_limited() || vrf || prefix || !labels.is_empty() || is_of_network();
 }
 
 bool HistoryFilter::needs_versions(const HistoryEntry& entry) const {
@@ -148,7 +162,7 @@ bool HistoryFilter::matches(const HistoryEntry& entry) const {
   };
   return (may_see_change(caller, change) || entry.audit.action == ipam::gap_end_action) &&
          (!vrf || change.vrf_before == vrf || change.vrf_after == vrf) &&
-         (!object || entry.id == object || either(is_in_network)) &&
+         (!object || is_about_object(entry) || either(is_in_network)) &&
          (!prefix || either(is_in_prefix) || either(encloses_prefix)) &&
          (labels.is_empty() || has_wanted_labels(labels, change.before, entry.network_before) ||
           has_wanted_labels(labels, change.after, entry.network_after));

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,13 @@
 #include "ipam/model/history.hpp"
 
 namespace api {
+
+// Another allocation of the same host (host_links.hpp).
+struct HostLink {
+  ipam::AllocationId id;
+  bool is_move = false;   // Otherwise, an undo made the link.
+  std::string name = {};  // This is its address, unless its versions have expired.
+};
 
 // An audit entry, together with the data that has been read about the changed object.
 struct HistoryEntry {
@@ -27,6 +35,7 @@ struct HistoryEntry {
   // The object's network before and after the write. These are read only if a filter or the
   // response needs them.
   std::optional<ipam::Network> network_before = {}, network_after = {};
+  std::optional<HostLink> predecessor = {}, successor = {};  // Only the response needs them.
 };
 
 // Returns true if the action changes a network. Alerts name a network without changing it.
@@ -34,6 +43,8 @@ inline bool is_network_change(std::string_view action) { return action.starts_wi
 
 struct HistoryFilter {
   std::optional<ipam::ObjectId> object;
+  bool is_of_host = false;             // `object` is an allocation, and stands for its host.
+  std::set<ipam::AllocationId> host;   // resolve_filter() sets this if `is_of_host`.
   std::optional<ipam::Prefix> prefix;  // A single address is stored as a /32 or /128.
   bool with_enclosing = false;         // Changes of the networks around `prefix` match too.
   std::optional<ipam::VrfReference> vrf_reference;
@@ -52,8 +63,11 @@ struct HistoryFilter {
   std::optional<http::Response> resolve(const ipam::StateMachine& state);
 
   bool is_of_network() const { return object && object->kind == ipam::ObjectKind::network; }
+  bool is_about_object(const HistoryEntry& entry) const;
   // Returns false if the audit entry alone shows that the change does not match.
   bool may_match(const HistoryEntry& entry) const;
+  // Returns true if matches() depends on the versions of some objects.
+  bool depends_on_place() const;
   // Returns true if matches() depends on the versions of the entry's object.
   bool needs_versions(const HistoryEntry& entry) const;
   // REQUIRES: may_match(entry), and the entry has its versions if they are needed.

@@ -7,9 +7,11 @@
 #include "api/catalog/catalog_json.hpp"
 #include "api/core/records/record_json.hpp"
 #include "api/core/render.hpp"
+#include "api/history/host_links.hpp"
 #include "api/history/object_changes.hpp"
 #include "ipam/gap.hpp"
 #include "ipam/model/records/audit_actions.hpp"
+#include "ipam/model/released_text.hpp"
 
 namespace api {
 namespace {
@@ -138,10 +140,19 @@ bool may_read_details(const Caller& caller, const HistoryEntry& entry) {
   const std::string& action = entry.audit.action;
   if (!caller.is_limited() || ipam::is_discovery_action(action) || action == ipam::gap_end_action)
     return true;
-  if (entry.id && entry.id->kind == ipam::ObjectKind::allocation) return true;
+  if (entry.id && entry.id->kind == ipam::ObjectKind::allocation)
+    return entry.successor || !ipam::successor_id(entry.audit);
   if (!is_threshold_action(action) || !entry.change.after) return false;
   const auto* const network = std::get_if<ipam::Network>(&*entry.change.after);
   return network != nullptr && caller.may_see(network->vrf);
+}
+
+void write_host_link(JsonWriter& json, const HostLink& link) {
+  json.begin_object();
+  json.id("resource", link.id);
+  if (!link.name.empty()) json.text("name", link.name);
+  json.text("cause", link.is_move ? "move" : "undo");
+  json.end_object();
 }
 
 void write_history_item(JsonWriter& json, const HistoryItem& item, const HistoryRequest& wanted) {
@@ -160,6 +171,15 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
     json.text("name", ipam::display_name(*object));
   if (may_read_details(wanted.filter.caller, entry)) json.text("details", audit.details);
   if (!audit.message.empty()) json.text("message", audit.message);
+  if (entry.predecessor) {
+    json.key("predecessor");
+    write_host_link(json, *entry.predecessor);
+  }
+  if (entry.successor) {
+    json.key("successor");
+    write_host_link(json, *entry.successor);
+  }
+  if (item.moves > 0) json.count("moves", item.moves);
   json.key("changes");
   if (!entry.is_known)
     json.null();
@@ -181,6 +201,14 @@ std::string event_id_of(const ipam::AuditEntry& entry) {
   // equal that of the first write that was lost in the restore.
   const bool is_reused = entry.action == ipam::gap_begin_action;
   return fmt::format("rev-{}-audit-{}", is_reused ? 0 : entry.revision.value(), entry.id.value());
+}
+
+Task<std::optional<http::Response>> resolve_filter(Steps& steps, HistoryFilter& filter) {
+  if (filter.is_of_host) {
+    const ipam::AllocationId start(filter.object.value().number);
+    filter.host = co_await allocations_of_host(steps, filter.caller, start);
+  }
+  co_return filter.resolve(steps.state());
 }
 
 Task<ipam::AuditId> find_entry_since(Steps& steps, ipam::TimeMs since) {
@@ -217,6 +245,7 @@ Task<std::string> render_history(Steps& steps, const HistoryRequest& wanted,
     if (begin > 0) co_await steps.yield();
     std::vector<HistoryEntry*> entries;
     for (std::size_t i = begin; i < end; ++i) entries.push_back(&items[i].entry);
+    co_await read_links(steps, wanted.filter.caller, entries);
     auto reading = read_history_versions(steps, wanted, std::move(entries));
     co_await reading;
     for (std::size_t i = begin; i < end; ++i) write_history_item(json, items[i], wanted);

@@ -36,7 +36,11 @@ struct HistoryItem {
   // Maps each action to the number of matching entries in the write. It is filled only with
   // group=write.
   std::map<std::string, std::uint64_t> counts = {};
+  std::uint64_t moves = 0;  // This counts the releases of moved hosts among those entries.
 };
+
+// Looks up the VRF and the host of the filter. Returns an error response if the VRF is unknown.
+Task<std::optional<http::Response>> resolve_filter(Steps& steps, HistoryFilter& filter);
 
 // Returns the entry's event ID, such as "rev-71204-audit-812". The ID is unique within this
 // database.

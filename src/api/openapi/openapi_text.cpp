@@ -587,6 +587,8 @@ const FieldText parameters[] = {
      "Add the object before and after each change, and its network", "true"},
     {"enclosing", R"({"type":"boolean","default":false})",
      "Add the changes of the networks around ip or within, including deleted ones", "true"},
+    {"/history host", R"({"type":"boolean","default":false})",
+     "Add the other allocations of the host whose allocation is the resource", "true"},
     {"/history group", R"({"type":"string","enum":["entry","write"],"default":"entry"})",
      "With write, return one item for each write, with the number of its entries", R"("write")"},
     {"X-Ipam-Message", R"({"type":"string"})",

@@ -127,6 +127,7 @@ base::Result<base::Ok, CommandError> Client::read_pages(const ListRequest& reque
     if (!cursor.empty()) page.emplace_back("cursor", cursor);
     auto answer = exchange(make_get(request.path, page));
     if (!answer) return base::fail(answer.error());
+    note_warning(*answer);
     const std::string& body = answer->body;
     if (!body.starts_with('[') || !body.ends_with(']')) return base::fail(not_ipam());
     const std::string_view objects = std::string_view(body).substr(1, body.size() - 2);

@@ -25,6 +25,7 @@ constexpr std::uint64_t history_limit_default = 50;
 // The number of audit entries to search for the user's last write. One is not enough, because a
 // write can also produce entries that cannot be undone, such as a crossed utilization threshold.
 constexpr std::uint64_t entries_searched_for_last_write = 1000;
+constexpr std::uint64_t namesakes_listed_max = 10;
 constexpr std::size_t undo_rows_on_terminal_max = 20;
 
 // Returns true if the row of a created or deleted object makes this field needless.
@@ -40,9 +41,24 @@ bool is_evident(const boost::json::object& item, const std::string& key, const s
       base::split(name, " -"), std::string_view(value)) > 0);
 }
 
+// Says where a host came from or went to. Its values were copied, so they are not listed again.
+std::string link_line(const boost::json::object& item) {
+  for (const bool is_earlier : {true, false}) {
+    const boost::json::value& link = client::member(item, is_earlier ? "predecessor" : "successor");
+    if (!link.is_object()) continue;
+    const std::string id = text_of(link, "resource");
+    if (text_of(link, "cause") != "move")
+      return fmt::format("restored {} {}", is_earlier ? "from" : "as", id);
+    return fmt::format("moved {} {}", is_earlier ? "from" : "to",
+                       joined({text_of(link, "name"), "(" + id + ")"}, " "));
+  }
+  return "";
+}
+
 // Returns one line for each changed field. The fields of a created or deleted object share a line.
 // A VRF that has been deleted keeps its ID.
 std::string change_lines(const boost::json::object& item, const VrfNames& vrfs) {
+  if (const std::string link = link_line(item); !link.empty()) return printable(link);
   const std::string action = text_of(item, "action");
   const bool is_new = action.ends_with("_created") || action == "ip_allocated";
   const bool is_deleted = action.ends_with("_deleted");
@@ -104,19 +120,52 @@ ListLayout history_layout(Context& context, bool with_networks, VrfNames& vrfs) 
   return layout;
 }
 
-CommandResult list_changes(Context& context) {
+// Returns the ID of the active allocation with this hostname, or else of the newest one.
+FoundId find_host(Context& context, const std::string& name) {
+  Query query{{"hostname", name}};
+  if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+  TRY(const auto answer, context.client.get_first("/allocations", query, namesakes_listed_max));
+  TRY(const auto active, context.client.list(answer));
+  if (active.size() == 1) return text_of(active.front(), "id");
+  std::vector<std::string> hosts;
+  for (const boost::json::value& one : active)
+    hosts.push_back(fmt::format("{} ({})", text_of(one, "ip"), text_of(one, "id")));
+  if (!hosts.empty())
+    return base::fail(failed(fmt::format("several hosts have the hostname {}: {}. Give an "
+                                         "address or an ID instead",
+                                         printable(name), joined(hosts, ", "))));
+  query.insert(query.end(), {{"all", "true"}, {"sort", "-id"}});
+  TRY(const auto former, context.client.get_first("/allocations", query, 1));
+  TRY(const auto ended, context.client.list(former));
+  if (!ended.empty()) return text_of(ended.front(), "id");
+  return base::fail(failed(fmt::format("no host has or had the hostname {}{}", printable(name),
+                                       search_advice(name))));
+}
+
+base::Result<Query, CommandError> subject_query(Context& context, std::string subject) {
+  if (has_host_bits(subject)) {
+    TRY(subject, plain_address(context, subject));
+  }
+  if (subject.find('/') != std::string::npos) return Query{{"within", subject}};
+  if (subject.empty() || ipam::parse_object_id(subject)) return Query{{"resource", subject}};
+  const bool is_like_address = subject.find(':') != std::string::npos ||
+                               subject.find_first_not_of("0123456789.") == std::string::npos;
+  if (is_like_address && !ipam::parse_address(subject))
+    return base::fail(failed(
+        fmt::format("invalid IP address '{}'{}", printable(subject), search_advice(subject))));
+  if (is_like_address) return Query{{"ip", subject}};
+  TRY(const std::string id, find_host(context, subject));
+  return Query{{"resource", id}, {"host", "true"}};
+}
+
+CommandResult show_history(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
   if (!arguments.positionals().empty()) {
-    std::string subject = arguments.positional(0);
-    if (has_host_bits(subject)) {
-      TRY(subject, plain_address(context, subject));
-    }
-    const bool is_cidr = subject.find('/') != std::string::npos;
-    const bool is_address = subject.find_first_of(".:") != std::string::npos;
-    query.emplace_back(is_cidr ? "within" : is_address ? "ip" : "resource", subject);
+    TRY(query, subject_query(context, arguments.positional(0)));
   }
-  for (const char* filter : {"vrf", "actor", "revision", "action", "site", "tenant", "since"})
+  for (const char* filter : {"vrf", "actor", "revision", "action", "site", "tenant", "since",
+                             "until"})
     if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
   if (const auto text = arguments.get("search")) query.emplace_back("q", *text);
   const ListRequest request{"/history", query, limit_or(arguments, history_limit_default)};
@@ -124,13 +173,6 @@ CommandResult list_changes(Context& context) {
   // For people, the history of an address includes the networks around it.
   const bool with_networks = !query.empty() && query.front().first == "ip";
   return print_list(context, request, history_layout(context, with_networks, vrfs));
-}
-
-CommandResult show_history(Context& context) {
-  auto listed = list_changes(context);
-  const std::vector<std::string>& subjects = context.arguments.positionals();
-  if (listed || subjects.empty() || ipam::parse_object_id(subjects[0])) return listed;
-  return base::fail(with_search_advice(listed.error(), subjects[0]));
 }
 
 base::Result<std::string, CommandError> last_own_revision(Client& client) {
@@ -217,8 +259,8 @@ std::vector<Command> history_commands() {
       {{"history",
         "Show changes with their old and new values. The newest change comes first.",
         {{"SUBJECT",
-          "show only changes to this IP address, CIDR or object ID, such as net-1 (default: all "
-          "changes)", true}},
+          "show only changes to this IP address, CIDR, hostname or object ID, such as net-1. A "
+          "hostname also selects the earlier addresses of its host (default: all changes)", true}},
         {{"limit", 0, "N", "maximum number of changes to show (default 50)"},
          {"vrf", 0, "VRF", "show only changes in this VRF"},
          {"actor", 0, "USER", "show only changes made by this user"},
@@ -230,10 +272,11 @@ std::vector<Command> history_commands() {
          {"tenant", 0, "TENANT", "show only changes to objects of this tenant"},
          {"since", 0, "TIME", "show only changes at or after this time or date, such as "
                               "2026-01-15T10:30:00Z or 2026-01-15"},
+         {"until", 0, "TIME", "show only changes before this time, or up to the end of this date"},
          {"search", 0, "TEXT", "show only changes whose comment (given with --message) contains "
                                "this text"}},
         {"ipam history", "ipam history 192.168.1.0/24", "ipam history 192.168.1.7 --limit 10",
-         "ipam history --search CHG-1234"}},
+         "ipam history web-01", "ipam history --search CHG-1234"}},
        check_limit,
        show_history},
       {{"undo",

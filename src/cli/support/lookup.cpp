@@ -105,16 +105,6 @@ bool narrows_allocation(const Arguments& arguments) {
   return arguments.has("network-id") || arguments.has("vrf");
 }
 
-std::string search_advice(const std::string& name) {
-  const bool is_numeric = name.find_first_not_of("0123456789.-") == name.npos;
-  const bool is_mistyped_address =
-      name.find('/') != name.npos || (is_numeric && !ipam::parse_mac(name));
-  if (is_mistyped_address) return "";
-  // Unlike `ipam search`, this command also finds a released host.
-  return fmt::format("; to find the address of a host, run `ipam list --all --query {}`",
-                     base::shell_quoted(printable(name)));
-}
-
 FoundObject find_holder(Context& context, const std::string& name, bool is_release) {
   const auto address = ipam::parse_address(name);
   if (is_release && ipam::parse_prefix(name))
@@ -218,6 +208,16 @@ FoundId find_network_in(Context& context, const std::string& name,
     return base::fail(failed(fmt::format("network not found: {} in the VRF {}; for another VRF, "
                                          "give --{}", cidr, printable(*vrf), vrf_option)));
   return base::fail(failed("network not found: " + cidr + in_vrf_text(vrf)));
+}
+
+std::string search_advice(const std::string& name) {
+  const bool is_numeric = name.find_first_not_of("0123456789.-") == name.npos;
+  const bool is_mistyped_address =
+      name.find('/') != name.npos || (is_numeric && !ipam::parse_mac(name));
+  if (is_mistyped_address) return "";
+  // Unlike `ipam search`, this command also finds a released host.
+  return fmt::format("; to find the address of a host, run `ipam list --all --query {}`",
+                     base::shell_quoted(printable(name)));
 }
 
 CommandError with_search_advice(CommandError error, const std::string& subject) {

@@ -40,6 +40,8 @@ base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::strin
 base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
                                                                       const std::string& subject);
 
+// Returns a clause that suggests a search for `name`, or an empty string for a mistyped address.
+std::string search_advice(const std::string& name);
 // Suggests a search if the server has refused `subject`, which may be a hostname.
 CommandError with_search_advice(CommandError error, const std::string& subject);
 

@@ -220,9 +220,30 @@ ConflictFacts facts_of_conflict(std::string_view line) {
   return facts;
 }
 
-std::optional<ObjectId> restored_id(const AuditEntry& entry) {
-  if (entry.action != restored_action) return std::nullopt;
-  return parse_object_id(entry.details.substr(entry.details.rfind(' ') + 1));
+namespace {
+
+constexpr std::string_view successor_mark = " (moved to ";
+
+// Returns the size of a beginning such as "Released 10.0.0.5 in 10.0.0.0/24".
+std::size_t size_before_holder(std::string_view details) {
+  return std::min(details.find(' ', details.find('/')), details.size());
+}
+
+}  // namespace
+
+std::string with_successor(std::string details, AllocationId successor) {
+  return details.insert(size_before_holder(details),
+                        std::string(successor_mark) + to_string(successor) + ")");
+}
+
+std::optional<ObjectId> successor_id(const AuditEntry& entry) {
+  std::string_view text = entry.details;
+  if (entry.action == restored_action) return parse_object_id(text.substr(text.rfind(' ') + 1));
+  if (entry.action != "ip_released") return std::nullopt;
+  text.remove_prefix(size_before_holder(text));
+  if (!text.starts_with(successor_mark)) return std::nullopt;
+  text.remove_prefix(successor_mark.size());
+  return parse_object_id(base::take_until(text, ')'));
 }
 
 bool is_marked_as_imported(const AuditEntry& entry) {

@@ -50,8 +50,11 @@ struct ConflictFacts {
 // Reads one line of the detail of an undo_conflict.
 ConflictFacts facts_of_conflict(std::string_view line);
 
-// Returns the new id of the object if the entry records that an undo has restored it.
-std::optional<ObjectId> restored_id(const AuditEntry& entry);
+// Adds a moved host's new id to the details of its release. The id stands before the host's name,
+// so no name can imitate it.
+std::string with_successor(std::string details, AllocationId successor);
+// Returns the new id of the entry's object, if an undo has restored it or a move has released it.
+std::optional<ObjectId> successor_id(const AuditEntry& entry);
 
 // An import marks its updates from command version 6 on, and its creations from version 7 on.
 bool is_marked_as_imported(const AuditEntry& entry);

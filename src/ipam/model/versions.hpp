@@ -194,6 +194,7 @@ struct Rules {
   bool has_stated_quarantine = version >= 13;
   // Earlier versions let a filter choose a network of another tenant than the host's.
   bool choices_respect_tenants = version >= 13;
+  bool moves_name_successors = version >= 13;  // See with_successor() in released_text.hpp.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -17,7 +17,9 @@ ipam::ObjectId latest_id(sqlite::Statement& last_entry, ipam::ObjectId id) {
     const std::string resource = ipam::to_string(id);
     last_entry.start(resource);
     std::optional<ipam::ObjectId> next;
-    if (last_entry.step()) next = ipam::restored_id(read_audit(last_entry));
+    if (last_entry.step())
+      if (const auto entry = read_audit(last_entry); entry.action == ipam::restored_action)
+        next = ipam::successor_id(entry);
     last_entry.reset();
     if (!next || next->kind != id.kind || next->number <= id.number) return id;
     id = *next;

@@ -206,11 +206,11 @@ def a_date_includes_its_whole_day_in_every_command(env):
     check_covered(table, 'START', {'notify', 'reservation add'})  # The latter takes an address.
     entry = result_of(env, 'history alloc-2')[0]
     day = entry['timestamp'][:10]
-    for line in ('audit --since', 'audit --until', 'history --since', 'list --at',
-                 'notify --state state --once --since'):
+    for line in ('audit --since', 'audit --until', 'history --since', 'history --until',
+                 'list --at', 'notify --state state --once --since'):
         check('alloc-2' in env.ipam(*line.split(), day).stdout, line)
     for line in ('audit --since 2999-01-01', 'history --since 2999-01-01',
-                 'audit --until 2000-01-01'):
+                 'audit --until 2000-01-01', 'history --until 2000-01-01'):
         check_equal(result_of(env, line), [], line)
     token = result_of(env, 'token create ci --role viewer --expires 2099-01-31')
     check_equal(token['expires_at'], '2099-02-01T00:00:00Z', 'the expiry')

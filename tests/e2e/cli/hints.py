@@ -325,6 +325,8 @@ def hints_name_the_right_option_or_a_search(env: Environment) -> None:
         complains(env.ipam(*line.split(), expect=None), EXIT_USAGE, f"did you mean '{meant}'?")
     for command in ('history', 'address show', 'release'):
         for name in ('web', 'web.example.com', "Bob's", '0011.2233.4455'):
+            if (command, name) == ('history', 'web.example.com'):
+                continue  # It takes a hostname.
             done = env.ipam(*command.split(), name, '--db', 'trial', expect=EXIT_FAILED)
             check('10.0.0.1' in shell(env, hints_in(done.stderr, 'list')[0]), done.stderr)
     error = env.ipam('release', '10.0.0.1-2', '--db', 'trial', expect=EXIT_FAILED).stderr

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
+#include "ipam/model/released_text.hpp"
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/earlier_moves.hpp"
 #include "ipam/rules/addresses/earlier_pools.hpp"
@@ -126,7 +127,7 @@ std::vector<AddressRange> outside_pool(const Reservation& pool, const Reservatio
 
 }  // namespace
 
-void end_allocation(Decision& decision, AllocationId id, Ending ending) {
+void end_allocation(Decision& decision, AllocationId id, Ending ending, AllocationId successor) {
   const PackedAllocation active = decision.plan.allocation(id);
   ASSERT(active);
   const NetworkState& state = *decision.plan.network(active.network_id());
@@ -137,6 +138,7 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending) {
   ended.released_at = decision.counters.now;
   ended.revision = decision.revision;
   std::string details = sentence(expires ? "Expired" : "Released", ended, state.network);
+  if (successor) details = with_successor(std::move(details), successor);
   const AddressRange range{ended.first, ended.last};
   remember_owner(decision, ended);
   const std::optional<ProtectedFrom> move = protection_of_move(decision, ended);

@@ -14,8 +14,10 @@ namespace ipam {
 // addresses of an imported name to the DHCP server, which knows whether they are leased.
 enum class Ending : std::uint8_t { release, expiry, undo, undo_into_pool };
 
-// Ends an active allocation, and records the change and its audit entry.
-void end_allocation(Decision& decision, AllocationId id, Ending ending);
+// Ends an active allocation, and records the change and its audit entry. `successor` is the new
+// allocation of a host that moves.
+void end_allocation(Decision& decision, AllocationId id, Ending ending,
+                    AllocationId successor = {});
 
 // Gives up the addresses that have left a DHCP pool. Call it after removing or changing a
 // reservation. `before` is the old reservation, and `after` is the new reservation or nullptr.

@@ -152,7 +152,9 @@ Outcome Decision::decide(const RenewLease& command) {
 Outcome Decision::decide(const Release& command) {
   if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
   if (command.is_move) give_up_host(*this, plan.allocation(command.id));
-  end_allocation(*this, command.id, Ending::release);
+  const bool is_linked = command.is_move && rules.moves_name_successors;
+  end_allocation(*this, command.id, Ending::release,
+                 is_linked ? AllocationId(counters.next_allocation - 1) : AllocationId());
   return std::monostate();
 }
 
