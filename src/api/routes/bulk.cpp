@@ -534,8 +534,9 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                                            ipam::Command& command) {
   for (const ipam::Warning& warning : change.warnings)
     if (warning.reason == unknown_exclusion_reason && !change.ids.empty())
-      return problem(Problem::invalid_parameter, fmt::format("nothing was changed. {} {}",
-                                                             warning.text, standing_exception_advice));
+      return problem(
+          Problem::invalid_parameter,
+          fmt::format("nothing was changed. {} {}", warning.text, standing_exception_advice));
   const std::size_t count_max =
       std::min(ipam::operations_max / change.operations_per_object(),
                bulk_copies_bytes_max / change.operation_bytes);

@@ -218,7 +218,7 @@ base::Result<bool, CommandError> has_unknown_exclusion(Context& context, const Q
     if (name != api::filter_parameter) continue;
     auto terms = api::split_filter(text, [](std::string_view) { return true; });
     if (!terms) return false;  // The list will refuse it.
-    std::erase_if(*terms, [&](const api::FilterTerm& term) { return edited.are_excluded_by(term); });
+    std::erase_if(*terms, [&](const auto& term) { return edited.are_excluded_by(term); });
     if (std::ranges::any_of(*terms, &api::FilterTerm::is_exclusion))
       query.emplace_back(name, api::filter_text_of(*terms));
   }
