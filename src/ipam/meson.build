@@ -50,7 +50,8 @@ ipam_sources = files(
   'rules/fields/inheritance.cpp', 'rules/networks/tenants.cpp', 'rules/imports/new_records.cpp',
   'rules/networks/model_layout.cpp', 'rules/networks/copied_values.cpp',
   'rules/networks/copy_decisions.cpp', 'rules/addresses/earlier_pools.cpp',
-  'rules/addresses/vacating.cpp', 'rules/addresses/vacated_texts.cpp')
+  'rules/addresses/vacating.cpp', 'rules/addresses/vacated_texts.cpp',
+  'rules/addresses/pool_peaks.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.
 ipam_variant_sources = files(
   'model/change.cpp', 'model/command.cpp', 'model/command_header.cpp',

@@ -21,7 +21,7 @@ async function checkPhone(page) {
 await api('vrfs', {name: vrf});
 await api('labels', {kind: 'site', name: 'York', description: markup, metadata: {
   contact: 'noc@example.com', runbook: 'https://wiki.example.com/york', x: 'javascript:alert(1)'}});
-await network('10.20.0.0/16', {site: 'York'});
+await network('10.20.0.0/16', {site: 'York'}, {status: 'container'});
 const phones = await network('10.20.12.0/24', {site: 'York', tenant: 'Umbrella'},
     {vlan: 120, description: 'Phones'});
 await network('10.21.0.0/24', {site: 'Hull', tenant: 'Umbrella'});
@@ -38,6 +38,7 @@ await flow('a site has a page with its map, networks, details, grants and change
   const rows = page.getByRole('table', {name: 'Networks and VLANs'});
   await rows.getByRole('row', {name: '10.20.12.0/24 Phones 120 Umbrella 127 of 254'}).waitFor();
   await link(rows, '130 · spare').waitFor();
+  await page.locator('.totals').getByText(/^65\D.* Unassigned IPv4 addresses$/).waitFor();
   checkEqual(await rows.getByText('10.21.0.0/24').count(), 0);
   await region(page, 'Details').getByText(markup).waitFor();
   checkEqual(await region(page, 'Details').getByRole('link').evaluateAll((all) =>
@@ -85,8 +86,8 @@ await flow('the lists of sites and tenants have totals that can be exported', as
   await page.getByText(/^1 of \d+ tenants?$/).waitFor();
   const [names, values] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n').map(
       (line) => line.split(','));
-  checkEqual(['name', 'networks', 'ipv4_allocated', 'ipv4_available'].map(
-      (name) => values[names.indexOf(name)]), ['Umbrella', '2', '128', '380']);
+  checkEqual(['name', 'networks', 'ipv4_allocated', 'ipv4_available', 'ipv4_unassigned'].map(
+      (name) => values[names.indexOf(name)]), ['Umbrella', '2', '128', '380', '0']);
 }, at('sites'));
 
 await flow('a filter that is typed while its table loads is kept', async (page) => {

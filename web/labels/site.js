@@ -215,6 +215,8 @@ class LabelPage {
       ['Addresses', totals.ipv4_allocated + Number(totals.ipv6_allocated)],
       ['Free IPv4 addresses', shortNumber(totals.ipv4_available)],
       ['Running out', data.runningOut]]),
+    totals?.ipv4_unassigned ?
+      figures([['Unassigned IPv4 addresses', shortNumber(totals.ipv4_unassigned)]]) : null,
     label && detailsCard(label));
     const showGrants = async () => {
       if ((kind !== 'site' && kind !== 'tenant') || context.changes instanceof Set) return;

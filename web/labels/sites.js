@@ -48,6 +48,7 @@ function columnsOf(kind) {
     ...(totaledKinds.includes(kind) ? [count('networks', 'Networks'),
       count('vlans', 'VLANs', {width: 72}), count('ipv4_allocated', 'IPv4 hosts'),
       count('ipv4_available', 'Free IPv4 addresses'),
+      count('ipv4_unassigned', 'Unassigned IPv4'),
       count('ipv4_used_percent', 'IPv4 utilization (%)', {isOptional: true}),
       count('ipv6_allocated', 'IPv6 hosts'),
       count('running_out', 'Running out', {phone: 'end',

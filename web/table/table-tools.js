@@ -270,7 +270,8 @@ const knownNames = new Set([...plainFields, 'ipam_type', 'vrf', 'cidr', 'ip', 't
   'capacity_shown']);
 // The further names that are known in a file with labels.
 const labelNames = new Set(['slug', 'use_count', 'vlans', 'ipv4_allocated', 'ipv4_available',
-  'ipv4_total', 'ipv4_used_percent', 'ipv6_allocated', 'ipv6_networks', 'running_out']);
+  'ipv4_total', 'ipv4_unassigned', 'ipv4_used_percent', 'ipv6_allocated', 'ipv6_networks',
+  'running_out']);
 
 /** Tags that contain a separator are written as a JSON array. @param {string[]} tags */
 const tagsText = (tags = []) =>

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ipam/index/usage/shortage.hpp"
+#include "ipam/index/usage/subnet_supply.hpp"
 
 namespace api {
 namespace {
@@ -24,8 +25,7 @@ CapacityState state_of_supply(const Supply& supply, std::uint32_t low_percent) {
   if (!supply.can_warn) return CapacityState::ok;
   if (!supply.is_known) return CapacityState::unknown;
   if (supply.use.used == supply.use.size) return CapacityState::full;
-  const bool is_low =
-      ipam::reaches(supply.use.lasting(), supply.use.size, low_percent) || runs_out_soon(supply);
+  const bool is_low = ipam::is_nearly_full(supply.use, low_percent) || runs_out_soon(supply);
   return is_low ? CapacityState::low : CapacityState::ok;
 }
 
@@ -56,7 +56,8 @@ Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
     });
     capacity.supplies.insert(place, std::move(supply));
   };
-  add({SupplyKind::subnets, std::move(use.subnets)}, true);
+  const bool is_divided_by_design = ipam::are_subnets_meant_to_fill(network, use.subnets);
+  add({SupplyKind::subnets, std::move(use.subnets)}, is_divided_by_design);
   // A container allocates no addresses automatically.
   if (network.status() != ipam::NetworkStatus::container) {
     add({.use = std::move(use.hosts), .is_wholly_reserved = is_wholly_reserved},

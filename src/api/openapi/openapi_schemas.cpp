@@ -393,10 +393,12 @@ const SchemaText schemas[] = {
 "allocations":{"type":"integer"},"reservations":{"type":"integer"},"vlans":{"type":"integer"},
 "warnings":{"type":"array","items":{"type":"string"}}}})"},
     {"Totals", R"({"type":"object","required":["name","networks","vlans","ipv4_total",
-"ipv4_allocated","ipv4_available","ipv4_used_percent","ipv6_networks","ipv6_allocated"],
+"ipv4_allocated","ipv4_available","ipv4_used_percent","ipv4_unassigned","ipv6_networks",
+"ipv6_allocated"],
 "properties":{"name":{"type":"string"},"networks":{"type":"integer"},"vlans":{"type":"integer"},
 "ipv4_total":{"type":"integer"},"ipv4_allocated":{"type":"integer"},
 "ipv4_available":{"type":"integer"},"ipv4_used_percent":{"type":"number","minimum":0,"maximum":100},
+"ipv4_unassigned":{"type":"integer"},
 "ipv6_networks":{"type":"integer"},"ipv6_allocated":{"$ref":"#/components/schemas/Count"}}})"},
     {"SamplePlan", R"({"type":"object","required":["operations"],"properties":{
 "operations":{"type":"array","items":{"type":"object"}}}})"},

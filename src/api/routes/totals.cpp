@@ -12,6 +12,7 @@
 #include "api/filter/candidates.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/pages.hpp"
+#include "ipam/index/usage/usage_index.hpp"
 
 namespace api {
 namespace {
@@ -22,6 +23,7 @@ struct GroupTotals {
   ipam::U128 ipv4_total = 0;
   ipam::U128 ipv4_allocated = 0;
   ipam::U128 ipv4_available = 0;
+  ipam::U128 ipv4_unassigned = 0;
   std::uint64_t ipv6_networks = 0;
   ipam::U128 ipv6_allocated = 0;
 
@@ -38,6 +40,9 @@ struct GroupTotals {
     ipv4_total += has_capacity ? stats.total : stats.allocated;
     ipv4_allocated += stats.allocated;
     if (has_capacity) ipv4_available += stats.available;
+    if (network.status() != ipam::NetworkStatus::container) return;
+    const ipam::SupplyUse subnets = state.usage().measure(network.id).subnets;
+    ipv4_unassigned += subnets.size - subnets.used;
   }
 
   std::string text(std::string_view name) const {
@@ -52,6 +57,7 @@ struct GroupTotals {
     json.count("ipv4_available", ipv4_available);
     json.key("ipv4_used_percent");
     json.raw(ipv4_total == 0 ? "0" : utilization_percent(ipv4_total - ipv4_available, ipv4_total));
+    json.count("ipv4_unassigned", ipv4_unassigned);
     json.count("ipv6_networks", ipv6_networks);
     json.count("ipv6_allocated", ipv6_allocated);
     json.end_object();

@@ -1,6 +1,7 @@
 // `ipam site show` and `ipam totals`.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 
 #include "base/try.hpp"
@@ -27,10 +28,13 @@ CommandResult list_totals(Context& context) {
   TRY_VOID(add_where(context, "/stats/totals", query));
   key.front() = static_cast<char>(key.front() - 'a' + 'A');
   ListLayout layout{piped::totals_columns(key), "No networks found"};
-  // A terminal omits the utilization, which would contradict the usage of the networks.
+  // A terminal omits the utilization, which would contradict the usage of the networks. The columns
+  // of a pipe are frozen, so it gets the unassigned addresses only with --columns.
   layout.for_people.columns = layout.columns;
-  std::erase_if(layout.for_people.columns,
-                [](const Column& one) { return one.title == "IPv4 used"; });
+  const Column unassigned{
+      .title = "Unassigned", .text = field("ipv4_unassigned"), .right_aligned = true};
+  std::ranges::replace(layout.for_people.columns, "IPv4 used", unassigned, &Column::title);
+  layout.named_only = {unassigned};
   return print_list(context, {"/stats/totals", query}, layout);
 }
 
@@ -93,6 +97,8 @@ Card site_card(Context& context, const boost::json::object& site) {
       card.fact("IPv4", fmt::format("{} of {} addresses allocated, {} available",
                                     count("ipv4_allocated"), count("ipv4_total"),
                                     count("ipv4_available")));
+    if (const std::string left = count("ipv4_unassigned"); !left.empty() && left != "0")
+      card.fact("Unassigned", left + " IPv4 addresses in containers");
     if (count("ipv6_networks") != "0")
       card.fact("IPv6", count("ipv6_allocated") + " addresses allocated");
   } else {
@@ -124,7 +130,8 @@ std::vector<Command> site_commands() {
                     {"ipam site show London"}},
            .perform = show_site},
           {.spec = {"totals",
-                    "Count networks and addresses by site, tenant or role.",
+                    "Count networks and addresses by site, tenant or role. The column Unassigned "
+                    "has the IPv4 addresses of containers that are free for new subnets.",
                     {},
                     {{"by",
                       0,

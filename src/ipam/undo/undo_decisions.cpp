@@ -331,7 +331,7 @@ Outcome Undoing::run() {
   // earlier phases.
   for (const auto phase :
        {&Undoing::check_preconditions, &Undoing::check_ranges_keep_vrf, &Undoing::put_vrfs,
-        &Undoing::inherit_quarantine_periods, &Undoing::take_out_ranges,
+        &Undoing::inherit_quarantine_periods, &Undoing::note_pool_peaks, &Undoing::take_out_ranges,
         &Undoing::take_out_networks, &Undoing::put_networks, &Undoing::put_ranges,
         &Undoing::remove_vrfs, &Undoing::put_catalog, &Undoing::check_records_unused}) {
     (this->*phase)();
@@ -341,6 +341,7 @@ Outcome Undoing::run() {
       conflicts_ += fmt::format("\n{} more conflicts", conflict_count_ - sentences_max);
     return Error{ErrorCode::undo_conflict, conflicts_};
   }
+  peaks_.carry(decision_);
   warn_of_freed_gateways();
   warn_of_shorter_periods();
   warn_of_later_hosts();

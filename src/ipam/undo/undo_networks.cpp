@@ -164,6 +164,16 @@ void Undoing::inherit_quarantine_periods() {
   }
 }
 
+// A pool that returns to another network on its own has other clients there.
+void Undoing::note_pool_peaks() {
+  if (steps_of(ObjectKind::network).empty()) return;
+  std::set<NetworkId> noted;
+  for (const Step& step : steps_of(ObjectKind::reservation))
+    if (const auto* const now = step.current<Reservation>();
+        now != nullptr && noted.insert(now->network_id).second)
+      peaks_.note(plan_, *plan_.network(now->network_id));
+}
+
 // The hosts that a deleted network leaves behind may have been configured with its gateway.
 void Undoing::warn_of_freed_gateways() {
   for (const Step& step : steps_of(ObjectKind::network)) {

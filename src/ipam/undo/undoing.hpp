@@ -57,6 +57,7 @@ class Undoing {
   void check_ranges_keep_vrf();
   void put_vrfs();
   void inherit_quarantine_periods();
+  void note_pool_peaks();
   void take_out_ranges();  // A range is an allocation or a reservation.
   void take_out_networks();
   void put_networks();
@@ -142,6 +143,7 @@ class Undoing {
   std::set<ObjectId> listed_;
   std::map<ObjectId, std::uint64_t> new_numbers_;
   std::vector<Displaced> displaced_;
+  PoolPeaks peaks_;
   // The observations that move, grouped by their destination VRF.
   std::vector<std::pair<VrfId, std::vector<Observation>>> observations_;
   std::map<ObjectId, const PlanObject*> surroundings_;

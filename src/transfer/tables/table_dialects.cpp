@@ -213,7 +213,8 @@ void name_web_column(TableColumn& column, bool has_labels) {
   if (has_labels && is_one_of(name, {web_kind_column, "slug"})) return fix_field(column, "");
   if (has_labels &&
       is_one_of(name, {"use_count", "vlans", "ipv4_allocated", "ipv4_available", "ipv4_total",
-                       "ipv4_used_percent", "ipv6_allocated", "ipv6_networks", "running_out"}))
+                       "ipv4_unassigned", "ipv4_used_percent", "ipv6_allocated", "ipv6_networks",
+                       "running_out"}))
     return fix_field(column, shown_field);
   if (name == web_type_column) column.label = "type";
   if (name == "lease") column.label = "expires_at";

@@ -62,6 +62,11 @@ struct Planner : World {
   }
 };
 
+http::Request carve(int parent, int length, int count = 1) {
+  return post(fmt::format("networks/net-{}/subnets", parent),
+              fmt::format(R"({{"prefix_length":{},"count":{}}})", length, count));
+}
+
 TEST_CASE("static addresses are low from the threshold or from 90%, unless they are silenced") {
   Planner world;
   world.must(post("networks", R"({"cidr":"10.0.1.0/24","gateway":"10.0.1.1"})"));
@@ -296,6 +301,162 @@ TEST_CASE("a forecast of subnets ranks their parent, but does not change its sta
   CHECK(world.judged(1) == "ok, subnets 2304/4096");
   world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":"no"}})"));
   CHECK(world.listed("stats/fullest", "network_id").empty());
+}
+
+TEST_CASE("a container that is sold over time runs out, and one that was divided at once is ok") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"192.0.2.0/26","status":"container"})"));
+  world.must(post("networks", R"({"cidr":"10.1.0.0/22","status":"container"})"));
+  add_network(world, "198.51.100.0/26");
+  world.must(carve(2, 24, 4));
+  for (int day = 0; day < 8; ++day) {
+    CHECK(world.listed("networks?filter=capacity%3Dlow").empty());
+    world.wait(1);
+    for (const int parent : {1, 3}) world.must(carve(parent, 29));
+  }
+  world.must(post("networks/net-4/split", R"({"prefix_length":25})"));
+  CHECK(world.judged(1) == "full, subnets 64/64");
+  CHECK(world.judged(2) == "ok, subnets 1024/1024");
+  CHECK(world.judged(3) == "ok, subnets 64/64");
+  CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-1");
+  CHECK(world.listed("stats/fullest", "network_id") == "net-1");
+  SUBCASE("until fewer than three of those days lie in the last year") {
+    world.wait(362);
+    CHECK(world.judged(1) == "full, subnets 64/64");
+    world.wait(1);
+    CHECK(world.judged(1) == "ok, subnets 64/64");
+  }
+  SUBCASE("unless it is silenced") {
+    world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":"no"}})"));
+    CHECK(world.judged(1) == "ok, subnets 64/64");
+  }
+}
+
+TEST_CASE("a carve without room says how to get an alert, unless there is one") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"10.0.0.0/24","status":"container","tags":["sold"]})"));
+  const auto advice = [&world] {
+    const auto advice_of = [&world](const http::Request& request) {
+      const http::Response refusal = world.perform(api::route(request, api::Caller(), world.now));
+      REQUIRE(text_at(refusal, "reason") == "NETWORK_FULL");
+      const std::string detail = text_at(refusal, "detail");
+      const std::string_view start = "; to get an alert before 10.0.0.0/24 runs out, ";
+      const std::size_t at = detail.find(start);
+      return at == std::string::npos ? "" : detail.substr(at + start.size());
+    };
+    const std::string text = advice_of(carve(1, 25));
+    CHECK(advice_of(post("networks/subnets", R"({"where":{"tag":"sold"},"prefix_length":25})")) ==
+          text);
+    return text;
+  };
+  world.must(carve(1, 28, 9));
+  CHECK(advice() == "set a threshold");
+  for (int day = 0; day < 2; ++day) {
+    world.wait(1);
+    world.must(carve(1, 28));
+  }
+  CHECK(advice() == "set a lower threshold");
+  world.must(carve(1, 28, 4));
+  CHECK(world.judged(1) == "low, subnets 240/256");
+  CHECK(advice().empty());
+  world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":"no"}})"));
+  CHECK(advice() == "remove its metadata capacity.warn and set a threshold");
+}
+
+TEST_CASE("totals count the space of each container that is left for subnets") {
+  Planner world;
+  const auto add = [&world](const char* cidr, const char* status, const char* site) {
+    world.must(post("networks", fmt::format(R"({{"cidr":"{}","status":"{}",)"
+                                            R"("metadata":{{"site":"{}"}}}})",
+                                            cidr, status, site)));
+  };
+  add("10.0.0.0/22", "container", "A");
+  add("10.0.1.0/24", "container", "B");
+  add("10.0.2.0/24", "container", "C");
+  add("10.0.4.0/24", "active", "D");
+  add("2001:db8::/48", "container", "D");
+  world.must(carve(3, 29, 32));
+  world.must(carve(4, 29));
+  world.must(post("networks/net-1/reservations", R"({"start":"10.0.3.0","end":"10.0.3.255"})"));
+  const auto totals = parsed(world.perform(get("stats/totals")));
+  std::string text;
+  for (const auto& site : totals.as_array())
+    text += fmt::format("{}+{} ", site.at("ipv4_available").as_int64(),
+                        site.at("ipv4_unassigned").as_int64());
+  CHECK(text == "0+256 0+256 192+0 6+0 ");
+}
+
+struct BusyPool : Planner {
+  BusyPool() {
+    add_network(*this, "10.0.1.0/24");
+    add_pool(1, 10, 69);
+    report(1, 10, 66, "lease");
+  }
+  void undo() { must(post(fmt::format("revisions/{}/undo", revision().value()))); }
+  std::string low() { return listed("networks?filter=capacity%3Dlow", "cidr"); }
+  std::size_t events() { return parsed(perform(get("audit?action=pool_low"))).as_array().size(); }
+};
+
+TEST_CASE("the peaks follow pools that move together, without a second event") {
+  BusyPool world;
+  std::string home;
+  SUBCASE("a split") {
+    world.must(post("networks/net-1/split", R"({"prefix_length":25})"));
+    CHECK(world.judged(2) == "low, dhcp 57/60, static 0/66");
+    CHECK(world.judged(3) == "ok, static 0/126");
+    home = "10.0.1.0/25";
+  }
+  SUBCASE("a merge") {
+    add_network(world, "10.0.0.0/24");
+    world.must(post("networks/merge", R"({"ids":["net-2","net-1"]})"));
+    home = "10.0.0.0/23";
+  }
+  SUBCASE("a deletion that leaves the pool to the parent") {
+    add_network(world, "10.0.0.0/22");
+    http::Request deletion = del("");
+    deletion.path = "/api/ipam/prefixes/1/";
+    succeed(world, deletion);
+    home = "10.0.0.0/22";
+  }
+  CHECK(world.low() == home);
+  world.undo();
+  CHECK(world.low() == "10.0.1.0/24");
+  CHECK(world.events() == 1);
+}
+
+TEST_CASE("a new subnet takes over the peaks with the pool") {
+  BusyPool world;
+  add_network(world, "10.0.1.0/25");
+  CHECK(world.low() == "10.0.1.0/25");
+  CHECK(world.events() == 1);
+}
+
+TEST_CASE("a merge that makes a pool low has an event") {
+  BusyPool world;
+  world.must(patch("networks/net-1", R"({"threshold_percent":100})"));
+  add_network(world, "10.0.0.0/24");
+  world.must(post("networks/merge", R"({"ids":["net-2","net-1"]})"));
+  CHECK(world.events() == 2);
+}
+
+TEST_CASE("the peaks end if pools part or join, and before command version 13") {
+  BusyPool world;
+  http::Request write = post("networks/net-1/split", R"({"prefix_length":25})");
+  std::string unknown = "10.0.1.0/25";
+  SUBCASE("version 12") { world.version = world.rules = 12; }
+  SUBCASE("a split") {
+    world.add_pool(1, 200, 201);
+    unknown += " 10.0.1.128/25";
+  }
+  SUBCASE("a merge") {
+    add_network(world, "10.0.0.0/24");
+    world.must(post("networks/net-2/reservations",
+                    R"({"start":"10.0.0.5","end":"10.0.0.6","tags":["dhcp"]})"));
+    write = post("networks/merge", R"({"ids":["net-1","net-2"]})");
+    unknown = "10.0.0.0/23";
+  }
+  world.must(write);
+  CHECK(world.listed("networks?filter=capacity%3Dunknown", "cidr") == unknown);
 }
 
 TEST_CASE("a pool's shortage outlasts weekends, and has one event, from command version 8 on") {

@@ -193,7 +193,8 @@ TEST_CASE("totals count each address once, and the fullest networks can omit lin
   const boost::json::value totals = parsed(world.perform(get("stats/totals?by=site")));
   CHECK(boost::json::serialize(totals.at(1)) ==
         R"({"name":"York","networks":4,"vlans":2,"ipv4_total":510,"ipv4_allocated":5,)"
-        R"("ipv4_available":504,"ipv4_used_percent":1.2E0,"ipv6_networks":1,"ipv6_allocated":1})");
+        R"("ipv4_available":504,"ipv4_used_percent":1.2E0,"ipv4_unassigned":0,)"
+        R"("ipv6_networks":1,"ipv6_allocated":1})");
   const Credentials admin = bearer_of("local");
   CHECK(world.listed("stats/totals", admin, "name") == "Hull York ");
   CHECK(world.listed("stats/totals?by=tenant&site=York", admin, "name") == "Acme ");

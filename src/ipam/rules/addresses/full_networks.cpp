@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "ipam/index/usage/subnet_supply.hpp"
 #include "ipam/rules/addresses/vacated_texts.hpp"
 
 namespace ipam {
@@ -89,6 +90,19 @@ Error with_waiting(const Decision& decision, Error error,
     if (vacated.empty()) vacated = vacated_text(decision, *state, source);
   error.detail += vacated;
   return error;
+}
+
+std::string alert_advice(const Decision& decision, const NetworkState& parent) {
+  if (!decision.rules.full_parents_advise_alerts) return "";
+  const Network& network = parent.network;
+  const SupplyUse subnets = decision.plan.usage().measure(network.id).subnets;
+  const bool can_warn = can_warn_of_shortage(network, are_subnets_meant_to_fill(network, subnets));
+  if (subnets.size == 0 || (can_warn && is_nearly_full(subnets, low_percent_of(network))))
+    return "";
+  return fmt::format("; to get an alert before {} runs out, {}set a {}threshold",
+                     name_in_alert(decision, network),
+                     is_capacity_silenced(network) ? "remove its metadata capacity.warn and " : "",
+                     can_warn ? "lower " : "");
 }
 
 }  // namespace ipam

@@ -1,7 +1,9 @@
-// Tells a client that finds no room which addresses will become free. This code does no I/O.
+// Tells a client that finds no room which addresses will become free, and how to get an alert. This
+// code does no I/O.
 #pragma once
 
 #include <span>
+#include <string>
 
 #include "ipam/rules/decision.hpp"
 
@@ -20,5 +22,9 @@ inline Error with_waiting(const Decision& decision, Error error, const NetworkSt
                           const Reservation* source = nullptr) {
   return with_waiting(decision, std::move(error), std::span(&network, 1), source);
 }
+
+// Returns a clause for the error of a carve that found no room in `parent`. The clause is empty if
+// the parent's subnets already raise an alert, or if it is not a container and has no subnets.
+std::string alert_advice(const Decision& decision, const NetworkState& parent);
 
 }  // namespace ipam

@@ -7,6 +7,7 @@
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/addresses/full_networks.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/networks/tenants.hpp"
 
@@ -137,6 +138,7 @@ void note_chosen_parent(Decision& decision, const NetworkState& parent, ParentRa
 struct PassedParents {
   const NetworkState* with_room = nullptr;
   const NetworkState* lan = nullptr;
+  const NetworkState* last_tried = nullptr;  // It fills last, so its alert is the one that matters.
   bool are_all_lans = true;
   bool is_any_larger = false;
 
@@ -157,6 +159,7 @@ struct PassedParents {
     else if (!is_any_larger)
       detail += ", because a subnet must be smaller than its parent: request a longer prefix, or "
                 "add a larger network that matches";
+    if (last_tried != nullptr) detail += alert_advice(decision, *last_tried);
   }
 };
 
@@ -176,6 +179,9 @@ base::Result<const NetworkState*, Error> select_parent(
   PassedParents passed;
   const auto fits = [&](const NetworkState& match) {
     const bool may_divide = ranking.rank(match) <= room.rank;
+    if (may_divide && match.network.prefix.length < command.prefix_length &&
+        (room.rank == ParentRank::outermost || passed.last_tried == nullptr))
+      passed.last_tried = &match;
     if (room.rank == worst) {
       passed.is_any_larger |= match.network.prefix.length < command.prefix_length;
       passed.are_all_lans = passed.are_all_lans && !may_divide && is_in_use(decision, match);

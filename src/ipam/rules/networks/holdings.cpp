@@ -96,6 +96,7 @@ void take_out(AddressPlan& plan, const NetworkState& state, Holdings& holdings) 
   const NetworkId id = state.network.id;
   holdings.quarantine_seconds =
       std::max(holdings.quarantine_seconds, state.network.quarantine_seconds);
+  holdings.peaks.note(plan, state);
   while (!state.allocations.empty())
     holdings.allocations.push_back(plan.remove_allocation((*state.allocations.begin()).id()));
   const auto& quarantines = plan.quarantines();
@@ -122,6 +123,7 @@ void put_in(Decision& decision, Holdings&& holdings, const Home& home) {
   for (LastHeld& held : holdings.last_held) put_last_held(decision, std::move(held), home);
   for (Reservation& reservation : holdings.reservations)
     put_reservation(decision, std::move(reservation), home);
+  holdings.peaks.carry(decision);
 }
 
 Holdings take_from_parent(Decision& decision, const NetworkState* parent, const Prefix& prefix) {
@@ -129,6 +131,7 @@ Holdings take_from_parent(Decision& decision, const NetworkState* parent, const 
   if (parent == nullptr) return holdings;
   const bool was_reached = parent->is_threshold_reached();
   holdings.quarantine_seconds = parent->network.quarantine_seconds;
+  if (reservations_in(*parent, prefix) > 0) holdings.peaks.note(decision.plan, *parent);
   take_out_of(decision, *parent, prefix, holdings);
   decision.note_threshold(*parent, was_reached);
   return holdings;

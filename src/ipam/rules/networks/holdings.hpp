@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "ipam/rules/addresses/pool_peaks.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
@@ -20,6 +21,7 @@ struct Holdings {
   std::vector<Reservation> reservations;
   // The longest quarantine period of the networks that the contents come from.
   std::uint32_t quarantine_seconds = 0;
+  PoolPeaks peaks = {};
 };
 
 // Returns the network's reservation with the lowest address, or nullptr.

@@ -480,7 +480,9 @@ base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveN
                             ? ""
                             : "; a block with a recently seen host is not free, but can be added "
                               "by its CIDR")};
-  return base::fail(with_waiting(decision, std::move(full), parent));
+  full = with_waiting(decision, std::move(full), parent);
+  full.detail += alert_advice(decision, *parent);
+  return base::fail(std::move(full));
 }
 
 Outcome Decision::decide(const CarveNetworks& command) {
