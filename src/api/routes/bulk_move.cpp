@@ -5,6 +5,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/text.hpp"
+#include "ipam/model/catalog/network_values.hpp"
 #include "ipam/rules/addresses/vacated_texts.hpp"
 
 namespace api {
@@ -62,6 +63,22 @@ std::optional<http::Response> check_computed_range(const ipam::StateMachine& sta
   return refusal;
 }
 
+// Removes the values that only described the host's old network.
+void leave_network(ipam::Metadata& metadata, const ipam::Network& source,
+                   const ipam::Network& target) {
+  if (source.id == target.id) return;
+  // The NetBox API shows an address with this mask.
+  if (const std::string* const length = ipam::find_value(metadata, "prefix_length");
+      length != nullptr && parse_whole_number(*length))
+    metadata.erase("prefix_length");
+  for (const std::string_view key : ipam::network_value_keys) {
+    const std::string* const next = ipam::find_value(ipam::metadata_of(target), key);
+    if (next != nullptr && !next->empty() &&
+        ipam::repeats_value(metadata, ipam::metadata_of(source), key))
+      metadata.erase(std::string(key));
+  }
+}
+
 }  // namespace
 
 std::optional<HostMove> HostMove::read(Fields& fields, bool is_move) {
@@ -95,16 +112,13 @@ base::Result<ipam::Allocate, http::Response> HostMove::allocation_for(
   if (target == nullptr) return base::fail(network_not_found(ipam::to_string(destination)));
   ipam::AllocateOptions options;
   static_cast<ipam::AllocationExtras&>(options) = host.extras.value_or_default();
-  // The NetBox API shows an address with this mask, which belongs to the old network.
-  if (const std::string* const length = ipam::find_value(options.metadata, "prefix_length");
-      length != nullptr && destination != host.network_id && parse_whole_number(*length))
-    options.metadata.erase("prefix_length");
+  const ipam::Network* const source = state.network(host.network_id);
+  ASSERT(source != nullptr);
+  leave_network(options.metadata, *source, *target);
   options.expires_at = host.expires_at;
   options.ip = ip;
   options.force = force;
   if (keeps_offset) {
-    const ipam::Network* const source = state.network(host.network_id);
-    ASSERT(source != nullptr);
     const ipam::U128 offset = host.first.value - source->prefix.base.value;
     const ipam::Address& base = target->prefix.base;
     if (offset > target->prefix.last().value - base.value)
