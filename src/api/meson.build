@@ -166,6 +166,9 @@ api_sources = files(
   'import/host_sites.cpp',
   'import/doubled_hosts.cpp',
   'history/host_links.cpp',
+  'import/known_subnets.cpp',
+  'import/further_columns.cpp',
+  'import/unusable_values.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json, utf8proc])

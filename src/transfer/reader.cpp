@@ -34,7 +34,7 @@ Reader::Reader(Format format, std::size_t rows_max, const Encoding* encoding, bo
                FormatTable table)
     : table_(table),
       format_(format),
-      has_encoding_(encoding != nullptr),
+      encoding_(encoding != nullptr ? std::optional(*encoding) : std::nullopt),
       findings_(rows_max, clears_empty),
       text_reader_(encoding) {}
 
@@ -98,7 +98,7 @@ void Reader::choose_input() {
     if (candidates.empty()) {
       if (std::string why = unsupported_container(head); !why.empty())
         return findings_.stop(0, std::move(why));
-      if (format_ == Format::automatic && !has_encoding_ && looks_binary(head))
+      if (format_ == Format::automatic && !encoding_ && looks_binary(head))
         return findings_.stop(0, "this is a binary file of a kind that cannot be imported: export "
                                  "its data as CSV or .xlsx");
       return take_bytes(head);
@@ -147,6 +147,7 @@ void Reader::begin_text() {
   if (!has_read_table() && !findings_.options().omitted.empty())
     return findings_.stop(0, fmt::format("rows can be omitted only from a table, but the file was "
                                          "read as {}: remove them from the file", entry().name));
+  findings_.options().encoding = encoding_;
   format_reader_ = entry().make(sample);
   feed_text(head);
   feed_text(std::string_view(text).substr(end));

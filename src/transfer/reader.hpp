@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -52,7 +53,7 @@ class Reader {
 
   const FormatTable table_;
   Format format_;
-  const bool has_encoding_;
+  const std::optional<Encoding> encoding_;
   Findings findings_;
   TextReader text_reader_;
   InvisibleFilter filter_;

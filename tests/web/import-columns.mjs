@@ -41,7 +41,7 @@ const servers = 'Hostname,LAN IP,iLO IP\nweb,10.81.0.5,10.81.1.5\ndb,10.81.0.6,1
 await flow('task: import both address columns of a list of servers', async (page) => {
   await open(page, 'servers.csv', servers);
   checkEqual(await notesOf(page, 'LAN IP'), ['Guessed']);
-  await press(page, 'Map "iLO IP" to ip');
+  await press(page, 'Allocate to the hosts');
   await shown(page, '4 allocations will be created');
   checkEqual([await notesOf(page, 'LAN IP'), await notesOf(page, 'iLO IP')], [['Guessed'], []]);
   await checkAccessible(page, 'dialog');

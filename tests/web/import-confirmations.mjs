@@ -30,8 +30,31 @@ await flow('an import shows its preview again if a host was allocated meanwhile'
 await flow('the preview and the result warn of a corrected address', async (page) => {
   await upload(page, 'hosts.csv', 'ip,hostname\n10.56.0.6,mine\n');
   await dialog(page).getByText('is already used by 10.56.0.5').waitFor();
+  const link = {name: 'Open 10.56.0.5'};
+  checkEqual(await dialog(page).getByRole('link', link).getAttribute('target'), '_blank');
   await submit(page, 'Import');
   await page.locator('.toast').getByText('is already used by 10.56.0.5').waitFor();
+  await page.locator('.toast').getByRole('link', link).click();
+  await page.waitForURL(/sel=10\.56\.0\.5/);
+}, options);
+
+await flow('an import asks about each column with free addresses', async (page) => {
+  await upload(page, 'hosts.csv', 'IP,Hostname,iLO,VIP,DNS,Gateway\n' +
+    '10.56.0.20,app,10.56.0.21,10.56.0.22,10.56.0.23,10.56.0.1\n');
+  const question = (header) => page.getByRole('group', {name: `Addresses in ${header}`});
+  for (const [header, choice] of [['iLO', 'Allocate to the hosts'], ['DNS', 'Store as text'],
+    ['VIP', 'Treat as gateways'], ['Gateway', 'Treat as gateways']]) {
+    await question(header).waitFor();
+    check(await dialog(page).getByRole('button', {name: 'Import', exact: true}).isDisabled(),
+        `the import is possible before ${header} is mapped`);
+    await press(question(header), choice);
+    await question(header).waitFor({state: 'detached'});
+  }
+  await submit(page, 'Import');
+  checkEqual((await holder(21)).hostname, 'app');
+  const statuses = await Promise.all([1, 22, 23].map(
+      async (host) => (await api(`addresses/10.56.0.${host}?vrf=${vrf}`)).status === 'free'));
+  checkEqual(statuses, [false, false, true]);
 }, options);
 
 await flow('the choices of columns survive another encoding or format, and Back asks',

@@ -55,7 +55,7 @@ await flow('task: leave out a bad row and a sheet of a workbook', async (page) =
 
 await flow('task: map a table that was not recognized, and import only that one', async (page) => {
   await upload(page, 'lab.md', '| IP | Hostname |\n|---|---|\n| 10.80.0.9 | other |\n\n' +
-    '| hostname | mgmt-ip4 | ipmi-ip4 |\n|---|---|---|\n| db | 10.80.0.6 | 10.80.1.6 |\n');
+    '| hostname | mgmt-ip4 | ipmi-ip4 |\n|---|---|---|\n| db | 10.80.0.6 | 10.99.1.6 |\n');
   await tab(page, 'Table 2 not recognized').click();
   const menu = page.getByLabel('mgmt-ip4');
   await menu.focus();

@@ -43,6 +43,7 @@ const namedMax = 4; // "More options" names at most this many fields.
  * @property {Version} [version] the edited object; `act` then gets only the changed values
  * @property {() => Promise<Version>} [current] reads that object again
  * @property {(result: Result) => string} [said] returns the confirmation, which offers Undo
+ * @property {(result: Result) => HTMLElement[]} [links] returns links that end the confirmation
  * @property {string} [vrf] the VRF that the dialog and its confirmation name. The default is the
  *   VRF in view.
  * @property {() => void} [back] adds a Back button
@@ -170,7 +171,8 @@ async function confirmUndo(/** @type {string} */ path) {
  * @param {string} vrf
  * @param {string} button
  */
-export function announce(text, revision, vrf = vrfInView(), button = 'Undo') {
+export function announce(text, revision, vrf = vrfInView(), button = 'Undo',
+    /** @type {HTMLElement[]} */ links = []) {
   const key = newKey();
   const undo = async () => {
     const path = `revisions/${revision}/undo`;
@@ -188,7 +190,8 @@ export function announce(text, revision, vrf = vrfInView(), button = 'Undo') {
         vrf, next);
     await reload();
   };
-  say(make('span', {}, ...unbroken(text)), vrfTag(vrf), revision && make('button', {class: 'undo',
+  const message = make('span', {}, ...unbroken(text), ...links.flatMap((link) => [' ', link]));
+  say(message, vrfTag(vrf), revision && make('button', {class: 'undo',
     onclick: undo, 'data-writes': 'allocator',
     ...(button === 'Undo' && {title: 'Shortcut: Ctrl+Z', 'aria-keyshortcuts': 'Control+Z'})},
   button));
@@ -392,9 +395,9 @@ const stoppers = new WeakMap();
  *   act: (values: Values, once: Once) => Promise<Result>, done: (result: Result | null) => void}}
  *   options `done` gets null if the form was canceled or nothing was changed
  */
-export function form({button, fields, version, current, said, back, act, done, derive, preview,
-  writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger, isReady,
-  object, isPreviewBinding, isPreviewBrief, holdsInput, isBackLossy, offer, refreshed,
+export function form({button, fields, version, current, said, links, back, act, done, derive,
+  preview, writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger,
+  isReady, object, isPreviewBinding, isPreviewBrief, holdsInput, isBackLossy, offer, refreshed,
   vrf = vrfInView()}) {
   let key = newKey();
   let isRepeat = false;
@@ -544,7 +547,8 @@ export function form({button, fields, version, current, said, back, act, done, d
         times > 1 && 'The request succeeded after a retry. It was applied only once.',
       ].filter(Boolean).join(' ');
       if (text && answer)
-        announce(text, said ? answer.revision : null, vrfsOf([result].flat(), vrf));
+        announce(text, said ? answer.revision : null, vrfsOf([result].flat(), vrf), 'Undo',
+            links?.(result));
       return finish(result);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;

@@ -1,5 +1,6 @@
 // The part of an import's preview that says what the result will lack, and offers the remedy.
 import {counted, make} from '../core/elements.js';
+import {addressLink} from '../core/widgets.js';
 import {leaseImportCommand} from '../networks/capacity.js';
 
 /**
@@ -57,12 +58,35 @@ export function nameOffers(preview, advice, {columns}) {
     headers.includes(mappingOf(value)[0])).map((one) => nameOffer(preview, one));
 }
 
+/** @param {{ip: string, vrf: string}} host */
+export const earlierHostLink = ({ip, vrf}) =>
+  Object.assign(addressLink(ip, vrf), {className: '', textContent: `Open ${ip}`});
+
 /**
- * Returns the button that applies what the server proposes for a warning.
+ * Asks what the free addresses in a column are.
+ * @param {Preview} preview
+ * @param {import('./sheet-rows.js').Warning} error
+ */
+export function columnQuestion(preview, {column = ''}) {
+  const hasHosts = preview.known.columns?.some(({field}) => field === 'ip');
+  const answers = Object.entries({...(hasHosts && {ip: 'Allocate to the hosts'}),
+    gateway: 'Treat as gateways', metadata: 'Store as text', ignore: 'Ignore'});
+  return make('div', {class: 'notice toolbar next-step', role: 'group',
+    'aria-label': `Addresses in ${column}`},
+  make('p', {role: 'alert'}, make('b', {}, `The column "${column}" has free addresses.`),
+      ' If you store them as text or ignore them, other hosts can get them.'),
+  ...answers.map(([field, text]) =>
+    remedy(preview, text, () => preview.columns.add(column, field))));
+}
+
+/**
+ * Returns the control that applies what the server proposes for a warning.
  * @param {Preview} preview
  * @param {import('./sheet-rows.js').Warning} warning
  */
-export function warningRemedy(preview, {column, remedy: proposed}) {
+export function warningRemedy(preview, {column, remedy: proposed, earlier_host: host}) {
+  // A new tab leaves the preview open.
+  if (host) return Object.assign(earlierHostLink(host), {target: '_blank'});
   if (proposed?.parameter === 'create_subnets')
     return remedy(preview, `Put them into /${proposed.values[0].replace(',', ' and /')} subnets`,
         () => (preview.options.subnets = proposed.values[0]), 'link');

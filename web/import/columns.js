@@ -118,6 +118,13 @@ export class Columns {
     this.#mappings.set(heading, {header, field, cause: 'choice'});
   }
 
+  /** Like `choose`, but other columns keep the field. The field "metadata" uses the heading. */
+  add(/** @type {string} */ header, /** @type {string} */ field) {
+    this.#edited.add(headingOf(header));
+    this.#mappings.set(headingOf(header),
+        {header, field: field === 'metadata' ? ownKeyOf(header) : field, cause: 'choice'});
+  }
+
   /**
    * Adds the mappings that a dry run shows to be necessary, and returns whether there were any.
    * @param {Table[]} tables

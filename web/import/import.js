@@ -6,6 +6,7 @@ import {hasSeveralVrfs} from '../core/place.js';
 
 const {ask, refreshForms} = await screenOf('forms/dialogs');
 const {unlessKept} = await screenOf('forms/unsaved');
+const {earlierHostLink} = await screenOf('import/advice');
 const {Preview} = await screenOf('import/preview');
 const {placeOf} = await screenOf('import/records');
 const {maskSecrets} = await screenOf('import/secrets');
@@ -16,7 +17,7 @@ const {newRecordsOf} = await screenOf('import/summary');
 const namedWarningsMax = 3; // This limits only those that the preview has shown.
 
 /**
- * Returns the warnings of an import, beginning with those that its preview did not have.
+ * Returns the warnings of an import. Doubled hosts come first, and then what the preview lacked.
  * @param {Api.ImportReport} report
  * @param {InstanceType<typeof Preview>} preview
  */
@@ -26,10 +27,16 @@ function warningsOf({warnings = []}, {report: shown, columns}) {
   // The preview has settled the warnings about columns.
   const old = warnings.filter(({detail, column}) => known.has(detail) && !column);
   const restCount = old.length - namedWarningsMax;
-  return [...warnings.filter(({detail}) => !known.has(detail)), ...old.slice(0, namedWarningsMax)]
+  const named = [...warnings.filter(({detail}) => !known.has(detail)),
+    ...old.slice(0, namedWarningsMax)];
+  return [...named.filter((one) => one.earlier_host), ...named.filter((one) => !one.earlier_host)]
       .map((one) => [placeOf(one), sentence(one.detail ?? '')].filter(Boolean).join(': '))
       .concat(restCount > 0 ? [`The preview listed ${counted(restCount, 'more warning')}.`] : []);
 }
+
+/** Links to the first hosts that the import has doubled. @param {Api.ImportReport} report */
+const linksOf = ({warnings = []}) => warnings.slice(0, namedWarningsMax).flatMap(
+    ({earlier_host: host}) => (host ? [earlierHostLink(host)] : []));
 
 /**
  * Returns the message that follows an import.
@@ -69,7 +76,8 @@ async function confirm(title, file, vrf, changed, hasInput = false) {
     return (await preview.send(once)).data;
   }, {vrf: '', isWide: true, text: preview.element, back: () => (isBack = true),
     isBackLossy: () => hasChoices, isReady: () => preview.isReady,
-    holdsInput: () => hasInput || hasChoices, said: (report) => resultOf(report, preview)});
+    holdsInput: () => hasInput || hasChoices, said: (report) => resultOf(report, preview),
+    links: linksOf});
   void preview.update();
   if (await asked) await changed();
   return isBack;

@@ -3,7 +3,7 @@
 import {Refusal, screenOf, withQuery, write} from '../core/api.js';
 import {counted, fill, icon, make, sentence} from '../core/elements.js';
 
-const [{leaseNotice, markWaitingRows, nameOffers, offersOf, selectionRemedy},
+const [{columnQuestion, leaseNotice, markWaitingRows, nameOffers, offersOf, selectionRemedy},
   {Columns}, {keepingFocus, menu}, {Omissions}, {listOf, placeOf},
   {maskSecrets}, {joinRows}, {Sheets},
   {filtersOf, limitsLine, newRecordsLine, warningList}, {groupList}] =
@@ -26,7 +26,7 @@ const editDelayMs = 150; // Edits in quick succession share one dry run.
 /**
  * @typedef {import('./records.js').Row} Row
  * @typedef {Partial<Omit<Api.ImportReport, 'rows'>> & {rows?: Row[], failure?: string,
- *   isOutage?: boolean}} Report
+ *   isOutage?: boolean, questions?: import('./sheet-rows.js').Warning[]}} Report
  */
 
 /**
@@ -169,6 +169,8 @@ export class Preview {
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       const {isOutage, problem: {errors}} = error;
+      if (errors?.[0].reason === 'COLUMN_UNMAPPED')
+        return {...error.problem, failure: error.message, questions: errors};
       return {...error.problem, isOutage, failure: !errors ? error.message :
         `The file has ${counted(errors.length, 'error')}. Nothing can be imported.`,
       rows: errors?.map((/** @type {Row} */ one) =>
@@ -311,7 +313,7 @@ export class Preview {
       return keepingFocus(this.result, this.result,
           () => fill(this.result, this.encodingNotice(undecoded)));
     }
-    const {rows = [], failure, format, advice = [], unused_groups: groups} = report;
+    const {rows = [], failure, format, advice = [], unused_groups: groups, questions} = report;
     const {sheets, otherRecords, otherWarnings} = joinRows(this.known.tables ?? [], report);
     const hasSheets = sheets.length > 0;
     const sentences = filtersOf(report);
@@ -323,7 +325,8 @@ export class Preview {
     const fileErrors = hasSheets && failure ? otherRecords.filter(({position}) => !position) : [];
     const isOnlyWaiting = sentences.has('waiting') && !rows.some((row) => row.outcome === 'error');
     keepingFocus(this.result, this.result, () => fill(this.result,
-        failure && !isOnlyWaiting && make('div', {class: 'notice bad toolbar'},
+        ...(questions ?? []).map((one) => columnQuestion(this, one)),
+        failure && !isOnlyWaiting && !questions && make('div', {class: 'notice bad toolbar'},
             make('span', {role: 'alert'}, fileErrors.map(({source, detail = ''}) =>
               sentence(source ? `Sheet ${source}: ${detail}` : detail)).join(' ') || failure),
             selectionRemedy(this, report)),

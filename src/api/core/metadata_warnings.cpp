@@ -29,31 +29,6 @@ bool are_valid_aliases(std::string_view aliases) {
   });
 }
 
-// Returns why the entry cannot be used, or an empty string.
-std::string metadata_defect(const std::string& key, const std::string& value, SettingScope scope) {
-  using transfer::dns::Publication;
-  if (key.starts_with("dhcp.")) {
-    const auto read = transfer::dhcp::read_settings(ipam::Metadata{{key, value}}, scope);
-    return read.problems.empty() ? "" : read.problems.front().reason;
-  }
-  if (key == "dns.domain" && !transfer::is_domain_name(value))
-    return "its value must be a domain name";
-  if (key == "dns.sync" && transfer::dns::publication_of(value) == Publication::unknown_word)
-    return "its value must be on, off or keep";
-  if (key == "dns.shared" && transfer::dns::publication_of(value) != Publication::on &&
-      transfer::dns::publication_of(value) != Publication::off)
-    return "its value must be on or off";
-  if (key == "dns.aliases" && scope != SettingScope::hosts)
-    return "the key applies only to allocations";
-  if (key == "dns.aliases" && !are_valid_aliases(value))
-    return "its value must be a list of host names";
-  if (key == ipam::mac_key && scope == SettingScope::hosts && !ipam::parse_mac(value))
-    return "its value must be a MAC address";
-  if (key == ipam::vlan_key && scope == SettingScope::subnet && !ipam::parse_vid(value))
-    return fmt::format("its value must be a VID from {} to {}", ipam::vid_min, ipam::vid_max);
-  return "";
-}
-
 struct WrittenMetadata {
   std::set<std::string> warnings;
 
@@ -94,6 +69,30 @@ struct WrittenMetadata {
 };
 
 }  // namespace
+
+std::string metadata_defect(const std::string& key, const std::string& value, SettingScope scope) {
+  using transfer::dns::Publication;
+  if (key.starts_with("dhcp.")) {
+    const auto read = transfer::dhcp::read_settings(ipam::Metadata{{key, value}}, scope);
+    return read.problems.empty() ? "" : read.problems.front().reason;
+  }
+  if (key == "dns.domain" && !transfer::is_domain_name(value))
+    return "its value must be a domain name";
+  if (key == "dns.sync" && transfer::dns::publication_of(value) == Publication::unknown_word)
+    return "its value must be on, off or keep";
+  if (key == "dns.shared" && transfer::dns::publication_of(value) != Publication::on &&
+      transfer::dns::publication_of(value) != Publication::off)
+    return "its value must be on or off";
+  if (key == "dns.aliases" && scope != SettingScope::hosts)
+    return "the key applies only to allocations";
+  if (key == "dns.aliases" && !are_valid_aliases(value))
+    return "its value must be a list of host names";
+  if (key == ipam::mac_key && scope == SettingScope::hosts && !ipam::parse_mac(value))
+    return "its value must be a MAC address";
+  if (key == ipam::vlan_key && scope == SettingScope::subnet && !ipam::parse_vid(value))
+    return fmt::format("its value must be a VID from {} to {}", ipam::vid_min, ipam::vid_max);
+  return "";
+}
 
 std::vector<std::string> metadata_warnings(const ipam::CommandBody& body) {
   WrittenMetadata written;

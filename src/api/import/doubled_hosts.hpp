@@ -1,9 +1,10 @@
-// Finds the rows that give an existing hostname a second address in its network, as a corrected
-// address in a repeated import does. This is advice and no part of a decision. It does no I/O.
+// Finds the rows that give an existing host a second address, as a corrected address in a repeated
+// import does. Within a network, the hostname, the name or the MAC address identifies a host. In
+// another network of the VRF, a name and the MAC address must both agree. This is advice and no
+// part of a decision. It does no I/O.
 #pragma once
 
 #include <map>
-#include <string>
 
 #include "api/core/steps/steps.hpp"
 #include "api/import/import_report.hpp"
@@ -11,7 +12,7 @@
 namespace api {
 
 // A warning for each such row, by its index in the rows of the file's plan.
-using DoubledHosts = std::map<std::size_t, std::string>;
+using DoubledHosts = std::map<std::size_t, transfer::ReadError>;
 
 DoubledHosts find_doubled_hosts(const ImportedFile& file, const ipam::StateMachine& state,
                                 const Caller& caller);

@@ -111,7 +111,8 @@ std::string ImportAdvice::detail() const {
 transfer::RowsBySheet rows_with(const std::vector<transfer::ReadError>& errors) {
   transfer::RowsBySheet rows;
   for (const transfer::ReadError& error : errors)
-    if (error.position != 0 && error.reason != "ADDRESS_UNPROTECTED")
+    if (error.position != 0 && error.reason != "ADDRESS_UNPROTECTED" &&
+        error.reason != transfer::unmapped_column_reason)
       rows[error.source].insert(error.position);
   return rows;
 }

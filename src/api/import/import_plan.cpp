@@ -201,10 +201,11 @@ struct Describe {
     const auto text_of = [](const auto& at) { return at ? ipam::to_rfc3339(*at) : std::string(); };
     compare.text("expires_at", text_of(held->expires_at), text_of(row.expires_at));
     compare.metadata(extras.metadata, row.metadata);
-    if (ipam::hints_of(terms).marks_gateway()) {
+    if (const auto hints = ipam::hints_of(terms); hints.marks_gateway() || hints.network_gateway) {
       const ipam::Network* const network = vrf ? state.network_of(row.first, vrf->id) : nullptr;
       if (network == nullptr || !network->gateway())
-        compare.text("network.gateway", "", ipam::to_string(row.first));
+        compare.text("network.gateway", "",
+                     ipam::to_string(hints.network_gateway.value_or(row.first)));
     }
     return exists;
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
@@ -41,6 +42,13 @@ void write_file_messages(JsonWriter& json, std::string_view key, const ImportedF
       json.text("kind", ipam::warning_kind_name(message.kind));
     write_import_detail(json, message.text, file);
     write_column_remedy(json, message, remedies);
+    if (message.earlier_host) {
+      json.key("earlier_host");
+      json.begin_object();
+      json.text("ip", message.earlier_host->ip);
+      json.text("vrf", message.earlier_host->vrf);
+      json.end_object();
+    }
     if (file.is_dry_run && !file.plan.container_remedy.empty() &&
         message.text.starts_with(hosts_in_container_mark))
       write_remedy(json, "To put them into subnets", ImportAdvice::for_subnets,
@@ -314,9 +322,12 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
     if (error.operation) doubled.erase(*error.operation);
   for (const ipam::RowWarning& warning : report.warnings)
     if (warning.is_skipped || warning.kept_field == "hostname") doubled.erase(warning.row);
-  for (const auto& [row, text] : doubled)
-    warnings.push_back({rows[row].position, text, rows[row].source});
-  return warnings;
+  // These come first, because only they need an action after the import.
+  std::vector<transfer::ReadError> all;
+  all.reserve(doubled.size() + warnings.size());
+  for (auto& [row, warning] : doubled) all.push_back(std::move(warning));
+  std::ranges::move(warnings, std::back_inserter(all));
+  return all;
 }
 
 void write_new_records(JsonWriter& json, const ipam::ImportReport& report,
@@ -405,10 +416,16 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
   if (file.can_omit_errors && !lacks_subnets(advice))
     std::ranges::move(omission_advice(refused), std::back_inserter(advice));
   for (const ImportPlan::Refused& row : file.plan.refused) refused[row.source].insert(row.position);
+  // The error about a column replaces its warning.
+  std::vector<transfer::ReadError> warnings = file.warnings;
+  std::erase_if(warnings, [&errors](const transfer::ReadError& warning) {
+    return warning.concern == transfer::ColumnConcern::addresses &&
+           std::ranges::count(errors, warning.column, &transfer::ReadError::column) > 0;
+  });
   return api::problem(refusal, [&](JsonWriter& json) {
     write_file_position(json, first);
     write_file_messages(json, "errors", file, errors);
-    write_how_read(json, file, file.warnings);
+    write_how_read(json, file, warnings);
     write_import_advice(json, advice);
     write_file_account(json, file, refused);
   });

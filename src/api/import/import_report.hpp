@@ -35,7 +35,7 @@ struct ImportedFile {
   bool can_omit_errors = false;  // True if the file is a table without an error of the whole file.
   std::optional<transfer::RowLedger> ledger;  // Only the dry run of a table has one.
   std::vector<ImportChange> changes;  // In a dry run, this has one element for each row of `plan`.
-  std::map<std::size_t, std::string> doubled_hosts;  // warnings, by the index of their row
+  std::map<std::size_t, transfer::ReadError> doubled_hosts;  // warnings, by the index of their row
 };
 
 // Returns a problem document that lists the errors. The first error becomes its `detail`.

@@ -191,6 +191,7 @@ ipam::RowTerms import_terms_of(const transfer::Row& row) {
   // The API applies the reader's other hints.
   ipam::RowHints hints{.derived = row.hints.derived, .is_from_zone = row.hints.is_from_zone};
   hints.is_from_other_ipam = row.hints.is_from_other_ipam;
+  hints.network_gateway = row.hints.network_gateway;
   if (vlan != nullptr && vlan->is_name_inherited) hints.derived.emplace_back("name");
   ipam::add_hints(terms, hints);
   const auto* const allocation = std::get_if<transfer::AllocationRow>(&row.object);

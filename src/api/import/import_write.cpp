@@ -7,6 +7,7 @@
 #include "api/core/steps/write.hpp"
 #include "api/import/doubled_hosts.hpp"
 #include "api/import/field_columns.hpp"
+#include "api/import/further_columns.hpp"
 #include "api/import/host_sites.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/import/missing_subnets.hpp"
@@ -14,7 +15,9 @@
 #include "api/import/netbox_rows.hpp"
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
+#include "api/import/unusable_values.hpp"
 #include "api/query/first_outcome.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace api {
@@ -25,7 +28,8 @@ constexpr std::size_t large_import_rows_min = 2000;
 
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.
 std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
-                                             const Caller& caller, ipam::Command& command) {
+                                             const Caller& caller, ipam::CommandVersion version,
+                                             ipam::Command& command) {
   const ipam::OnConflict on_conflict = file.on_conflict;
   if (!file.vrf.empty() && !apply_default_vrf(file.plan, file.vrf, state, caller))
     return vrf_not_found(parse_vrf(file.vrf));
@@ -36,7 +40,9 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   drop_known(file.plan, state, caller);
   drop_dynamic_names(file.plan, state, caller);
-  add_missing_subnets(file.plan, file.subnet_lengths, state, caller);
+  add_missing_subnets(
+      file.plan, {file.subnet_lengths, on_conflict, ipam::rules_of(version).hosts_name_gateways},
+      state, caller);
   reserve_moved_ranges(file.plan, file.vrf, state, caller);
   refuse_strays(file.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !file.plan.refused.empty()) {
@@ -47,8 +53,12 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
     return problem_with_file(file.plan.refused.front().problem, errors, file);
   }
   apply_stated_statuses(file.plan, state, caller);
-  drop_derived_sites(file.plan, state, caller, on_conflict);
+  describe_new_subnets(file.plan, state, caller);
+  drop_values_of_networks(file.plan, state, caller, on_conflict);
+  if (on_conflict == ipam::OnConflict::update) withhold_unusable_values(file.plan, state, caller);
   add_missing_vrfs(file.plan, state, caller);
+  if (const auto errors = find_unmapped_columns(file.plan, state, caller); !errors.empty())
+    return problem_with_file(Problem::invalid_argument, errors, file);
   if (file.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,
                    fmt::format("the import has more than {} rows. Each VRF or subnet that it must "
@@ -87,7 +97,8 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
   if (steps.state().has_key(write.command, steps.view().version)) as_read = file.plan;
   if (!write.early_response)
-    write.early_response = prepare_import(file, steps.state(), caller, write.command);
+    write.early_response =
+        prepare_import(file, steps.state(), caller, steps.view().version, write.command);
   std::uint64_t emptied = 0;
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
@@ -107,7 +118,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
     if (*plan != nullptr) {
       file.plan = *std::move(as_read);
       ipam::Command unused;
-      prepare_import(file, **plan, caller, unused);
+      prepare_import(file, **plan, caller, steps.view().version, unused);
       file.doubled_hosts = co_await find_doubled_hosts_at(steps, before, file, **plan, caller);
     }
   }

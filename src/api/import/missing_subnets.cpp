@@ -7,12 +7,11 @@
 #include <deque>
 #include <iterator>
 
-#include "api/import/import_rows.hpp"
+#include "api/import/known_subnets.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
 #include "transfer/rows/plan.hpp"
-#include "transfer/rows/range_set.hpp"
 
 namespace api {
 namespace {
@@ -21,156 +20,15 @@ constexpr int proposed_ipv4_length = 24;
 constexpr int proposed_ipv6_length = 64;
 constexpr int proposed_growth_bits_max = 16;  // up to a /8 or a /48
 
-ipam::Prefix subnet_around(const ipam::Address& address, int length) {
-  ipam::Prefix prefix{address, length};
-  prefix.base.value &= prefix.mask();
-  return prefix;
-}
-
-struct NeededSubnet {
-  std::string vrf;
-  ipam::Address address;
-  ipam::Address last;
-  int length_min = 0;  // that of the network which the row names
-};
-
-std::optional<NeededSubnet> subnet_needed_by(const transfer::Object& object) {
-  if (const auto* const host = std::get_if<transfer::AllocationRow>(&object))
-    return NeededSubnet{host->vrf, host->first, host->last,
-                        host->has_network ? host->network.length : 0};
-  if (const auto* const range = std::get_if<transfer::ReservationRow>(&object))
-    return NeededSubnet{range->vrf, range->first, range->last};
-  return std::nullopt;
-}
-
 // Shortens the proposed length until one subnet holds all addresses of the row.
-void propose_length_for(const NeededSubnet& needed, SubnetLengths& proposed) {
+void propose_length_for(const RowAddresses& needed, SubnetLengths& proposed) {
   const bool is_ipv4 = needed.address.family == ipam::Family::ipv4;
   const int usual = is_ipv4 ? proposed_ipv4_length : proposed_ipv6_length;
   int& length = proposed.try_emplace(needed.address.family, usual).first->second;
   while (length > usual - proposed_growth_bits_max &&
-         !subnet_around(needed.address, length).contains(needed.last))
+         !transfer::prefix_around(needed.address, length).contains(needed.last))
     --length;
 }
-
-std::string vrf_name_or_default(const std::string& vrf) {
-  return vrf.empty() ? std::string(ipam::vrf_default_name) : vrf;
-}
-
-// The networks of the address plan, and those that the import adds.
-class KnownSubnets {
- public:
-  struct Subnet {
-    ipam::Prefix prefix;
-    const ipam::Network* stored = nullptr;
-    transfer::NetworkRow* row = nullptr;
-    bool is_made_for_hosts = false;
-
-    bool is_container() const {
-      return stored != nullptr ? stored->status() == ipam::NetworkStatus::container
-                               : row->status == "container";
-    }
-    std::uint32_t quarantine_seconds() const {
-      return std::max(stored != nullptr ? stored->quarantine_seconds : 0,
-                      row != nullptr ? row->quarantine_seconds : 0);
-    }
-  };
-
-  KnownSubnets(const ipam::StateMachine& state, const Caller& caller)
-      : state_(state), caller_(caller) {}
-
-  // REQUIRES: the row does not move while this object is used.
-  void add(transfer::NetworkRow& row, bool is_made_for_hosts) {
-    const ipam::Vrf* const vrf = visible(row.vrf);
-    const ipam::Network* const stored = vrf ? state_.network(row.prefix, vrf->id) : nullptr;
-    added_.try_emplace({vrf_name_or_default(row.vrf), row.prefix},
-                       Subnet{row.prefix, stored, &row, is_made_for_hosts});
-    lengths_.insert(row.prefix.length);
-  }
-
-  // Returns the most specific network that contains the address.
-  std::optional<Subnet> around(const std::string& vrf_name, const ipam::Address& address) const {
-    const ipam::Vrf* const vrf = visible(vrf_name);
-    const ipam::Network* const stored = vrf ? state_.network_of(address, vrf->id) : nullptr;
-    for (const int length : lengths_) {
-      if (stored != nullptr && length < stored->prefix.length) break;
-      if (length > ipam::bits_of(address.family)) continue;
-      const auto found =
-          added_.find({vrf_name_or_default(vrf_name), subnet_around(address, length)});
-      if (found != added_.end()) return found->second;
-    }
-    if (stored == nullptr) return std::nullopt;
-    return Subnet{stored->prefix, stored};
-  }
-
-  bool is_taken(const std::string& vrf_name, const ipam::Address& address) const {
-    const ipam::Vrf* const vrf = visible(vrf_name);
-    return vrf != nullptr && (state_.allocation_of(address, vrf->id) ||
-                              state_.reservation_of(address, vrf->id) != nullptr);
-  }
-
-  // Unlike is_taken(), this does not count a lease.
-  bool is_protected(const std::string& vrf_name, const ipam::Address& address) const {
-    const ipam::Vrf* const vrf = visible(vrf_name);
-    if (vrf == nullptr) return false;
-    const auto host = state_.allocation_of(address, vrf->id);
-    return (host && !host->expires_at) || state_.reservation_of(address, vrf->id) != nullptr;
-  }
-
-  // Returns whether a new subnet would enclose a network, or take addresses that are in use.
-  bool encloses_objects(const std::string& vrf_name, const ipam::Prefix& prefix) const {
-    const std::string name = vrf_name_or_default(vrf_name);
-    const auto next = added_.lower_bound({name, prefix});
-    if (next != added_.end() && next->first.first == name && prefix.contains(next->first.second))
-      return true;
-    const ipam::Vrf* const vrf = visible(vrf_name);
-    if (vrf == nullptr) return false;
-    bool is_found = is_taken(vrf_name, prefix.base);
-    const auto note = [&](const ipam::Address& address) {
-      is_found = is_found || prefix.contains(address);
-      return false;
-    };
-    state_.visit_networks_from(vrf->id, prefix,
-                               [&](const ipam::Network& one) { return note(one.prefix.base); });
-    const ipam::Network* const parent = state_.network_of(prefix.base, vrf->id);
-    if (parent == nullptr) return is_found;
-    if (const auto gateway = parent->gateway()) note(*gateway);
-    state_.visit_allocations_in(parent->id, prefix.base,
-                                [&](const ipam::Allocation& one) { return note(one.first); });
-    state_.visit_reservations_in(parent->id, prefix.base.value,
-                                 [&](const ipam::Reservation& one) { return note(one.first); });
-    return is_found;
-  }
-
- private:
-  const ipam::Vrf* visible(const std::string& name) const {
-    const ipam::Vrf* const vrf = state_.vrf(import_vrf_of(name));
-    return vrf != nullptr && caller_.may_see(vrf->id) ? vrf : nullptr;
-  }
-
-  const ipam::StateMachine& state_;
-  const Caller& caller_;
-  std::map<std::pair<std::string, ipam::Prefix>, Subnet> added_;
-  std::set<int, std::greater<>> lengths_;
-};
-
-// The addresses of the file's hosts and ranges in each VRF.
-class ListedAddresses {
- public:
-  explicit ListedAddresses(const std::vector<transfer::Row>& rows) : rows_(rows) {}
-
-  bool has(const std::string& vrf, const ipam::Address& address) {
-    if (by_vrf_.empty())  // Most imports never get here.
-      for (const transfer::Row& row : rows_)
-        if (const auto one = subnet_needed_by(row.object))
-          (void)by_vrf_[vrf_name_or_default(one->vrf)].add({one->address, one->last});
-    return by_vrf_[vrf_name_or_default(vrf)].contains(address);
-  }
-
- private:
-  const std::vector<transfer::Row>& rows_;
-  std::map<std::string, transfer::RangeSet> by_vrf_;
-};
 
 // A container accepts a row at either end of a new subnet, which the subnet could refuse.
 bool is_obstructed(const std::string& vrf, const ipam::Prefix& prefix, const KnownSubnets& known,
@@ -208,7 +66,7 @@ void warn_of_hosts_in_blocks(ImportPlan& plan, const SubnetLengths& lengths,
     const bool is_asked = lengths.contains(family);
     const int usual = family == ipam::Family::ipv4 ? proposed_ipv4_length : proposed_ipv6_length;
     const int length = host->has_network ? own_length : is_asked ? lengths.at(family) : usual;
-    const ipam::Prefix subnet = subnet_around(host->first, length);
+    const ipam::Prefix subnet = transfer::prefix_around(host->first, length);
     const bool is_larger = parent->prefix.length < length;
     if (!(parent->is_container() || (is_asked && is_larger)) || obstructed.contains(subnet) ||
         known.is_taken(host->vrf, host->first))
@@ -230,64 +88,108 @@ void warn_of_hosts_in_blocks(ImportPlan& plan, const SubnetLengths& lengths,
                         blocks_text(larger))});
 }
 
-struct HostGateway {
-  const transfer::Row* row;
-  ipam::Address address;
-  bool is_mapped;
-};
+// Gives each network the first gateway that its hosts name, and reserves the other routers. Unless
+// the user mapped the column, only the subnets made for these hosts get reservations.
+class RouterRows {
+ public:
+  RouterRows(ImportPlan& plan, const SubnetOptions& options, const KnownSubnets& known,
+             ListedAddresses& listed)
+      : plan_(plan), options_(options), known_(known), listed_(listed) {}
 
-std::vector<HostGateway> host_gateways_of(const std::vector<transfer::Row>& rows) {
-  std::vector<HostGateway> gateways;
-  for (const transfer::Row& row : rows)
-    if (std::holds_alternative<transfer::AllocationRow>(row.object))
-      for (const ipam::RowRouter& router : row.hints.routers)
-        gateways.push_back({&row, router.address, router.is_mapped});
-  return gateways;
-}
+  // Returns the reservations.
+  std::vector<transfer::Row> apply() && {
+    for (transfer::Row& row : plan_.rows)
+      for (const ipam::RowRouter& router : row.hints.routers) apply(row, router);
+    // A later row may have set the gateway.
+    for (Unset& router : unset_)
+      if (!router.subnet.has_gateway(router.address) &&
+          !filled_.contains({vrf_name_or_default(router.vrf), router.address}))
+        protect(router);
+    return std::move(reservations_);
+  }
 
-// Gives a new subnet the first gateway that its hosts name, and returns reservations for the other
-// routers. Unless the user mapped the column, only the subnets made for these hosts are changed.
-std::vector<transfer::Row> apply_host_gateways(ImportPlan& plan, const KnownSubnets& known,
-                                               ListedAddresses& listed) {
-  std::vector<transfer::Row> reservations;
-  std::set<std::pair<std::string, ipam::Address>> seen;
-  for (const HostGateway& gateway : host_gateways_of(plan.rows)) {
-    const transfer::Row& row = *gateway.row;
-    const auto& host = std::get<transfer::AllocationRow>(row.object);
-    const ipam::Address& ip = gateway.address;
-    const auto own = known.around(host.vrf, host.first);
-    if (!own || (host.has_network && own->prefix.length < host.network.length)) continue;
-    const KnownSubnets::Subnet subnet = known.around(host.vrf, ip).value_or(*own);
-    const ipam::UsableRange usable = ipam::usable_range(subnet.prefix, false);
-    const bool is_usable = subnet.prefix.contains(ip) && usable.first <= ip && ip <= usable.last;
-    const bool may_change = gateway.is_mapped || subnet.is_made_for_hosts;
-    if (is_usable && may_change && subnet.prefix == own->prefix && subnet.stored == nullptr &&
-        !subnet.row->gateway)
-      subnet.row->gateway = ip;
-    if ((subnet.row != nullptr && subnet.row->gateway == ip) ||
-        (subnet.stored != nullptr && subnet.stored->gateway() == ip) ||
-        !seen.emplace(vrf_name_or_default(host.vrf), ip).second || known.is_taken(host.vrf, ip) ||
-        listed.has(host.vrf, ip))
-      continue;
-    const std::string cidr = ipam::to_string(subnet.prefix);
+ private:
+  // A free router that has not become a gateway.
+  struct Unset {
+    const transfer::Row* row;
+    std::string vrf;
+    ipam::Address address;
+    KnownSubnets::Subnet subnet;
+    bool may_reserve;
+  };
+  using Place = std::pair<std::string, ipam::Address>;
+
+  void apply(transfer::Row& row, const ipam::RowRouter& router) {
+    const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
+    const auto* const network = std::get_if<transfer::NetworkRow>(&row.object);
+    if (host == nullptr && network == nullptr) return;
+    const std::string& vrf = host != nullptr ? host->vrf : network->vrf;
+    const ipam::Address& ip = router.address;
+    const auto own = known_.around(vrf, host != nullptr ? host->first : network->prefix.base);
+    if (!own || (host != nullptr && host->has_network && own->prefix.length < host->network.length))
+      return;
+    const KnownSubnets::Subnet subnet = known_.around(vrf, ip).value_or(*own);
+    const bool may_reserve = router.is_mapped || subnet.is_made_for_hosts;
+    const bool is_sheet_cell =
+        std::ranges::count(row.hints.column_addresses, ip, &ipam::ColumnAddress::address) > 0;
+    const bool is_free = !known_.is_taken(vrf, ip) && !listed_.has(vrf, ip);
+    if (host != nullptr && subnet.prefix == own->prefix && subnet.is_usable(ip) &&
+        (may_reserve || (is_sheet_cell && !subnet.is_container())))
+      offer(row, *host, subnet, ip, is_free);
+    if (is_free && seen_.emplace(vrf_name_or_default(vrf), ip).second)
+      unset_.push_back({&row, vrf, ip, subnet, may_reserve});
+  }
+
+  void offer(transfer::Row& row, const transfer::AllocationRow& host,
+             const KnownSubnets::Subnet& subnet, const ipam::Address& ip, bool is_free) {
+    if (subnet.row != nullptr && subnet.row->gateway) return;
+    if (subnet.stored == nullptr || subnet.stored->gateway() == ip) {
+      // The empty cell in the network's own row must not clear what its hosts have set.
+      if (subnet.row != nullptr) subnet.row->gateway = ip;
+      return;
+    }
+    // A row for an existing network would be a conflict, so the host's row carries the change.
+    const bool is_applied =
+        options_.on_conflict == ipam::OnConflict::update || !known_.is_taken(host.vrf, host.first);
+    if (!options_.may_fill_gateways || !is_applied || !is_free || subnet.stored->gateway() ||
+        !known_.may_edit(*subnet.stored) || !filled_networks_.insert(subnet.stored->id).second)
+      return;
+    row.hints.network_gateway = ip;
+    filled_.emplace(vrf_name_or_default(host.vrf), ip);
+  }
+
+  void protect(const Unset& router) {
+    const transfer::Row& row = *router.row;
+    const ipam::Address& ip = router.address;
+    const std::string cidr = ipam::to_string(router.subnet.prefix);
     std::string text = fmt::format("the gateway {} ", ipam::to_string(ip));
-    if (!is_usable) {
+    if (!router.subnet.is_usable(ip)) {
       text += fmt::format("is not a host address in {}: correct it or the prefix length", cidr);
-    } else if (!may_change) {
+    } else if (!router.may_reserve) {
       text += fmt::format("is stored only as text, so it can still be allocated: map its column "
                           "to gateway, or set the gateway of {}", cidr);
     } else {
       text += fmt::format("is only reserved: to record it, set the gateway of {}", cidr);
-      reservations.push_back({.position = row.position,
-                              .object = transfer::ReservationRow{
-                                  host.vrf, ip, ip, ipam::gateway_reason(subnet.prefix)},
-                              .source = row.source,
-                              .hints = {.derived = {"reason"}}});
+      reservations_.push_back({.position = row.position,
+                               .object = transfer::ReservationRow{
+                                   router.vrf, ip, ip, ipam::gateway_reason(router.subnet.prefix)},
+                               .source = row.source,
+                               .hints = {.derived = {"reason"}}});
     }
-    plan.warnings.push_back({row.position, std::move(text), row.source});
+    plan_.warnings.push_back({row.position, std::move(text), row.source});
   }
-  return reservations;
-}
+
+  ImportPlan& plan_;
+  const SubnetOptions& options_;
+  const KnownSubnets& known_;
+  ListedAddresses& listed_;
+  std::set<Place> seen_;
+  std::vector<Unset> unset_;
+  // The existing networks that get a gateway, and those gateways.
+  std::set<ipam::NetworkId> filled_networks_;
+  std::set<Place> filled_;
+  std::vector<transfer::Row> reservations_;
+};
 
 // Tags each created IPv4 subnet that contains a DHCP pool, so that the DHCP export includes it.
 void tag_subnets_with_pools(const std::vector<transfer::Row>& rows, const KnownSubnets& known) {
@@ -302,12 +204,12 @@ void tag_subnets_with_pools(const std::vector<transfer::Row>& rows, const KnownS
   }
 }
 
-void add_subnets_of_rows(ImportPlan& plan, const SubnetLengths& lengths,
+void add_subnets_of_rows(ImportPlan& plan, const SubnetOptions& options,
                          const ipam::StateMachine& state, const Caller& caller) {
+  const SubnetLengths& lengths = options.lengths;
   const auto first_host = std::ranges::find_if(plan.rows, [](const transfer::Row& row) {
     return transfer::rank_of(row.object) == transfer::rank_max;
   });
-  if (first_host == plan.rows.end()) return;
   KnownSubnets known(state, caller);
   ListedAddresses listed(plan.rows);
   std::deque<transfer::Row> added;
@@ -316,7 +218,7 @@ void add_subnets_of_rows(ImportPlan& plan, const SubnetLengths& lengths,
   std::uint64_t lacking_count = 0;
   for (transfer::Row& row : plan.rows) {
     if (auto* network = std::get_if<transfer::NetworkRow>(&row.object)) known.add(*network, false);
-    const std::optional<NeededSubnet> needed = subnet_needed_by(row.object);
+    const std::optional<RowAddresses> needed = addresses_of_row(row.object);
     if (!needed) continue;
     const auto parent = known.around(needed->vrf, needed->address);
     const bool has_network = parent && parent->prefix.length >= needed->length_min;
@@ -326,7 +228,7 @@ void add_subnets_of_rows(ImportPlan& plan, const SubnetLengths& lengths,
     const ipam::Family family = needed->address.family;
     if (lengths.contains(family)) {
       const int length = needed->length_min > 0 ? needed->length_min : lengths.at(family);
-      const ipam::Prefix prefix = subnet_around(needed->address, length);
+      const ipam::Prefix prefix = transfer::prefix_around(needed->address, length);
       if (has_network && (length <= parent->prefix.length ||
                           !std::holds_alternative<transfer::AllocationRow>(row.object) ||
                           known.is_taken(needed->vrf, needed->address)))
@@ -356,7 +258,7 @@ void add_subnets_of_rows(ImportPlan& plan, const SubnetLengths& lengths,
   }
   warn_of_hosts_in_blocks(plan, lengths, obstructed, known, listed);
   if (!added.empty()) tag_subnets_with_pools(plan.rows, known);
-  std::vector<transfer::Row> routers = apply_host_gateways(plan, known, listed);
+  std::vector<transfer::Row> routers = RouterRows(plan, options, known, listed).apply();
   plan.rows.insert(first_host, std::make_move_iterator(added.begin()),
                    std::make_move_iterator(added.end()));
   std::ranges::move(routers, std::back_inserter(plan.rows));
@@ -365,37 +267,42 @@ void add_subnets_of_rows(ImportPlan& plan, const SubnetLengths& lengths,
         {std::string(ImportAdvice::for_subnets), subnet_lengths_text(proposed), lacking_count});
 }
 
-// Returns whether a reservation with RowHints::only_beside protects anything.
-bool is_needed(const transfer::Row& row, const KnownSubnets& known) {
+// Returns whether a reservation with RowHints::optional_address is needed and allowed.
+bool should_reserve(const transfer::Row& row, const KnownSubnets& known, ImportPlan& plan) {
   const auto& range = std::get<transfer::ReservationRow>(row.object);
   const auto subnet = known.around(range.vrf, range.first);
-  const auto beside = known.around(range.vrf, *row.hints.only_beside);
-  if (!subnet || !beside || subnet->prefix != beside->prefix) return false;
-  const ipam::Network* const stored = subnet->stored;
-  const ipam::UsableRange usable =
-      ipam::usable_range(subnet->prefix, stored != nullptr && stored->is_pool());
-  return usable.first <= range.first && range.first <= usable.last &&
-         (stored == nullptr || stored->gateway() != range.first) &&
-         !known.is_protected(range.vrf, range.first);
+  if (!subnet || subnet->is_container() || !subnet->is_usable(range.first) ||
+      (subnet->stored != nullptr && subnet->stored->gateway() == range.first) ||
+      known.is_protected(range.vrf, range.first))
+    return false;
+  if (subnet->stored == nullptr || known.may_edit(*subnet->stored)) return true;
+  plan.warnings.push_back(
+      {row.position,
+       fmt::format("the file names {}, which remains free because you may not edit {}: let an "
+                   "editor reserve it",
+                   ipam::to_string(range.first), ipam::to_string(subnet->prefix)),
+       row.source, "ADDRESS_UNPROTECTED"});
+  return false;
 }
 
 }  // namespace
 
-void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
+void add_missing_subnets(ImportPlan& plan, const SubnetOptions& options,
                          const ipam::StateMachine& state, const Caller& caller) {
   std::vector<transfer::Row> optional;
   std::erase_if(plan.rows, [&](const transfer::Row& row) {
     const bool is_optional =
-        row.hints.only_beside && std::holds_alternative<transfer::ReservationRow>(row.object);
+        row.hints.optional_address && std::holds_alternative<transfer::ReservationRow>(row.object);
     if (is_optional) optional.push_back(row);
     return is_optional;
   });
-  add_subnets_of_rows(plan, lengths, state, caller);
+  for (transfer::Row& row : plan.rows) row.hints.network_gateway.reset();  // No file gives it.
+  add_subnets_of_rows(plan, options, state, caller);
   if (optional.empty()) return;
   KnownSubnets known(state, caller);
-  for (transfer::Row& row : plan.rows)
-    if (auto* network = std::get_if<transfer::NetworkRow>(&row.object)) known.add(*network, false);
-  std::erase_if(optional, [&](const transfer::Row& row) { return !is_needed(row, known); });
+  known.add_networks_of(plan.rows);
+  std::erase_if(optional,
+                [&](const transfer::Row& row) { return !should_reserve(row, known, plan); });
   std::ranges::move(optional, std::back_inserter(plan.rows));
 }
 

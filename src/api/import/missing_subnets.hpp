@@ -10,11 +10,17 @@ namespace api {
 inline constexpr std::string_view hosts_in_container_mark =
     "new hosts go directly into the container";
 
+struct SubnetOptions {
+  SubnetLengths lengths;
+  ipam::OnConflict on_conflict = ipam::OnConflict::fail;
+  bool may_fill_gateways = false;  // The command version has RowHints::network_gateway.
+};
+
 // Adds a row for each missing subnet whose family has a length, and advice about the others. If a
 // row names its network, that network is added instead. Also applies the gateways that hosts name,
-// and removes the reservations with RowHints::only_beside that are not needed.
+// and removes the reservations with RowHints::optional_address that are not needed.
 // REQUIRES: the rows are arranged.
-void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
+void add_missing_subnets(ImportPlan& plan, const SubnetOptions& options,
                          const ipam::StateMachine& state, const Caller& caller);
 
 }  // namespace api

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "api/core/field_parsers.hpp"
-#include "ipam/index/access/permissions.hpp"
+#include "api/import/known_subnets.hpp"
 #include "transfer/rows/range_set.hpp"
 
 namespace api {
@@ -22,10 +22,7 @@ const ipam::Network* editable_network_around(const ipam::Prefix& block, ipam::Vr
     prefix.base.value &= prefix.mask();
     const ipam::Network* const network = state.network(prefix, vrf);
     if (network == nullptr) continue;
-    const ipam::Role role = caller.has_grants
-                                ? caller.permissions(state).role_at(state.position(*network))
-                                : caller.role;
-    return ipam::includes(role, ipam::Role::editor) ? network : nullptr;
+    return may_edit_network(state, caller, *network) ? network : nullptr;
   }
   return nullptr;
 }

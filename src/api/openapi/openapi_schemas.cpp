@@ -248,6 +248,8 @@ const SchemaText schemas[] = {
 "detail":{"type":"string"},
 "masked_detail":{"description":"The detail without the secrets that it quotes","type":"string"},
 "column":{"description":"The heading that the warning is about","type":"string"},
+"earlier_host":{"description":"The existing host that the row seems to repeat","type":"object",
+"required":["ip","vrf"],"properties":{"ip":{"type":"string"},"vrf":{"type":"string"}}},
 "remedy":{"description":"The values of a query parameter to send together","type":"object",
 "required":["detail","parameter","values"],"properties":{"detail":{"type":"string"},
 "parameter":{"type":"string"},"values":{"type":"array","items":{"type":"string"}}}}}}},
@@ -577,7 +579,9 @@ const SchemaText schemas[] = {
 "tables_truncated":{"type":"boolean"},"tables":{"type":"array","items":{"type":"object"}},
 "errors":{"type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
 "source":{"type":"string"},"reason":{"type":"string"},"kind":{"type":"string"},
-"detail":{"type":"string"},"masked_detail":{"type":"string"}}}}}})"},
+"detail":{"type":"string"},"masked_detail":{"type":"string"},
+"column":{"description":"The heading that the error is about","type":"string"},
+"remedy":{"description":"As in the warnings of an import","type":"object"}}}}}})"},
 };
 
 }  // namespace

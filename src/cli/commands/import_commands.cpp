@@ -358,16 +358,6 @@ class Importer {
     return base::Ok{};
   }
 
-  void add_ignored(std::string_view kind, std::uint64_t count) {
-    for (boost::json::value& known : totals_.ignored) {
-      boost::json::object& entry = known.as_object();
-      if (text_of(entry, "kind") != kind) continue;
-      entry["count"] = entry["count"].to_number<std::uint64_t>() + count;
-      return;
-    }
-    totals_.ignored.push_back({{"kind", std::string(kind)}, {"count", count}});
-  }
-
   // Returns whether unsent_[index] exists, and reads it from the spool if necessary.
   bool has_unsent(std::size_t index) {
     for (ImportSpool::Line line; unsent_.size() <= index && spool_.next(line); line = {})
@@ -408,7 +398,7 @@ class Importer {
     if (const auto* ignored = report->if_contains("ignored"); ignored && ignored->is_array())
       for (const boost::json::value& one : ignored->get_array())
         if (const boost::json::object* entry = one.if_object())
-          add_ignored(text_of(*entry, "kind"), number_of(*entry, "count"));
+          totals_.add_ignored(text_of(*entry, "kind"), number_of(*entry, "count"));
     add_rows(*report, "refused", totals_.refused);
     add_rows(*report, "changes", totals_.changes);
     add_rows(*report, "rows", totals_.outcomes);
@@ -433,9 +423,12 @@ class Importer {
                               client::view_of(lengths));
       // Each batch can repeat a warning about the entire file.
       if (place.position == 0 && !file_warnings_.insert(text).second) continue;
-      reader_.findings().add_warning(
-          {place.position, std::move(text), place.source, text_of(value.get_object(), "reason"),
-           kind_of_import_warning(value)});
+      reader_.findings().add_warning({.position = place.position,
+                                      .text = std::move(text),
+                                      .source = place.source,
+                                      .reason = text_of(value.get_object(), "reason"),
+                                      .kind = kind_of_import_warning(value),
+                                      .earlier_host = earlier_host_of(value)});
     }
   }
 
@@ -521,6 +514,10 @@ class Importer {
     CommandError error = context_.client.refused(response);
     if (!problem || !problem->contains("position")) {
       error.message += so_far();
+      return error;
+    }
+    if (const auto summary = report_unmapped_columns(context_, totals_, reader_, *problem)) {
+      error.message = *summary + so_far();
       return error;
     }
     std::vector<transfer::ReadError> rows;

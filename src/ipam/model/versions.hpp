@@ -197,6 +197,7 @@ struct Rules {
   bool moves_name_successors = version >= 13;  // See with_successor() in released_text.hpp.
   bool peaks_follow_pools = version >= 13;  // See rules/addresses/pool_peaks.hpp.
   bool full_parents_advise_alerts = version >= 13;
+  bool hosts_name_gateways = version >= 13;  // See RowHints::network_gateway.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -39,8 +39,8 @@ RouterCommand router_command(std::string_view line) {
 }
 
 // Decodes a RouterOS string. RouterOS writes each non-ASCII byte as \XX, in the encoding of the
-// client that entered it. These escapes are decoded only if the bytes are valid UTF-8.
-std::string router_string(std::string_view text) {
+// client that entered it. Bytes that fit neither UTF-8 nor the named encoding stay escaped.
+std::string router_string(std::string_view text, const std::optional<Encoding>& encoding = {}) {
   std::string decoded, escaped;
   for (std::size_t at = 0; at < text.size(); ++at) {
     char c = text[at];
@@ -58,14 +58,20 @@ std::string router_string(std::string_view text) {
     decoded += c;
     escaped += c;
   }
-  return base::is_utf8(decoded) ? decoded : escaped;
+  if (base::is_utf8(decoded)) return decoded;
+  // Other characters in the string have already been converted to UTF-8.
+  const bool is_ascii = std::ranges::none_of(text, [](char c) { return (c & 0x80) != 0; });
+  if (!encoding || !is_ascii || !extends_ascii(*encoding)) return escaped;
+  Decoder decoder(*encoding);
+  std::string converted;
+  return decoder.feed(decoded, converted) && decoder.finish(converted) ? converted : escaped;
 }
 
 class RouterProperties {
  public:
   // Parses key=value pairs. Returns false if a quote is misplaced, because a value could then
   // include the password of another property.
-  bool parse(std::string_view text) {
+  bool parse(std::string_view text, const std::optional<Encoding>& encoding) {
     while (!(text = base::trim(text)).empty()) {
       const std::string_view key = text.substr(0, text.find_first_of("= \t"));
       text.remove_prefix(key.size());
@@ -87,7 +93,7 @@ class RouterProperties {
       } else if (value.find_first_of("\"=") != value.npos) {
         return false;
       }
-      values_[key] = router_string(value);
+      values_[key] = router_string(value, encoding);
       text.remove_prefix(end);
     }
     return true;
@@ -160,7 +166,7 @@ class RouterExport {
     note_router_values(menu, text, line, inventory_);
     if (add == nullptr || command.verb != "add") return findings.ignore("other RouterOS setting");
     RouterProperties item;
-    if (!item.parse(command.arguments))
+    if (!item.parse(command.arguments, findings.options().encoding))
       return findings.refuse(line, "the command is not a list of name=value pairs: check its "
                                    "quotes, and whether the file is complete");
     if (item["disabled"] == "yes") return findings.ignore("disabled entry");

@@ -364,8 +364,8 @@ class ZoneFile {
                                         "file includes itself");
     const auto leave_out = [&](std::string_view reason) {
       findings_.ignore("$INCLUDE");
-      findings_.warn(entry.line, fmt::format("the records in {:?} are not imported: {}", path,
-                                             reason));
+      findings_.warn_about_include(
+          entry.line, fmt::format("the records in {:?} are not imported: {}", path, reason));
     };
     if (!read_include) return leave_out("only `ipam import` reads included files");
     const auto text = read_include(path);

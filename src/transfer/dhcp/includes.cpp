@@ -79,8 +79,9 @@ bool Includes::count_file(std::uint64_t line) {
 void Includes::note_unread(std::string_view path, std::uint64_t line, std::string_view reason) {
   if (unread_.size() < shown_path_bytes_max) append(unread_, ", ", shown_path(path));
   findings_.ignore("include that was not read");
-  findings_.warn(line, fmt::format("the include {} was not read ({}): if it has subnets or hosts, "
-                                   "import it separately", shown_path(path), reason));
+  findings_.warn_about_include(
+      line, fmt::format("the include {} was not read ({}): if it has subnets or hosts, import it "
+                        "separately", shown_path(path), reason));
 }
 
 }  // namespace transfer::dhcp

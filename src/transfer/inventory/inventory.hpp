@@ -132,7 +132,7 @@ class Inventory {
   NetworkEntry* network_of(const Router& router);
   bool skips_outside() const;
   void note_written(const Range& range);
-  std::optional<ipam::Address> nearest_outside(const ipam::Address& address, int length) const;
+  bool has_neighbor(const ipam::Address& address, int length) const;
   void leave_out(std::uint64_t line, std::string_view kind, std::string_view addresses);
   void keep_all(const ipam::Metadata& values, ipam::Metadata& metadata);
   void choose_gateways();

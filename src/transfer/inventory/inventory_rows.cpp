@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -118,20 +117,11 @@ void Inventory::note_written(const Range& range) {
     if (network_of(end) == nullptr) outside_.insert(end);
 }
 
-// Returns the member of outside_ that shares the longest prefix with the address, if that prefix
-// has at least `length` bits.
-std::optional<ipam::Address> Inventory::nearest_outside(const ipam::Address& address,
-                                                        int length) const {
-  std::optional<ipam::Address> nearest;
-  const auto consider = [&](const ipam::Address& other) {
-    if (other.family != address.family || !block_around(address, length).contains(other)) return;
-    if (!nearest || (other.value ^ address.value) < (nearest->value ^ address.value))
-      nearest = other;
-  };
-  const auto next = outside_.lower_bound(address);
-  if (next != outside_.end()) consider(*next);
-  if (next != outside_.begin()) consider(*std::prev(next));
-  return nearest;
+// Returns whether a member of outside_ shares the first `length` bits with the address.
+bool Inventory::has_neighbor(const ipam::Address& address, int length) const {
+  const ipam::Prefix block = block_around(address, length);
+  const auto next = outside_.lower_bound(block.base);
+  return next != outside_.end() && block.contains(*next);
 }
 
 void Inventory::leave_out(std::uint64_t line, std::string_view kind, std::string_view addresses) {
@@ -194,34 +184,33 @@ void Inventory::reserve_router(std::uint64_t line, const Router& router) {
   if (network != nullptr && network->row.gateway == at) return;
   reserve_if_free(line, at, "router");
   if (network != nullptr) return;
-  const bool has_network =
-      at.family == ipam::Family::ipv4 && nearest_outside(at, usual_ipv4_length);
+  const bool has_network = at.family == ipam::Family::ipv4 && has_neighbor(at, usual_ipv4_length);
   findings_.warn(line, fmt::format("the router {} is in no subnet that the file declares, so it "
                                    "was {}: set the gateway of its network manually",
                                    to_string(at),
                                    has_network ? "only reserved" : "not imported as a gateway"));
 }
 
-// Reserves an address in a network of the file, or in the subnet of one of its pools or hosts. Only
-// the API knows such a subnet, and what ipam already has at the address, so it has the last word.
-// Returns whether it has added a row.
+// Reserves an address that no other row takes. Only the API knows the networks outside the file,
+// and what ipam already has at the address, so it has the last word. Returns whether the address
+// lies in a network of the file, or probably in the subnet of one of its pools or hosts.
 bool Inventory::reserve_if_free(std::uint64_t line, const ipam::Address& at,
                                 std::string_view reason) {
-  if (written_.contains(at)) return false;
-  std::optional<ipam::Address> neighbor = at;
-  if (const NetworkEntry* const network = network_of(at)) {
+  if (written_.contains(at) || !has_content()) return false;
+  const NetworkEntry* const network = network_of(at);
+  if (network != nullptr) {
     const ipam::UsableRange usable = ipam::usable_range(network->row.prefix);
     if (network->row.gateway == at || at < usable.first || usable.last < at) return false;
-  } else {
-    const bool is_ipv4 = at.family == ipam::Family::ipv4;
-    neighbor = nearest_outside(at, is_ipv4 ? assumed_ipv4_length_min : assumed_ipv6_length_min);
-    if (!neighbor) return false;
+  } else if (at.value == 0 || (at.family == ipam::Family::ipv4 && at.value >> 24 == 255)) {
+    return false;  // Settings also hold placeholders and netmasks.
   }
   (void)written_.add({at, at});
   (void)taken_.add({at, at});
   findings_.add(line, ReservationRow{{}, at, at, std::string(reason)}, {},
-                {.derived = {"reason", "tags", "metadata"}, .only_beside = neighbor});
-  return true;
+                {.derived = {"reason", "tags", "metadata"}, .optional_address = at});
+  const bool is_ipv4 = at.family == ipam::Family::ipv4;
+  return network != nullptr ||
+         has_neighbor(at, is_ipv4 ? assumed_ipv4_length_min : assumed_ipv6_length_min);
 }
 
 // Sorts the pools, and extends the first pool of each overlapping group to cover the entire group.

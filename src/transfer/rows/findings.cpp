@@ -69,6 +69,7 @@ void Findings::add(std::uint64_t position, Object&& object, std::vector<std::str
     return stop(position, fmt::format("the file has more than {} rows: split the file", rows_max_));
   bytes_ += string_bytes(resets) + string_bytes(hints.derived) +
             string_bytes(hints.blanks.entries) + hints.stated_status.size();
+  for (const ipam::ColumnAddress& cell : hints.column_addresses) bytes_ += cell.heading.size();
   for (const auto& [key, value] : column_values) bytes_ += key.size() + value.size();
   bytes_ += std::visit([](const auto& row) { return string_bytes(row); }, object);
   if (has_too_many_bytes())
@@ -121,12 +122,20 @@ void Findings::note_reserved_addresses(const std::string& setting) {
 
 void Findings::warn(std::uint64_t position, std::string text) {
   if (omits(position)) return;
-  const std::size_t count = warnings_.size() - secret_warnings_.size();
+  const std::size_t count = warnings_.size() - secret_warnings_.size() - include_warning_count_;
   if (count > errors_max || std::ranges::count(warnings_, text, &ReadError::text) > 0) return;
   if (count == errors_max)
     text = fmt::format("there are more than {} warnings, and those from here on are not shown",
                        errors_max);
   warnings_.push_back({position, std::move(text), source_});
+}
+
+void Findings::warn_about_include(std::uint64_t position, std::string text) {
+  if (include_warning_count_ == errors_max ||
+      std::ranges::count(warnings_, text, &ReadError::text) > 0)
+    return;
+  ++include_warning_count_;
+  warnings_.push_back({position, std::move(text), source_, "ADDRESS_UNPROTECTED"});
 }
 
 void Findings::warn_about_column(std::uint64_t position, std::string text, std::string header,

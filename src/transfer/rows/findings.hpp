@@ -19,11 +19,23 @@
 #include "transfer/rows/row_ledger.hpp"
 #include "transfer/rows/skipped_addresses.hpp"
 #include "transfer/rows/workbook_options.hpp"
+#include "transfer/text/encoding.hpp"
 
 namespace transfer {
 
 // What a warning reports about one column. tables/column_remedies.hpp gives the mappings for it.
 enum class ColumnConcern : std::uint8_t { none, guess, secret, addresses };
+
+// The reason of the error about a column that has free addresses.
+inline constexpr std::string_view unmapped_column_reason = "COLUMN_UNMAPPED";
+
+// The existing host that a row seems to repeat at another address.
+struct EarlierHost {
+  std::string ip;
+  std::string vrf;
+
+  friend bool operator==(const EarlierHost&, const EarlierHost&) = default;
+};
 
 // An error that prevents the import, with its position in the file.
 struct ReadError {
@@ -33,11 +45,12 @@ struct ReadError {
   std::string text;
   std::string source = {};  // The sheet or included file, like Row::source.
   // A warning that stops a strict import has a reason, such as "ADDRESS_UNPROTECTED". Among
-  // errors, only "WRONG_ENCODING" has one.
+  // errors, only "WRONG_ENCODING" and "COLUMN_UNMAPPED" have one.
   std::string reason = {};
   ipam::WarningKind kind = ipam::WarningKind::other;
   std::string column = {};  // The heading of the column that a warning is about.
   ColumnConcern concern = ColumnConcern::none;
+  std::optional<EarlierHost> earlier_host = {};
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
@@ -94,7 +107,8 @@ struct ReadOptions {
   std::function<bool(const std::string& key)> is_key_in_use = {};
   SkippedAddresses::Lengths subnet_lengths = {};  // The value of --create-subnets.
   OmittedRows omitted = {};
-  bool accepts_missing_pages = false;  // True in the conflict mode `skip`.
+  bool accepts_missing_pages = false;     // True in the conflict mode `skip`.
+  std::optional<Encoding> encoding = {};  // Reader sets this to the one that the user has named.
 };
 
 class Findings {
@@ -135,6 +149,9 @@ class Findings {
   // repeated warning is reported only once. After errors_max warnings, a final warning says that
   // there are more.
   void warn(std::uint64_t position, std::string text);
+  // Like warn(), for an include that cannot be read. Its hosts remain free, so the warning stops a
+  // strict import, and has a limit of its own.
+  void warn_about_include(std::uint64_t position, std::string text);
   // Like warn(), but that limit never drops the warning about a secret.
   void warn_about_column(std::uint64_t position, std::string text, std::string header,
                          ColumnConcern concern);
@@ -220,6 +237,7 @@ class Findings {
   std::uint64_t row_count_ = 0;
   ReadOptions options_;
   std::uint64_t error_count_ = 0;
+  std::size_t include_warning_count_ = 0;
   std::map<std::string, std::uint64_t> ignored_;
   bool is_over_ = false;
   bool has_file_error_ = false;

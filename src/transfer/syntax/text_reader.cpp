@@ -26,6 +26,23 @@ constexpr auto byte_order_marks = std::to_array<std::pair<std::string_view, std:
      {"\xfe\xff", "utf-16be"},
      {base::byte_order_mark, "utf-8"}});
 
+// The encoding that has just failed is left out.
+std::string encoding_examples(std::string_view failed) {
+  constexpr auto examples = std::to_array<std::pair<std::string_view, std::string_view>>(
+      {{"windows-1252", " for Western European languages"},
+       {"cp850", " for the output of a Windows console"},
+       {"windows-1251", " for Cyrillic"},
+       {"gbk", " for Chinese"},
+       {"utf-16le", ""}});
+  std::string text;
+  for (const auto& [name, use] : examples) {
+    const bool is_alias = failed.starts_with("cp") && name.ends_with(failed.substr(2));
+    if (name != failed && !is_alias)
+      text += fmt::format("{}{}{}", text.empty() ? "" : ", ", name, use);
+  }
+  return text.insert(text.rfind(", ") + 2, "or ");
+}
+
 }  // namespace
 
 void TextReader::feed(std::string_view bytes, std::string& text, Findings& findings) {
@@ -93,8 +110,7 @@ void TextReader::stop_at_invalid_byte(Findings& findings) const {
   findings.stop(line_,
                 fmt::format("this line is not {} text{} save the file as UTF-8 (in Excel: CSV "
                             "UTF-8), or specify its encoding (--encoding in the CLI, encoding in "
-                            "the API), such as windows-1252 for Western European languages, "
-                            "windows-1251 for Cyrillic, or utf-16le", name, mixed),
+                            "the API), such as {}", name, mixed, encoding_examples(name)),
                 "WRONG_ENCODING");
 }
 
@@ -135,7 +151,7 @@ void TextReader::take(std::string_view bytes, std::string& text, Findings& findi
       // yet.
       std::size_t cut = unfinished_.size() - 1;
       while (cut > piece_bytes_max - 4 && (unfinished_[cut] & 0xc0) == 0x80) --cut;
-      append(std::string_view(unfinished_).substr(0, cut), text, findings);
+      append(std::string_view(unfinished_).substr(0, cut), false, text, findings);
       unfinished_.erase(0, cut);
       continue;
     }
@@ -153,21 +169,38 @@ void TextReader::take(std::string_view bytes, std::string& text, Findings& findi
 
 void TextReader::end_line(std::string_view line, std::string& text, Findings& findings) {
   const bool is_first = is_empty_ && line.find_first_not_of(" \t") != std::string_view::npos;
-  if (is_first) is_empty_ = false;
   const bool is_fence = line.starts_with(fence) && (is_first || (is_fenced_ && line == fence));
   if (is_fence)
     is_fenced_ = true;
   else if (line != "\x1a")  // DOS ends a file with this character.
-    append(line, text, findings);
+    append(line, true, text, findings);
+  if (is_first) is_empty_ = false;
   text += '\n';
   ++line_;
 }
 
-void TextReader::append(std::string_view piece, std::string& text, Findings& findings) {
-  // Without a byte order mark, UTF-16 can pass as UTF-8 with NUL bytes. The output of iconv is
-  // checked too, because iconv accepts code points beyond the Unicode range.
-  const bool may_be_utf16 = encoding_.name.empty() && piece.find('\0') != std::string_view::npos;
-  if (may_be_utf16 || !base::is_utf8(piece)) return stop_at_invalid_byte(findings);
+void TextReader::append(std::string_view piece, bool ends_line, std::string& text,
+                        Findings& findings) {
+  if (is_empty_ && encoding_.name.empty()) {
+    // Without a byte order mark, UTF-16 can pass as UTF-8 with NUL bytes. In a later line, they are
+    // damage, which the format's reader judges.
+    if (piece.find('\0') != std::string_view::npos) return stop_at_invalid_byte(findings);
+    if (!declared_) declared_ = declared_encoding(piece);
+  }
+  if (declared_ && !declared_decoder_ && utf8_line_ == 0 && !base::is_utf8(piece)) {
+    encoding_ = *declared_;
+    declared_decoder_.emplace(encoding_);
+  }
+  if (declared_decoder_) {
+    std::string decoded;
+    if (!declared_decoder_->feed(piece, decoded) ||
+        (ends_line && !declared_decoder_->finish(decoded)) || !base::is_utf8(decoded))
+      return stop_at_invalid_byte(findings);
+    text += decoded;
+    return;
+  }
+  // The output of iconv is checked too, because iconv accepts code points beyond the Unicode range.
+  if (!base::is_utf8(piece)) return stop_at_invalid_byte(findings);
   if (!decoder_ && utf8_line_ == 0 && std::ranges::any_of(piece, [](char c) { return c & 0x80; }))
     utf8_line_ = line_;
   text += piece;

@@ -12,10 +12,11 @@
 
 namespace transfer {
 
-// A byte order mark names the encoding, or else the user does, or else it is UTF-8. The first line
-// that is not valid stops the reading, and so does the end of a UTF-8 file that the named encoding
-// has garbled. Lines may end with "\r\n", "\r" or "\n". If the text is wrapped in a Markdown code
-// fence (```csv), the two fence lines become empty lines.
+// A byte order mark names the encoding, or else the user does, or else it is UTF-8. An XML
+// declaration applies only to a file that is not UTF-8, because editors convert a file and leave
+// its declaration. The first line that is not valid stops the reading, and so does the end of a
+// UTF-8 file that the named encoding has garbled. Lines may end with "\r\n", "\r" or "\n". If the
+// text is wrapped in a Markdown code fence (```csv), the two fence lines become empty lines.
 class TextReader {
  public:
   // `encoding` is nullptr unless the user named one.
@@ -34,12 +35,15 @@ class TextReader {
   void stop_at_invalid_byte(Findings& findings) const;
   void take(std::string_view bytes, std::string& text, Findings& findings);
   void end_line(std::string_view line, std::string& text, Findings& findings);
-  void append(std::string_view piece, std::string& text, Findings& findings);
+  void append(std::string_view piece, bool ends_line, std::string& text, Findings& findings);
 
   Encoding encoding_;  // The name is empty if neither a mark nor the user gave one.
   std::optional<Decoder> decoder_;
   // It exists while all bytes of a file in a named encoding are also valid UTF-8.
   std::optional<Decoder> as_utf8_;
+  std::optional<Encoding> declared_;  // from the XML declaration
+  // It decodes each line, from the first one that is not UTF-8.
+  std::optional<Decoder> declared_decoder_;
   bool has_invalid_byte_ = false;  // True if `decoder_` has failed.
   std::string start_;  // The first bytes wait here until they can hold a byte order mark.
   bool has_begun_ = false;

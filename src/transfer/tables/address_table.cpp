@@ -21,6 +21,8 @@ namespace {
 // The maximum number of rows that are sampled to identify the columns. It is large enough for a
 // sheet that lists an entire /24.
 constexpr std::size_t sample_rows_max = 300;
+// The server reads a limited number of hints for each row.
+constexpr std::size_t column_addresses_max = 32;
 constexpr std::string_view placeless_row_kind = "row without a network or an address";
 
 TableSetting with_dialect(TableSetting setting, const CsvRecord& header) {
@@ -78,6 +80,21 @@ ipam::BlankCells blank_cells_of(const CsvRecord& row, const TableColumns& column
       blanks.entries.push_back(name);
   }
   return blanks;
+}
+
+bool becomes_metadata_unasked(const TableColumn& column, const ReadOptions& options) {
+  return (column.field.empty() || column.field.starts_with("metadata.")) &&
+         !column.header.starts_with("metadata.") && mapping_for(column.header, options) == nullptr;
+}
+
+// Accepts "10.0.0.5" and "10.0.0.5/24", but no network, range or list.
+std::optional<ipam::Address> only_address_in(std::string_view cell) {
+  if (cell.find_first_of(".:") == cell.npos ||
+      cell.find_first_not_of("0123456789abcdefABCDEF.:/") != cell.npos)
+    return std::nullopt;
+  const auto one = read_interface(cell, "");
+  if (!one || (one->has_network && one->address == one->network.base)) return std::nullopt;
+  return one->address;
 }
 
 }  // namespace
@@ -150,6 +167,10 @@ void AddressTable::start(Findings& findings) {
     for (const std::string& cell : header_.cells)
       note_mentions(header_.line, cell, findings);
   }
+  is_spreadsheet_ = is_spreadsheet(setting_.dialect, header_.cells);
+  for (std::size_t i = 0; i < columns_.size(); ++i)
+    if (mentions_.is_text(i) && becomes_metadata_unasked(columns_[i], findings.options()))
+      further_columns_.push_back(i);
   free_rows_ = FreeRows(columns_, sample_);
   FieldCells& cells = interpreter_.field_cells();
   cells = FieldCells(columns_, setting_.dialect, findings.options());
@@ -366,6 +387,17 @@ std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& r
   return fields;
 }
 
+std::optional<ipam::RowHints> AddressTable::sheet_hints_of(const CsvRecord& row) const {
+  if (!is_spreadsheet_) return std::nullopt;
+  ipam::RowHints hints;
+  for (const std::size_t i : further_columns_) {
+    if (i >= row.cells.size() || hints.column_addresses.size() == column_addresses_max) break;
+    if (const auto address = only_address_in(row.cells[i]))
+      hints.column_addresses.push_back({*address, columns_[i].header});
+  }
+  return hints;
+}
+
 void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   auto read_cells = fields_of_row(row, findings);
   if (!read_cells) return;
@@ -423,7 +455,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
     if (is_filled) report_if_left_out(secret.second, findings);
     return is_filled;
   });
-  interpreter_.add(std::move(fields), row.line, findings);
+  interpreter_.add(std::move(fields), sheet_hints_of(row), row.line, findings);
 }
 
 void AddressTable::hold_lease(const CsvRecord& row, Findings& findings) {

@@ -56,6 +56,7 @@ class AddressTable {
   bool skips_heading(const CsvRecord& row, Findings& findings);
   bool skips_unused(const CsvRecord& row, Findings& findings) const;
   std::optional<std::vector<Field>> fields_of_row(const CsvRecord& row, Findings& findings) const;
+  std::optional<ipam::RowHints> sheet_hints_of(const CsvRecord& row) const;
   void read_fields(const CsvRecord& row, Findings& findings);
   void hold_lease(const CsvRecord& row, Findings& findings);
 
@@ -73,6 +74,8 @@ class AddressTable {
   bool has_hosts_ = false;
   bool has_plain_hosts_ = false;  // True if an address in the sample has no prefix length.
   bool may_list_vrfs_ = false;    // If true, a row that has only a name is imported as a VRF.
+  bool is_spreadsheet_ = false;
+  std::vector<std::size_t> further_columns_;  // These become metadata, which nobody has chosen.
   DialectRows dialect_rows_;
   FreeRows free_rows_;
   RowMentions mentions_;

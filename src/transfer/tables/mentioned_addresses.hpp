@@ -25,6 +25,10 @@ class RowMentions {
   // `warned` has the labels of the columns that already have a warning about their addresses.
   void note(const CsvRecord& row, Findings& findings,
             const std::set<std::string>& warned = {}) const;
+  // Returns whether the addresses in this column are text, and may be in use.
+  bool is_text(std::size_t column) const {
+    return column < roles_.size() && roles_[column] == Role::text;
+  }
 
  private:
   enum class Role : std::uint8_t {

@@ -27,8 +27,9 @@ constexpr std::string_view metadata_column_prefix = "metadata.";
 constexpr auto correctable_fields = std::to_array<std::string_view>(
     {"cidr", "mask", "gateway", "dhcp_range", "dhcp_start", "dhcp_end", "ip", "end_ip", "range",
      "start", "end", "hostname", "name", "mac", "description", "comments", "owner", "reason",
-     "tags", "status", "expires_at", "vrf", "rd", "vlan", "vid", "type", "strategy", "pool",
-     "quarantine_seconds", "threshold_percent", "implied", "revision", "metadata", "ignore"});
+     "tags", "status", "expires_at", "vrf", "rd", "site", "tenant", "role", "vlan", "vid", "type",
+     "strategy", "pool", "quarantine_seconds", "threshold_percent", "implied", "revision",
+     "metadata", "ignore"});
 
 std::string_view sampled_cell(const CsvRecord& row, std::size_t column) {
   return column < row.cells.size() ? std::string_view(row.cells[column]) : std::string_view();
@@ -219,6 +220,8 @@ class ColumnJudge {
       column.field = use->field == "ignore" ? std::string(shown_field) : use->field;
       if (use->field == "metadata" && !is_json) column.field += "." + metadata_key(column.header);
       column.is_fixed = true;
+      if (is_one_of(use->field, {ipam::site_key, ipam::tenant_key, ipam::role_key}))
+        read_under_heading(column, use->field);
     }
     for (TableColumn& column : columns_) {
       const ipam::CustomField* const custom = custom_field_for(column);
@@ -228,6 +231,20 @@ class ColumnJudge {
       column.field = column.label = std::string(metadata_column_prefix) + custom->key;
       column.is_fixed = true;
     }
+  }
+
+  // Gives the column all effects of a heading such as Site, which also selects a VLAN's group. A
+  // column that really has this heading gives way.
+  void read_under_heading(TableColumn& column, const std::string& key) {
+    for (TableColumn& other : columns_) {
+      if (metadata_key(other.label) != key || mapping_for(other.header, findings_.options()))
+        continue;
+      other.field = shown_field;
+      other.label = "former " + key;
+      other.is_fixed = true;
+    }
+    column.field.clear();
+    column.label = key;
   }
 
   // A custom field takes precedence over a synonym such as "Expires", but not over the name of a
@@ -575,7 +592,7 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
     if (match.key == i) match.is_key_mapped_to_cidr = field == "cidr" && use != nullptr;
     if (is_one_of(field, {"vlan", "vid"})) vids = std::min(vids, i);
     match.has_name = match.has_name || field == "name";
-    has_vlan_detail = has_vlan_detail || is_one_of(field, {"description", "name"}) ||
+    has_vlan_detail = has_vlan_detail || is_one_of(field, {"description", "name", "site"}) ||
                       is_one_of(name, {"vlanname", "vlangroup", "group", "site", "type"});
     has_name_detail = has_name_detail || field == "rd" || name == "domain";
     if (!field.empty() || cells[i].starts_with(metadata_column_prefix)) ++match.known;

@@ -336,6 +336,15 @@ bool lists_hosts_of_other_ipam(TableDialect dialect, const std::vector<std::stri
   return dialect == TableDialect::phpipam && lists_phpipam_addresses(header);
 }
 
+bool is_spreadsheet(TableDialect dialect, const std::vector<std::string>& header) {
+  if (has_unknown_revisions(dialect, header) || lists_hosts_of_other_ipam(dialect, header) ||
+      is_phpipam_dump(header))
+    return false;
+  // All exports of phpIPAM's subnets begin with this column.
+  if (dialect == TableDialect::phpipam) return header.empty() || header.front() != "Section";
+  return dialect == TableDialect::general || dialect == TableDialect::netbox;
+}
+
 void add_netbox_id(const std::vector<std::string>& header, std::vector<Field>& fields) {
   const auto has = [&header](std::string_view name) {
     return std::ranges::count(header, name) > 0;

@@ -26,6 +26,8 @@ std::string_view unmarked_cell(TableDialect dialect, std::string_view cell);
 bool has_unknown_revisions(TableDialect dialect, const std::vector<std::string>& header);
 // Returns whether the table has hosts that NetBox or phpIPAM has exported.
 bool lists_hosts_of_other_ipam(TableDialect dialect, const std::vector<std::string>& header);
+// Returns whether a person wrote the table, as far as its header shows.
+bool is_spreadsheet(TableDialect dialect, const std::vector<std::string>& header);
 // Adds the field with the row's ID if NetBox has exported the table.
 void add_netbox_id(const std::vector<std::string>& header, std::vector<Field>& fields);
 // Sets the fields of the columns that have a special meaning in the dialect.

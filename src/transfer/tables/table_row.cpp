@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/catalog/network_values.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/range_set.hpp"
 #include "transfer/rows/row_values.hpp"
@@ -465,24 +466,49 @@ std::string_view no_subnet_remedy(std::vector<Field>& fields) {
          "\"Name\", and other text to a column \"Notes\"";
 }
 
-// Passes the gateway in a host's row on to the server. Returns false if the cell has none.
-bool mark_host_gateway(const Field& cell, Reading& reading, std::uint64_t line,
-                       Findings& findings) {
+// Passes a router on to the server, unless its cell has none. A network has a field for its own
+// gateway, so only the further columns that the user has mapped count there. If `is_sheet_cell` is
+// true, the address is all that a cell of a spreadsheet has for its family.
+bool mark_router(const Field& cell, bool is_sheet_cell, Reading& reading, std::uint64_t line,
+                 Findings& findings) {
   const auto* const host = std::get_if<AllocationRow>(&*reading.object);
+  const auto* const network = std::get_if<NetworkRow>(&*reading.object);
+  const bool is_mapped = is_mapped_to("gateway", cell, findings);
+  if (host == nullptr && (network == nullptr || !is_mapped || !cell.name.empty())) return false;
   const std::vector<Mention> mentions = mentions_in(cell.value);
-  if (host == nullptr || mentions.size() != 1 || !mentions[0].last.empty()) return false;
+  if (mentions.size() != 1 || !mentions[0].last.empty()) return false;
   std::optional<ipam::Address> gateway = ipam::parse_address(mentions[0].first);
-  if (host->has_network)
-    if (const auto span = span_in(host->network, mentions[0])) gateway = span->first;
+  if (host == nullptr || host->has_network)
+    if (const auto span = span_in(host ? host->network : network->prefix, mentions[0]))
+      gateway = span->first;
   if (!gateway) return false;
   const std::string text = ipam::to_string(*gateway);
   if (gateway->value == 0 || text.starts_with("fe80:")) return true;  // It is in no subnet.
-  const bool is_mapped = is_mapped_to("gateway", cell, findings);
+  const std::string& vrf = host != nullptr ? host->vrf : network->vrf;
   reading.hints.routers.push_back({*gateway, is_mapped});
-  findings.note_mention(line, SkippedAddresses::Kind::host_gateway, {*gateway, *gateway},
-                        host->vrf);
-  if (!is_mapped)
-    findings.note_skipped(line, fmt::format("the column {:?}", cell.label), text, host->vrf);
+  findings.note_mention(line, SkippedAddresses::Kind::host_gateway, {*gateway, *gateway}, vrf);
+  if (is_mapped) return true;
+  if (is_sheet_cell && mentions[0].end - mentions[0].begin == cell.value.size())
+    reading.hints.column_addresses.push_back({*gateway, cell.label});
+  else
+    findings.note_skipped(line, fmt::format("the column {:?}", cell.label), text, vrf);
+  return true;
+}
+
+// Returns false if the row turns out to come from ipam or NetBox.
+bool add_sheet_hints(const ipam::RowHints& hints, Reading& reading) {
+  if (!reading.object || reading.netbox_id || !revision_in(*reading.object).empty()) return false;
+  const auto* const host = std::get_if<AllocationRow>(&*reading.object);
+  const auto* const range = std::get_if<ReservationRow>(&*reading.object);
+  if (host == nullptr && range == nullptr && !std::holds_alternative<NetworkRow>(*reading.object))
+    return false;
+  reading.hints.column_addresses = hints.column_addresses;
+  if (host == nullptr && range == nullptr) return true;
+  const auto has = [&](std::string_view key) {
+    return ipam::find_value(host ? host->metadata : range->metadata, key) != nullptr;
+  };
+  reading.hints.follows_network = std::ranges::any_of(ipam::network_value_keys, has) || has("vid");
+  reading.hints.is_further_address = reading.hints.follows_network && hints.is_further_address;
   return true;
 }
 
@@ -512,7 +538,9 @@ void RowInterpreter::expect_hosts(const std::vector<ipam::Address>& hosts) {
   for (const ipam::Address& host : hosts) strays_.add_host(host);
 }
 
-void RowInterpreter::add(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
+void RowInterpreter::add(std::vector<Field> fields, std::optional<ipam::RowHints> sheet_hints,
+                         std::uint64_t line, Findings& findings) {
+  sheet_hints_ = std::move(sheet_hints);
   split_cells(fields);
   if (!has_both_families(fields)) return add_part(std::move(fields), line, findings);
   for (const ipam::Family family : {ipam::Family::ipv4, ipam::Family::ipv6}) {
@@ -545,7 +573,9 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
   if (!further.empty())
     for (const Field& field : fields)
       if (!is_one_of(field.name, {"ip", "end_ip", "cidr", "mask"})) shared.push_back(field);
+  if (sheet_hints_) sheet_hints_->is_further_address = false;
   add_plain(std::move(fields), line, findings);
+  if (sheet_hints_) sheet_hints_->is_further_address = true;
   for (const Field& address : further) {
     std::vector<Field> copy = shared;
     copy.push_back(address);
@@ -679,11 +709,15 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
     return findings.ignore("repeated range");
   if (const auto* network = reading.object ? std::get_if<NetworkRow>(&*reading.object) : nullptr)
     strays_.add_network(network->prefix);
+  const bool is_from_sheet = sheet_hints_ && add_sheet_hints(*sheet_hints_, reading);
   for (const Field& field : suspects) {
     if (!reading.object) break;
     // The further routers in a cell have only the label of the first one.
-    const bool is_router = gateway != nullptr && field.label == gateway->label;
-    if (is_router && mark_host_gateway(field, reading, line, findings)) continue;
+    const bool is_router = (gateway != nullptr && field.label == gateway->label) ||
+                           is_mapped_to("gateway", field, findings);
+    const bool is_sheet_cell =
+        is_router && is_from_sheet && std::ranges::count(suspects, field.label, &Field::label) == 1;
+    if (is_router && mark_router(field, is_sheet_cell, reading, line, findings)) continue;
     if (is_one_of(field.name, {"", shown_field}) ||
         has_metadata_key(*reading.object, metadata_key(field.label)))
       strays_.check(field, *reading.object, line, findings);

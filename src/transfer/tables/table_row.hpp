@@ -40,7 +40,9 @@ class RowInterpreter {
   FieldCells& field_cells() { return field_cells_; }
   const FieldCells& field_cells() const { return field_cells_; }
 
-  void add(std::vector<Field> fields, std::uint64_t line, Findings& findings);
+  // Only the row of a spreadsheet has `sheet_hints`, which its objects get.
+  void add(std::vector<Field> fields, std::optional<ipam::RowHints> sheet_hints, std::uint64_t line,
+           Findings& findings);
   // Adds the row with add_object(), and warns about addresses in cells that are ignored or stored
   // as metadata.
   void add_plain(std::vector<Field> fields, std::uint64_t line, Findings& findings);
@@ -51,6 +53,7 @@ class RowInterpreter {
   std::vector<ReservationRow> take_pools(std::vector<Field>& fields, std::uint64_t line,
                                          Findings& findings);
 
+  std::optional<ipam::RowHints> sheet_hints_;  // of the current row
   std::vector<ipam::Prefix> networks_;
   StrayAddresses strays_;
   FieldCells field_cells_;

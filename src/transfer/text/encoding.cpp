@@ -42,6 +42,22 @@ std::optional<Encoding> find_encoding(std::string_view name) {
   return encoding;
 }
 
+bool extends_ascii(const Encoding& encoding) {
+  constexpr std::string_view probe = "<a b='1'>";
+  std::string text;
+  return Decoder(encoding).feed(probe, text) && text == probe;
+}
+
+std::optional<Encoding> declared_encoding(std::string_view line) {
+  if (!line.starts_with("<?xml")) return std::nullopt;
+  line = line.substr(0, line.find('>'));
+  const std::size_t open = line.find_first_of("\"'", line.find("encoding"));
+  if (open == std::string_view::npos) return std::nullopt;
+  auto encoding = find_encoding(line.substr(open + 1, line.find(line[open], open + 1) - open - 1));
+  if (!encoding || encoding->name == "utf-8" || !extends_ascii(*encoding)) return std::nullopt;
+  return encoding;
+}
+
 Decoder::Decoder(const Encoding& encoding) {
   void* const converter = iconv_open("UTF-8", encoding.name.c_str());
   if (reinterpret_cast<std::intptr_t>(converter) != -1) converter_.reset(converter);

@@ -18,6 +18,11 @@ std::optional<Encoding> find_encoding(std::string_view name);
 inline constexpr std::string_view encoding_advice =
     "a name that `iconv --list` prints, such as windows-1252, gbk or shift_jis";
 
+// Returns whether the encoding leaves ASCII as it is, which UTF-16 does not.
+bool extends_ascii(const Encoding& encoding);
+// Returns the encoding in the XML declaration that begins the line, if it extends ASCII.
+std::optional<Encoding> declared_encoding(std::string_view line);
+
 class Decoder {
  public:
   explicit Decoder(const Encoding& encoding);

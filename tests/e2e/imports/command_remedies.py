@@ -46,7 +46,7 @@ COMMANDS = [
     Command('set the gateway', SUBNET + 'option routers a.test;\n}', SET_GATEWAY, *NEXT),
     Command('check the gateway', DNSMASQ + 'dhcp-option=3,0.0.0.0\n', SET_GATEWAY, *NEXT),
     Command('set the gateway', DNSMASQ.replace('10.1', '10.2') + 'dhcp-option=3,10.1.0.1\n',
-            SET_GATEWAY, *NEXT, network='10.1.0.0/24'),
+            SET_GATEWAY, 'export', result='"gateway":"10.1.0.1"', network='10.1.0.0/24'),
     Command('release the address', DNSMASQ + f'dhcp-host={MAC},10.1.0.1,ignore\n',
             'release 10.1.0.1', SERVED, MAC),
     Command('Add the tag', DNSMASQ + f'dhcp-host={MAC},10.1.0.9\n',

@@ -51,7 +51,10 @@ def each_cause_gets_one_warning(env: Environment) -> None:
     plan = Plan(env)
     servers = 'Hostname,IP Address,iLO IP\n' + ''.join(
         f'srv-{n},10.1.0.{8 + 2 * n},10.1.0.{9 + 2 * n}\n' for n in range(110))
-    for rows, words in ((servers, '"iLO IP", such as 10.1.0.9'),
+    elsewhere = re.sub(r'10\.1(\.0\.\d+\n)', r'10.9\1', servers)
+    refusal = plan.load(servers, *SUBNETS, '--dry-run', code=1)
+    check(refusal.count('10.1.0.') == 1 and 'warning: ' not in refusal, refusal)
+    for rows, words in ((elsewhere, '"iLO IP", such as 10.9.0.9'),
                         ('a,10.0.0.5,rack one\nb,10.0.0.6,rack two\n', '"column 3" as descr')):
         report = plan.load(rows, *SUBNETS, '--dry-run')
         check_equal(report.count('warning: '), 1, report)

@@ -120,14 +120,15 @@ def a_host_whose_site_is_its_location_follows_that_column(env: Environment) -> N
 @test()
 def columns_of_a_finished_import_can_be_chosen_again(env: Environment) -> None:
     env.ipam('network', 'add', '10.1.0.0/24', '--quarantine', '1d')
-    sheet = 'Hostname,LAN IP,iLO IP,Password\nweb,10.1.0.5,10.1.0.105,hunter2\n'
+    env.ipam('network', 'add', '10.9.0.0/24', '--status', 'container')
+    sheet = 'Hostname,LAN IP,iLO IP,Password\nweb,10.1.0.5,10.9.0.105,hunter2\n'
     check('undo' not in import_text(env, sheet, '--dry-run').stderr, 'a dry run stores nothing')
     result = import_text(env, sheet)
     env.ipam(*result.stderr.split('`')[1].split()[1:])
     options = re.findall(r"--column '([^']+=ip)'", result.stdout + result.stderr)
     import_text(env, sheet, *(f'--column={one}' for one in dict.fromkeys(options)))
     hosts = env.ipam('list', '--output', 'json').stdout
-    check('"ip":"10.1.0.105"' in hosts and 'hunter2' not in hosts, hosts)
+    check('"ip":"10.9.0.105"' in hosts and 'hunter2' not in hosts, hosts)
 
 
 @test()

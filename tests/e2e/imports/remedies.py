@@ -8,7 +8,7 @@ from harness import Environment, check, check_has
 
 END = r'\Z'
 HOST = 'Hostname,IP\na,10.0.0.5\n'
-ROUTED = 'Hostname,IP,Gateway\na,10.0.0.5,10.0.0.1\nb,10.0.0.6,10.0.0.1\n'
+ROUTED = 'Hostname,IP,Gateway\na,10.0.0.5,via 10.0.0.1\nb,10.0.0.6,via 10.0.0.1\n'
 OTHER = 'Hostname,IP,Other\na,10.0.0.5,10.0.0.9\n'
 MARKDOWN = '| Hostname | IP |\n|---|---|\n| a | 10.0.0.5 |\n'
 NINE = '"ip":"10.0.0.9"'
@@ -40,15 +40,22 @@ REMEDIES = [
     Remedy('To create the subnets', 'Hostname,IP\na,10.1.0.5\n', '"cidr":"10.1.0.0/24"'),
     Remedy('add a row for it to the file', 'ip,cidr\n10.1.0.5,10.1.0.0/24\n', '"ip":"10.1.0.5"',
            (END, ',10.1.0.0/24\n')),
-    Remedy('map its column to gateway', ROUTED, '"start":"10.0.0.1"',
+    Remedy('map its column to gateway', ROUTED, '"gateway":"10.0.0.1"',
            options='--column Gateway=gateway'),
     Remedy('correct it or the prefix length', 'Hostname,IP,Gateway\na,10.0.0.5,10.9.0.5\n',
-           '"start":"10.0.0.1"', ('10.9.0.5', '10.0.0.1'), '--column Gateway=gateway'),
-    Remedy('map the column to ip', OTHER, NINE, options='--column Other=ip'),
+           '"gateway":"10.0.0.1"', ('10.9.0.5', '10.0.0.1'), '--column Gateway=gateway'),
+    Remedy('map it to ip', OTHER, NINE, options='--column Other=ip'),
+    Remedy('map the column to ip', OTHER.replace('10.0.0.9', '10.1.0.9'), '"ip":"10.1.0.9"',
+           options='--column Other=ip --create-subnets 24'),
     Remedy('map its two columns to start and end', 'From,To,Description\n10.0.0.1,10.0.0.99,VPN\n',
            '"end":"10.0.0.99"', options='--column From=start --column To=end'),
-    Remedy('or gateway', OTHER, '"start":"10.0.0.9"', options='--column Other=gateway'),
-    Remedy('give each one a row of its own', OTHER, NINE, (END, 'b,10.0.0.9,\n')),
+    Remedy('to gateway for routers', OTHER, '"gateway":"10.0.0.9"',
+           options='--column Other=gateway'),
+    Remedy('or to metadata', OTHER, '"other":"10.0.0.9"', options='--column Other=metadata'),
+    Remedy('give each address a row of its own', 'Subnet,IP,NTP\n10.1.0.0/24,,10.0.0.9\n', NINE,
+           (END, ',10.0.0.9,\n')),
+    Remedy('give each one a row of its own', OTHER.replace('10.0.0.9', 'see 10.0.0.9'), NINE,
+           (END, 'b,10.0.0.9,\n')),
     Remedy('give each one a row of its own', 'Subnet,Backup\n10.1.0.0/24,10.2.0.0/24\n',
            '"cidr":"10.2.0.0/24"', (',10.2', ',\n10.2')),
     Remedy('map the column to another field', 'Hostname,Where\na,10.0.0.9\n', '"start":"10.0.0.9"',

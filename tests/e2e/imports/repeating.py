@@ -81,6 +81,35 @@ def repeated_imports_warn_of_a_corrected_address(env):
 
 
 @test()
+def a_doubled_host_is_recognized_by_its_name_or_mac_address(env):
+    plan = Plan(env)
+    for cidr in ('10.0.1.0/24', 'fd00::/64'):
+        plan.run('network', 'add', cidr)
+    plan.load(f'ip,name,mac\n10.0.0.5,Reception PC,{MAC}\n')
+    cases = {'10.0.0.6,reception pc,': 'the name "reception pc" of', f'10.0.0.6,,{MAC}': 'the MAC',
+             f'10.0.1.6,Reception PC,{MAC}': 'the name "Reception PC" and the MAC address of',
+             f'10.0.2.6,Reception PC,{MAC}': 'the name', '10.0.1.6,Reception PC,': None,
+             f'10.0.1.6,Other,{MAC}': None, f'fd00::6,Reception PC,{MAC}': None,
+             f'10.0.1.6,Reception PC,{MAC}\n10.0.0.5,Reception PC,': None}
+    for rows, words in cases.items():
+        # The second table has a warning of its own.
+        text = f'ip,name,mac\n{rows}\n\nip,hostname,Password\n10.0.0.99,x,secret\n'
+        first = json.loads(plan.load(text, *UPDATE, '--create-subnets', '24', '--dry-run',
+                                     '--output', 'json').split('\n')[0])['warnings'][0]
+        check_equal(first.get('earlier_host'), words and {'ip': '10.0.0.5', 'vrf': 'default'}, rows)
+        check(first['detail'].startswith(words or ''), first['detail'])
+
+    def send():
+        row = {'ip': '10.0.1.6', 'name': 'Reception PC', 'mac': MAC}
+        return plan.client.request('POST', '/import', row, {'Idempotency-Key': 'one'}).json()
+    report = send()
+    check_has(report['warnings'][0]['detail'], 'are already used by 10.0.0.5')
+    check_equal(send(), report, 'the retry')
+    plan.run('release', '10.0.0.5')
+    check_equal(send(), report, 'the retry after the release')
+
+
+@test()
 def repeated_strict_imports_check_every_batch_first(env):
     plan = Plan(env)
     rows = 'vrf,cidr,ip,hostname\nlab,10.1.0.0/16,,\n' + ''.join(

@@ -20,10 +20,11 @@ def listed_hosts_bring_their_gateway(env: Environment) -> None:
     plan = Plan(env, gateway='10.0.0.254')
     rows = ('Hostname,IP,Mask,Default Gateway\nrouter,10.1.0.1,/25,N/A\na,10.1.0.9,/25,.1\n'
             'b,10.2.0.9,,"10.2.0.1, 10.2.0.2"\nc,10.0.0.9,,10.0.0.1\nd,fd00::9,,fd00::1\n')
-    check_has(plan.load(rows, '--create-subnets', '24,64', '--strict'),
-              '10.2.0.2 is only reserved', '10.0.0.1 is stored only as text')
+    subnets = ('--create-subnets', '24,64', '--strict')
+    check_has(plan.load(rows, *subnets, code=1), 'has free addresses, such as 10.0.0.1')
+    check_has(plan.load(rows, *subnets, '--omit', '5'), '10.2.0.2 is only reserved')
     mapped = ('--column', 'Default Gateway=gateway', '--on-conflict', 'update', '--strict')
-    check_has(plan.load(rows, *mapped), '1 created', 'set the gateway of 10.0.0.0/24')
+    check_has(plan.load(rows, *mapped), '2 created', 'set the gateway of 10.0.0.0/24')
     check_has(plan.load(rows, *mapped), '0 created')
     check_equal(gateways(plan), {'10.0.0.0/24': '10.0.0.254', '10.1.0.0/25': '10.1.0.1',
                                  '10.2.0.0/24': '10.2.0.1', 'fd00::/64': 'fd00::1'}, 'the gateways')

@@ -63,8 +63,8 @@ def only_addresses_that_remain_free_get_a_warning(env):
     warnings, _ = imported_table(env, 'Net addr,Mask\n172.20.1.0,/26\n172.20.1.64,/26\n')
     check_warnings(warnings, 'read as cidr')
     warnings, _ = imported_table(env, '172.20.1.0/24,,,\nIP,Host,DNS,BMC\n'
-                                      '172.20.1.5,ns,172.20.1.5,172.20.1.105\n'
-                                      '172.20.1.9,db,172.20.1.5,172.20.1.109\n'
+                                      '172.20.1.5,ns,172.20.1.5,iLO 172.20.1.105\n'
+                                      '172.20.1.9,db,172.20.1.5,iLO 172.20.1.109\n'
                                       ',old,,172.20.1.110\n')
     check_warnings(warnings, '"BMC" names 172.20.1.105', '"BMC" names 172.20.1.109',
                    'not imported names 172.20.1.110', 'check the column mapping')

@@ -302,14 +302,19 @@ TEST_CASE("the hints of a row keep the strings that other versions read") {
       {"vrf", {.is_moved = true}},
       {"only_prefix", {.is_only_prefix = true}},
       {"other_vrfs", {.has_compared_vrfs = true}},
+      {"follows_network", {.follows_network = true}},
+      {"further_address", {.is_further_address = true}},
       {"quarantine_seconds=0", {.states_no_quarantine = true}},
       {"revision=reused", {.is_revision_reused = true}},
       {"holder=imported", {.is_holder_imported = true}},
       {"blank=metadata.a=b", {.blanks = {.entries = {"metadata.a=b"}}}},
       {"blank=16385", {.blanks = blanks}},
       {"status=In use", {.stated_status = "In use"}},
+      {"beside=10.0.0.1", {.optional_address = router}},
+      {"network_gateway=10.0.0.1", {.network_gateway = router}},
       {"router=10.0.0.1", {.routers = {RowRouter{router, false}}}},
       {"mapped_router=10.0.0.1", {.routers = {RowRouter{router, true}}}},
+      {"column=10.0.0.1 iLO IP", {.column_addresses = {ColumnAddress{router, "iLO IP"}}}},
   };
   std::vector<std::string> strings;
   RowHints all;

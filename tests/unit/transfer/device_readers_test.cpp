@@ -144,6 +144,7 @@ TEST_CASE("in a netsh dump, the router of a scope wins over those of the server 
 10.0.1.20 hostname=prn mac=00:00:5e:00:53:01
 10.0.1.254 text=Router
 2001:db8::5 hostname=six text=Lab
+10.0.0.9-10.0.0.9
 )");
 }
 

@@ -187,7 +187,8 @@ TEST_CASE("dhcpd: an address in a subnet that is named but not recorded is reser
     option domain-name-servers 10.0.0.1, 10.0.0.2, 192.0.2.1; option routers 10.0.0.1;
     option broadcast-address 10.0.0.255; })");
   CHECK(all.rows ==
-        "10.0.0.0/24 via 10.0.0.1\n10.0.0.2-10.0.0.2 server in the DHCP configuration\n");
+        "10.0.0.0/24 via 10.0.0.1\n10.0.0.2-10.0.0.2 server in the DHCP configuration\n"
+        "192.0.2.1-192.0.2.1 server in the DHCP configuration\n");  // if ipam has its network
   CHECK(all.warnings == "");
 }
 
@@ -260,7 +261,8 @@ TEST_CASE("dnsmasq: routers by tag, number and name") {
                                  "listen-address=10.0.2.2,10.0.3.1\n") ==
         "10.0.1.0/24 via 10.0.1.1\n10.0.2.0/24 via 10.0.2.1\n10.0.3.0/24 via 10.0.3.1\n"
         "10.0.1.2-10.0.1.2 router\n10.0.2.2-10.0.2.2 server in the DHCP configuration\n"
-        "10.0.3.7-10.0.3.7 server in the DHCP configuration\n");
+        "10.0.3.7-10.0.3.7 server in the DHCP configuration\n"
+        "1::1-1::1 server in the DHCP configuration\n");
   const Outcome without_mask =
       parse(Format::dnsmasq, "dhcp-range=10.0.0.50,10.0.0.99\ndhcp-option=3,10.0.0.1\n");
   CHECK(without_mask.rows == "10.0.0.50-10.0.0.99 DHCP\n10.0.0.1-10.0.0.1 router\n");

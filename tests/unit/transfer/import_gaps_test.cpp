@@ -29,7 +29,7 @@ Report report_of(std::string_view text) {
   for (const auto& error : reader.findings().errors()) report.errors += error.text + "\n";
   for (const auto& warning : reader.findings().warnings()) report.warnings += warning.text + "\n";
   for (const transfer::Row& row : reader.findings().rows())
-    if (row.hints.only_beside)
+    if (row.hints.optional_address)
       report.reserved += to_string(std::get<transfer::ReservationRow>(row.object).first) + " ";
   return report;
 }
@@ -61,7 +61,7 @@ TEST_CASE("the servers in the settings of Unix DHCP servers are reserved") {
   option broadcast-address 10.7.0.255;
 }
 failover peer "a" { peer address 10.7.0.6; })",
-                 "10.7.0.4 10.7.0.6 ");
+                 "10.7.0.4 10.7.0.6 192.0.2.4 ");
   const std::string range = "dhcp-range=10.7.0.9,10.7.0.20,255.255.255.0\n";
   check_reserved(range + "server=/lab/10.7.0.4#53\n", "10.7.0.4 ");
   check_warnings(range + "bogus-nxdomain=10.7.0.4\n", {"bogus-nxdomain names 10.7.0.4,"});

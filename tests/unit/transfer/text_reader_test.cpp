@@ -50,8 +50,8 @@ TEST_CASE("a byte order mark, UTF-16 and any line ends give the rows of the plai
 TEST_CASE("a file that is not UTF-8 gets one error, which names its line and quotes nothing") {
   const std::string remedies =
       "save the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding (--encoding in the "
-      "CLI, encoding in the API), such as windows-1252 for Western European languages, "
-      "windows-1251 for Cyrillic, or utf-16le\n";
+      "CLI, encoding in the API), such as windows-1252 for Western European languages, cp850 for "
+      "the output of a Windows console, windows-1251 for Cyrillic, gbk for Chinese, or utf-16le\n";
   const std::string error = ": this line is not UTF-8 text: " + remedies;
   const std::string start = "cidr,description\n10.0.0.0/8,";
   for (const char* const rest : {"B\xfcro\n", "Gen\xe8ve", "\x83W\x83M\n11.0.0.0/8,B\xfcro\n",
@@ -60,9 +60,58 @@ TEST_CASE("a file that is not UTF-8 gets one error, which names its line and quo
   CHECK(errors_of(Format::csv, start + "Büro\n11.0.0.0/8,B\xfcro\n") ==
         "3: this line is not UTF-8 text, but line 2 is: if the file mixes encodings, correct this "
         "line. Otherwise, " + remedies);
-  CHECK(errors_of(Format::csv, start + 'a' + '\0' + "b\n") == "2" + error);
   for (const bool is_little : {true, false})
     CHECK(errors_of(Format::automatic, utf16(start + "a\n", is_little, false)) == "1" + error);
+}
+
+TEST_CASE("only a NUL byte in the first line with text suggests UTF-16") {
+  const std::string start = "cidr,description\n10.0.0.0/8,";
+  CHECK(read(Format::csv, start + 'a' + '\0' + '\n').only<NetworkRow>().description == "a");
+  CHECK(errors_of(Format::csv, utf16("\n" + start, true, false))
+            .starts_with("2: this line is not UTF-8 text"));
+}
+
+// Returns the first error, or else the description of the first network.
+std::string decoded_or_error(const std::string& bytes, const char* encoding_name = nullptr) {
+  const auto encoding = encoding_name != nullptr ? find_encoding(encoding_name) : std::nullopt;
+  Reader reader(Format::automatic, 10, encoding ? &*encoding : nullptr);
+  for (const char& byte : bytes) reader.feed({&byte, 1});
+  reader.finish();
+  if (!reader.findings().errors().empty()) return reader.findings().errors()[0].text;
+  return std::get<NetworkRow>(reader.findings().rows().at(0).object).description;
+}
+
+TEST_CASE("the advice about encodings omits the one that has failed") {
+  for (const char* const name : {"windows-1252", "cp1252", "latin1"}) {
+    const std::string error = decoded_or_error("cidr,description\n10.0.0.0/8,B\x81ro\n", name);
+    CHECK(error.find("such as cp850 for") != std::string::npos);
+  }
+}
+
+TEST_CASE("an XML declaration names the encoding of a file that is not UTF-8") {
+  const auto file = [](const std::string& encoding, const std::string& text) {
+    return "<?xml version='1.0' encoding='" + encoding +
+           "'?>\n<pfsense><interfaces><lan><descr>" + text +
+           "</descr><ipaddr>10.0.0.1</ipaddr><subnet>24</subnet></lan></interfaces></pfsense>\n";
+  };
+  CHECK(decoded_or_error(file("ISO-8859-1", "B\xfcro")) == "Büro");
+  CHECK(decoded_or_error(file("GB2312", "\xb0\xec\xb9\xab")) == "办公");
+  CHECK(decoded_or_error(file("ISO-8859-1", "Büro")) == "Büro");
+  CHECK(decoded_or_error(file("ISO-8859-1", "B\x81ro"), "cp850") == "Büro");
+  CHECK(decoded_or_error(file("ISO-8859-1", "B\x81ro"))
+            .starts_with("this line is not windows-1252"));
+  for (const char* const useless : {"UTF-8", "utf-16", "unknown", ""})
+    CHECK(decoded_or_error(file(useless, "B\xfcro")).starts_with("this line is not UTF-8"));
+}
+
+TEST_CASE("the escapes of RouterOS are read in the named encoding") {
+  const auto file = [](const std::string& comment) {
+    return "/ip address\nadd address=10.0.0.1/24 interface=lan comment=\"" + comment + "\"\n";
+  };
+  CHECK(decoded_or_error(file("Recep\\E7\\E3o"), "windows-1252") == "Recepção");
+  CHECK(decoded_or_error(file("Recep\\E7\\E3o")) == "Recep\\E7\\E3o");
+  CHECK(decoded_or_error(file("B\\C3\\BCro"), "windows-1252") == "Büro");
+  CHECK(decoded_or_error(utf16(file("B\\FCro"), true, false), "utf-16le") == "B\\FCro");
 }
 
 TEST_CASE("a byte order mark wins over the named encoding") {

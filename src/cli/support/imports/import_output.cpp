@@ -10,6 +10,7 @@
 #include "api/core/warnings.hpp"
 #include "api/import/account_json.hpp"
 #include "base/shell_quoting.hpp"
+#include "base/stable_sort.hpp"
 #include "cli/common/wrapping.hpp"
 #include "cli/lists/list.hpp"
 #include "transfer/tables/secret_columns.hpp"
@@ -84,6 +85,14 @@ std::string row_ranges_text(const std::set<std::uint64_t>& rows) {
   return text;
 }
 
+void append_column_options(transfer::ReadError& message, const transfer::ColumnRemedies& remedies) {
+  const auto remedy = remedies.remedy_for(message);
+  if (!remedy) return;
+  message.text += ". " + remedy->detail + (remedy->values.empty() ? "" : ":");
+  for (const std::string& value : remedy->values)
+    message.text += " --column " + base::shell_quoted(value);
+}
+
 // Returns the reader's warnings without their secrets, and with the options that they propose.
 std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings& findings) {
   const transfer::SecretMask secrets(findings);
@@ -91,12 +100,11 @@ std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings&
   std::vector<transfer::ReadError> warnings = findings.warnings();
   for (transfer::ReadError& warning : warnings) {
     warning.text = secrets.masked(warning.text);
-    const auto remedy = remedies.remedy_for(warning);
-    if (!remedy) continue;
-    warning.text += ". " + remedy->detail + (remedy->values.empty() ? "" : ":");
-    for (const std::string& value : remedy->values)
-      warning.text += " --column " + base::shell_quoted(value);
+    append_column_options(warning, remedies);
   }
+  base::stable_sort(warnings, [](const transfer::ReadError& a, const transfer::ReadError& b) {
+    return a.earlier_host && !b.earlier_host;
+  });
   return warnings;
 }
 
@@ -199,6 +207,8 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
     if (!warning.reason.empty()) entry["reason"] = warning.reason;
     if (warning.kind != ipam::WarningKind::other)
       entry["kind"] = std::string(ipam::warning_kind_name(warning.kind));
+    if (const auto& host = warning.earlier_host)
+      entry["earlier_host"] = {{"ip", host->ip}, {"vrf", host->vrf}};
     warnings.push_back(std::move(entry));
   }
   boost::json::object report = {{"created", totals.created},
@@ -376,6 +386,22 @@ ipam::WarningKind kind_of_import_warning(const boost::json::value& warning) {
   return ipam::warning_kind_named(client::view_of(client::member(warning, "kind")));
 }
 
+std::optional<transfer::EarlierHost> earlier_host_of(const boost::json::value& warning) {
+  const boost::json::object* const host = client::member(warning, "earlier_host").if_object();
+  if (host == nullptr) return std::nullopt;
+  return transfer::EarlierHost{text_of(*host, "ip"), text_of(*host, "vrf")};
+}
+
+void ImportTotals::add_ignored(std::string_view kind, std::uint64_t count) {
+  for (boost::json::value& known : ignored) {
+    boost::json::object& entry = known.as_object();
+    if (text_of(entry, "kind") != kind) continue;
+    entry["count"] = entry["count"].to_number<std::uint64_t>() + count;
+    return;
+  }
+  ignored.push_back({{"kind", std::string(kind)}, {"count", count}});
+}
+
 void ImportTotals::add_advice(const boost::json::object& response) {
   for (const boost::json::value& one : client::elements_of(client::member(response, "advice"))) {
     const std::string parameter(client::view_of(client::member(one, "parameter")));
@@ -444,6 +470,31 @@ std::string import_errors_text(const Hints& hints, const transfer::Reader& reade
   return out;
 }
 
+std::optional<std::string> report_unmapped_columns(Context& context, ImportTotals& totals,
+                                                   const transfer::Reader& reader,
+                                                   const boost::json::object& problem) {
+  const transfer::Findings& findings = reader.findings();
+  const transfer::ColumnRemedies remedies(findings.columns());
+  const bool has_hosts =
+      std::ranges::count(findings.columns(), "ip", &transfer::ColumnUse::field) > 0;
+  std::string out;
+  for (const boost::json::value& one : client::elements_of(client::member(problem, "errors"))) {
+    if (client::view_of(client::member(one, "reason")) != transfer::unmapped_column_reason)
+      continue;
+    transfer::ReadError error{.text = text_of(one.get_object(), "detail"),
+                              .column = text_of(one.get_object(), "column")};
+    if (has_hosts) error.concern = transfer::ColumnConcern::addresses;
+    append_column_options(error, remedies);
+    out += context.hints.in_message(import_message(error));
+    totals.unmapped_columns.insert(std::move(error.column));
+  }
+  if (out.empty()) return std::nullopt;
+  context.io.print_notes(out);
+  const std::size_t count = totals.unmapped_columns.size();
+  return fmt::format("{} column{} the option --column HEADER=FIELD", count,
+                     count == 1 ? " needs" : "s need");
+}
+
 void print_import_failure(Context& context, const ImportTotals& totals,
                           const transfer::Reader& reader) {
   const bool is_dry_run = context.arguments.has("dry-run");
@@ -452,7 +503,9 @@ void print_import_failure(Context& context, const ImportTotals& totals,
   } else if (!totals.has_printed_warnings) {
     // The next attempt may store the columns as they were read.
     std::vector<transfer::ReadError> warnings = shown_import_warnings(reader.findings());
-    std::erase_if(warnings, [](const transfer::ReadError& one) { return one.column.empty(); });
+    std::erase_if(warnings, [&totals](const transfer::ReadError& one) {
+      return one.column.empty() || totals.unmapped_columns.contains(one.column);
+    });
     context.io.print_notes(import_warnings_text(context.hints, warnings));
   }
   if (is_dry_run || totals.rows > 0)

@@ -4,6 +4,8 @@
 #include <boost/json/array.hpp>
 #include <cstdint>
 #include <functional>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,7 +40,9 @@ struct ImportTotals {
   bool has_printed_warnings = false;
   transfer::RowsBySheet bad_rows;  // the rows whose errors have stopped the import
   bool are_bad_rows_stored = false;  // True if each of them only repeats an existing object.
+  std::set<std::string> unmapped_columns;  // the headings that have stopped the import
 
+  void add_ignored(std::string_view kind, std::uint64_t count);
   // Adds the server's advice about the subnets and the emptied cells of one batch.
   void add_advice(const boost::json::object& response);
 };
@@ -52,6 +56,10 @@ std::string import_message(const transfer::ReadError& message);
 std::string import_errors_text(const Hints& hints, const transfer::Reader& reader,
                                std::vector<transfer::ReadError> errors,
                                std::size_t lines_max = SIZE_MAX);
+// If the server's refusal is about columns with free addresses, prints them and returns a summary.
+std::optional<std::string> report_unmapped_columns(Context& context, ImportTotals& totals,
+                                                   const transfer::Reader& reader,
+                                                   const boost::json::object& problem);
 // Prints what a user should know about a failed import before following its advice.
 void print_import_failure(Context& context, const ImportTotals& totals,
                           const transfer::Reader& reader);
@@ -66,5 +74,6 @@ CommandResult print_import_report(Context& context, const ImportTotals& totals,
 
 // Returns the kind of a warning in a server's report.
 ipam::WarningKind kind_of_import_warning(const boost::json::value& warning);
+std::optional<transfer::EarlierHost> earlier_host_of(const boost::json::value& warning);
 
 }  // namespace cli

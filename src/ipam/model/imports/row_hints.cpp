@@ -20,6 +20,8 @@ constexpr std::array hint_flags{
     HintFlag{"vrf", &RowHints::is_moved},
     HintFlag{"only_prefix", &RowHints::is_only_prefix},
     HintFlag{"other_vrfs", &RowHints::has_compared_vrfs},
+    HintFlag{"follows_network", &RowHints::follows_network},
+    HintFlag{"further_address", &RowHints::is_further_address},
     HintFlag{"zone", &RowHints::is_from_zone},
     HintFlag{"other_ipam", &RowHints::is_from_other_ipam},
     HintFlag{"quarantine_seconds=0", &RowHints::states_no_quarantine},
@@ -31,7 +33,9 @@ constexpr std::array hint_flags{
 constexpr std::string_view status_hint = "status=";
 constexpr std::string_view router_hint = "router=";
 constexpr std::string_view mapped_router_hint = "mapped_router=";
-constexpr std::string_view beside_hint = "beside=";
+constexpr std::string_view network_gateway_hint = "network_gateway=";
+constexpr std::string_view column_hint = "column=";  // A space separates address and heading.
+constexpr std::string_view optional_hint = "beside=";
 constexpr std::string_view blank_hint = "blank=";
 
 // The bits of BlankCells::columns. Clients and servers of different versions share this order.
@@ -56,8 +60,15 @@ void decode_hint(std::string_view text, RowHints& hints) {
   } else if (text.starts_with(router_hint) || text.starts_with(mapped_router_hint)) {
     if (const auto address = parse_address(value))
       hints.routers.push_back({*address, text.starts_with(mapped_router_hint)});
-  } else if (text.starts_with(beside_hint)) {
-    hints.only_beside = parse_address(value);
+  } else if (text.starts_with(network_gateway_hint)) {
+    hints.network_gateway = parse_address(value);
+  } else if (text.starts_with(column_hint)) {
+    std::string_view heading = value;
+    const auto address = parse_address(base::take_until(heading, ' '));
+    if (address && !heading.empty())
+      hints.column_addresses.push_back({*address, std::string(heading)});
+  } else if (text.starts_with(optional_hint)) {
+    hints.optional_address = parse_address(value);
   } else if (!text.starts_with(blank_hint)) {
     hints.derived.emplace_back(text);
   } else if (const auto bits = base::parse_integer<std::uint32_t>(value)) {
@@ -89,7 +100,9 @@ void RowHints::merge(const RowHints& later) {
   add_missing_hints(derived, later.derived);
   if (stated_status.empty()) stated_status = later.stated_status;
   add_missing_hints(routers, later.routers);
-  if (!only_beside) only_beside = later.only_beside;
+  add_missing_hints(column_addresses, later.column_addresses);
+  if (!optional_address) optional_address = later.optional_address;
+  if (!network_gateway) network_gateway = later.network_gateway;
   blanks.columns |= later.blanks.columns;
   add_missing_hints(blanks.entries, later.blanks.entries);
   for (const HintFlag& flag : hint_flags)
@@ -108,9 +121,12 @@ std::vector<std::string> encode_hints(const RowHints& hints) {
   for (const std::string& entry : hints.blanks.entries) add(blank_hint, entry);
   if (hints.blanks.columns != 0) add(blank_hint, std::to_string(hints.blanks.columns));
   if (!hints.stated_status.empty()) add(status_hint, hints.stated_status);
-  if (hints.only_beside) add(beside_hint, to_string(*hints.only_beside));
+  if (hints.optional_address) add(optional_hint, to_string(*hints.optional_address));
+  if (hints.network_gateway) add(network_gateway_hint, to_string(*hints.network_gateway));
   for (const RowRouter& router : hints.routers)
     add(router.is_mapped ? mapped_router_hint : router_hint, to_string(router.address));
+  for (const ColumnAddress& cell : hints.column_addresses)
+    add(column_hint, to_string(cell.address) + ' ' + cell.heading);
   return strings;
 }
 

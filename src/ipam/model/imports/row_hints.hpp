@@ -24,6 +24,15 @@ struct RowRouter {
   friend bool operator==(const RowRouter&, const RowRouter&) = default;
 };
 
+// A cell with one address, in a column of a spreadsheet that is only stored as text. Only the
+// server knows whether the address is free.
+struct ColumnAddress {
+  Address address;
+  std::string heading;
+
+  friend bool operator==(const ColumnAddress&, const ColumnAddress&) = default;
+};
+
 // The blank cells of an exported row. Only the server knows whether somebody has emptied them.
 struct BlankCells {
   // Most cells of an export are blank, so each standard column takes only one bit.
@@ -45,6 +54,7 @@ struct RowHints {
   // A reader gives these hints to the API.
   std::string stated_status = {};  // a word such as "active", which may only mean "in use"
   std::vector<RowRouter> routers = {};
+  std::vector<ColumnAddress> column_addresses = {};
   BlankCells blanks = {};
   bool is_permanent = false;    // The row is a fixed DHCP host, whose update removes an expiry.
   bool is_dynamic = false;      // The host is left out if it lies in a DHCP pool.
@@ -52,8 +62,11 @@ struct RowHints {
   bool is_only_prefix = false;  // It sets NetworkExtras::is_only_prefix in a new network.
   // The reader has reserved what other VRFs use in the network, possibly in a later batch.
   bool has_compared_vrfs = false;
-  // The reservation is left out unless it is free and lies in the same network as this address.
-  std::optional<Address> only_beside = {};
+  // The reservation of this address is left out unless it is free in a subnet.
+  std::optional<Address> optional_address = {};
+  // The row comes from a spreadsheet, where its site, tenant and VLAN may describe its network.
+  bool follows_network = false;
+  bool is_further_address = false;  // The VLAN in the row belongs to another of its addresses.
   // The host comes from NetBox or phpIPAM, which know who holds an address. The API passes it on.
   bool is_from_other_ipam = false;
   bool is_from_zone = false;  // The host has records in DNS. The API passes this hint on.
@@ -62,6 +75,8 @@ struct RowHints {
   bool states_no_quarantine = false;  // The row's quarantine period of 0 is no empty cell.
   bool is_revision_reused = false;    // Another write gave the object the row's revision here.
   bool is_holder_imported = false;    // An import wrote the object at the row's addresses.
+  // The host's network gets this gateway, if it has none.
+  std::optional<Address> network_gateway = {};
 
   bool derives(std::string_view field) const;
   bool is_lease() const { return derives("expires_at"); }

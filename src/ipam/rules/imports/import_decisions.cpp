@@ -425,14 +425,15 @@ bool completes_label(const AddressPlan& plan, const CommandBody& body, const Row
   return label && is_completed_by(*label, *row, terms.netbox_id->number);
 }
 
-// Returns whether the row's address became a gateway. REQUIRES: the row was imported.
+// Returns whether the row gave its network a gateway. REQUIRES: the row was imported.
 bool fill_gateway(Decision& decision, const CommandBody& body, const RowTerms& terms,
                   std::size_t row, ImportReport& report) {
   const auto* const host = std::get_if<Allocate>(&body);
-  if (host == nullptr || !decision.rules.addresses_fill_gateways ||
-      !hints_of(terms).marks_gateway())
-    return false;
-  const Address& ip = *host->options->ip;
+  if (host == nullptr || !decision.rules.addresses_fill_gateways) return false;
+  const RowHints hints = hints_of(terms);
+  const bool is_named = decision.rules.hosts_name_gateways && hints.network_gateway;
+  if (!is_named && !hints.marks_gateway()) return false;
+  const Address& ip = is_named ? *hints.network_gateway : *host->options->ip;
   const auto state = network_for(decision.plan, host->vrf, ip, terms);
   if (!state) return false;
   const Network& network = state.value()->network;

@@ -1,0 +1,56 @@
+#include "api/import/unusable_values.hpp"
+
+#include <fmt/format.h>
+
+#include <string>
+
+#include "api/core/metadata_warnings.hpp"
+#include "api/import/import_rows.hpp"
+#include "transfer/export/dhcp_settings.hpp"
+
+namespace api {
+
+void withhold_unusable_values(ImportPlan& plan, const ipam::StateMachine& state,
+                              const Caller& caller) {
+  using transfer::dhcp::SettingScope;
+  for (transfer::Row& row : plan.rows) {
+    // `find` returns the metadata of the row's existing object in a VRF.
+    const auto check = [&](auto& object, SettingScope scope, const auto& place, const auto& find) {
+      std::erase_if(object.metadata, [&](const auto& entry) {
+        const std::string& key = entry.first;
+        const std::string defect =
+            entry.second.empty() ? "" : metadata_defect(key, entry.second, scope);
+        if (defect.empty()) return false;
+        const ipam::Vrf* const vrf = state.vrf(import_vrf_of(object.vrf));
+        if (vrf == nullptr || !caller.may_see(vrf->id)) return false;
+        const ipam::Metadata stored = find(vrf->id);
+        const std::string* const old = ipam::find_value(stored, key);
+        if (old == nullptr || old->empty() || !metadata_defect(key, *old, scope).empty())
+          return false;
+        plan.warnings.push_back(
+            {row.position,
+             fmt::format("metadata.{} of {} stays {:?} and does not become {:?}, because {}", key,
+                         ipam::to_string(place), *old, entry.second, defect),
+             row.source, "VALUE_INVALID"});
+        return true;
+      });
+    };
+    if (auto* const host = std::get_if<transfer::AllocationRow>(&row.object))
+      check(*host, SettingScope::hosts, host->first, [&](ipam::VrfId vrf) {
+        const auto held = state.allocation_of(host->first, vrf);
+        return held ? ipam::metadata_of(*held) : ipam::Metadata();
+      });
+    if (auto* const network = std::get_if<transfer::NetworkRow>(&row.object))
+      check(*network, SettingScope::subnet, network->prefix, [&](ipam::VrfId vrf) {
+        const ipam::Network* const held = state.network(network->prefix, vrf);
+        return held != nullptr ? ipam::metadata_of(*held) : ipam::Metadata();
+      });
+    if (auto* const range = std::get_if<transfer::ReservationRow>(&row.object))
+      check(*range, SettingScope::pool, range->first, [&](ipam::VrfId vrf) {
+        const ipam::Reservation* const held = state.reservation_of(range->first, vrf);
+        return held != nullptr ? held->metadata : ipam::Metadata();
+      });
+  }
+}
+
+}  // namespace api
