@@ -186,8 +186,10 @@ ErrorFacts facts_of(const Error& error) {
       break;
     case ErrorCode::address_in_use:
     case ErrorCode::hostname_in_use:
-    case ErrorCode::allocation_in_the_way:
     case ErrorCode::child_holds_allocations: facts.holder = last_id_in(detail, "alloc-"); break;
+    case ErrorCode::allocation_in_the_way:
+      facts.holder = last_id_in(detail.substr(0, detail.find("; ")), "alloc-");
+      break;
     case ErrorCode::label_exists:
       if (!detail.ends_with("another slug")) facts.holder = last_id_in(detail, "label-");
       break;

@@ -195,9 +195,12 @@ struct Rules {
   // Earlier versions let a filter choose a network of another tenant than the host's.
   bool choices_respect_tenants = version >= 13;
   bool moves_name_successors = version >= 13;  // See with_successor() in released_text.hpp.
-  bool peaks_follow_pools = version >= 13;  // See rules/addresses/pool_peaks.hpp.
+  bool peaks_follow_pools = version >= 13;     // See rules/addresses/pool_peaks.hpp.
   bool full_parents_advise_alerts = version >= 13;
   bool hosts_name_gateways = version >= 13;  // See RowHints::network_gateway.
+  // A refusal names the sender's scopes, all hosts in the way of a split, and only those
+  // quarantines that kept a request from a reservation's addresses.
+  bool refusals_name_what_matters = version >= 13;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

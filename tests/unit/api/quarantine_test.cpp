@@ -69,3 +69,15 @@ TEST_CASE("the error for a quarantined address names the quarantine and advises 
   CHECK(detail.ends_with(", after the end of alloc-1; choose another address or, to allocate it "
                          "anyway, set force: true"));
 }
+
+TEST_CASE("the error for a full reservation counts only its own quarantined addresses") {
+  World world;
+  world.perform(post("networks", R"({"cidr":"10.0.0.0/24","quarantine_seconds":60})"));
+  world.perform(post("allocations", R"({"network_id":"net-1","count":6})"));
+  world.perform(post("networks/net-1/reservations", R"({"start":"10.0.0.3","end":"10.0.0.4"})"));
+  world.perform(post("allocations/alloc-1/release"));
+  const std::string detail = text_at(
+      world.perform(post("allocations", R"({"network_id":"net-1","reservation_id":"res-1"})")),
+      "detail");
+  CHECK_MESSAGE(detail.find("; 2 addresses are in quarantine until ") != detail.npos, detail);
+}

@@ -247,3 +247,15 @@ TEST_CASE("an address that waits goes on waiting where its network is split, in 
   CHECK(text_at(world.perform(post("allocations", R"({"network_id":"net-3","ip":"10.0.0.200"})")),
                 "reason") == "ADDRESS_IN_QUARANTINE");
 }
+
+TEST_CASE("a refused split names the hosts that are in the way") {
+  World world;
+  world.perform(post("networks", R"({"cidr":"10.0.0.0/24"})"));
+  world.perform(post("allocations", R"({"network_id":"net-1","count":40,"contiguous":false})"));
+  const auto split = [&](const std::string& length) {
+    return world.perform(post("networks/net-1/split", R"({"prefix_length":)" + length + "}"));
+  };
+  CHECK(text_at(split("27"), "detail").ends_with("; also in the way: alloc-32 at 10.0.0.32"));
+  CHECK(text_at(split("27"), "holder") == "alloc-31");
+  CHECK(text_at(split("30"), "detail").ends_with(", alloc-23 at 10.0.0.23 and 9 more"));
+}

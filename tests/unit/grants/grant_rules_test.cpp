@@ -28,6 +28,20 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "the most specific network with a site decides t
   check_forbidden(servers, allocation_in("net-1", R"("ip":"10.1.0.9")"), "10.1.0.0/16");
 }
 
+TEST_CASE_FIXTURE(TwoSiteWorld, "a refusal says where the caller has the missing role") {
+  const http::Request outside = post("networks", R"({"cidr":"10.0.9.0/24"})");
+  check_forbidden(london, outside,
+                  "You have that role for the networks of the site London in VRF default. An");
+  grant("london", "allocator", R"("site":"Paris")");
+  grant("london", "editor", R"("within":"10.7.0.0/16")");
+  check_forbidden(session(verified_person("ann", {"london"})), outside,
+                  "site London in VRF default, and for the networks within 10.7.0.0/16 in VRF "
+                  "default. An admin can add a grant\"");
+  for (int i = 0; i < 4; ++i)
+    grant("london", "editor", fmt::format(R"("within":"10.8.{}.0/24")", i));
+  check_forbidden(london, outside, "10.8.2.0/24 in VRF default, among others.");
+}
+
 TEST_CASE_FIXTURE(TwoSiteWorld, "rule 1: an allocator changes the allocations of other people") {
   succeed(*this, allocation_in("net-2", R"("ttl":60)"));
   check_allowed(servers, patch("allocations/alloc-1", R"({"hostname":"web"})"));

@@ -15,6 +15,9 @@ namespace ipam {
 namespace {
 
 constexpr std::size_t groups_in_refusal_max = 10;
+constexpr std::size_t scopes_in_refusal_max = 5;
+// An import can have a refusal in each row, so the search for scopes is limited too.
+constexpr std::size_t grants_read_for_refusal_max = 100;
 
 std::string position_name(const Decision& decision, const Position& position) {
   const VrfState* const vrf = decision.plan.vrf(position.vrf);
@@ -62,12 +65,77 @@ std::string misspelled_scope(Decision& decision, Role role, const Position& posi
   return {};
 }
 
+// Returns a string such as "the networks of the site London within 10.1.0.0/16". It is empty if the
+// grant's VRFs have been deleted.
+std::string scope_name(const AddressPlan& plan, const Grant& grant) {
+  std::string name = "the networks";
+  for (const LabelId id : {grant.site, grant.tenant})
+    if (const auto label = id ? plan.catalog().find(id) : std::nullopt)
+      name += fmt::format(" of the {} {}", noun_of(label->kind), label->name);
+  if (grant.within) name += " within " + to_string(*grant.within);
+  if (grant.vrfs.empty()) return name;
+  std::vector<std::string_view> vrfs;
+  for (const VrfId id : grant.vrfs)
+    if (const VrfState* const state = plan.vrf(id)) vrfs.push_back(state->vrf.name);
+  return vrfs.empty() ? "" : fmt::format("{} in VRF {}", name, fmt::join(vrfs, ", "));
+}
+
+// Names the scopes in which the sender's groups have the role. It is empty if there are none.
+std::string scopes_with(const Decision& decision, Role role) {
+  std::vector<std::string_view> groups = decision.permissions->group_names();
+  const Token* const token = decision.permissions->token();
+  if (token != nullptr && token->owner) groups.push_back(everybody_group);
+  std::vector<std::string> names;
+  const auto listed = [&](std::string_view end) {
+    return names.empty() ? "" : fmt::format("{}{}", fmt::join(names, ", and for "), end);
+  };
+  std::size_t read = 0;
+  for (const std::string_view name : groups) {
+    const GroupGrants* const group = decision.plan.grants().of_group(name);
+    if (group == nullptr) continue;
+    for (const auto& [id, grant] : group->all()) {
+      if (++read > grants_read_for_refusal_max) return listed(", among others");
+      std::string scope = includes(grant->role, role) ? scope_name(decision.plan, *grant) : "";
+      if (scope.empty() || std::ranges::find(names, scope) != names.end()) continue;
+      if (names.size() == scopes_in_refusal_max) return listed(", among others");
+      names.push_back(std::move(scope));
+    }
+  }
+  return listed("");
+}
+
+// The error text must be the same on every node, because it is stored under the command's
+// idempotency key. `scopes` says where the sender has the missing role.
+Error refusal_with_scopes(const Decision& decision, std::string_view reason,
+                          std::string_view scopes) {
+  std::vector<std::string_view> groups = decision.permissions->group_names();
+  const std::size_t count = groups.size();
+  groups.resize(std::min(count, groups_in_refusal_max));
+  const std::string names =
+      count == 0 ? "no group"
+                 : fmt::format("the group{} {}{}", count == 1 ? "" : "s", fmt::join(groups, ", "),
+                               count > groups.size() ? " and others" : "");
+  const Token* const token = decision.permissions->token();
+  const bool has_signed_in =
+      token != nullptr && token->owner && decision.rules.refusals_advise_signing_in;
+  const std::string advice =
+      scopes.empty()
+          ? fmt::format("An admin can add a grant{}", has_signed_in ? new_groups_advice : "")
+          : fmt::format("You have that role for {}. An admin can add a grant", scopes);
+  return {
+      ErrorCode::forbidden,
+      fmt::format("{}; {} {} {}. Nothing was changed. {}", reason, decision.actor,
+                  has_signed_in ? "last signed in with the grants of" : "is in", names, advice)};
+}
+
 Error missing_role(Decision& decision, Role role, const Position& position,
                    std::string_view purpose = {}) {
-  return grant_refusal(
-      decision, fmt::format("the role {} in {} is required{}{}{}", to_string(role),
-                            position_name(decision, position), purpose.empty() ? "" : " ", purpose,
-                            misspelled_scope(decision, role, position)));
+  const std::string reason = fmt::format(
+      "the role {} in {} is required{}{}{}", to_string(role), position_name(decision, position),
+      purpose.empty() ? "" : " ", purpose, misspelled_scope(decision, role, position));
+  return refusal_with_scopes(
+      decision, reason,
+      decision.rules.refusals_name_what_matters ? scopes_with(decision, role) : "");
 }
 
 struct GrantCheck {
@@ -232,25 +300,8 @@ Position counted_position(Decision& decision, VrfId vrf, const Prefix& prefix) {
   return position;
 }
 
-// The error text must be the same on every node, because it is stored under the command's
-// idempotency key.
 Error grant_refusal(const Decision& decision, std::string_view reason) {
-  std::vector<std::string_view> groups = decision.permissions->group_names();
-  const std::size_t count = groups.size();
-  groups.resize(std::min(count, groups_in_refusal_max));
-  const std::string names =
-      count == 0 ? "no group"
-                 : fmt::format("the group{} {}{}", count == 1 ? "" : "s", fmt::join(groups, ", "),
-                               count > groups.size() ? " and others" : "");
-  const Token* const token = decision.permissions->token();
-  if (token != nullptr && token->owner && decision.rules.refusals_advise_signing_in)
-    return {ErrorCode::forbidden,
-            fmt::format("{}; {} last signed in with the grants of {}. Nothing was changed. An "
-                        "admin can add a grant{}",
-                        reason, decision.actor, names, new_groups_advice)};
-  return {ErrorCode::forbidden,
-          fmt::format("{}; {} is in {}. Nothing was changed. An admin can add a grant", reason,
-                      decision.actor, names)};
+  return refusal_with_scopes(decision, reason, "");
 }
 
 // Looking up the slug finds the label with the other spelling without a scan, because generated

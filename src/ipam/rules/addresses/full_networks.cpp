@@ -15,29 +15,36 @@ namespace {
 // An error is not counted against the cost of a command, so its search needs a limit of its own.
 constexpr std::size_t quarantines_read_max = 1000;
 
+// With a `source`, only the quarantined addresses of that reservation count.
 std::string quarantines_text(const Decision& decision,
-                             std::span<const NetworkState* const> networks) {
+                             std::span<const NetworkState* const> networks,
+                             const Reservation* source) {
   U128 count = 0;
   U128 earliest_count = 0;
   TimeMs earliest = time_ms_max;
   std::size_t read = 0;
   for (const NetworkState* const state : networks) {
-    count += state->quarantined;
-    const U128 last = state->network.prefix.last().value;
-    for (U128 from = state->network.prefix.base.value; read < quarantines_read_max; ++read) {
+    if (source == nullptr) count += state->quarantined;
+    const Prefix& whole = state->network.prefix;
+    const U128 last = (source != nullptr ? source->last : whole.last()).value;
+    for (U128 from = (source != nullptr ? source->first : whole.base).value;
+         read < quarantines_read_max; ++read) {
       const Quarantine* const one =
           decision.plan.first_quarantine_in(state->network.id, from, last);
       if (one == nullptr) break;
+      const U128 size = std::min(one->last.value, last) - std::max(one->first.value, from) + 1;
+      if (source != nullptr) count += size;
       if (one->ends_at < earliest) earliest_count = 0;
       earliest = std::min(earliest, one->ends_at);
-      if (one->ends_at == earliest) earliest_count += one->last.value - one->first.value + 1;
-      if (one->last.value == last) break;
+      if (one->ends_at == earliest) earliest_count += size;
+      if (one->last.value >= last) break;
       from = one->last.value + 1;
     }
   }
   if (count == 0) return "";
+  const bool is_cut = source != nullptr && read == quarantines_read_max;
   return fmt::format(
-      "; {} in quarantine{} until {}",
+      "; {}{} in quarantine{} until {}", is_cut ? "at least " : "",
       count == 1 ? "1 address is" : to_string(count) + " addresses are",
       earliest_count == count ? "" : fmt::format(", {} of them", to_string(earliest_count)),
       to_rfc3339(earliest));
@@ -84,7 +91,8 @@ Error with_waiting(const Decision& decision, Error error,
                    std::span<const NetworkState* const> networks, const Reservation* source) {
   if (!decision.rules.full_networks_name_quarantines || error.code != ErrorCode::network_full)
     return error;
-  error.detail += quarantines_text(decision, networks);
+  error.detail += quarantines_text(decision, networks,
+                                   decision.rules.refusals_name_what_matters ? source : nullptr);
   std::string vacated;
   for (const NetworkState* const state : networks)
     if (vacated.empty()) vacated = vacated_text(decision, *state, source);

@@ -90,16 +90,36 @@ std::optional<Error> check_holdings(const AddressPlan& plan, const NetworkState&
   return check_range(plan, state, std::max(first.value, then.last.value + 1), last.value, prefix);
 }
 
-// The same where the network is split into blocks of this length. O(n) of what it holds.
-std::optional<Error> check_split(const AddressPlan& plan, const NetworkState& state, int length) {
+// Names the allocations that no block of this length could hold, and says why for the first one.
+std::optional<Error> check_split_hosts(const Decision& decision, const NetworkState& state,
+                                       int length) {
+  constexpr std::size_t others_named_max = 10;
+  std::optional<Error> error;
+  std::size_t others = 0;
   for (const PackedAllocation held : state.allocations) {
     const Prefix block = block_of(held.first(), length);
-    if (!block.contains(held.last()))
-      return in_the_way(state, held,
-                        fmt::format("which {} would have in part alone", to_string(block)));
-    if (!hands_out(state, block, held.first(), held.last()))
-      return in_the_way(state, held, not_handed_out(block));
+    const bool is_divided = !block.contains(held.last());
+    if (!is_divided && hands_out(state, block, held.first(), held.last())) continue;
+    if (!error) {
+      error = in_the_way(state, held,
+                         is_divided
+                             ? fmt::format("which {} would have in part alone", to_string(block))
+                             : not_handed_out(block));
+      if (!decision.rules.refusals_name_what_matters) break;
+    } else if (++others <= others_named_max) {
+      error->detail += fmt::format("{}{} at {}", others == 1 ? "; also in the way: " : ", ",
+                                   to_string(held.id()), held_range(held));
+    }
   }
+  if (others > others_named_max)
+    error->detail += fmt::format(" and {} more", others - others_named_max);
+  return error;
+}
+
+// The same where the network is split into blocks of this length. O(n) of what it holds.
+std::optional<Error> check_split(const Decision& decision, const NetworkState& state, int length) {
+  const AddressPlan& plan = decision.plan;
+  if (auto error = check_split_hosts(decision, state, length)) return error;
   const U128 end = state.network.prefix.last().value;
   for (const Reservation* reserved = any_reservation(state); reserved != nullptr;) {
     const Prefix block = block_of(reserved->first, length);
@@ -333,7 +353,7 @@ Outcome Decision::decide(const SplitNetwork& command) {
   const std::uint64_t count = std::uint64_t{1} << bits;
   if (auto error = count_moves(*this, *state, count)) return *std::move(error);
   if (auto error = check_children(plan, *state, length)) return *std::move(error);
-  if (auto error = check_split(plan, *state, length)) return *std::move(error);
+  if (auto error = check_split(*this, *state, length)) return *std::move(error);
 
   Holdings holdings;
   take_out(plan, *state, holdings);
