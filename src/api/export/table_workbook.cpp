@@ -29,7 +29,8 @@ std::string with_unix_line_ends(std::string csv) {
 
 // The workbook is sent only after the last row, so that an invalid row can still cause an error
 // response.
-Task<http::Response> convert_to_workbook(Steps& steps, std::string_view csv) {
+Task<http::Response> convert_to_workbook(Steps& steps, std::string_view csv,
+                                         std::vector<std::string> figures) {
   http::Response response;
   transfer::workbook::XlsxWriter writer;
   bool has_header = false;
@@ -46,7 +47,7 @@ Task<http::Response> convert_to_workbook(Steps& steps, std::string_view csv) {
     if (std::exchange(has_header, true)) {
       writer.write(response.body, row.cells);
     } else {
-      writer.set_header(row.cells);
+      writer.set_header(row.cells, figures);
       writer.begin(response.body);
     }
     return std::nullopt;
@@ -81,7 +82,9 @@ Body convert_table(const Call& call) {
   auto csv = with_unix_line_ends(std::string(base::without_byte_order_mark(call.request.body)));
   // The conversion reads no stored data, so it needs no leader.
   return Run{Consistency::stale,
-             [csv = std::move(csv)](Steps& steps) { return convert_to_workbook(steps, csv); }};
+             [csv = std::move(csv), figures = call.query.all("numbers")](Steps& steps) {
+               return convert_to_workbook(steps, csv, figures);
+             }};
 }
 
 }  // namespace
@@ -93,6 +96,8 @@ Routes table_workbook_routes() {
            .handler = convert_table,
            .access = for_viewers,
            .traits = Trait::reads_data | Trait::own_body,
+           .parameters = {"numbers"},
+           .filters = {"numbers"},
            .group = "bulk",
            .summary = "Convert a CSV table into an Excel workbook",
            .body_types = "text/csv text/plain",

@@ -475,6 +475,8 @@ const FieldText parameters[] = {
      "treated as 250", "1000"},
     {"last", R"({"type":"string"})",
      "The highest address of the map. The default is the last address of the network", ""},
+    {"numbers", R"({"type":"string"})",
+     "The heading of a column whose decimal numbers become number cells", R"("free")"},
     {"parent", R"({"type":"string","enum":["none"]})",
      "Return only top-level networks, sorted by address. They come from the default VRF unless "
      "vrf is set", R"("none")"},

@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <utility>
 
 #include "base/text.hpp"
 #include "transfer/text/formula_escaping.hpp"
@@ -25,8 +27,9 @@ constexpr std::string_view relation_namespace =
     "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
 constexpr std::string_view package_namespace = "http://schemas.openxmlformats.org/package/2006";
 
-// Style 1 has the number format "Text", style 2 is also bold, and style 3 shows a date.
-constexpr int text_style = 1, header_style = 2, date_style = 3;
+// Style 0 has the number format "General", and style 1 has "Text". Style 2 is bold text, and style
+// 3 shows a date.
+constexpr int figure_style = 0, text_style = 1, header_style = 2, date_style = 3;
 constexpr std::string_view export_styles =
     R"(<numFmts count="1"><numFmt numFmtId="164" formatCode="yyyy\-mm\-dd"/></numFmts>)"
     R"(<fonts count="2"><font><sz val="11"/><name val="Calibri"/></font>)"
@@ -79,7 +82,27 @@ auto day_number_of(std::string_view date) {
   return (day - chrono::sys_days(chrono::year(1899) / 12 / 30)).count();
 }
 
+// Returns true if a spreadsheet program keeps every digit of this decimal number.
+bool is_exact_figure(std::string_view text) {
+  constexpr std::size_t digits_max = 15;
+  if (text.starts_with('-')) text.remove_prefix(1);
+  const auto are_digits = [](std::string_view part) {
+    return !part.empty() && part.find_first_not_of("0123456789") == part.npos;
+  };
+  const std::size_t point = text.find('.');
+  const std::string_view whole = text.substr(0, point);
+  return text.size() <= digits_max && are_digits(whole) && (whole == "0" || whole[0] != '0') &&
+         (point == text.npos || are_digits(text.substr(point + 1)));
+}
+
 }  // namespace
+
+void XlsxWriter::set_header(std::vector<std::string> header,
+                            const std::vector<std::string>& figures) {
+  header_ = std::move(header);
+  for (const std::string& heading : header_)
+    has_figures_.push_back(std::ranges::find(figures, heading) != figures.end());
+}
 
 void XlsxWriter::begin(std::string& out) {
   // These come last, so that the columns of custom fields keep their released positions.
@@ -185,6 +208,14 @@ void XlsxWriter::write_row(std::string& out, const std::vector<std::string>& cel
         text >= first_numbered_date) {
       fmt::format_to(std::back_inserter(xml), R"(<c r="{}" s="{}"><v>{}</v></c>)",
                      cell_name({row_count_, column}), date_style, day_number_of(text));
+      continue;
+    }
+    const bool is_figure = object != nullptr
+                               ? table_.has_type(ipam::FieldType::integer, *object, column, text)
+                               : column < has_figures_.size() && has_figures_[column];
+    if (is_figure && row_count_ > 1 && is_exact_figure(text)) {
+      fmt::format_to(std::back_inserter(xml), R"(<c r="{}" s="{}"><v>{}</v></c>)",
+                     cell_name({row_count_, column}), figure_style, text);
       continue;
     }
     const bool has_spaces = text.find_first_of("\n\t") != text.npos || stripped(text) != text;

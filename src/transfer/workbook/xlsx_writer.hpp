@@ -1,11 +1,11 @@
 // Writes rows as an .xlsx workbook with the columns of the CSV export, and then the site, tenant,
-// VLAN and MAC address. Every cell except the dates of custom fields is text, so a spreadsheet
-// program neither calculates nor converts it. The output can be streamed. This code does no I/O.
+// VLAN and MAC address. Every cell except figures and the dates of custom fields is text, so a
+// spreadsheet program neither calculates nor converts it. The output can be streamed. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "transfer/export/writer.hpp"
@@ -22,8 +22,9 @@ class XlsxWriter {
       : sheet_rows_max_(sheet_rows_max) {}
 
   ExportColumns& table() { return table_; }
-  // Replaces the columns of the export. REQUIRES: nothing has been written yet.
-  void set_header(std::vector<std::string> header) { header_ = std::move(header); }
+  // Replaces the columns of the export. `figures` has the headings of those that hold numbers.
+  // REQUIRES: nothing has been written yet.
+  void set_header(std::vector<std::string> header, const std::vector<std::string>& figures = {});
   void begin(std::string& out);
   void write(std::string& out, const Object& object);
   void write(std::string& out, const std::vector<std::string>& cells);
@@ -39,7 +40,6 @@ class XlsxWriter {
   void begin_sheet(std::string& out);
   void end_sheet(std::string& out);
   void make_room(std::string& out);
-  // Without an object, all cells are text.
   void write_row(std::string& out, const std::vector<std::string>& cells,
                  const Object* object = nullptr);
 
@@ -47,6 +47,7 @@ class XlsxWriter {
   std::uint32_t sheet_rows_max_;
   ExportColumns table_;
   std::vector<std::string> header_;  // If empty, the standard columns of the export are used.
+  std::vector<bool> has_figures_;    // One for each column of `header_`.
   std::uint32_t sheet_count_ = 0;
   std::uint32_t row_count_ = 0;  // The number of rows in the current sheet.
   std::uint64_t sheet_bytes_ = 0;

@@ -153,13 +153,37 @@ def workbook_export_is_not_written_to_a_terminal(env):
     complains(done, 2, 'redirect the output')
 
 
+def numbers_in(workbook):
+    with zipfile.ZipFile(io.BytesIO(workbook)) as book:
+        sheet = ElementTree.fromstring(book.read('xl/worksheets/sheet1.xml'))
+    return [value.text for value in sheet.iter(f'{{{TRANSITIONAL[0]}}}v')]
+
+
+@test()
+def integer_fields_are_numbers_unless_a_spreadsheet_would_round_them(env):
+    _, client = start_server(env)
+    client.post('/custom-fields', {'key': 'cost', 'type': 'integer', 'kinds': ['network']})
+    for third, cost in enumerate(('-5', '1200', '1234567890123456789')):
+        client.post('/networks', {'cidr': f'10.0.{third}.0/24', 'description': '7',
+                                  'metadata': {'cost': cost}})
+    body = client.request('GET', '/export?format=xlsx').body
+    check_equal(numbers_in(body), ['-5', '1200'], 'the number cells')
+    with open(env.path('costs.xlsx'), 'wb') as file:
+        file.write(body)
+    report = ipam_json(env, 'import', 'costs.xlsx', '--on-conflict', 'update', '--dry-run')
+    check_equal({row['outcome'] for row in report['rows']}, {'unchanged'}, report)
+
+
 @test()
 def a_table_becomes_a_workbook_that_imports_without_changes(env):
     _, client = start_server(env)
     env.ipam('network', 'add', '10.30.14.0/24', '-d', '=SUM(A1)', '--metadata', 'phone=+44 20 7946')
     table = ("\ufeffipam_type,cidr,vrf,description,phone,used,free\r\n"
              "network,10.30.14.0/24,default,'=SUM(A1),'+44 20 7946,0.4,253\r\n")
+    path = '/export/xlsx?numbers=used&numbers=free&numbers=phone'
+    body = client.request('POST', path, table.encode()).body
+    check_equal(numbers_in(body), ['0.4', '253'], 'the number cells')
     with open(env.path('table.xlsx'), 'wb') as file:
-        file.write(client.request('POST', '/export/xlsx', table.encode()).body)
+        file.write(body)
     report = ipam_json(env, 'import', 'table.xlsx', '--on-conflict', 'update', '--dry-run')
     check_equal([row['outcome'] for row in report['rows']], ['unchanged'], report)
