@@ -57,13 +57,13 @@ await flow('task: record a MAC', async (page) => {
 
 await flow('task: paste 20 hosts with addresses', async (page) => {
   const lines = Array.from({length: 18}, (_, i) =>
-    (i % 2 ? `10.100.20.${30 + i},sw-${i}` : `sw-${i}\t10.100.20.${30 + i}`));
+    (i % 2 ? `10.100.20.${30 + i}\tsw-${i}` : `sw-${i}\t10.100.20.${30 + i}`));
   await pick(pane(page), 'Paste hosts');
   await enter(dialog(page), {Hosts: 'x 10.100.20.300'});
   await press(page, 'Preview');
   await page.getByRole('alert').getByText('Line 1').waitFor();
-  await enter(dialog(page), {Hosts: ['Name\tIP address', ...lines,
-    '10.100.20.48\tswx\t02:00:00:00:bb:10', `10.100.20.49;swy;${markup}`].join('\n')});
+  await enter(dialog(page), {Hosts: [...lines,
+    '10.100.20.48\tswx\t02:00:00:00:bb:10', `10.100.20.49\tswy\t${markup}`].join('\n')});
   await press(page, 'Preview');
   await dialog(page).getByRole('cell', {name: markup}).waitFor();
   await checkAccessible(page, 'dialog');

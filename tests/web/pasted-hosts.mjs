@@ -29,13 +29,36 @@ await flow('Paste hosts lists every mistyped or refused line at once', async (pa
   await paste(page, ...lines, 'good');
   await untilEqual(() => namedLines(page), lines.map((_, i) => i + 1));
   await checkAccessible(page, 'dialog');
+  await enter(dialog(page), {Hosts: `a,.20\nb,${ip(20)}\nc ${ip(21)} Shop\nd,10.59.0.0/28\n22,e`});
+  await press(dialog(page), 'Preview');
+  for (const text of [`Line 2: ${ip(20)} is already in line 1.`, `Line 3: ${ip(21)} is not in a`,
+    'Line 4: 10.59.0.0/28 is not inside', 'Line 5: "22" is neither'])
+    await dialog(page).getByRole('alert').getByText(text).waitFor();
+
+  // This calls the reader directly, because each preview would take a second.
+  const read = (text) => page.evaluate(async (request) => {
+    const {readLines} = await import(new URL('addresses/paste-lines.js', document.scripts[0].src));
+    const {lines: found, problems} = readLines(...request);
+    return [...found.map(({choice, name, description}) => [choice.ip, name, description].join('|')),
+      ...problems.map(({line}) => line)];
+  }, [text, cidr]);
+  for (const [text, ...expected] of [
+    [`a ${ip(79)}\nb ${ip(80)} Shop, first floor`, `${ip(79)}|a|`, `${ip(80)}|b|Shop, first floor`],
+    ['Hostname,IP Address\nsw2,74\nsw3,\nsw4,dhcp', `${ip(74)}|sw2|`, '|sw3|', 4],
+    ['Host name IP address\nsw2 74', `${ip(74)}|sw2|`],
+    [`Gateway;Name;IP\n${ip(1)};a;.7`, `${ip(7)}|a|${ip(1)}`],
+    ['#\tDescription\tName\n7\tHall\ta\n8\t\t', '|a|Hall'],
+    ['# Rack 1\n1,a\n2,b', '|a|', '|b|'], ['5 a .5\n9 b .6', `${ip(5)}|a|`, `${ip(6)}|b|`],
+    ['1\ta\t.5\n2\t\t.6', `${ip(5)}|a|`, `${ip(6)}||`],
+    ['Hall screen\t.5\nb .6', `${ip(5)}|Hall screen|`, 2], [`a, behind ${ip(1)}`, 1]])
+    checkEqual(await read(text), expected);
   await discard(page);
 }, options);
 
 await flow('Paste hosts reads headers, quotation marks and names with digits', async (page) => {
   const names = ['de-dc1-a1-r2-01', 'dc01-ap01-0001', '10.1.2.3.example.com', 'sw1.2.3', 'cafe'];
   await paste(page, 'Rack,Hostname,IP address,Remark', 'R1,web,.50,"Shop; ""new"", 19"" rack"',
-      ...names, 'pc .70 behind-10.58.0.1', ',phone,.80,gateway is 10.58.0.1');
+      ...names, ',pc,.70,behind-10.58.0.1', ',phone,.80,gateway is 10.58.0.1');
   await dialog(page).getByText('Line 1 was skipped as the header.').waitFor();
   await submit(page, 'Allocate');
   const made = await api(`allocations?network_id=${id}`);

@@ -1,32 +1,44 @@
-// Reads the lines of Paste hosts. Each value is recognized by its form, so the columns can be in
-// any order. A value that resembles an address is never taken for a name or a description.
-import {parseAddress} from '../core/addresses.js';
-import {screenOf} from '../core/api.js';
+// Reads the lines of Paste hosts. One separator applies to all lines. A value is recognized by its
+// heading or else by its form, so the columns can be in any order. A value that resembles an
+// address is never taken for a name or a description.
+import {formatAddress, parseAddress} from '../core/addresses.js';
+import {Refusal, screenOf} from '../core/api.js';
 
-const {fullAddress} = await screenOf('forms/fields');
+const {addressChoice, fullAddress} = await screenOf('forms/fields');
 
 const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{4}|[0-9a-f]{12})$/i;
-const nameHeading = /^((host|dns|device)[ _-]?name|host|name|fqdn)$/i;
-const otherHeading = /^((ip(v[46])?|mac)([ _-]?addr(ess)?)?|address|description|comments?)$/i;
+const headings = {name: /^((host|dns|device)[ _-]?name|host|name|fqdn)$/i,
+  ip: /^(ip(v[46])?([ _-]?addr(ess)?)?|address)$/i, mac: /^mac([ _-]?addr(ess)?)?$/i,
+  description: /^(description|comments?)$/i, number: /^(#|no\.?|nr\.?|row)$/i};
+const separators = {'\t': 'tabs', ';': 'semicolons', ',': 'commas', ' ': 'spaces'};
+const rowNumber = /^\d+[.)]?$/;
 const quotedCell = /(?<=^|[\s;,])"(?:[^"]|"")*"(?=$|[\s;,])/g;
 
 /**
- * @typedef {{line: number, ip?: string, mac?: string, name: string, description: string}} Line
+ * @typedef {{line: number, choice: Record<string, string>, mac?: string, name: string,
+ *   description: string}} Line `choice` has the request fields that choose the address.
  * @typedef {{line: number, text: string}} Problem
+ * @typedef {keyof typeof separators} Separator
+ * @typedef {keyof typeof headings | undefined} Column
  */
 
-/** Splits a line at its tabs, semicolons, commas or else spaces, except inside quotation marks. */
-function cellsOf(/** @type {string} */ line) {
-  const masked = line.replace(quotedCell, (cell) => '_'.repeat(cell.length));
-  const separator = ['\t', ';', ','].find((one) => masked.includes(one));
+const masked = (/** @type {string} */ line) =>
+  line.replace(quotedCell, (cell) => '_'.repeat(cell.length));
+
+/**
+ * Splits a line, except inside quotation marks.
+ * @param {string} line @param {Separator} separator
+ */
+function cellsOf(line, separator) {
+  const parts = masked(line).split(separator === ' ' ? /\s/ : separator);
   let start = 0;
-  const cells = masked.split(separator ?? /\s/).map(({length}) => {
+  const cells = parts.map(({length}) => {
     const cell = line.slice(start, start + length).trim();
     start += length + 1;
     return /^".*"$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"').trim() : cell;
   });
-  const isCut = masked.split(separator ?? /\s/).some((cell) => /^\s*"[^"]*$/.test(cell));
-  return {cells: separator ? cells : cells.filter(Boolean), hasColumns: Boolean(separator), isCut};
+  return {cells: separator === ' ' ? cells.filter(Boolean) : cells,
+    isCut: parts.some((cell) => /^\s*"[^"]*$/.test(cell))};
 }
 
 /** Recognizes 192.168.1.5O, 192.168.1.50., .5O and 2001:db8::g, but not 10.1.2.3.example.com. */
@@ -59,54 +71,139 @@ function resemblesMac(/** @type {string} */ cell) {
 const kindOf = (cell, cidr) =>
   (macForm.test(cell) ? 'mac' : parseAddress(fullAddress(cell, cidr)) ? 'ip' : 'text');
 
-/** @param {ReturnType<typeof cellsOf>} first @param {string} cidr */
-const isHeader = ({cells, hasColumns}, cidr) =>
-  cells.every((cell) => kindOf(cell, cidr) === 'text' && !resemblesIp(cell)) &&
-  cells.slice(0, hasColumns ? undefined : 1).some(
-      (cell) => nameHeading.test(cell) || otherHeading.test(cell));
+/**
+ * Returns what each column holds, or null if the line is no header.
+ * @param {string} line @param {Separator} separator @param {string} cidr
+ */
+function columnsOf(line, separator, cidr) {
+  const {cells} = cellsOf(
+      separator === ' ' ? line.replace(/\b(ip\w*|mac) (?=addr)|\b(host|dns|device) (?=name)/gi,
+          '$1$2') : line, separator);
+  const columns = cells.map((cell) =>
+    /** @type {Column} */ (Object.entries(headings).find(([, form]) => form.test(cell))?.[0]));
+  const named = columns.filter((one) => one !== 'number');
+  return cells.every((cell) => kindOf(cell, cidr) === 'text' && !resemblesIp(cell)) &&
+    named.slice(0, separator === ' ' ? 1 : undefined).some(Boolean) ? columns : null;
+}
+
+/**
+ * Returns the separator of the header, or else the one that gives the most addresses a cell of
+ * their own. Spaces win only with addresses that precede any other separator.
+ * @param {string[]} lines @param {string} cidr
+ * @returns {Separator}
+ */
+function separatorOf(lines, cidr) {
+  const used = /** @type {Separator[]} */ (['\t', ';', ',']).filter(
+      (one) => lines.some((line) => masked(line).includes(one)));
+  const ofHeader = used.find((one) => lines[0].includes(one) && columnsOf(lines[0], one, cidr));
+  const scoreOf = (/** @type {Separator} */ one) => lines.filter((line) =>
+    cellsOf(one === ' ' ? line.slice(0, masked(line).search(/[;,]|(?<=\S)\t|$/)) : line, one)
+        .cells.some((cell) => kindOf(cell, cidr) !== 'text')).length;
+  return ofHeader ?? [...used, /** @type {Separator} */ (' ')]
+      .map((one) => ({one, score: scoreOf(one)})).sort((a, b) => b.score - a.score)[0].one;
+}
+
+/**
+ * Whether the first cells count the rows. Numbers that start elsewhere than at 1 could be the ends
+ * of addresses, unless each row has an address, or names, unless there are other texts.
+ * @param {string[][]} rows @param {string} cidr
+ */
+const hasRowNumbers = (rows, cidr) => rows.every(([first]) => rowNumber.test(first)) &&
+  rows.some(({length}) => length > 1) &&
+  (rows.every(([first], i) => parseInt(first, 10) === i + 1) ||
+    (rows.every((cells) => cells.some((cell) => kindOf(cell, cidr) === 'ip')) &&
+      rows.some(([, ...rest]) => rest.some((cell) => cell && kindOf(cell, cidr) === 'text'))));
+
+/** Returns the first word of a cell that is an address, or a mistyped one with four parts. */
+const addressIn = (/** @type {string} */ cell, /** @type {string} */ cidr) =>
+  cell.split(/[\s,;|()=]+/).map((word) => word.replace(/(?<=\d)[.:]$/, '')).find((word) =>
+    kindOf(word, cidr) === 'ip' || (/^\d+(\.\w+){3}$/.test(word) && resemblesIp(word))) ??
+  /(?<![\d.])\d+(\.\d+){3}(?!\.?\w)/.exec(cell)?.[0];
 
 /**
  * Returns the values of a line and its errors. The text in the column of names, or else the first
  * text, is the name. Any further texts become the description.
  * @param {string[]} cells
- * @param {number} nameColumn or -1
+ * @param {Column[]} columns from the header
+ * @param {Separator} separator
  * @param {string} cidr of the network
  */
-function readCells(cells, nameColumn, cidr) {
-  const [ips, macs, texts] = ['ip', 'mac', 'text'].map(
-      (kind) => cells.filter((cell) => cell && kindOf(cell, cidr) === kind));
-  // A description can mention an address, but not in place of the host's own.
-  const isTypo = (/** @type {string} */ cell) => resemblesIp(cell) || resemblesMac(cell) ||
-    (ips.length === 0 && /^(\d+\s*\.\s*){3}\d/.test(cell) && /\s/.test(cell));
-  const errors = [
-    ...texts.filter(isTypo).map((cell) => `"${cell}" is not a valid IP address or MAC address.`),
+function readCells(cells, columns, separator, cidr) {
+  // Spaces cannot mark an empty cell, so they keep a value in its column only by chance.
+  const isAligned = separator !== ' ' && cells.length > 1;
+  const values = cells.map((cell, i) => {
+    const column = columns[i];
+    const text = column === 'ip' && /^\d+(\.\d+){0,2}$/.test(cell) &&
+      kindOf(`.${cell}`, cidr) === 'ip' ? `.${cell}` : cell;
+    const form = kindOf(text, cidr);
+    const hasOwnColumn = isAligned && form !== 'text' && columns.includes(form) && column !== form;
+    return {text, column: isAligned ? column : undefined, kind: hasOwnColumn ? 'text' : form};
+  }).filter(({text}, i) => text && !(columns[i] === 'number' && rowNumber.test(text)));
+  const [ips, macs, texts] =
+    ['ip', 'mac', 'text'].map((kind) => values.filter((one) => one.kind === kind));
+  const typos = texts.filter(({text, column}) => column === 'ip' || column === 'mac' ||
+    (kindOf(text, cidr) === 'text' && (resemblesIp(text) || resemblesMac(text) ||
+      (ips.length === 0 && /^(?=.*\s)(\d+\s*\.\s*){3}\d/.test(text) && !addressIn(text, cidr)))));
+  const errors = [...typos.map(({text}) => `"${text}" is not a valid IP address or MAC address.`),
     ...Object.entries({IP: ips, MAC: macs}).filter(([, found]) => found.length > 1).map(
         ([kind]) => `There are two ${kind} addresses. Use one line for each.`)];
-  const named = cells[nameColumn];
-  const [name = ''] = named === '' ? [] : texts.splice(Math.max(0, texts.indexOf(named)), 1);
-  return {errors, ip: ips[0], mac: macs[0], name, description: texts.join(' ')};
+  const at = isAligned && columns.includes('name') ?
+    texts.findIndex(({column}) => column === 'name') :
+    texts.findIndex(({column}) => column !== 'description');
+  const name = texts[at]?.text ?? '';
+  // A description can mention an address, but not in place of the host's own.
+  const mentioned = texts.map(({text}) => addressIn(text, cidr)).find(Boolean);
+  if (errors.length === 0 && ips.length === 0 && mentioned)
+    errors.push(`${mentioned} is not in ${columns.includes('ip') ? 'the column of addresses' :
+      'a column of its own'}. The columns of this list are separated by ${separators[separator]}.`);
+  else if (ips.length === 0 && /^\d+$/.test(name) && texts[at].column !== 'name')
+    errors.push(`"${name}" is neither a name nor an address. Write an address as .${name}.`);
+  return {errors, ip: ips[0]?.text, mac: macs[0]?.text, name,
+    description: texts.filter((_, i) => i !== at).map(({text}) => text).join(' ')};
 }
 
 /**
- * Returns the valid lines, the problems of the others, and the number of the header line or 0.
+ * Returns the valid lines, the problems of the others, and sentences about what was skipped.
  * @param {string} text
  * @param {string} cidr of the network
  */
 export function readLines(text, cidr) {
-  const rows = text.split('\n').map((line, i) => ({line: i + 1, ...cellsOf(line)}))
-      .filter(({cells}) => cells.find(Boolean)?.startsWith('#') === false);
-  const header = rows.length > 0 && isHeader(rows[0], cidr) ? rows.shift() : undefined;
-  const nameColumn =
-    header?.hasColumns ? header.cells.findIndex((cell) => nameHeading.test(cell)) : -1;
+  // A comment begins with #, but so does the heading of row numbers.
+  const given = text.split('\n').map((one, i) => ({line: i + 1, text: one})).filter(
+      (one) => /[^\s,;]/.test(one.text) && !/^[\s,;]*#(?![\t,;].*\w)/.test(one.text));
+  const separator = separatorOf(given.map((one) => one.text), cidr);
+  const header = given.length > 0 ? columnsOf(given[0].text, separator, cidr) : null;
+  const skipped = header ? [`Line ${given.shift()?.line} was skipped as the header.`] : [];
+  const rows = given.map((one) => ({line: one.line, ...cellsOf(one.text, separator)}))
+      .filter(({cells}) => cells[0] !== '#');
+  const columns = header ?? [];
+  if (!columns[0] && hasRowNumbers(rows.map(({cells}) => cells), cidr)) columns[0] = 'number';
+  if (columns.includes('number')) skipped.push('The row numbers were skipped.');
   /** @type {Line[]} */
   const lines = [];
   /** @type {Problem[]} */
   const problems = [];
-  for (const {line, cells, hasColumns, isCut} of rows) {
-    const {errors, ...values} = readCells(cells, hasColumns ? nameColumn : -1, cidr);
+  /** The first line of each address. @type {Map<string, number>} */
+  const listed = new Map();
+  for (const {line, cells, isCut} of rows) {
+    const {errors, ip, ...values} = readCells(cells, columns, separator, cidr);
     if (isCut) errors.push('A quotation mark is not closed. Put each host on one line.');
+    /** @type {Line['choice']} */
+    let choice = {};
+    try {
+      if (ip) choice = addressChoice(ip, cidr);
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      errors.push(error.message);
+    }
+    const parsed = parseAddress(choice.ip ?? '');
+    const address = parsed && formatAddress(parsed);
+    if (address && listed.has(address))
+      errors.push(`${address} is already in line ${listed.get(address)}.`);
+    else if (address) listed.set(address, line);
     problems.push(...errors.map((error) => ({line, text: error})));
-    if (errors.length === 0) lines.push({line, ...values});
+    const isEmpty = !ip && !Object.values(values).some(Boolean);
+    if (errors.length === 0 && !isEmpty) lines.push({line, choice, ...values});
   }
-  return {lines, problems, headerLine: header?.line ?? 0};
+  return {lines, problems, skipped};
 }

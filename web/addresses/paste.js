@@ -4,7 +4,7 @@ import {Refusal, screenOf, write} from '../core/api.js';
 import {counted, hostName, make, sentence} from '../core/elements.js';
 
 const {Objection, ask, reviewedWrite, warningLines} = await screenOf('forms/dialogs');
-const [{addressChoice, bodyOf, halves, invalid, tagsField, withCustomFields},
+const [{bodyOf, halves, invalid, tagsField, withCustomFields},
   {explain, hostOf, networkLine, offerToEndVacated, overridesOf, proposedRange}, {previewTable},
   {gatewayOffer}, {readLines}, {errorText}] =
   await Promise.all([screenOf('forms/fields'), screenOf('addresses/address-forms'),
@@ -19,15 +19,15 @@ const refusedLinesMax = 50; // Each one takes a request.
  *   overrides: Set<string>}} Host `after` is the address at which the search for a free one starts.
  */
 
-/** @param {import('./paste-lines.js').Line[]} lines @param {string} cidr @returns {Host[]} */
-function hostsOf(lines, cidr) {
+/** @param {import('./paste-lines.js').Line[]} lines @returns {Host[]} */
+function hostsOf(lines) {
   // The hosts below an address take the lowest free ones after it, so each follows the previous.
   let after = '';
-  return lines.map(({line, ip, mac = '', name, description}) => {
-    const choice = ip ? addressChoice(ip, cidr) : {};
-    after = choice.ip ?? choice.range_start ?? after;
+  return lines.map(({line, choice, mac = '', name, description}) => {
+    const start = choice.ip ?? choice.range_start;
+    after = start ?? after;
     return {line, values: {mac, ...choice, ...hostOf(name), description}, overrides: new Set(),
-      after: ip ? '' : after};
+      after: start ? '' : after};
   });
 }
 
@@ -73,9 +73,9 @@ async function dryRun(id, hosts, shared) {
  */
 async function preview(network, {rows, ...shared}, once) {
   const {id, cidr} = network;
-  const {lines, problems, headerLine} = readLines(rows, cidr);
+  const {lines, problems, skipped} = readLines(rows, cidr);
   // Hosts with an address come first, so that no other host is given one of their addresses.
-  const hosts = hostsOf(lines, cidr).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
+  const hosts = hostsOf(lines).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
   /** @type {Problem[]} */
   const objections = [];
   /** @type {Node | undefined} */
@@ -106,7 +106,7 @@ async function preview(network, {rows, ...shared}, once) {
   if (!plan) throw invalid('The list contains no hosts.');
   if (objections.length > 0)
     once.object(new Objection('lines', listOf(objections), 'Continue anyway'));
-  return {...plan, headerLine};
+  return {...plan, skipped};
 }
 
 /** @param {Api.Network} network */
@@ -133,8 +133,7 @@ export async function pasteHosts(network) {
       text.closest('dialog')?.close();
     });
     const text = make('div', {}, offer, ...warningLines(plan.warnings), tableOf(plan.listed),
-        plan.headerLine > 0 &&
-          make('p', {class: 'quiet'}, `Line ${plan.headerLine} was skipped as the header.`));
+        plan.skipped.length > 0 && make('p', {class: 'quiet'}, plan.skipped.join(' ')));
     const done = await ask(`Add ${hosts} to ${network.cidr}`, 'Allocate', [], (_, once) =>
       reviewedWrite('POST', 'transactions', {operations: plan.operations}, once).catch((error) => {
         if (error instanceof Refusal && error.reason === 'NETWORK_FULL')

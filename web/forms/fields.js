@@ -1,6 +1,6 @@
 // The fields that several forms share, their suggestions, and the conversion of form values to the
 // body of an API request.
-import {formatAddress, lastOf, parseAddress, parsePrefix} from '../core/addresses.js';
+import {contains, formatAddress, lastOf, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, read, screenOf} from '../core/api.js';
 import {customFields, inherits, labelOf, requiredBuiltIns} from '../core/custom-fields.js';
 
@@ -242,13 +242,15 @@ export function blockOf(text) {
 
 /**
  * Returns the request fields that choose an address. A CIDR selects the next free address in that
- * block.
+ * block, and is refused outside the network.
  * @param {string} typed
  * @param {string} cidr of the network
  * @returns {Values}
  */
 export function addressChoice(typed, cidr) {
-  const block = blockOf(typed);
+  const [block, whole] = [blockOf(typed), parsePrefix(cidr)];
+  if (block && whole && !contains(whole, block) && !contains(block, whole))
+    throw invalid(`${typed} is not inside ${cidr}. Enter a part of that network.`);
   return block ? {range_start: formatAddress(block), range_end: formatAddress(lastOf(block))} :
     {ip: fullAddress(typed, cidr)};
 }
@@ -275,7 +277,9 @@ export function fullAddress(typed, cidr) {
 /** Parses "90 min", "8 h" or "2 weeks". Only 0 needs no unit. @param {string} text */
 function secondsOf(text) {
   const match = /^(\d+)\s*([smhdw]|(?:sec|second|min|minute|hr|hour|day|week)s?)?$/i.exec(text);
-  if (!match) throw invalid(`"${text}" is not a duration. Use a form such as 90 min, 8 h or 7 d.`);
+  // A capital M often means months.
+  if (!match || match[2] === 'M')
+    throw invalid(`"${text}" is not a duration. Use a form such as 90 min, 8 h or 7 d.`);
   if (!match[2] && Number(text) > 0)
     throw invalid(`"${text}" needs a unit, as in ${text} min, ${text} h or ${text} d.`);
   const units = {s: 1, m: 60, h: 3600, d: 86400, w: 604800};
