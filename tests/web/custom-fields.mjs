@@ -1,7 +1,7 @@
 // Custom fields in forms, tables, the address panel and the System screen. The values come from the
 // table that the tests of the API and the CLI also use.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, heading, live, servers} from './browser.mjs';
+import {api, check, flow, heading, live, servers, until} from './browser.mjs';
 import {checkAccessible, checkEqual, checkFitsPhone, dialog, enter, exported, listedIn, pane, pick,
   press, submit, untilEqual} from './steps.mjs';
 
@@ -214,7 +214,15 @@ await flow('adopting and moving a host need no required value', async (page) => 
 
 await flow('System links to the invalid objects, and one bulk edit repairs them', async (page) => {
   const row = page.getByRole('row', {name: 'Life cycle'});
-  for (const name of ['3 networks', `${rows.length + 2} allocations`, '1 reservation', '1 VLAN']) {
+  // The count follows another person's repair.
+  await row.getByRole('link', {name: '3 networks'}).waitFor();
+  await api(`networks/${old.id}`, {metadata: {stage: 'live'}}, 'PATCH');
+  await until('the networks are counted again', async () => {
+    await page.evaluate(() => document.dispatchEvent(new window.Event('visibilitychange')));
+    return row.getByRole('link', {name: '2 networks'}).waitFor({timeout: 500})
+        .then(() => true, () => false);
+  });
+  for (const name of ['2 networks', `${rows.length + 2} allocations`, '1 reservation', '1 VLAN']) {
     await row.getByRole('link', {name}).click();
     await pane(page).locator('.object').first().waitFor();
     await page.getByLabel('Select all').click();

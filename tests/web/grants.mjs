@@ -52,6 +52,7 @@ await flow('an admin adds and deletes grants, and puts a token into groups', asy
   await page.locator('td:text-is("others")').waitFor({state: 'detached'});
   await enter(dialog(page), {Name: 'deploy', Groups: `${markup}, ops`});
   await dialog(page).getByLabel('Role').selectOption('allocator');
+  await dialog(page).getByText('allocator in every network of all VRFs. To limit it').waitFor();
   await press(dialog(page), 'Create');
   await heading(page, 'Secret for token deploy');
   await submit(page, 'Done');

@@ -18,7 +18,7 @@ await flow('task: undo a release or deletion', async (page) => {
   await pick(pane(page), 'Delete');
   await submit(page, 'Delete and release its addresses');
   checkEqual(await api('networks?cidr=10.101.1.0/24'), []);
-  await heading(page, 'Overview');
+  await heading(page, '10.101.0.0/22');
   await visit(page, 'Activity');
   await press(pane(page).getByRole('row').filter({hasText: 'Deleted network 10.101.1.0/24'}),
       'Restore 2');

@@ -46,6 +46,7 @@ await flow('find, edit in place, release', async (page) => {
   check((await api('allocations'))[0].hostname === 'db-01', 'it has not the name');
   await page.keyboard.press('Delete');
   await heading(page, 'Release 10.0.0.1');
+  await page.getByText('No quarantine follows.').waitFor();
   await page.keyboard.press('Tab'); // from Cancel
   await page.keyboard.press('Enter');
   await sheet.getByText('free', {exact: true}).waitFor();

@@ -148,6 +148,9 @@ await flow("a new token's secret is shown completely, without a Cancel button", 
   check(await page.getByRole('textbox', {name: 'Secret'}).evaluate((one) =>
     one.scrollWidth <= one.clientWidth && one.scrollHeight <= one.clientHeight), 'it is cut');
   checkEqual(await button(dialog(page), 'Cancel').count(), 0);
+  await page.keyboard.press('Escape');
+  await press(page.getByRole('alertdialog', {name: 'Close without copying'}), 'Close anyway');
+  await dialog(page).waitFor({state: 'detached'});
 }, at('system'));
 
 await flow('an imported VLAN keeps its one name when another network joins it', async (page) => {

@@ -76,6 +76,10 @@ await flow('a refused undo names the address of an ended allocation', async (pag
   await api(`allocations/${id}/release`, {});
   await press(changes(page).filter({hasText: /Allocated.*brief/}), 'Undo');
   await dialog(page).getByText(`${ip} has since been released`).waitFor();
+  await press(dialog(page), 'Close');
+  await allocate(office, {ip, hostname: 'successor'});
+  await press(changes(page).filter({hasText: /Released.*brief/}), 'Restore');
+  await dialog(page).getByText(`${ip} was allocated again to the host successor`).waitFor();
 }, at('activity'));
 
 await flow('an error gives the label of its field, and a limit in its unit', async (page) => {
@@ -87,6 +91,8 @@ await flow('an error gives the label of its field, and a limit in its unit', asy
   await press(pane(page), 'Edit');
   await refuses('Save', {'Quarantine after release': '400 d'},
       '"Quarantine after release" must be at most 365 d');
+  await refuses('Save', {'Quarantine after release': '3 M'},
+      '"3 M" is not a duration. Use a form such as 90 min, 8 h or 7 d.');
   await discard(page);
   await page.goto(`${url}/${at('system').hash}`);
   await press(page, 'New token');
@@ -95,8 +101,20 @@ await flow('an error gives the label of its field, and a limit in its unit', asy
   await dialog(page).getByText(/^"Days until expiry" must be at most [\d,]+ days$/).waitFor();
 }, at(`net/${office.cidr}`));
 
-await flow('an earlier time shows what was left of a lease then', async (page) => {
+await flow('a lease counts down, and an earlier time shows what was left then', async (page) => {
   const {ip} = await allocate(office, {ttl: 7230});
+  const days = await allocate(office, {ttl: 2 * 86_400 - 60});
+  await page.clock.install();
+  await page.goto(`${url}/${at(`net/${office.cidr}`).hash}`);
+  await page.reload();
+  const lease = (text) => page.locator(`[data-key="${days.ip}"]`).getByText(text, {exact: true});
+  await lease('2 d').waitFor();
+  await page.route('**/api/v1/**', () => {}); // No reload may draw the row again.
+  await page.clock.fastForward(3 * 3_600_000);
+  await lease('1 d 21 h').waitFor();
+  await page.unrouteAll();
+  await page.goto('about:blank');
+
   const then = new Date().toISOString();
   await page.clock.setFixedTime(Date.now() + 86_400_000);
   await page.goto(`${url}/${at(`net/${office.cidr}?sel=${ip}&at=${then}`).hash}`);

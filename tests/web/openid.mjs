@@ -154,6 +154,8 @@ await browse('a pasted token works, signing in deletes it, and Sign out revokes'
   await signInDialog(page).waitFor();
   checkEqual(await page.context().cookies(url), []);
   checkEqual((await sessionsOf('alice')).length, before.length - 1);
+  await press(page, 'Use another account');
+  await page.getByLabel('Email').waitFor();
 });
 
 await browse('a page of another origin cannot use the cookie', async (page) => {

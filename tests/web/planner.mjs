@@ -1,5 +1,6 @@
 // The planner: nothing is changed until all of it is applied at once.
 import {api, check, flow, heading} from './browser.mjs';
+import {checkEqual, dialog, pane, press, submit, visit} from './steps.mjs';
 
 const {id} = await api('networks', {cidr: '10.4.0.0/22', description: 'Campus'});
 await api('networks', {cidr: '10.4.0.0/25', description: 'Hall'});
@@ -65,6 +66,9 @@ await flow('a note stays that is typed before the last step was read', async (pa
 await flow('networks are joined and divided', async (page) => {
   await button(page, 'Merge into 10.4.0.0/24').click();
   await button(page, 'Split 10.4.1.0/24').click();
+  await line(page, '10.4.1.128/25').waitFor();
+  checkEqual(await page.locator('.planner tr').evaluateAll((rows) =>
+    [...new Set(rows.map((one) => getComputedStyle(one).display))]), ['table-row']);
   await button(page, 'Split 10.4.3.0/24').click();
   await page.getByLabel('Description of 10.4.3.128/25').fill('Garden');
   await page.keyboard.press('Enter');
@@ -77,9 +81,39 @@ await flow('networks are joined and divided', async (page) => {
 
 await flow('what stands in the way is named, and nothing is changed', async (page) => {
   await api('allocations', {cidr: '10.4.1.0/25', ip: '10.4.1.63'}); // the edge of a /26
+  await api('allocations', {cidr: '10.4.1.0/25', ip: '10.4.1.64', hostname: 'db'});
   const before = await cidrs();
   await button(page, 'Split 10.4.1.0/25').click();
   await button(page, 'Apply …').click();
-  await page.getByText('would not include in its usable addresses').waitFor();
+  await page.getByText(/without a name holds 10.4.1.63, .* the host db at 10.4.1.64/).waitFor();
   check(await cidrs() === before, 'something was changed');
 }, {hash});
+
+const lan = await api('networks', {cidr: '10.4.8.0/24', gateway: '10.4.8.1'});
+await api('allocations', {network_id: lan.id, ip: '10.4.8.130'});
+await flow('Apply names the hosts and the subnets that a new one would take', async (page) => {
+  const alert = dialog(page).getByRole('alert');
+  await button(page, 'Split 10.4.8.0/24').click();
+  await page.getByLabel('Create 10.4.8.128/25').check();
+  await button(page, 'Apply …').click();
+  await dialog(page).getByText('1 host of 10.4.8.0/24 will pass to 10.4.8.128/25, which has no ' +
+    'gateway.').waitFor();
+  await api('networks', {cidr: '10.4.8.192/26', description: 'Theirs'});
+  await api('allocations', {network_id: lan.id, ip: '10.4.8.131'});
+  await press(dialog(page), 'Apply');
+  await alert.getByText('(Theirs) now overlaps the new').waitFor();
+  await press(dialog(page), 'Apply');
+  await alert.getByText('2 hosts of').waitFor();
+  await submit(page, 'Apply anyway');
+
+  await api(`networks/${lan.id}/reservations`, {start: '10.4.8.2', end: '10.4.8.100'});
+  const gap = 'No subnet, largest free block 10.4.8.112/28';
+  await pane(page).getByText(gap).waitFor();
+  await visit(page, 'Networks');
+  await page.getByLabel('Filter networks').waitFor();
+  await press(page, 'Columns');
+  await page.getByLabel('Show free space').check();
+  await page.keyboard.press('Escape');
+  await pane(page).getByText(gap).click();
+  checkEqual(await dialog(page).getByLabel('CIDR or size').inputValue(), '10.4.8.112/28');
+}, {hash: '#/vrf/default/plan/10.4.8.0/24'});

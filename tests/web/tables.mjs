@@ -91,9 +91,13 @@ await flow('the rows that match a filter are selected and released by keyboard',
   const network = idOf('10.10.12.0/24');
   await api('allocations', {network_id: network, count: 3, contiguous: false, tags: ['old']});
   await api('allocations', {network_id: network, hostname: 'stays'});
+  await addresses(page).locator('.object input').first().click();
   await page.getByLabel('Filter addresses').fill('tag=old');
   await page.getByText('3 of 4 allocations').waitFor();
-  await page.keyboard.press('Enter');
+  // The row that was clicked under the previous filter starts no range.
+  await addresses(page).locator('.object').last().click({modifiers: ['Shift']});
+  await page.getByText('1 selected').waitFor();
+  await page.getByLabel('Filter addresses').press('Enter');
   await page.keyboard.press('Control+a');
   await page.getByText('3 selected').waitFor();
   await page.keyboard.press('Delete');

@@ -145,7 +145,8 @@ await create('10.45.128.0/24');
 await flow('a large network calls no vacated block free, and proposes no gateway there',
     async (page) => {
   await page.locator('.legend').getByText('Vacated').waitFor();
-  await pane(page).locator('.row.gap', {hasText: '10.45.0.0/17'}).getByText('No subnet').waitFor();
+  await pane(page).locator('.row.gap', {hasText: '10.45.0.0/17'})
+      .getByText('No subnet, largest free block 10.45.64.0/18').waitFor();
   await press(pane(page), 'Add subnet');
   await dialog(page).getByText('10.45.4.0/24').waitFor();
   const gateway = dialog(page).getByLabel('Gateway', {exact: true});

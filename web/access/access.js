@@ -4,8 +4,9 @@ import {copy, localTime, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {actionButton, card, menuButton, pairs, siteLink, tenantLink} from '../core/widgets.js';
 
-const [{ask}, {halves, labelField, readOptional}, {ago, quiet, table}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('core/cards')]);
+const [{ask}, {halves, labelField, readOptional}, {ago, quiet, table}, {questions}] =
+  await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('core/cards'),
+    screenOf('forms/unsaved')]);
 
 /** @typedef {(holder: {vrfs: string[]}) => string} VrfNames */
 
@@ -19,6 +20,8 @@ const tokenRowsMax = 2000;
 
 const namesIn = (/** @type {string} */ text) =>
   text.split(',').map((one) => one.trim()).filter(Boolean);
+const vrfsText = (/** @type {string[]} */ names) => (names.length === 0 ? 'all VRFs' :
+  `the VRF${names.length > 1 ? 's' : ''} ${names.join(', ')}`);
 // The commas of an LDAP distinguished name are part of the name.
 const groupsIn = (/** @type {string} */ text) => (/^cn=/i.test(text) ? [text] : namesIn(text));
 const roleTag = (/** @type {string} */ role) => make('span', {class: 'tag'}, role);
@@ -71,9 +74,7 @@ function grantPreview({group, role, vrfs, within, site, tenant}) {
   if (scope && (role === 'viewer' || role === 'admin'))
     return make('p', {class: 'warn'},
         'A site, a tenant or a CIDR can limit only the roles allocator and editor.');
-  const names = namesIn(vrfs || (scope && 'default'));
-  const where = names.length === 0 ? 'all VRFs' :
-    `the VRF${names.length > 1 ? 's' : ''} ${names.join(', ')}`;
+  const where = vrfsText(namesIn(vrfs || (scope && 'default')));
   return group ? make('p', {},
     `${group === '*' ? 'Every person' : `The group ${group}`} will have ` +
     `the role ${role} in ${scope && `the networks ${scope} in `}${where}.`,
@@ -148,18 +149,27 @@ export function ownAccessCard({user, role, vrfs, groups, grants, token}, vrfsOf)
         table('Your grants', grantColumns, grants.map((grant) => grantCells(grant, vrfsOf))));
 }
 
-/** Shows the secret of a new token until the user closes the dialog. */
-export const showSecret = (/** @type {{name: string, secret: string}} */ {name, secret}) =>
-  ask(`Secret for token ${name}`, 'Done',
+/** Shows the secret of a new token. Until it is copied, only Done closes it without a question. */
+export function showSecret(/** @type {{name: string, secret: string}} */ {name, secret}) {
+  let isCopied = false;
+  const copySecret = () => {
+    copy(secret, 'the secret');
+    isCopied = true;
+  };
+  const text = make('div', {class: 'stack'},
+      make('div', {class: 'line'}, 'Copy the secret now. It will not be shown again.',
+          actionButton({text: 'Copy', icon: 'copy', act: copySecret}, 'do push')),
+      make('p', {}, 'To use it in the CLI, run ',
+          make('code', {}, `ipam login ${serverWord()}`), ' and paste it.',
+          location.protocol === 'https:' && make('span', {}, ' For a private CA, add ',
+              make('code', {}, '--ca-cert FILE'), '.')));
+  const closed = ask(`Secret for token ${name}`, 'Done',
       [{name: 'secret', label: 'Secret', value: secret, isMono: true, type: 'lines'}],
-      async () => true,
-      {hasCancel: false, text: make('div', {class: 'stack'},
-          make('div', {class: 'line'}, 'Copy the secret now. It will not be shown again.',
-              actionButton({text: 'Copy', icon: 'copy', act: () => copy(secret)}, 'do push')),
-          make('p', {}, 'To use it in the CLI, run ',
-              make('code', {}, `ipam login ${serverWord()}`), ' and paste it.',
-              location.protocol === 'https:' && make('span', {}, ' For a private CA, add ',
-                  make('code', {}, '--ca-cert FILE'), '.')))});
+      async () => true, {hasCancel: false, text, holdsInput: () => !isCopied});
+  questions.set(text.closest('dialog') ?? text, {title: 'Close without copying the secret?',
+    text: 'It will not be shown again.', keep: 'Keep it open', discard: 'Close anyway'});
+  return closed;
+}
 
 /**
  * @param {string} path the API path of the list that contains the token
@@ -174,6 +184,14 @@ export const revokeButton = (path, {id, name}, again) =>
     if (done) await again();
   }}, 'Revoke');
 
+/** @param {import('../forms/dialogs.js').Values} values */
+function tokenPreview({role, vrfs, groups}) {
+  if (role !== 'allocator' && role !== 'editor') return null;
+  return make('p', {class: groups && 'warn'},
+      `The token will have the role ${role} in every network of ${vrfsText(namesIn(vrfs))}.`,
+      groups && ' To limit it to the grants of its groups, choose the role viewer.');
+}
+
 // Opens the dialog that creates a token. The request has no idempotency key, because a replayed
 // response could not contain the secret.
 const askForToken = () => ask('New token', 'Create', [...halves(
@@ -186,7 +204,8 @@ const askForToken = () => ask('New token', 'Create', [...halves(
   hint: 'By default, it never expires.'},
 ], async ({name, role, vrfs, groups, days}) => (await write('POST', 'tokens', {name, role,
   ...(vrfs && {vrfs: namesIn(vrfs)}), ...(groups && {groups: groupsIn(groups)}),
-  ...(days && {ttl: Number(days) * 86_400})}, {key: ''})).data, {writes: true});
+  ...(days && {ttl: Number(days) * 86_400})}, {key: ''})).data,
+{writes: true, preview: tokenPreview});
 
 /** @param {Api.Token} token */
 const accountWarning = ({suspended, creator_account: creator}) => (suspended ?

@@ -14,9 +14,6 @@ const attemptName = 'ipam-sign-in';
 /** The reason why the last attempt failed, which the sign-in page shows. */
 let failure = '';
 
-/** True if the account was refused. The provider would sign the same account in again. */
-let isAccountRefused = false;
-
 /**
  * Sends a tab to the provider.
  * @param {Window} tab this tab, or a blank one that it has opened
@@ -72,7 +69,6 @@ export async function finishSignIn(query) {
     const reason = [query.get('error'), query.get('error_description')].filter(Boolean).join(': ');
     failure = `The identity provider did not sign you in (${reason || 'it gave no reason'}).`;
     if (query.get('error') === 'invalid_scope') failure += ' An admin must check --oidc-scopes.';
-    isAccountRefused = query.get('error') === 'access_denied';
     return;
   }
   const waiting = make('p', {class: 'welcome', role: 'status'}, 'Signing in …');
@@ -90,7 +86,6 @@ export async function finishSignIn(query) {
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     failure = error.message;
-    isAccountRefused = error.status === 403;
   } finally {
     waiting.remove();
   }
@@ -205,11 +200,12 @@ export async function signIn(refusal, hadToken) {
   const company = hasProvider && formFor(
       make('button', {class: 'do first', autofocus: true}, 'Sign in with your company account'),
       () => (hasForm ? startInNewTab() : start(window)), failure);
-  const another = company && isAccountRefused && !hasForm && formFor(
+  // The provider keeps its own session, and would sign the same account in again.
+  const another = company && !hasForm && formFor(
       make('button', {class: 'do'}, 'Use another account'), () => start(window, true), '');
   const publicUrl = refusal.problem.password_sign_in_url;
   const account = publicUrl ? passwordForm(publicUrl, done) : company;
-  [failure, isAccountRefused] = ['', false];
+  failure = '';
   const dialog = make('dialog', {class: 'sign-in', 'aria-label': 'Sign in', closedby: 'none',
     oncancel: (/** @type {Event} */ event) => event.preventDefault(),
     // Some browsers close a dialog at the second Escape, whatever it wants.

@@ -4,7 +4,8 @@ import {formatAddress, lastOf, parseAddress, parsePrefix, usableRange} from '../
 import {Refusal, isPast, missingRole, permissionIn, read, reload, screenOf, withQuery, write}
   from '../core/api.js';
 import {requiredBuiltIns} from '../core/custom-fields.js';
-import {fill, hostName, localTime, make, networkName, vacatedCause} from '../core/elements.js';
+import {duration, fill, hostName, localTime, make, networkName, vacatedCause}
+  from '../core/elements.js';
 import {unitOf} from '../networks/capacity.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
@@ -23,6 +24,7 @@ const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, pa
 // The maximum number of networks that findProtected() checks. The server checks the other networks
 // when the user saves.
 const examinedMax = 10;
+const networksPerRead = 32; // A filter can have at most this many terms.
 const poolTag = 'dhcp';
 
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
@@ -266,8 +268,25 @@ export function allocationForm(version, done) {
     }});
 }
 
-/** @param {Api.Allocation} allocation */
-export function release(allocation) {
+/**
+ * Returns the quarantine period of each allocation's network, by the ID of those that have one.
+ * @param {{network_id?: string}[]} allocations
+ */
+export async function quarantinesOf(allocations) {
+  const ids = [...new Set(allocations.map((one) => one.network_id))];
+  /** @type {Map<string | undefined, string>} */
+  const periods = new Map();
+  while (ids.length > 0) {
+    const filter = ids.splice(0, networksPerRead).map((id) => `id=${id}`).join(' ');
+    for (const {id, quarantine_seconds: seconds} of (await read('networks', {filter})).data)
+      if (seconds) periods.set(id, duration(seconds));
+  }
+  return periods;
+}
+
+/** @param {Api.Allocation} allocation @param {Api.Network | null} network */
+export function release(allocation, network) {
+  const seconds = network?.quarantine_seconds;
   const {id, ip, end_ip: end, description, owner} = allocation;
   const holder = hostName(allocation) || description || owner;
   const guarded = ifUnchanged(`allocations/${id}`, allocation);
@@ -275,8 +294,9 @@ export function release(allocation) {
     guarded(once, (options) => write('POST', `allocations/${id}/release`, undefined, options));
   return ask(`Release ${ip}`, 'Release', [], act,
       {text: `Release ${end ? rangeText(ip, end) : 'this address'}` +
-        `${holder ? ` from ${holder}` : ''}?`, isDanger: true,
-        said: () => `Released ${rangeText(ip, end)}.`});
+        `${holder ? ` from ${holder}` : ''}? ${seconds ?
+          `A quarantine of ${duration(seconds)} follows.` : 'No quarantine follows.'}`,
+      isDanger: true, said: () => `Released ${rangeText(ip, end)}.`});
 }
 
 /**

@@ -3,16 +3,16 @@
 // and free ranges. An observed host without an allocation is represented by an object without `id`.
 import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRange}
   from '../core/addresses.js';
-import {isPast, read, readNext, screenOf, shownTime} from '../core/api.js';
+import {isPast, read, readNext, screenOf} from '../core/api.js';
 import {inheritedFields} from '../core/custom-fields.js';
-import {counted, hostName, localTime, make, reservationName, timeLeft, vacatedText}
+import {counted, hostName, localTime, make, reservationName, vacatedText}
   from '../core/elements.js';
 import {countStates, nameOfState} from '../map/map.js';
 import {prefixOfNetwork} from '../networks/network-columns.js';
 import {go, place} from '../core/place.js';
 import {widthOf, withVrf} from '../table/table-layout.js';
 import {Table, metadataColumn, phone, tagsColumn} from '../table/table.js';
-import {networkLink} from '../core/widgets.js';
+import {leaseLeft, networkLink} from '../core/widgets.js';
 
 // The number of allocations on one page. A whole /24 fits on one page, so that it can be printed.
 const pageSize = 256;
@@ -89,7 +89,7 @@ function columnsOf(scope) {
         cidr && networkLink({cidr, vrf})}] : []),
     {key: 'owner', label: 'Owner', value: (one) => one.owner},
     {key: 'lease', label: 'Lease', value: (one) => one.expires_at, width: 84,
-      cell: (one) => timeLeft(one.expires_at, shownTime())},
+      cell: (one) => one.expires_at && leaseLeft(one.expires_at)},
     tagsColumn,
     {key: 'allocated_at', label: 'Allocated', value: (one) => one.allocated_at, width: 140,
       cell: (one) => one.allocated_at && localTime(one.allocated_at), isOptional: true},

@@ -1,12 +1,12 @@
 // The address panel, which shows the holder of an address, its observations and the available
 // actions.
-import {isPast, missingRole, permissionIn, read, screenOf, shownTime} from '../core/api.js';
+import {isPast, missingRole, permissionIn, read, screenOf} from '../core/api.js';
 import {customField, customFields, fieldEntries, fieldLabel, inheritedFields, isInvalid, labelOf,
   metadataValue, valueText} from '../core/custom-fields.js';
-import {copy, fill, hostName, localTime, make, reservationName, tagList, timeLeft, vacatedCause}
+import {copy, fill, hostName, localTime, make, reservationName, tagList, vacatedCause}
   from '../core/elements.js';
 import {go, place} from '../core/place.js';
-import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tenantLink,
+import {actionButton, iconButton, leaseLeft, menuButton, networkLink, pairs, siteLink, tenantLink,
   vrfTag, withLinks} from '../core/widgets.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
@@ -71,6 +71,8 @@ export class Sheet extends Panel {
     this.actions = actions;
     /** @type {Api.Allocation | null} */
     this.allocation = null;
+    /** @type {Api.Network | null} */
+    this.network = null;
     this.ip = '';
     this.isEdited = false;
     /** The role that can change the allocation. @type {import('../core/api.js').Need} */
@@ -120,7 +122,7 @@ export class Sheet extends Panel {
       await this.actions.changed();
       this.element.focus();
     };
-    this.allocation = data.allocation;
+    [this.allocation, this.network] = [data.allocation, data.network];
     void this.related.show(vrf, data);
     if (this.isEdited) return this.updateHead(data, discovery?.noteOf(data, this.needs, changed));
     const observed = discovery?.sectionOf(data, changed);
@@ -162,11 +164,13 @@ export class Sheet extends Panel {
     Object.assign(copyButton, {title: 'Copy the address (shortcut: y)', ariaKeyShortcuts: 'y'});
     const {needs} = this;
     const imported = importedStatus(allocation)?.value;
+    // The tags wrap before the address does, which then breaks only after a colon.
+    const title = make('div', {class: 'title'},
+        make('h2', {class: 'mono'}, ...ip.split(/(?<=:)/).flatMap((part) => [part, make('wbr')])),
+        imported ? make('span', {class: 'tag cut', title: `Allocated: ${imported}`}, imported) :
+          make('span', {class: 'tag status'}, statusText(data)), vrfTag(this.vrf));
     return make('div', {class: 'sheet-head'},
-        this.titleLine(make('h2', {class: 'mono'}, ip),
-            imported ? make('span', {class: 'tag cut', title: `Allocated: ${imported}`}, imported) :
-              make('span', {class: 'tag status'}, statusText(data)),
-            make('span', {class: 'push'}), vrfTag(this.vrf), !hasActions && copyButton),
+        this.titleLine(title, !hasActions && copyButton),
         allocation && hostName(allocation) !== '' && make('p', {}, hostName(allocation)),
         hasActions && make('div', {class: 'line sheet-actions'},
             actionButton({text: 'Edit', needs, key: 'e', act: () => this.edit()}),
@@ -197,7 +201,8 @@ export class Sheet extends Panel {
       entry('Reservation', reservation && [reservationName(reservation),
         `${reservation.start} – ${reservation.end}`].filter(Boolean).join(', ')),
       ['Lease', allocation.expires_at &&
-        `${timeLeft(allocation.expires_at, shownTime())}, until ${day(allocation.expires_at)}`],
+        make('span', {}, leaseLeft(allocation.expires_at),
+            ', until ', make('span', {class: 'word'}, day(allocation.expires_at)))],
       ['Tags', allocation.tags.length > 0 && tagList(allocation.tags)],
       ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)],
       ...fieldEntries(customFields('allocation').filter((one) => one !== inHead), allocation),
@@ -290,7 +295,7 @@ export class Sheet extends Panel {
   }
 
   release = async () => {
-    if (!this.allocation || !await forms.release(this.allocation)) return;
+    if (!this.allocation || !await forms.release(this.allocation, this.network)) return;
     this.isEdited = false;
     await this.actions.changed();
   };

@@ -222,14 +222,14 @@ export function localTime(text) {
       .replace('T', ' ');
 }
 
-/** Formats the remaining time of a lease, such as "42 min", "1 h 10 min" or "6 d". */
-export function timeLeft(/** @type {string | null} */ end, /** @type {number} */ now) {
-  if (!end) return '';
+/** Formats the remaining time of a lease, such as "42 min", "1 h 10 min" or "6 d 3 h". */
+export function timeLeft(/** @type {string} */ end, /** @type {number} */ now) {
   const minutes = Math.round((Date.parse(end) - now) / 60_000);
   if (minutes <= 0) return 'expiring';
   if (minutes < 60) return `${minutes} min`;
   if (minutes < 24 * 60) return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
-  return `${Math.floor(minutes / 1440)} d`;
+  const hours = Math.round(minutes / 60);
+  return `${Math.floor(hours / 24)} d${hours % 24 ? ` ${hours % 24} h` : ''}`;
 }
 
 /** @param {number} seconds */

@@ -1,6 +1,7 @@
 // Names objects by their addresses or names where the API gives their IDs. The results are only
 // displayed, so an unknown wording does no harm.
 import {Refusal, read} from './api.js';
+import {hostName} from './elements.js';
 
 const namedMax = 12; // Each name needs a request, so the further objects of a message get a noun.
 
@@ -37,6 +38,22 @@ export async function nameOfId(id) {
   }
 }
 
+/**
+ * Names an allocation by its host, for a message that already has its address. The result is empty
+ * if the user cannot read that allocation.
+ * @param {string} id
+ */
+async function hostOfId(id) {
+  try {
+    const {data} = await read(`allocations/${id}`);
+    const name = hostName(data) || data.description || data.owner;
+    return name ? `the host ${name}` : 'a host without a name';
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    return '';
+  }
+}
+
 /** Phrases whose sentence names the object in another way too. @type {[RegExp, string][]} */
 const phrases = [
   [/\bnet-\d+ \(([\da-f.:]+\/\d+)\)/g, '$1'],
@@ -45,6 +62,8 @@ const phrases = [
   [/(\/\d+) \(net-\d+\)/g, '$1'],
   [/: alloc-\d+ holds it|, after the end of alloc-\d+| by res-\d+/g, ''],
   [/: alloc-\d+ uses it for/, ' at'],
+  [/\b(alloc-\d+) of network \S+ holds/, '$1 holds'],
+  [/\bwas allocated again as (?=alloc-)/g, 'was allocated again to '],
   [/\bres-\d+, which reserves/, 'the reservation'],
   [/(already exists[^:;]*?) as [a-z]+-\d+/, '$1'],
   [/(?<=^(?:allocation|network|reservation)) not found(?: in net-\d+)?: [a-z]+-\d+$/,
@@ -64,13 +83,17 @@ async function withNames(message, isTyped) {
       message.replace(vacatedAdvice, ''));
   const ids = [...new Set(text.match(idsInText))].filter((word) => isId(word) && !isTyped(word));
   const names = await Promise.all(ids.slice(0, namedMax).map(nameOfId));
+  const addresses = new Set(text.split(/[^\da-f.:]+|[.:](?= |$)/));
+  const hosts = await Promise.all(names.map((name, i) => ids[i].startsWith('alloc-') &&
+    name && addresses.has(name.split('-')[0]) && !text.includes(`(${ids[i]})`) &&
+    hostOfId(ids[i])));
   return ids.reduce((rest, id, i) => {
     // An ID in parentheses that does not repeat a name is itself the name of a host.
     const isRepeated = names[i] && text.includes(names[i]);
     const shorter = isRepeated ? rest.replaceAll(` (${id})`, '') : rest;
     return shorter.replace(idsInText, (word, at, all) =>
       (word !== id || all[at - 1] === '(' || all.slice(0, at).endsWith('hostname ') ? word :
-        names[i] || nounOfId(id)));
+        hosts[i] || names[i] || nounOfId(id)));
   }, text);
 }
 

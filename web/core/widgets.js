@@ -1,6 +1,6 @@
 // The building blocks that screens share: page headers, menus, facts, cards, states and links.
-import {screenOf} from './api.js';
-import {counted, icon, localTime, make} from './elements.js';
+import {screenOf, shownTime} from './api.js';
+import {counted, icon, localTime, make, timeLeft} from './elements.js';
 import {openMenu} from './menu.js';
 import {go, hasSeveralVrfs, linkTo, place} from './place.js';
 
@@ -17,6 +17,8 @@ import {go, hasSeveralVrfs, linkTo, place} from './place.js';
  *
  * @typedef {(Action | string | false | null | undefined)[]} Actions A string is a menu's heading.
  */
+
+const leaseTickMs = 10_000;
 
 const isPhone = () => matchMedia('(max-width: 800px)').matches;
 
@@ -172,6 +174,16 @@ export function withLinks(/** @type {string} */ text) {
       make('a', {href: part, target: '_blank', rel: 'noopener noreferrer'}, part) :
       make('a', {href: `mailto:${part}`}, part))));
 }
+
+/** Shows the remaining time of a lease, and keeps it up to date. @param {string} end */
+export const leaseLeft = (end) => make('span', {'data-ends': end}, timeLeft(end, shownTime()));
+
+setInterval(() => {
+  for (const one of document.querySelectorAll('[data-ends]')) {
+    const text = timeLeft(one.getAttribute('data-ends') ?? '', shownTime());
+    if (one.textContent !== text) one.textContent = text;
+  }
+}, leaseTickMs);
 
 /** Returns a text such as "5 minutes ago". @param {string} time in the format of RFC 3339 */
 export function timeAgo(time) {

@@ -11,20 +11,29 @@ const {awaitReading} = await screenOf('forms/reading');
  */
 export const guards = new WeakMap();
 
+const usualQuestion = {title: 'Discard your changes?', text: 'What you entered has not been saved.',
+  keep: 'Keep editing', discard: 'Discard'};
+/**
+ * The question of each dialog that would lose something other than entries.
+ * @type {WeakMap<Element, typeof usualQuestion>}
+ */
+export const questions = new WeakMap();
+
 const changedForms = (/** @type {ParentNode} */ scope) =>
   [...scope.querySelectorAll('form')].filter((form) => guards.get(form)?.());
 
 /** Resolves with true if the user agrees to discard the forms. @param {Element[]} forms */
 async function confirmDiscard(forms) {
   if (document.querySelector('dialog.discard')) return false;
-  const title = 'Discard your changes?';
+  const {title, text, keep, discard} =
+    questions.get(forms[0].closest('dialog') ?? forms[0]) ?? usualQuestion;
   const dialog = make('dialog', {class: 'ask discard', role: 'alertdialog', 'aria-label': title},
       make('div', {class: 'dialog-head'}, make('h2', {}, title)),
-      make('div', {class: 'text'}, 'What you entered has not been saved.'),
+      make('div', {class: 'text'}, text),
       make('form', {class: 'edit', method: 'dialog'}, make('div', {class: 'form-foot'},
           make('div', {class: 'buttons'},
-              make('button', {class: 'do', autofocus: true}, 'Keep editing'),
-              make('button', {class: 'do first danger', value: 'discard'}, 'Discard')))));
+              make('button', {class: 'do', autofocus: true}, keep),
+              make('button', {class: 'do first danger', value: 'discard'}, discard)))));
   document.body.append(dialog);
   dialog.showModal();
   awaitReading();

@@ -12,6 +12,7 @@ const networksMax = 2000;
 export const smallMax = 1000;
 // The maximum number of top-level networks, or of VRFs, that start expanded in a larger tree.
 export const openedMax = 8;
+const blocksMax = 1000; // of a network without subnets, whose largest free block is wanted
 
 // Free space between top-level networks is shown only within these ranges.
 const privateRanges = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16', 'fd00::/8']
@@ -20,6 +21,18 @@ const privateRanges = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.
 /** @typedef {import('../core/addresses.js').Prefix} Prefix */
 
 const topKey = (/** @type {string} */ vrf) => `VRF ${vrf}`;
+
+/**
+ * Whether a network has addresses of its own that are not free. Otherwise, all space between its
+ * subnets is free.
+ * @param {Api.Network} network
+ */
+export const hasUsedAddresses = ({stats, gateway}) => Boolean(gateway) || !stats ||
+  BigInt(stats.allocated_ips) > 0n || Boolean(stats.observed_ips) ||
+  BigInt(stats.reserved_ips) > BigInt(stats.delegated_ips ?? 0);
+
+/** @param {Prefix[]} blocks */
+export const largestOf = (blocks) => blocks.toSorted((a, b) => a.length - b.length).at(0);
 
 export class Level {
   /**
@@ -37,6 +50,8 @@ export class Level {
     /** The expanded levels, by the ID of their network. @type {Map<string, Level>} */
     this.open = new Map();
     this.isReading = false;
+    /** The largest free block of a network without subnets. @type {Prefix | undefined} */
+    this.freeBlock = undefined;
   }
 
   get key() {
@@ -53,8 +68,13 @@ export class Level {
     const {network, vrf} = this;
     const limit = Math.max(pageSize, from === this.from ? this.networks.length : 0);
     const page = {stats: 'true', limit, from};
-    const answer = await (network ? read(`networks/${network.id}/children`, page) :
+    const answer = await (network ?
+      read(`networks/${network.id}/children`, {...page, free: 'true'}) :
       read('networks', {vrf, parent: 'none', ...page}));
+    // Only subnets name the free space around them.
+    if (network && answer.data.length === 0 && !isPast() && hasUsedAddresses(network))
+      this.freeBlock = largestOf((await read(`networks/${network.id}/free`, {limit: blocksMax}))
+          .data.map(prefixOfNetwork));
     [this.from, this.networks, this.next] = [from, answer.data, answer.next];
   }
 
@@ -106,7 +126,8 @@ export class Level {
   }
 
   /**
-   * Returns the free ranges between the network at index `at` and the network before it.
+   * Returns the ranges between the network at index `at` and the network before it. `free` is the
+   * largest free block that the server has named there.
    * @param {number} at the index of the second
    */
   gapsBefore(at) {
@@ -115,7 +136,9 @@ export class Level {
     const [before, after] = [at - 1, at].map((one) => parsePrefix(this.networks[one]?.cidr ?? ''));
     const wholes = this.network ? [/** @type {Prefix} */ (parsePrefix(this.network.cidr))] :
       privateRanges.filter((range) => [before, after].some((one) => one && contains(range, one)));
-    return wholes.map((whole) => ({whole,
+    const free = this.networks.length === 0 ? this.freeBlock : parsePrefix(
+        (after ? this.networks[at].free_before : this.networks[at - 1].free_after) ?? '');
+    return wholes.map((whole) => ({whole, free,
       first: before && contains(whole, before) ? lastOf(before).value + 1n : whole.value,
       last: after && contains(whole, after) ? after.value - 1n : lastOf(whole).value}))
         .filter(({first, last}) => first <= last);

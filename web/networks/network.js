@@ -74,6 +74,8 @@ export class NetworkPane {
     this.actions = actions;
     /** @type {Scope} */
     this.scope = {vrf: '', network: null};
+    /** @type {Api.Network | undefined} */
+    this.parent = undefined;
     this.zoom = '';
     /** The title, the buttons, the facts and the tabs. */
     this.header = make('div', {class: 'top'});
@@ -111,7 +113,7 @@ export class NetworkPane {
     const {table} = hasSubnets ? this.subnets : this.addresses;
     const isMoved = isOther || zoom !== this.zoom || !table.element.isConnected;
     const scope = (this.scope = {vrf: network.vrf, network});
-    this.zoom = zoom;
+    [this.parent, this.zoom] = [parent, zoom];
     this.element.classList.toggle('no-map', mapSetting(network).isOff);
     if (isOther) this.known = {vlan: undefined, reservations: 0};
     if (isOther || !isPlanSame) {
@@ -363,8 +365,9 @@ export class NetworkPane {
     await this.actions.changed();
   }
   async remove() {
-    if (!await (await screenOf('networks/deletion')).deleteNetwork(this.network)) return;
-    this.actions.choose('');
+    const {network, parent} = this;
+    if (!await (await screenOf('networks/deletion')).deleteNetwork(network)) return;
+    this.actions.choose(parent?.cidr ?? '');
     await this.actions.changed();
   }
 }

@@ -7,9 +7,9 @@ import {inheritedFields} from '../core/custom-fields.js';
 import {counted, fill, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 
-const {ask, warningLines} = await screenOf('forms/dialogs');
+const {ask, dryRunWarnings, warningLines} = await screenOf('forms/dialogs');
 const {bodyOf, inheritedFrom, withCustomFields} = await screenOf('forms/fields');
-const [{editCheck}, {gatewayWarning}] =
+const [{changeNotice, editCheck, titleOf}, {gatewayWarning}] =
   await Promise.all([screenOf('forms/changed'), screenOf('networks/resize')]);
 const {barsOf, canDivide, draftsOf, halves, isPlannedIn64s, needsOf, operationsOf, partLengthOf,
   place, possible, prefixOf, rowsOf, textOf} = await screenOf('networks/draft');
@@ -137,6 +137,37 @@ function draw(element, network, networks, blocks, actions) {
 }
 
 /**
+ * Describes the hosts that new subnets take over from their parent.
+ * @param {Api.Network} parent
+ * @param {any} results of the operations
+ * @returns {string[]}
+ */
+const passingHosts = (parent, results = []) => results.flatMap(
+    (/** @type {Api.Network} */ {cidr, gateway, moved_allocations: count}) => (count ?
+      `${counted(Number(count), 'host')} of ${parent.cidr} will pass to ${cidr}` +
+        `${parent.gateway && !gateway ? ', which has no gateway' : ''}.` : []));
+
+/**
+ * Returns a function that throws if somebody has created a network where a draft adds one. The next
+ * call accepts that network.
+ * @param {Api.Network} parent
+ * @param {Api.Network[]} shown its subnets
+ * @param {Draft[]} created
+ */
+function newcomerCheck(parent, shown, created) {
+  return async () => {
+    const known = new Set(shown.map(({cidr}) => cidr));
+    shown = (await read(`networks/${parent.id}/children`, {limit: blocksMax})).data;
+    const changes = shown.filter(({cidr}) => !known.has(cidr)).flatMap((one) => {
+      const draft = created.find(({prefix}) =>
+        contains(prefix, prefixOf(one)) || contains(prefixOf(one), prefix));
+      return draft ? `${titleOf(one)} now overlaps the new ${formatPrefix(draft.prefix)}.` : [];
+    });
+    if (changes.length > 0) throw changeNotice(changes);
+  };
+}
+
+/**
  * Opens the dialog that applies the drafts. It asks for the custom fields of the new subnets.
  * @param {Api.Network} network
  * @param {Api.Network[]} networks
@@ -158,12 +189,18 @@ async function confirm(network, networks, drafts) {
       await write('POST', 'transactions', {...requestOf(values), dry_run: true}, {key: ''});
     // Only the result of a split is a list.
     return [...data.filter(Array.isArray).map(gatewayWarning),
-      ...warningLines(warnings, warningReasons)];
+      ...warningLines(passingHosts(network, data)), ...warningLines(warnings, warningReasons)];
   };
   const check = editCheck('networks', networks.filter((one) => drafts.some(({kind, prefix}) =>
     ['split', 'merged'].includes(kind) && contains(prefix, prefixOf(one)))));
+  const checkNewcomers = newcomerCheck(network, networks, created);
   /** @type {Parameters<typeof ask>[3]} */
   const apply = async (values, once) => {
+    if (created.length > 0 && !once.isRepeat) {
+      await checkNewcomers();
+      const {data} = await dryRunWarnings('POST', 'transactions', requestOf(values));
+      once.review({warnings: passingHosts(network, data), warningReasons: {}});
+    }
     const revisions = new Map((await check(once)).map(({id, revision}) => [id, revision]));
     const operations = requestOf(values).operations.map(
         (one) => ('id' in one ? {...one, if_revision: revisions.get(String(one.id))} : one));
@@ -222,7 +259,7 @@ function tableOf(whole, rows, {divide, join, mark, describe, spaceOf}) {
     const cidr = formatPrefix(prefix);
     const isSpace = kind === 'free' || kind === 'new';
     const isWhole = prefix.length === whole.length;
-    return make('tr', {class: kind},
+    return make('tr', {'data-kind': kind},
         make('td', {}, isSpace && !isWhole && make('input', {type: 'checkbox', id: `make-${cidr}`,
           'aria-label': `Create ${cidr}`, checked: kind === 'new',
           onchange: () => mark(row, kind === 'free', note)})),

@@ -2,7 +2,8 @@
 import {blocksOf, formatPrefix, formatRange, subnetUnitOf} from '../core/addresses.js';
 import {canWrite, isPast, read} from '../core/api.js';
 import {readFullest} from './capacity.js';
-import {Level, VrfLevel, openedMax, pageSize, readSmall, smallMax} from './levels.js';
+import {Level, VrfLevel, hasUsedAddresses, largestOf, openedMax, pageSize, readSmall, smallMax}
+  from './levels.js';
 import {capacityExport, networkColumns, readVlans} from './network-columns.js';
 import {withVrf} from '../table/table-layout.js';
 import {Table} from '../table/table.js';
@@ -75,11 +76,14 @@ export class NetworkTable {
     const opens = this.opensFirstLevel && !this.table.isCompact;
     if (opens) this.total ??= await countNetworks(root.vrf);
     const isSmall = this.isTree && !isPast() && (this.total ?? Infinity) <= smallMax;
-    const children =
-      isSmall && (opens || root.open.size > 1 || !root.vrf) ? await readSmall(root.vrf) : null;
+    // Only the list of one level says what is free between its networks.
+    const {showsFree} = this.table;
+    const children = isSmall && (opens || (!showsFree && (root.open.size > 1 || !root.vrf))) ?
+      await readSmall(root.vrf) : null;
     if (children) root.take(children);
     else await root.refresh();
     if (opens && root === this.root) await this.openFirstLevel(children);
+    if (children && showsFree) await root.refresh();
     if (this.table.found) await this.expand(); // A filter was just removed.
   }
 
@@ -164,7 +168,8 @@ export class NetworkTable {
     const touched = this.table.rows.filter((row) => ids.has(row.key)).map((row) => row.object);
     const cidr =
       touched.filter(({id}) => !known.some((one) => one.id === id)).map((one) => one.cidr);
-    if (cidr.length > touchedMax || this.dependsOnUsage) return this.table.refresh();
+    const hasGaps = this.table.showsFree && touched.some((one) => one.children_count);
+    if (cidr.length > touchedMax || this.dependsOnUsage || hasGaps) return this.table.refresh();
     const fresh = cidr.length === 0 ? known :
       [...known, ...(await read('networks', {vrf: this.root.vrf, cidr, stats: 'true'})).data];
     for (const one of touched) one.stats = fresh.find(({id}) => id === one.id)?.stats ?? one.stats;
@@ -245,26 +250,27 @@ export class NetworkTable {
   }
 
   /**
-   * Returns the row of a range without networks. A click proposes its largest block as a subnet.
-   * @param {{whole: Prefix, first: bigint, last: bigint}} gap
+   * Returns the row of a range without networks. A click proposes its largest free block.
+   * @param {{whole: Prefix, first: bigint, last: bigint, free?: Prefix | null}} gap
    * @param {Level} level
    * @param {number} depth
    * @returns {Row}
    */
-  gapRow({whole, first, last}, {vrf, network: parent}, depth) {
+  gapRow({whole, first, last, free}, {vrf, network: parent}, depth) {
     const blocks = blocksOf({family: whole.family, value: first}, last);
-    const block = blocks.reduce((largest, one) => (one.length < largest.length ? one : largest));
-    const stats = parent?.stats;
-    const hasHosts = Number(stats?.allocated_ips) > 0 || stats?.observed_ips || stats?.vacated_ips;
-    const state = hasHosts ? 'No subnet' : 'Free';
+    const only = blocks.length === 1 && formatPrefix(blocks[0]);
+    const isFree = !parent || !hasUsedAddresses(parent) || (free && only === formatPrefix(free));
+    const block = isFree ? largestOf(blocks) : free;
     const open = () => {
+      if (!block || !canWrite('editor')) return;
       const length = Math.max(block.length, whole.length + 1);
-      if (canWrite('editor')) this.actions.makeNetwork(formatPrefix({...block, length}), vrf);
+      this.actions.makeNetwork(formatPrefix({...block, length}), vrf);
     };
     return {key: `gap ${vrf} ${depth} ${first}`, kind: 'gap', depth, open,
-      ...(blocks.length === 1 ? {head: formatPrefix(block), text: state} :
-        {head: rangeText(whole, first, last),
-          text: `${state}, largest block ${formatPrefix(block)}`})};
+      head: only || rangeText(whole, first, last),
+      text: !block ? 'No subnet, and no free block' :
+        !isFree ? `No subnet, largest free block ${formatPrefix(block)}` :
+        only ? 'Free' : `Free, largest block ${formatPrefix(block)}`};
   }
 }
 

@@ -8,6 +8,9 @@ import {actionButton, card, menuButton, stateBadge} from '../core/widgets.js';
 const [{quiet, redraw, table}, {createField, deleteField, editField, kindNames, typeNames}] =
   await Promise.all([screenOf('core/cards'), screenOf('system/field-forms')]);
 
+// After a count, the next one waits this many times as long as that count took.
+const pauseFactor = 20;
+
 /** @typedef {{filter: string, total: number, counts: Record<string, number>}} Misfits */
 
 const versionOf = (/** @type {Api.CustomField} */ {id, revision}) => `${id}@${revision}`;
@@ -62,16 +65,25 @@ export class FieldList {
      * @type {Map<string, Misfits | Refusal | null>}
      */
     this.misfits = new Map();
+    /** The revision of the data that was counted last, and the time of the earliest recount. */
+    this.counted = {revision: '', pauseEnd: 0};
   }
 
-  /** A count examines every object, so the fields are counted one at a time, and only once. */
-  async show() {
+  /**
+   * A count examines every object, so the fields are counted one at a time, and again only after
+   * the data has changed.
+   * @param {string} revision of the data
+   */
+  async show(revision) {
     this.draw();
+    const begin = Date.now();
+    const isOutdated = revision !== this.counted.revision && begin >= this.counted.pauseEnd;
+    if (isOutdated) this.counted = {revision, pauseEnd: Infinity};
     for (const field of definitions) {
       const version = versionOf(field);
       if (!this.element.isConnected) return;
-      if (acceptsAll(field) || this.misfits.has(version)) continue;
-      this.misfits.set(version, null);
+      if (acceptsAll(field) || (this.misfits.has(version) && !isOutdated)) continue;
+      if (!this.misfits.has(version)) this.misfits.set(version, null);
       try {
         this.misfits.set(version, (await read(`custom-fields/${field.id}/invalid`)).data);
       } catch (error) {
@@ -80,6 +92,7 @@ export class FieldList {
       }
       this.draw();
     }
+    if (isOutdated) this.counted.pauseEnd = Date.now() + pauseFactor * (Date.now() - begin);
   }
 
   draw() {

@@ -108,7 +108,7 @@ class SystemScreen {
   };
 
   showAccess = async () => {
-    /** @type {[{data: Api.Caller}, {data: Api.Vrf[]} | null]} */
+    /** @type {[{data: Api.Caller}, import('../core/api.js').Answer<Api.Vrf[]> | null]} */
     const [{data: caller}, vrfs] = await Promise.all([read('whoami'), unlessRefused(read('vrfs'))]);
     const vrfsOf = access.vrfNames(vrfs?.data ?? []);
     const isAdmin = caller.role === 'admin';
@@ -118,7 +118,7 @@ class SystemScreen {
     redraw(this.parts.grants, grants,
         (!isAdmin || caller.groups.length > 0) && access.ownAccessCard(caller, vrfsOf));
     redraw(this.parts.tokens, tokens);
-    void this.fields.show();
+    void this.fields.show(vrfs?.header('X-Ipam-Revision') ?? '');
     this.canBackUp = isAdmin || caller.role === 'backup';
     redraw(this.parts.backups, backupsCard(this.canBackUp));
     this.drawMenu();

@@ -7,8 +7,13 @@
  * @extends {Map<string, any>}
  */
 export class Selection extends Map {
-  /** The index of the row at which a selection with Shift starts. */
-  anchor = 0;
+  /** The key of the row at which a selection with Shift starts. */
+  anchor = '';
+
+  clear() {
+    super.clear();
+    this.anchor = '';
+  }
 
   /**
    * @param {Row[]} rows
@@ -17,8 +22,10 @@ export class Selection extends Map {
    */
   toggle(rows, at, isRange) {
     const isOn = isRange || !this.has(rows[at].key);
-    if (!isRange) this.anchor = at;
-    const [first, last] = [Math.min(at, this.anchor), Math.max(at, this.anchor)];
+    const found = isRange ? rows.findIndex(({key}) => key === this.anchor) : -1;
+    const start = found < 0 ? at : found;
+    this.anchor = rows[start].key;
+    const [first, last] = [Math.min(at, start), Math.max(at, start)];
     for (const {key, object} of rows.slice(first, last + 1)) {
       if (object && isOn) this.set(key, object);
       else this.delete(key);

@@ -192,7 +192,9 @@ export class Table {
 
   async follow() {
     const [before, now] = [this.state, this.readState()];
-    if (now.filter !== before.filter || now.sort !== before.sort) return this.refresh();
+    const isFreeShown = now.free === 'on' && before.free !== 'on'; // It may not have been read.
+    if (now.filter !== before.filter || now.sort !== before.sort || isFreeShown)
+      return this.refresh();
     this.state = now;
     return JSON.stringify(now) === JSON.stringify(before) ? undefined : this.update();
   }
@@ -525,8 +527,8 @@ export class Table {
 
   /** @param {number} at */
   open(at) {
-    const {object, open} = this.rows[at];
-    this.selected.anchor = at;
+    const {key, object, open} = this.rows[at];
+    this.selected.anchor = key;
     void (object ? this.options.open(object) : open?.());
   }
 
@@ -559,7 +561,7 @@ export class Table {
     if (isControl && !this.hasSelection) return;
     if (isControl) void screenOf('table/table-tools').then((tools) => tools.selectAll(this));
     else if (step) {
-      if (shiftKey && this.selected.size === 0) this.selected.anchor = active;
+      if (shiftKey && this.selected.size === 0) this.selected.anchor = row.key;
       this.activate(active + step);
       if (shiftKey) this.toggle(this.active, true);
     } else if (key === 'Enter') this.open(active);
