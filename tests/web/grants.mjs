@@ -136,6 +136,8 @@ await flow('an allocator cannot change the allocations that need an editor', asy
   await submit(page, 'Release');
 }, {hash: hashOf(foreign), ...signedOut});
 
+const block = await api('networks', {cidr: '10.158.0.0/16', metadata: {site: 'Ripon'}});
+const theirs = await api('vlans', {vid: 58, metadata: {site: 'Ripon'}});
 await flow('the buttons of an editor with a scope follow a grant that comes and goes',
     async (page) => {
   await signInWith(page, {name: 'leeds', role: 'viewer', groups: ['leeds']});
@@ -146,13 +148,33 @@ await flow('the buttons of an editor with a scope follow a grant that comes and 
   await row(page, foreign).click();
   await heading(page, foreign);
   await lacks(page, 'Reserve', 'editor');
-  await visit(page, 'VLANs');
-  await lacks(page, 'Add a VLAN', 'editor for all VRFs');
+  const reason = `editor. Your role here is viewer. You have that role for the site ${site}`;
+  await goTo(page, hashOf(block.cidr));
+  await pane(page).locator('.row.gap').first().click();
+  await page.getByRole('status').getByText(reason).waitFor();
+  await goTo(page, hashOf('10.158.9.0/24'));
+  await lacks(page, 'Create network', reason);
+  await goTo(page, hashOf('10.57.9.0/24'));
+  await enabled(page, 'Create network');
+  await page.getByRole('combobox', {name: 'Search'}).fill('10.158.0.77');
+  await page.getByRole('option', {name: /10\.158\.0\.77.*free address/}).waitFor();
+  checkEqual(await page.getByRole('option', {name: 'Allocate this'}).count(), 0);
+  await page.keyboard.press('Escape');
+  await goTo(page, '#/vrf/default/sites/Ripon');
+  await lacks(pane(page), 'Add a network', reason);
+  await goTo(page, `#/vrf/default/sites/${encodeURIComponent(site)}`);
+  await enabled(pane(page), 'Add a network');
+  await goTo(page, `#/vrf/default/vlans/${theirs.id}`);
+  await lacks(sheet(page), 'Add network', reason);
+  await lacks(page, 'Add a VLAN', 'editor for all VRFs, without a scope. A new VID');
   await goTo(page, hashOf(covered));
   await enabled(page, 'Reserve');
   await api(`grants/${id}`, undefined, 'DELETE');
   for (const name of ['Add a network', 'Reserve']) await concealed(page, name);
 }, {hash: hashOf(covered), ...signedOut});
+
+await api(`networks/${block.id}`, undefined, 'DELETE');
+await api(`vlans/${theirs.id}`, undefined, 'DELETE');
 
 await flow('a token keeps its own role in its VRF if a grant lets it read more', async (page) => {
   await api('vrfs', {name: 'lab'});
@@ -160,6 +182,7 @@ await flow('a token keeps its own role in its VRF if a grant lets it read more',
   await api('grants', {group: 'readers', role: 'viewer'});
   await signInWith(page, {name: 'lab', role: 'editor', vrfs: ['lab'], groups: ['readers']});
   await lacks(page, 'Reserve', 'editor');
+  await lacks(page, 'Add a network', 'editor. Your role here is viewer. You have that role for');
   await page.getByRole('combobox', {name: 'VRF'}).selectOption('lab');
   await page.waitForURL(/vrf\/lab/);
   await visit(page, 'Networks');

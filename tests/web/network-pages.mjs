@@ -173,7 +173,9 @@ await flow('task: export to Excel and import the workbook again', async (page) =
         {'Content-Type': 'application/octet-stream',
           ...(way.token && {Authorization: `Bearer ${way.token}`})}})).json();
   await row(page, '10.64.0.0/12').waitFor();
+  const converting = page.waitForRequest(/export\/xlsx/);
   const networks = await exported(table(page, 'networks'), 'Excel workbook');
+  check((await converting).url().includes('numbers=capacity_used'), 'the figures are text');
   await goTo(page, at(office).hash);
   await line(page, '10.61.20.3').waitFor();
   const hosts = await exported(table(page, 'addresses'), 'Excel workbook');

@@ -276,6 +276,19 @@ for (const [name, ip, isDialog, endSession] of [
     checkEqual((await api(`addresses/${ip}`)).allocation.hostname, hostname);
   }, linkTo(office, isDialog ? '' : `?sel=${ip}`));
 
+await browse('another person who signs in learns that the form was closed', async (page) => {
+  await signIn(page, 'alice');
+  await press(page, 'Reserve');
+  await enter(dialog(page), {'First address': '.99'});
+  await page.context().clearCookies();
+  await page.locator('form.edit').evaluate((element) => element.requestSubmit());
+  const opened = page.context().waitForEvent('page');
+  await press(signInDialog(page), company);
+  const tab = await opened;
+  await logIn(tab, 'mallory');
+  await tab.getByText('The form in the other tab was closed').waitFor();
+});
+
 await browse("a person's name stays text", async (page) => {
   await signIn(page, 'mallory');
   await checkUser(page, markup);

@@ -100,7 +100,10 @@ await flow('the rows that match a filter are selected and released by keyboard',
   await page.getByLabel('Filter addresses').press('Enter');
   await page.keyboard.press('Control+a');
   await page.getByText('3 selected').waitFor();
+  await api(`networks/${network}`, {quarantine_seconds: 60}, 'PATCH');
   await page.keyboard.press('Delete');
+  await page.getByRole('dialog').getByRole('cell', {name: '1 min'}).nth(2).waitFor();
+  await api(`networks/${network}`, {quarantine_seconds: null}, 'PATCH');
   await page.getByRole('dialog').getByRole('button', {name: /^Release/}).click();
   await page.getByText('0 of 1 allocation').waitFor();
   const left = await api(`allocations?network_id=${network}`);

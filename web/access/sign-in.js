@@ -1,12 +1,12 @@
 // Signs the user in with a token, with a directory password or at an OpenID provider. While the
 // user is at the provider, sessionStorage keeps the OAuth state, the PKCE verifier and the current
 // link. The session is a cookie that scripts cannot read.
-import {Refusal, admit, postOnce, readUser, setToken} from '../core/api.js';
+import {Refusal, admit, postOnce, readUser, setToken, shownPerson} from '../core/api.js';
 import {fill, logo, make, say, sentence} from '../core/elements.js';
 
 /**
- * @typedef {{state: string, verifier: string, link: string, isExtraTab: boolean}} Attempt
- *   `isExtraTab` is true if another tab opened this tab in order to keep its own form open.
+ * @typedef {{state: string, verifier: string, link: string, formOwner?: string}} Attempt
+ *   `formOwner` is the user of another tab that opened this one in order to keep its form open.
  */
 
 const attemptName = 'ipam-sign-in';
@@ -25,7 +25,8 @@ async function start(tab, asksForAccount = false) {
   const {data: {state, verifier, url}} = await postOnce('sign-in/start');
   if (tab.closed) return;
   /** @type {Attempt} */
-  const attempt = {state, verifier, link: location.hash, isExtraTab: tab !== window};
+  const attempt = {state, verifier, link: location.hash,
+    ...(tab !== window && {formOwner: shownPerson()})};
   tab.sessionStorage.setItem(attemptName, JSON.stringify(attempt));
   tab.location.assign(asksForAccount ? `${url}&prompt=login` : url);
 }
@@ -77,7 +78,9 @@ export async function finishSignIn(query) {
     setToken('', false);
     // Never retry this request, because an authorization code works only once.
     const {warnings} = await postOnce('sign-in', {code, verifier: attempt.verifier});
-    const kept = attempt.isExtraTab ? ' Your form is still open in the other tab.' : '';
+    const kept = !attempt.formOwner ? '' : await readUser() === attempt.formOwner ?
+      ' Your form is still open in the other tab.' :
+      ' The form in the other tab was closed, because another person had opened it.';
     if (warnings.length > 0)
       say(make('span', {}, `You are signed in.${kept} ${warnings.join(' ')}`),
           make('button', {class: 'undo', onclick: () =>

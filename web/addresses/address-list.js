@@ -31,8 +31,8 @@ const vacatedMax = 1000; // If a network has more vacated ranges, only the map s
  * @typedef {import('../table/table.js').Row} Row
  * @typedef {Api.Allocation & {network?: string, vrf?: string,
  *   observation?: Api.Observation | null, outer?: Api.Network}} Listed
- * @typedef {{vrf: string, network: Api.Network | null}} Scope a VRF, or one of its networks. An
- *   empty `vrf` stands for all VRFs.
+ * @typedef {{vrf: string, network: Api.Network | null, permission?: string}} Scope a VRF, or one
+ *   of its networks with the user's role there. An empty `vrf` stands for all VRFs.
  */
 
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
@@ -163,10 +163,11 @@ async function addNetworks(hosts, {network}) {
 /**
  * Returns the function that draws the button of a row without an allocation.
  * @param {string} target @param {string} text @param {import('../core/api.js').Need} needs
- * @param {(target: string) => unknown} act
+ * @param {(target: string) => unknown} act @param {string} [permission]
  */
-const rowAction = (target, text, needs, act) => () => make('button', {class: 'link', tabindex: -1,
-  'data-writes': needs, 'aria-label': `${target}: ${text}`, onclick: () => act(target)}, text);
+const rowAction = (target, text, needs, act, permission) => () => make('button', {class: 'link',
+  tabindex: -1, 'data-writes': needs, 'data-permission': permission,
+  'aria-label': `${target}: ${text}`, onclick: () => act(target)}, text);
 
 export class AddressList {
   /**
@@ -474,7 +475,7 @@ export class AddressList {
     const family = cidr.includes(':') ? 6 : 4;
     const kind = reserved ? 'kept' : 'gap';
     const offer = (/** @type {string} */ ip) => rowAction(ip, 'Allocate', 'allocator',
-        this.actions.allocate);
+        this.actions.allocate, this.scope.permission);
     const canEnd = reserved?.kind === 'vacated' && !phone.matches; // A phone has no room for it.
     const ending = (/** @type {string} */ within) =>
       (canEnd ? rowAction(within, 'End now', 'editor', this.actions.endVacated) : undefined);

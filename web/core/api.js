@@ -1,4 +1,5 @@
 // Sends API requests to the server that served the web UI, and loads screen modules on demand.
+import {contains, parsePrefix} from './addresses.js';
 
 /**
  * @template [Data=any]
@@ -38,6 +39,7 @@ const tokenName = 'ipam-token';
 const retrySeconds = 60;
 const retryWatchMs = 3000;
 const retryRefusedMs = 10_000;
+const scopesMax = 5; // in the reason for a disabled action
 
 /** Quotes a word for the shell if that is necessary. */
 export const shellWord = (/** @type {string} */ word) =>
@@ -65,8 +67,13 @@ export const isPast = () => moment !== '';
 export const shownTime = () => Math.min(Date.parse(moment) || Infinity, Date.now());
 
 /**
- * @typedef {'allocator' | 'editor' | 'catalog' | 'admin'} Need the role that an action requires.
- *   `catalog` stands for an editor without any limit, who may also change VRFs, VLANs and labels.
+ * @typedef {'allocator' | 'editor' | 'catalog' | 'vlan' | 'admin'} Need the role that an action
+ *   requires. `catalog` stands for an editor without any limit, who may also change VRFs, VLANs and
+ *   labels. `vlan` is the same, for adding a VLAN.
+ * @typedef {{vrf?: string, cidr?: string, site?: string, tenant?: string}} Position what is known
+ *   about a network that does not exist yet. An empty site or tenant means that it has none.
+ * @typedef {Pick<Api.Grant, 'vrfs'> & {role: string} &
+ *   Partial<Pick<Api.Grant, 'within' | 'site' | 'tenant'>>} Grant
  */
 
 /** The roles `viewer` and `backup` have the lowest rank. */
@@ -75,8 +82,8 @@ export const rankOf = (/** @type {string} */ role) =>
 
 /**
  * `role` is the role that the user has in all readable VRFs. `highest` is the highest role that the
- * user has anywhere.
- * @type {{role: string, highest: string, hasAllVrfs: boolean} | null}
+ * user has anywhere. `vrfs` is empty if these two are equal.
+ * @type {{role: string, highest: string, hasAllVrfs: boolean, grants: Grant[], vrfs: Api.Vrf[]}?}
  */
 let caller = null;
 
@@ -90,22 +97,56 @@ export const hasSeveralRoles = async () => {
 export const isLimited = async () => (caller ? !caller.hasAllVrfs :
   (await readOnce(stale('whoami'))).data.vrfs.length > 0);
 
+/** @param {Grant[]} grants @param {string} least */
+const highestOf = (grants, least) =>
+  grants.reduce((best, {role}) => (rankOf(role) > rankOf(best) ? role : best), least);
+
 /**
- * Returns a sentence that names the role which the user lacks, or an empty string if the user has
- * it. If `element` is inside an element with `data-permission`, that attribute gives the user's
- * role. Otherwise the network is not known yet, so the user's highest role is used.
- * @param {Need} need
- * @param {Element} [element]
+ * Whether nothing that is known about a position excludes it from a grant.
+ * @param {Grant} grant @param {Position} position
  */
-export function missingRole(need, element) {
+function mayCover({vrfs, within, ...labels}, position) {
+  const id = caller?.vrfs.find(({name}) => name === position.vrf)?.id;
+  const [block, prefix] = [within, position.cidr].map((text) => parsePrefix(text ?? ''));
+  return (!id || vrfs.length === 0 || vrfs.includes(id)) &&
+    (!block || !prefix || contains(block, prefix)) && /** @type {const} */ (['site', 'tenant'])
+      .every((key) => !labels[key] || (position[key] ?? labels[key]) === labels[key]);
+}
+
+/** Returns a sentence about where the user has a role, or an empty string. @param {Need} need */
+function scopesWith(need) {
+  const {grants = [], vrfs: all = []} = caller ?? {};
+  const scopes = [...new Set(grants.filter(({role}) => rankOf(role) >= rankOf(need)).map(
+      ({site, tenant, within, vrfs}) => [tenant && `the tenant ${tenant}`,
+        site && `the site ${site}`, within, all.length > 1 && vrfs.length > 0 &&
+          `VRF ${all.filter(({id}) => vrfs.includes(id)).map(({name}) => name).join(', ')}`,
+      ].filter(Boolean).join(' in ')).filter(Boolean))];
+  return scopes.length === 0 ? '' : ` You have that role for ${
+    scopes.slice(0, scopesMax).join('; ')}${scopes.length > scopesMax ? ' and more' : ''}.`;
+}
+
+/**
+ * Returns sentences that name the role which the user lacks and where the user has it, or else an
+ * empty string. An element has the role in the nearest `data-permission`, or the position in its
+ * own `data-position`. Without either, the user's highest role is used.
+ * @param {Need} need
+ * @param {Element | Position} [where]
+ * @returns {string}
+ */
+export function missingRole(need, where = {}) {
   if (!caller) return '';
-  if (need === 'catalog')
+  if (need === 'catalog' || need === 'vlan')
     return caller.hasAllVrfs && rankOf(caller.role) >= rankOf('editor') ? '' :
-      'This requires the role editor for all VRFs, without a scope.';
-  const here = element?.closest('[data-permission]')?.getAttribute('data-permission');
-  const role = here ?? caller.highest;
+      `This requires the role editor for all VRFs, without a scope.${
+        need === 'vlan' && !missingRole('editor') ?
+          " A new VID in a network's form creates a VLAN too." : ''}`;
+  const isElement = where instanceof Element;
+  const position = isElement ? JSON.parse(where.getAttribute('data-position') ?? '{}') : where;
+  const role = (isElement && where.closest('[data-permission]')?.getAttribute('data-permission')) ||
+    highestOf(caller.grants.filter((grant) => mayCover(grant, position)), caller.role);
   if (rankOf(role) >= rankOf(need)) return '';
-  return `This requires the role ${need}. Your role ${here ? 'in this network ' : ''}is ${role}.`;
+  return `This requires the role ${need}. Your role ${role === caller.highest ? '' : 'here '}is ${
+    role}.${scopesWith(need)}`;
 }
 
 let readOnly = '';
@@ -126,11 +167,26 @@ export function setReadOnly(/** @type {string} */ reason) {
   window.dispatchEvent(new Event('ipam-health'));
 }
 
-/** @param {Need} need @param {Element} [element] */
-export const whyDisabled = (need, element) => missingRole(need, element) || readOnly;
+/** @param {Need} need @param {Element | Position} [where] */
+export const whyDisabled = (need, where) => missingRole(need, where) || readOnly;
 
-/** @param {Need} need @param {Element} [element] */
-export const canWrite = (need, element) => !isPast() && !whyDisabled(need, element);
+/** @param {Need} need @param {Element | Position} [where] */
+export const canWrite = (need, where) => !isPast() && !whyDisabled(need, where);
+
+/**
+ * Returns the position of a new network, which inherits its site and its tenant.
+ * @param {string} vrf @param {string} cidr
+ * @returns {Promise<Position>}
+ */
+export async function positionOf(vrf, cidr) {
+  if (!await hasSeveralRoles()) return {};
+  /** @type {Api.Network[]} */
+  const around = (await read('networks', {vrf, contains: cidr})).data;
+  around.sort((a, b) => Number(b.cidr.split('/')[1]) - Number(a.cidr.split('/')[1]));
+  const [site, tenant] = ['site', 'tenant'].map(
+      (key) => around.map(({metadata}) => metadata?.[key]).find(Boolean) ?? '');
+  return {vrf, cidr, site, tenant};
+}
 
 /**
  * Returns the user's role in a network. It sends a request only if the user's role differs between
@@ -174,7 +230,7 @@ const buttonObserver = new MutationObserver(updateButtons);
 function watchButtons() {
   if (whyDisabled('catalog') || whyDisabled('admin'))
     buttonObserver.observe(document.body,
-        {childList: true, subtree: true, attributeFilter: ['data-permission']});
+        {childList: true, subtree: true, attributeFilter: ['data-permission', 'data-position']});
   else buttonObserver.disconnect();
   updateButtons();
 }
@@ -186,9 +242,10 @@ function watchButtons() {
 export async function identify() {
   const {data} = await read('whoami');
   await admit(data.user);
-  const highest = [data.token ?? data, ...data.grants ?? []].reduce(
-      (best, {role}) => (rankOf(role) > rankOf(best) ? role : best), data.role);
-  caller = {role: data.role, highest, hasAllVrfs: data.vrfs.length === 0};
+  const grants = [data.token ?? data, ...data.grants ?? []];
+  const highest = highestOf(grants, data.role);
+  caller = {role: data.role, highest, hasAllVrfs: data.vrfs.length === 0, grants,
+    vrfs: highest === data.role ? [] : (await read('vrfs')).data};
   watchButtons();
   document.body.classList.toggle('viewer', missingRole('allocator') !== '');
   return /** @type {Api.Caller} */ (data);
@@ -253,6 +310,7 @@ export function onSignInWanted(show) {
 
 /** The user whose data this tab shows. It is empty until that is known, and never changes. */
 let person = '';
+export const shownPerson = () => person;
 /** Each tab announces who has signed in, and an empty `user` for a sign-out. */
 const otherTabs = new BroadcastChannel('ipam-person');
 

@@ -11,6 +11,7 @@ import {go, hasSeveralVrfs, linkTo, place} from './place.js';
  * @property {string} text
  * @property {() => unknown} act
  * @property {import('./api.js').Need} [needs] the role that the action requires, if it writes
+ * @property {import('./api.js').Position} [position] of the network that a button adds
  * @property {Icon} [icon]
  * @property {string} [key] its keyboard shortcut
  * @property {boolean} [isDanger]
@@ -23,9 +24,10 @@ const leaseTickMs = 10_000;
 const isPhone = () => matchMedia('(max-width: 800px)').matches;
 
 /** @param {Action} action */
-export const actionButton = ({text, act, needs, icon: name, key}, className = 'do') =>
+export const actionButton = ({text, act, needs, position, icon: name, key}, className = 'do') =>
   make('button', {type: 'button', class: className, 'data-writes': needs, onclick: () => act(),
-    'aria-keyshortcuts': key, title: key && `Shortcut: ${key}`}, name && icon(name), text);
+    'data-position': position && JSON.stringify(position), 'aria-keyshortcuts': key,
+    title: key && `Shortcut: ${key}`}, name && icon(name), text);
 
 /** @param {Icon} name @param {string} label @param {(event: Event) => unknown} onclick */
 export const iconButton = (name, label, onclick, className = 'plain') => make('button',

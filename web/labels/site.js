@@ -8,7 +8,7 @@ import {mapOfNetwork} from '../map/map.js';
 import {supplyText} from '../networks/capacity.js';
 import {fullInOf, prefixOfNetwork, readVlans, usageOf,
   vlanOf} from '../networks/network-columns.js';
-import {go, linkTo} from '../core/place.js';
+import {go, linkTo, listedVrf} from '../core/place.js';
 import {labelOf} from '../core/custom-fields.js';
 import {card, networkLink, pageHeader, pairs, siteLink, tenantLink, vlanLink, withLinks}
   from '../core/widgets.js';
@@ -132,11 +132,12 @@ function headerOf(kind, name, {label}, {place: {vrf}, actions: {changed}}) {
     await (await screenOf('access/access')).addGrant({[kind]: name, vrfs: vrf}) && changed();
   const header = pageHeader({title: name, note: label?.description,
     parent: {text: `${labels.kinds[kind]}s`, href: linkTo(labels.placeOf(kind))},
-    primary: {text: 'Add a network', needs: 'editor', act: addNetwork},
+    primary: {text: 'Add a network', needs: 'editor', act: addNetwork,
+      position: {vrf: listedVrf(), [kind]: name}},
     others: [label && {text: 'Edit', needs: 'catalog', act: thenOpen(labels.editLabel)}],
     menu: label && [
       (kind === 'site' || kind === 'vlan_group') &&
-        {text: 'Add a VLAN', needs: 'catalog', act: addVlan},
+        {text: 'Add a VLAN', needs: 'vlan', act: addVlan},
       (kind === 'site' || kind === 'tenant') &&
         {text: 'Give a group access', needs: 'admin', act: addGrant},
       {text: `Merge into another ${labels.nounOf(kind)}`, needs: 'catalog',

@@ -1,12 +1,13 @@
 // The Networks page, including its Addresses tab. This module also shows the page of a single
 // network with the network tree beside it.
-import {isPast, permissionIn, read, screenOf} from '../core/api.js';
+import {isPast, permissionIn, positionOf, read, screenOf} from '../core/api.js';
 import {fill, make} from '../core/elements.js';
 import {actions} from '../shell/navigation.js';
 import {NetworkPane} from './network.js';
 import {go, linkTo, listedVrf, place} from '../core/place.js';
 import {NetworkTable} from './tree.js';
-import {earlierTimeAction, iconButton, importAction, pageHeader} from '../core/widgets.js';
+import {actionButton, earlierTimeAction, iconButton, importAction, pageHeader}
+  from '../core/widgets.js';
 
 /** @typedef {import('../shell/screens.js').Context} Context */
 
@@ -28,6 +29,7 @@ let treeRead = Promise.resolve();
 function readTree({place: now, changes}, holder) {
   const vrf = listedVrf(now);
   const key = `${vrf} ${now.at}`;
+  addButton.dataset.position = JSON.stringify({vrf});
   const isMoved = tree.table.element.parentElement !== holder;
   if (isMoved) holder.append(tree.table.element);
   tree.table.setCompact(holder.id === 'plan');
@@ -49,7 +51,7 @@ export async function show(element, context) {
     const tab = (/** @type {string} */ name, /** @type {string} */ text) =>
       make('a', {href: linkTo({view: name}), 'aria-current': name === view && 'page'}, text);
     const header = pageHeader({title: view === 'networks' ? 'Networks' : 'Addresses',
-      primary: {text: 'Add a network', needs: 'editor', key: 'n',
+      primary: {text: 'Add a network', needs: 'editor', key: 'n', position: {vrf: listedVrf()},
         act: () => actions.makeNetwork('')},
       others: [importAction(actions)], menu: [earlierTimeAction]});
     fill(element, header, make('nav', {class: 'tabs', 'aria-label': 'Lists'},
@@ -104,6 +106,7 @@ async function showNetwork(element, context) {
   // A dialog that has changed the network opens the result itself.
   const successor = network?.cidr !== cidr && changes && isInPane(vrf, cidr) && !isPast() &&
     !document.querySelector('dialog[open]') && await successorOf(pane.network, network);
+  const position = network?.cidr === cidr ? {} : await positionOf(vrf, cidr);
   if (!isCurrent()) return undefined;
   if (successor) return location.replace(linkTo({vrf: successor.vrf, cidr: successor.cidr}));
   if (network?.cidr !== cidr)
@@ -111,8 +114,8 @@ async function showNetwork(element, context) {
         make('h1', {}, `Network ${cidr} does not exist`),
         network && make('p', {}, 'Its addresses are part of ',
             make('a', {href: linkTo({cidr: network.cidr})}, network.cidr), '.'),
-        make('button', {class: 'do first', 'data-writes': 'editor',
-          onclick: () => actions.makeNetwork(cidr)}, 'Create network')));
+        actionButton({text: 'Create network', needs: 'editor', position,
+          act: () => actions.makeNetwork(cidr)}, 'do first')));
   const permission = await permissionIn(network);
   if (!isCurrent()) return undefined;
   if (pane.element.parentElement !== element) {

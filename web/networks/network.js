@@ -112,7 +112,7 @@ export class NetworkPane {
     const hasSubnets = view === 'subnets' || (view === 'net' && isParent(network));
     const {table} = hasSubnets ? this.subnets : this.addresses;
     const isMoved = isOther || zoom !== this.zoom || !table.element.isConnected;
-    const scope = (this.scope = {vrf: network.vrf, network});
+    const scope = (this.scope = {vrf: network.vrf, network, permission});
     [this.parent, this.zoom] = [parent, zoom];
     this.element.classList.toggle('no-map', mapSetting(network).isOff);
     if (isOther) this.known = {vlan: undefined, reservations: 0};

@@ -1,6 +1,7 @@
 // The tables of networks: the expandable tree of one or all VRFs, and the subnets of one network.
 import {blocksOf, formatPrefix, formatRange, subnetUnitOf} from '../core/addresses.js';
-import {canWrite, isPast, read} from '../core/api.js';
+import {canWrite, isPast, missingRole, positionOf, read} from '../core/api.js';
+import {say} from '../core/elements.js';
 import {readFullest} from './capacity.js';
 import {Level, VrfLevel, hasUsedAddresses, largestOf, openedMax, pageSize, readSmall, smallMax}
   from './levels.js';
@@ -21,7 +22,7 @@ export class NetworkTable {
   /**
    * @param {boolean} isTree whether it shows a VRF rather than the subnets of one network
    * @param {{choose: (cidr: string, vrf: string) => void,
-   *   makeNetwork: (cidr: string, vrf: string) => void, changed: () => Promise<void>}} actions
+   *   makeNetwork: (cidr: string, vrf: string) => unknown, changed: () => Promise<void>}} actions
    */
   constructor(isTree, actions) {
     this.isTree = isTree;
@@ -261,10 +262,12 @@ export class NetworkTable {
     const only = blocks.length === 1 && formatPrefix(blocks[0]);
     const isFree = !parent || !hasUsedAddresses(parent) || (free && only === formatPrefix(free));
     const block = isFree ? largestOf(blocks) : free;
-    const open = () => {
+    const open = async () => {
       if (!block || !canWrite('editor')) return;
-      const length = Math.max(block.length, whole.length + 1);
-      this.actions.makeNetwork(formatPrefix({...block, length}), vrf);
+      const cidr = formatPrefix({...block, length: Math.max(block.length, whole.length + 1)});
+      const reason = missingRole('editor', await positionOf(vrf, cidr));
+      if (reason) say(reason);
+      else await this.actions.makeNetwork(cidr, vrf);
     };
     return {key: `gap ${vrf} ${depth} ${first}`, kind: 'gap', depth, open,
       head: only || rangeText(whole, first, last),

@@ -54,7 +54,7 @@ export async function show(element, {place: {vrf}, actions}, areAllEmpty) {
       make('div', {class: 'choices'},
           choice('plus', 'Start from scratch',
               'Enter your largest block, such as 10.0.0.0/8, and then divide it into subnets.',
-              {text: 'Add a network', needs: 'editor', key: 'n', act: addNetwork},
+              {text: 'Add a network', needs: 'editor', key: 'n', position: {vrf}, act: addNetwork},
               'do first'),
           choice('load', 'Bring your data',
               'Import a spreadsheet, or an export from NetBox or phpIPAM. You see a preview first.',

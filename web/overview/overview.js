@@ -20,7 +20,8 @@ function headerOf({place: {vrf}, actions}, note) {
     await actions.changed();
   };
   return pageHeader({title: 'Overview', note, others: [importAction(actions)],
-    primary: {text: 'Add a network', needs: 'editor', key: 'n', act: () => actions.makeNetwork('')},
+    primary: {text: 'Add a network', needs: 'editor', key: 'n', position: {vrf: listedVrf()},
+      act: () => actions.makeNetwork('')},
     menu: [earlierTimeAction, {text: 'New VRF', needs: 'catalog', act: onVrf('makeVrf')},
       listedVrf() !== '' && {text: 'Edit VRF', needs: 'catalog', act: onVrf('editVrf')}]});
 }

@@ -1,6 +1,7 @@
 // Live updates. The change stream names the networks that changed, and the visible screen is read
 // again, at a limited rate.
-import {Refusal, confirmPerson, isPast, readOnlyReason, traffic, watch} from '../core/api.js';
+import {Refusal, confirmPerson, hasSeveralRoles, isPast, readOnlyReason, traffic, watch}
+  from '../core/api.js';
 import {showStream} from './health.js';
 
 // The page may send four requests per second. Reloads get three, because health checks come on top,
@@ -65,7 +66,8 @@ async function readChanges() {
   const [before, begin] = [{...traffic}, Date.now()];
   [unread, haveGrantsChanged, isReported] = [new Set(), false, false];
   try {
-    if (isWhoStale) await page.readWho();
+    // A team's grants name sites, tenants and VRFs, which may have been renamed.
+    if (isWhoStale || (changes === 'all' && await hasSeveralRoles())) await page.readWho();
     if (changes === 'all' || page.shows(changes)) await page.show(changes);
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;

@@ -1,7 +1,8 @@
 // The search, with its suggestions below the search box and its table of all results. A search
 // covers every VRF, and the matches in the current one come first.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
-import {Refusal, canWrite, isPast, read, screenOf} from '../core/api.js';
+import {Refusal, canWrite, isPast, permissionIn, positionOf, rankOf, read, screenOf}
+  from '../core/api.js';
 import {customField, fieldLabel} from '../core/custom-fields.js';
 import {fill, hostName, localTime, make, networkName, reservationName, vacatedText}
   from '../core/elements.js';
@@ -334,12 +335,15 @@ export class Search {
     const ip = addressIn(text);
     if (ip) {
       if (!isPast() && objects.some((one) => isHolder(one) && one.vrf === vrf)) return [];
-      const {data: {status, observation, vacated}} = await read(`addresses/${ip}`, {vrf}, signal);
+      const {data: {status, observation, vacated, network}} =
+        await read(`addresses/${ip}`, {vrf}, signal);
+      const canAllocate = status === 'free' && canWrite('allocator') &&
+        rankOf(await permissionIn(network)) >= rankOf('allocator');
       // The search omits observations if it ends early.
       const isSeen = observation && !isPast() && !isFormer(observation);
       const more = status === 'vacated' ? vacatedText(vacated) :
         isSeen ? observedResult(observation).match :
-        status === 'free' && canWrite('allocator') ? 'Allocate this free address' :
+        canAllocate ? 'Allocate this free address' :
         status === 'unmanaged' ? 'not in any network' : `${status} address`;
       return [{text: ip, more, vrf, open: () => this.actions.openAddress(ip)}];
     }
@@ -352,7 +356,7 @@ export class Search {
     else if (network)
       return [{text: cidr, vrf, more: networkName(network),
         open: () => this.actions.choose(cidr)}];
-    return network || !canWrite('editor') ? [] :
+    return network || !canWrite('editor', await positionOf(vrf, cidr)) ? [] :
       [{text: cidr, vrf, more: 'Create this network', open: () => this.actions.makeNetwork(cidr)}];
   }
 

@@ -5,7 +5,7 @@ import {attributeName, metadataValue} from '../core/custom-fields.js';
 import {counted, fill, make} from '../core/elements.js';
 import {listedVrf, vrfsOf} from '../core/place.js';
 
-const [{ask, reviewedWrite}, {attributes}, {bulkInputs}, {bulkVlans}, {withVlan}] =
+const [{ask, reviewedWrite}, {attributes, quarantinesOf}, {bulkInputs}, {bulkVlans}, {withVlan}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/address-forms'),
     screenOf('forms/custom-inputs'), screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
 const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf,
@@ -182,10 +182,13 @@ export async function bulkRemove(type, rows, filter) {
   const verb = type === 'allocation' ? 'Release' : 'Delete';
   const readReservations = () => reservationsIn(type === 'network' ? shown.objects : []);
   let reservations = await readReservations();
+  const periods = type === 'allocation' ? await quarantinesOf(shown.objects) : null;
   const text = make('div');
   const draw = () => fill(text, shown.note(), reservations.length > 0 &&
     make('p', {}, `${counted(reservations.length, 'reservation')} will be deleted too.`),
-  previewTable('Selected rows', headingsOf(type), shown.objects.map(cellsOf)));
+  previewTable('Selected rows', [...headingsOf(type), ...(periods ? ['Quarantine'] : [])],
+      shown.objects.map((one) =>
+        [...cellsOf(one), ...(periods ? [periods.get(one.network_id) ?? 'None'] : [])])));
   draw();
   /** Throws if a reservation is new or was edited, which its network's edit time does not show. */
   const checkReservations = async () => {

@@ -1,6 +1,6 @@
 // The parts of a table that are loaded on first use: the column menu, column resizing, the actions
 // for a selection, and the export.
-import {canWrite, download, read, saveFile, screenOf, whyDisabled} from '../core/api.js';
+import {canWrite, download, read, saveFile, screenOf, whyDisabled, withQuery} from '../core/api.js';
 import {copy, counted, fill, make, say} from '../core/elements.js';
 import {find, objectsMax} from './filter.js';
 import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
@@ -362,14 +362,14 @@ function exportedColumns(table, objects) {
     // For a host that was only observed, export the displayed name, because it has no stored name.
     const value = (/** @type {Stored} */ one) =>
       (stored && (one.id || key !== 'name') ? stored(one) : column.value(one));
-    const exported = {key, label: '', value};
+    const exported = {key, label: '', value, isNumber: column.isNumber};
     const isWanted = (visible.includes(column) && key !== 'hostname') ||
       objects.some((object) => textOf(exported, object));
     if (isWanted && !columns.has(key)) columns.set(key, exported);
   }
   return [...columns.values(),
     ...Object.entries(table.options.appended ?? {})
-        .map(([key, value]) => ({key, label: '', value}))];
+        .map(([key, value]) => ({key, label: '', value, isNumber: true}))];
 }
 
 /**
@@ -387,7 +387,8 @@ export async function exportRows(table, format) {
   const columns = exportedColumns(table, objects);
   await saveRows(`${table.options.name}.${format}`, columns.map(({key}) => key),
       objects.map((object) => columns.map((column) => textOf(column, object))),
-      warning && 'The file is incomplete. Narrow the filter, or export everything under System.');
+      warning && 'The file is incomplete. Narrow the filter, or export everything under System.',
+      columns.filter(({isNumber}) => isNumber).map(({key}) => key));
 }
 
 /**
@@ -396,14 +397,16 @@ export async function exportRows(table, format) {
  * @param {string[]} header
  * @param {string[][]} rows
  * @param {string} [warning]
+ * @param {string[]} [numbers] the headings of the columns whose figures a workbook can sum
  */
-export async function saveRows(name, header, rows, warning) {
+export async function saveRows(name, header, rows, warning, numbers) {
   const isCsv = name.endsWith('.csv');
   const csv = [header, ...rows].map((line) => `${line.map(csvField).join(',')}\r\n`);
   // Excel needs the byte order mark to recognize UTF-8 in a CSV file.
   const file = new Blob(isCsv ? ['\ufeff', ...csv] : csv, {type: 'text/csv'});
   if (isCsv) saveFile(file, name);
-  else if (file.size <= workbookBytesMax) await download('POST', 'export/xlsx', name, file);
+  else if (file.size <= workbookBytesMax)
+    await download('POST', withQuery('export/xlsx', {numbers}), name, file);
   else {
     say('These rows are too large for a workbook. Narrow the filter, or export a CSV file.');
     return;

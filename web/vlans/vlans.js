@@ -1,9 +1,9 @@
 // The VLAN screen: the groups on the left, and a table of VLANs on the right. Choosing a group
 // filters the table and shows its used and free VIDs. A VLAN opens in the side panel.
-import {isLimited, isPast, read, screenOf} from '../core/api.js';
+import {isLimited, isPast, permissionIn, rankOf, read, screenOf} from '../core/api.js';
 import {customFields, fieldEntries} from '../core/custom-fields.js';
 import {fill, icon, make, tagList} from '../core/elements.js';
-import {go, linkTo, place} from '../core/place.js';
+import {go, linkTo, listedVrf, place} from '../core/place.js';
 import {Table, metadataColumn, tagsColumn} from '../table/table.js';
 import {actionButton, facts, menuButton, networkLink, pageHeader, pairs, siteLink, tenantLink,
   withLinks} from '../core/widgets.js';
@@ -13,6 +13,7 @@ const [{filterTerm, numberText, quiet, readAll, redraw, unlessRefused}, {Panel},
     [screenOf('core/cards'), screenOf('core/panel'), screenOf('vlans/vlan-forms')]);
 
 const unfilteredMax = 12; // With more groups than this, a filter box appears above the list.
+const examinedMax = 8; // The user's role is read for this many networks of a VLAN.
 
 /** Draws the used VIDs of a group on a scale from 1 to 4094. @param {Api.VlanGroup} group */
 const strip = ({used, free}) => make('span', {class: 'vids', 'aria-hidden': 'true'},
@@ -104,7 +105,7 @@ class VlanScreen {
     const termOf = (/** @type {Api.VlanGroup} */ {group}) => filterTerm('group', group);
     const chosen = this.groups.find((one) => filter.includes(` ${termOf(one)} `));
     const next = chosen && proposable(chosen.free)[0]?.first;
-    const header = pageHeader({title: 'VLANs', primary: {needs: 'catalog',
+    const header = pageHeader({title: 'VLANs', primary: {needs: 'vlan',
       text: next ? `Add VLAN ${next}` : 'Add a VLAN', act: () =>
         this.create(chosen?.group ?? '')}});
     header.dataset.group = chosen?.group;
@@ -135,8 +136,8 @@ class VlanScreen {
     this.drawGroups();
   }
 
-  /** @param {Api.Vlan} vlan */
-  detailsOf(vlan) {
+  /** @param {Api.Vlan} vlan @param {boolean} isShared whether the user edits a network of it */
+  detailsOf(vlan, isShared) {
     const {site = '', tenant = '', role = ''} = vlan.metadata ?? {};
     const after = (/** @type {() => Promise<unknown>} */ act) =>
       async () => await act() && this.changed();
@@ -153,7 +154,9 @@ class VlanScreen {
         make('div', {class: 'line sheet-actions'},
             actionButton({text: 'Edit', needs: 'catalog', key: 'e',
               act: after(() => editVlan(vlan.id))}),
-            actionButton({text: 'Add network', needs: 'editor', act: after(addNetwork)}),
+            actionButton({text: 'Add network', needs: 'editor', act: after(addNetwork),
+              position: {vrf: listedVrf(),
+                ...(!isShared && {site: site || undefined, tenant: tenant || undefined})}}),
             menuButton([{text: 'Show changes', act: () => go({view: 'activity', cidr: vlan.id})},
               {text: 'Delete', needs: 'catalog', key: 'Delete', isDanger: true,
                 act: after(() => deleteVlan(vlan))}]))),
@@ -171,11 +174,14 @@ class VlanScreen {
     const {panel} = this;
     const id = chosenId();
     const answer = id ? await unlessRefused(read(`vlans/${id}`)) : null;
+    const roles = await Promise.all(
+        networksOf(answer?.data ?? {}).slice(0, examinedMax).map(permissionIn));
     if (id !== chosenId()) return;
     const isNew = id !== this.id;
     this.id = answer ? id : '';
     if (isNew) panel.closeMenu();
-    if (answer) return panel.draw(isNew, ...this.detailsOf(answer.data));
+    const isShared = roles.some((role) => rankOf(role) >= rankOf('editor'));
+    if (answer) return panel.draw(isNew, ...this.detailsOf(answer.data, isShared));
     const hadFocus = panel.element.contains(document.activeElement);
     panel.setOpen(false);
     if (hadFocus) this.table.grid.focus({preventScroll: true});
