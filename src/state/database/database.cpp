@@ -353,13 +353,36 @@ std::vector<ipam::Allocation> Database::holders_of(const ipam::AddressQuery& que
 
 // ---- writing ----
 
+namespace {
+
+// Returns true if the change concerns the table of the range, and does not replace its row.
+bool needs_range_first(const ipam::VacatedRange& range, const ipam::Change& change) {
+  if (const auto* const put = std::get_if<ipam::VacatedPut>(&change))
+    return put->range.vrf != range.vrf || put->range.first != range.first;
+  return std::holds_alternative<ipam::VacatedEnded>(change) ||
+         std::holds_alternative<ipam::VrfDeleted>(change);
+}
+
+}  // namespace
+
 void Database::append(const ipam::Counters& counters, Position position,
                       const std::vector<ipam::Change>& changes) {
   if (!changes.empty() && !std::exchange(has_changes_, true)) begin_structure_check();
   ASSERT_MSG(position.index > position_.index, "an entry is written twice or out of order");
   begin();
   migrate(position.command_version);
-  for (const ipam::Change& change : changes) write(change, position.index);
+  // A move of neighboring hosts grows one vacated range many times, and only the last size counts.
+  const ipam::Change* grown = nullptr;
+  for (const ipam::Change& change : changes) {
+    const auto* const put = std::get_if<ipam::VacatedPut>(&change);
+    if (grown != nullptr && needs_range_first(std::get<ipam::VacatedPut>(*grown).range, change))
+      write(*std::exchange(grown, nullptr), position.index);
+    if (put != nullptr)
+      grown = &change;
+    else
+      write(change, position.index);
+  }
+  if (grown != nullptr) write(*grown, position.index);
   past_hosts_.end_entry(position.index);
   if (audit_) {
     ObjectVersions versions = object_versions();
