@@ -71,6 +71,17 @@ def an_imported_lease_ends_in_a_vacated_range(env):
 
 
 @test()
+def the_printed_command_frees_only_what_its_write_has_vacated(env):
+    start_with(env, 'network add 10.1.0.0/24', 'network add 10.2.0.0/24',
+               'reservation add 10.1.0.100-199 --tags dhcp', 'reservation delete net-1 res-1',
+               *(f'allocate 10.1.0.{last}' for last in (*range(10, 55, 5), 210, 220)))
+    moved = ipam_line(env, 'move 10.1.0.0/24 --to net-2 --yes')
+    [hint] = hints_in(moved.stderr, 'observation forget')
+    check('Forgot 11 vacated addresses' in shell(env, './' + hint).stdout, hint)
+    check_equal(result_of(env, 'address show 10.1.0.150')['status'], 'vacated', 'the former pool')
+
+
+@test()
 def the_printed_command_frees_vacated_addresses(env):
     start_with(env, "vrf add 'my lab'", "network add 10.1.0.0/29 --gateway first --vrf 'my lab'",
                'network add 10.2.0.0/24', 'allocate net-1 --count 5 --scattered')

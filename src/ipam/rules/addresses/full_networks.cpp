@@ -78,7 +78,7 @@ std::string vacated_text(const Decision& decision, const NetworkState& state,
   };
   if (std::ranges::any_of(decision.notes.vacated, is_here)) return fact;
   return fmt::format("{}; if no device uses {} any more, run {}", fact, count == 1 ? "it" : "them",
-                     forgetting_command(plan.vrf(network.vrf)->vrf, ranges));
+                     forgetting_command(plan, ranges));
 }
 
 }  // namespace

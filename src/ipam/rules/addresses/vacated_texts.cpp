@@ -45,7 +45,7 @@ Warning vacating_warning(const AddressPlan& plan, const std::vector<VacatedRange
                   amount.empty() && !is_one ? "The addresses " : amount,
                   held_range(lowest.first, ranges.back().last), origin_of(lowest.cause, is_one),
                   is_one ? "is" : "are", date_text(lowest.last_day), is_pool ? "client" : "device",
-                  is_one ? "it" : "them", forgetting_command(plan.vrf(lowest.vrf)->vrf, ranges)),
+                  is_one ? "it" : "them", forgetting_command(plan, ranges)),
       is_pool ? "POOL_QUARANTINE" : "VACATES_ADDRESS"};
 }
 
@@ -58,13 +58,26 @@ std::string vacated_origin(const VacatedRange& range) {
 
 std::string forgetting_command(const Vrf& vrf, std::span<const VacatedRange> ranges) {
   std::string text = "`ipam observation forget --vacated";
-  if (ranges.size() > vacated_ranges_named_max)
-    text += ' ' + held_range(ranges.front().first, ranges.back().last);
-  else
-    for (const VacatedRange& range : ranges) text += ' ' + held_range(range.first, range.last);
+  const std::size_t count = std::min(ranges.size(), vacated_ranges_named_max);
+  for (const VacatedRange& range : ranges.first(count))
+    text += ' ' + held_range(range.first, range.last);
   if (vrf.id != vrf_default)
     text += (vrf.name.starts_with('-') ? " --vrf=" : " --vrf ") + base::shell_word(vrf.name);
-  return text + '`';
+  return text + (count < ranges.size() ? "` for the first of them" : "`");
+}
+
+std::string forgetting_command(const AddressPlan& plan, std::span<const VacatedRange> ranges) {
+  const Vrf& vrf = plan.vrf(ranges.front().vrf)->vrf;
+  if (ranges.size() <= vacated_ranges_named_max) return forgetting_command(vrf, ranges);
+  std::vector<VacatedRange> joined(1, ranges.front());
+  for (const VacatedRange& next : ranges.subspan(1)) {
+    const Address gap{next.first.family, joined.back().last.value + 1};
+    if (gap < next.first && plan.vacated().first_in(vrf.id, gap, next.first.value - 1) != nullptr)
+      joined.push_back(next);
+    else
+      joined.back().last = next.last;
+  }
+  return forgetting_command(vrf, joined);
 }
 
 void warn_of_vacated(Decision& decision) {

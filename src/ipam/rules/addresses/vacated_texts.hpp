@@ -9,14 +9,17 @@
 
 namespace ipam {
 
+class AddressPlan;
 struct Decision;
 
 // Returns words such as "10.0.0.1 was a gateway".
 std::string vacated_origin(const VacatedRange& range);
 
-// Returns the command, in backticks, that ends the ranges. If there are many, it names one range
-// that spans them. REQUIRES: they are sorted, and are of one address family in that VRF.
+// Returns the command, in backticks, that ends the ranges. If there are many, it names only the
+// first ones, and says so. REQUIRES: they are sorted, and are of one address family in that VRF.
 std::string forgetting_command(const Vrf& vrf, std::span<const VacatedRange> ranges);
+// Does the same, but first joins many ranges across the gaps in which nothing else is vacated.
+std::string forgetting_command(const AddressPlan& plan, std::span<const VacatedRange> ranges);
 
 // Names what the command has vacated. It runs after the command, because a later operation may put
 // the addresses into a pool again.
