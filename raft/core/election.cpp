@@ -143,8 +143,16 @@ void RaftCore::begin_pre_vote() {
   count_votes();
 }
 
+// A new cluster has no earlier terms, and a sole voter has no peers whose entries could mix in.
+std::uint64_t RaftCore::draw_term_step(bool transfer) {
+  if (options_.cold_term_step_max == 1 || heard_a_leader_ || transfer ||
+      log_.last_index() == Index() || membership_.current().voter_count() == 1)
+    return 1;
+  return random_.between(2, options_.cold_term_step_max);
+}
+
 void RaftCore::begin_vote(bool transfer) {
-  ++term_;
+  term_ = term_ + draw_term_step(transfer);
   vote_ = id();
   matched_ = Index();
   leader_ = NodeId();

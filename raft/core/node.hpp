@@ -24,6 +24,9 @@
 
 namespace raft {
 
+// The value of CoreOptions::cold_term_step_max on servers.
+inline constexpr std::uint64_t server_term_step_max = 65'536;
+
 struct CoreOptions {
   NodeId id;
   ProcessInfo process;
@@ -36,6 +39,9 @@ struct CoreOptions {
   // whose disks were lost would elect one another, beside those that have what was acknowledged.
   // So none may be missing at the very first start.
   bool founders_all_vote = false;
+  // A process that has not heard a leader may run on a disk that was rolled back, so the next term
+  // may already have been used. Above 1, it raises its term by a random step from 2 up to this.
+  std::uint64_t cold_term_step_max = 1;
   // Every member counts as knowing this command version, so the shell must refuse older processes.
   std::uint32_t command_version_floor = 0;
   unsigned heartbeat_ticks = 1;
@@ -252,6 +258,7 @@ class RaftCore {
   void note_role(RoleEvent event, RoleCause cause, NodeId peer, unsigned ticks = 0);
   void begin_pre_vote();
   void begin_vote(bool transfer);
+  std::uint64_t draw_term_step(bool transfer);
   void request_votes(Term term, bool pre_vote, bool transfer);
   bool is_bootstrapping() const;
   std::optional<Configuration> first_configuration() const;

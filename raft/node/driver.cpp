@@ -12,6 +12,8 @@ namespace {
 
 // A minute, with the usual election timeout of a second.
 constexpr std::uint64_t low_disk_patience_elections = 60;
+// A low disk keeps only this part of log_bytes_kept, so that the store has room to rewrite the log.
+constexpr std::uint64_t low_disk_log_divisor = 8;
 // A transfer that fails holds up writes for an election timeout, so it is not repeated at once.
 constexpr std::uint64_t stall_patience_elections = 3;
 
@@ -610,7 +612,8 @@ void Driver::apply(const Entry& entry) {
 void Driver::compact_log() {
   const Log& log = core_.log();
   const Index compacted = log.compacted().index, last = log.last_index();
-  const std::uint64_t kept = options_.log_entries_kept, bytes_kept = options_.log_bytes_kept;
+  const std::uint64_t kept = options_.log_entries_kept;
+  const std::uint64_t bytes_kept = options_.log_bytes_kept / (disk_low_ ? low_disk_log_divisor : 1);
   const bool is_large = log.bytes() > options_.log_bytes_max;
   const bool has_many_entries = last - compacted >= 2 * kept;
   const bool has_many_bytes =

@@ -49,6 +49,7 @@ NodeOptions completed(NodeOptions options, const LogStore& store) {
   options.driver.tick_ms = static_cast<std::uint64_t>(options.tick.count());
   options.driver.core.process.incarnation = store.identity().incarnation;
   options.driver.core.founders_all_vote = true;
+  options.driver.core.cold_term_step_max = server_term_step_max;
   return options;
 }
 

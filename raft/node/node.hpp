@@ -56,7 +56,8 @@ struct NodeOptions {
 class Node : public Proposer, private HostLoop::Shell {
  public:
   // `durable` was loaded from `store`; io, logger and host outlive the node. The node takes its
-  // incarnation and any loss of entries from the store, and always sets `founders_all_vote`.
+  // incarnation and any loss of entries from the store, and always sets `founders_all_vote` and
+  // `cold_term_step_max`.
   Node(asio::io_context& io, base::Logger& logger, const NodeOptions& options,
        std::unique_ptr<LogStore> store, DurableState durable, Host& host);
   ~Node() override;

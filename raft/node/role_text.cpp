@@ -54,7 +54,7 @@ std::string describe(const RoleChange& change, NodeId self, std::uint64_t tick_m
   const std::uint64_t id = self.value(), term = change.term.value();
   switch (change.event) {
     case RoleEvent::campaigns:
-      return fmt::format("node {} requests votes in term {}: {}", id, term + 1, cause);
+      return fmt::format("node {} requests votes after term {}: {}", id, term, cause);
     case RoleEvent::leads: return fmt::format("node {} leads in term {}: {}", id, term, cause);
     case RoleEvent::leads_no_more:
       return fmt::format("node {} is no longer the leader in term {}: {}", id, term, cause);

@@ -47,6 +47,7 @@ void StorageThread::persist(PersistBatch batch, Persisted done) {
 
 void StorageThread::measure_space(Measured done) {
   push([done = std::move(done)](LogStore& store) {
+    store.return_free_pages();
     return [done, space = store.space()] { done(space); };
   });
 }

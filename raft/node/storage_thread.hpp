@@ -30,7 +30,8 @@ class StorageThread {
   // transaction took; never after a failure.
   using Persisted = std::function<void(std::chrono::nanoseconds taken)>;
   void persist(PersistBatch batch, Persisted done);
-  // Of the disk under raft.db, where it can be told; never after a failure.
+  // Of the disk under raft.db, where it can be told; never after a failure. The store first returns
+  // its free pages if the disk needs them.
   using Measured = std::function<void(std::optional<sqlite::Space> space)>;
   void measure_space(Measured done);
 

@@ -28,6 +28,13 @@ constexpr sqlite::Format format{
 // no commit waits for a long deletion. Rows up to the compacted index do not count, deleted or not.
 constexpr std::uint64_t deleted_rows_max = 64;
 
+// The transactions with which one step of return_free_pages() deletes compacted rows.
+constexpr int deletions_per_step_max = 16;
+// VACUUM copies the pages in use into memory and then into the write-ahead log, while writes wait.
+constexpr std::uint64_t vacuumed_bytes_max = 32 << 20;
+// A smaller gain is not worth a VACUUM. The same amount must stay free for state.db during one.
+constexpr std::uint64_t vacuum_margin_bytes = 1 << 20;
+
 // What is kept of the memory of a row between two transactions.
 constexpr std::size_t row_memory_max = 2 * row_bytes_max;
 
@@ -113,6 +120,8 @@ struct LogStore::Implementation {
   void insert_row(Index row_first, Index row_last, base::BytesView row_entries);
   void write_meta();
   void delete_compacted();
+  void delete_some_compacted();
+  void return_free_pages(const sqlite::Space& space);
   void note_durable();
   bool read_in_use();
   void mark_in_use();
@@ -392,6 +401,48 @@ std::optional<sqlite::Space> LogStore::space() const {
     return implementation_->files.space(implementation_->path.parent_path());
   } catch (const std::system_error&) {
     return std::nullopt;
+  }
+}
+
+void LogStore::return_free_pages() {
+  Implementation& self = *implementation_;
+  // A store that has found a loss must leave the evidence as it is.
+  if (!self.poison.empty() || self.regressed_from) return;
+  if (const auto disk = space()) self.or_poison([&] { self.return_free_pages(*disk); });
+}
+
+void LogStore::Implementation::return_free_pages(const sqlite::Space& space) {
+  const auto bytes_of = [this](std::string_view pages) {
+    return static_cast<std::uint64_t>(connection.integer(pages) *
+                                      connection.integer("PRAGMA page_size"));
+  };
+  // A disk that is not low can still lack the room for a backup.
+  const std::uint64_t file_bytes = bytes_of("PRAGMA page_count");
+  if (space.free_bytes >= std::max(2 * sqlite::reserve_bytes(space), file_bytes)) return;
+  // After a checkpoint, the write-ahead log is overwritten from its beginning.
+  const std::uint64_t room = space.free_bytes + files.file_size(sqlite::with_suffix(path, "-wal"));
+  if (room < 2 * vacuum_margin_bytes) return;
+  if (has_old_rows) delete_some_compacted();
+  const std::uint64_t unused = bytes_of("PRAGMA freelist_count");
+  const std::uint64_t used = bytes_of("PRAGMA page_count") - unused;
+  // Each page of the write-ahead log also has a header.
+  if (has_old_rows || unused < std::max(used, vacuum_margin_bytes) || used > vacuumed_bytes_max ||
+      used + used / 64 + vacuum_margin_bytes > room)
+    return;
+  guard.checkpoint();
+  if (!is_marked_in_use) mark_in_use();
+  connection.execute("VACUUM");
+  guard.after_commit();
+  guard.checkpoint();
+  connection.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+}
+
+void LogStore::Implementation::delete_some_compacted() {
+  for (int count = 0; has_old_rows && count < deletions_per_step_max; ++count) {
+    guard.checkpoint();
+    if (!is_marked_in_use) mark_in_use();
+    delete_compacted();
+    guard.after_commit();
   }
 }
 

@@ -102,6 +102,11 @@ class LogStore {
   // Of the disk under the directory; nullopt where it cannot be told.
   std::optional<sqlite::Space> space() const;
 
+  // Takes one bounded step toward returning the free pages of raft.db to the file system, if they
+  // are most of the file and the disk needs them. It does nothing that would need more space than
+  // the disk has. Call it after load(), and then about once a second. Throws StorageFailure.
+  void return_free_pages();
+
   // Folds the WAL into the database file, where it has grown to a size: to be called after each
   // persist(), once who waits for that one has been told. Throws StorageFailure.
   void checkpoint_if_due();

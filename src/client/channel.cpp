@@ -156,8 +156,9 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
 
 void Channel::wait_out_outages(bool waits) {
   if (!checks_liveness()) return;
-  enable_liveness_checks(socket_.get(),
-                         can_leave_ && !waits ? unacknowledged_seconds_max : outage_seconds_max);
+  leaves_until_response_ = !waits && !can_leave_ && alternatives_->is_resend_cheap;
+  const bool leaves = (can_leave_ && !waits) || leaves_until_response_;
+  enable_liveness_checks(socket_.get(), leaves ? unacknowledged_seconds_max : outage_seconds_max);
 }
 
 std::optional<Channel::Timeout> Channel::note_outage() {
@@ -256,7 +257,15 @@ std::optional<std::string> Channel::send(std::string_view bytes, Timeout timeout
   return send_output(timeout);
 }
 
+// On a link with dropouts, a long response would never finish if each dropout restarted it.
 base::Result<std::size_t, std::string> Channel::receive(std::span<char> into, Timeout timeout) {
+  auto received = receive_plain(into, timeout);
+  if (received && leaves_until_response_) wait_out_outages(true);
+  return received;
+}
+
+base::Result<std::size_t, std::string> Channel::receive_plain(std::span<char> into,
+                                                              Timeout timeout) {
   if (!tls_) return receive_some(socket_, into, {timeout, limits_, checks_liveness()});
   while (true) {
     std::size_t size = 0;

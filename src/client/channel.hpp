@@ -24,6 +24,9 @@ namespace client {
 // What the successive channels to one host know about the alternatives to a silent machine.
 struct Alternatives {
   bool has_other_host = false;
+  // The current request costs little to send again, and a new connection to the same address may
+  // reach another machine behind a load balancer.
+  bool is_resend_cheap = false;
   std::string silent_address = {};  // The bytes of a sockaddr, which is tried after the others.
 };
 
@@ -75,6 +78,7 @@ class Channel {
   std::optional<std::string> handshake(Timeout timeout);
   std::optional<std::string> send_output(Timeout timeout);
   std::optional<std::string> feed(Timeout timeout, bool& ended);
+  base::Result<std::size_t, std::string> receive_plain(std::span<char> into, Timeout timeout);
   std::string advice();
   bool checks_liveness() const { return alternatives_ != nullptr; }
 
@@ -86,6 +90,7 @@ class Channel {
   std::shared_ptr<Alternatives> alternatives_;
   std::string address_;  // The bytes of the peer's sockaddr.
   bool can_leave_ = false;  // There is another address or host to try.
+  bool leaves_until_response_ = false;  // Only the cheap resend gives the channel a short limit.
   bool has_received_ = false;
   bool refused_ = false;
 };

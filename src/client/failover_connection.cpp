@@ -20,6 +20,9 @@ namespace {
 // An attempt at a machine without power lasts longer than this.
 constexpr std::chrono::seconds silent_attempt_time_min{unacknowledged_seconds_max - 1};
 
+// A larger upload would never finish on a link with dropouts, if each of them restarted it.
+constexpr std::size_t cheap_body_bytes_max = 64 * 1024;
+
 std::string random_idempotency_key() {
   return fmt::format("{:016x}{:016x}", base::fresh_id(), base::fresh_id());
 }
@@ -44,20 +47,29 @@ FailoverConnection::FailoverConnection(const std::vector<ServerUrl>& urls,
 FailoverConnection::FailoverConnection(std::vector<Node> nodes, FailoverOptions options)
     : nodes_(std::move(nodes)), options_(std::move(options)) {
   ASSERT(!nodes_.empty());
-  const Alternatives alternatives{.has_other_host = nodes_.size() > 1};
   for (const Node& node : nodes_)
-    if (auto* const remote = dynamic_cast<HttpConnection*>(node.connection.get()))
-      remote->set_dialing({.alternatives = std::make_shared<Alternatives>(alternatives)});
+    if (auto* const remote = dynamic_cast<HttpConnection*>(node.connection.get())) {
+      alternatives_.push_back(std::make_shared<Alternatives>());
+      alternatives_.back()->has_other_host = nodes_.size() > 1;
+      remote->set_dialing({.alternatives = alternatives_.back()});
+    }
   FailoverConnection::limit_waits({});
 }
 
-FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
+FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request, Wait wait,
                                                          const Attempt& attempt,
                                                          const bool& has_delivered) {
   if (honors_idempotency_key(request) && request.header("Idempotency-Key") == nullptr)
     request.headers.push_back({"Idempotency-Key", random_idempotency_key()});
   if (!is_read_only(request) && !honors_idempotency_key(request)) disconnect();
-  Attempts attempts(request, nodes_.size(), options_.retry);
+  const bool is_resend_cheap = options_.retry.time.count() > 0 && wait == Wait::usual &&
+                               is_safe_to_resend(request) &&
+                               request.body.size() < cheap_body_bytes_max;
+  for (const auto& one : alternatives_) one->is_resend_cheap = is_resend_cheap;
+  RetryPolicy policy = options_.retry;
+  // The first attempt can use up the retry time, for example behind a proxy that has lost its node.
+  if (is_resend_cheap) policy.attempts_min = std::max(policy.attempts_min, 2);
+  Attempts attempts(request, nodes_.size(), policy);
   const RetryClock& clock = options_.clock;
   const RetryClock::TimePoint start = clock.now();
   bool was_silent = false;
@@ -129,7 +141,7 @@ base::Result<http::Response, ConnectionError> FailoverConnection::perform(
   const auto attempt = [](Connection& node, const http::Request& sent) {
     return node.perform(sent);
   };
-  return try_nodes(request, attempt, false);
+  return try_nodes(request, Wait::usual, attempt, false);
 }
 
 base::Result<http::Response, ConnectionError> FailoverConnection::stream(
@@ -143,7 +155,7 @@ base::Result<http::Response, ConnectionError> FailoverConnection::stream(
     streaming_ = current_;
     return node.stream(sent, wait, deliver);
   };
-  return try_nodes(request, attempt, has_delivered);
+  return try_nodes(request, wait, attempt, has_delivered);
 }
 
 base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http::Request& request) {
@@ -154,7 +166,7 @@ base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http:
     body = std::move(opened.body);
     return std::move(opened.head);
   };
-  TRY(auto head, try_nodes(request, attempt, false));
+  TRY(auto head, try_nodes(request, Wait::usual, attempt, false));
   return OpenResponse{std::move(head), std::move(body)};
 }
 

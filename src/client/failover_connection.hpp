@@ -77,12 +77,14 @@ class FailoverConnection : public Connection {
   using Attempt = std::function<Answer(Connection&, const http::Request&)>;
   // Runs `attempt` on one node after another until it succeeds or the retries end. `has_delivered`
   // becomes true when an attempt has passed response bytes to the caller.
-  Answer try_nodes(http::Request request, const Attempt& attempt, const bool& has_delivered);
+  Answer try_nodes(http::Request request, Wait wait, const Attempt& attempt,
+                   const bool& has_delivered);
   void track_outage(const Answer& answer);
   // Returns the element of `candidates`, which are node indexes, that should get the request next.
   std::size_t choose_node(std::vector<std::size_t> candidates, const http::Request& request) const;
 
   std::vector<Node> nodes_;
+  std::vector<std::shared_ptr<Alternatives>> alternatives_;  // The nodes' channels share them.
   FailoverOptions options_;
   WaitLimits limits_;
   std::size_t current_ = 0;

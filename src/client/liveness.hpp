@@ -17,8 +17,8 @@
 
 namespace client {
 
-// If there is another address to try, a connection fails after nothing is acknowledged for this
-// long. A client then has another five seconds to resume there, because we promise ten in all.
+// If a new connection may reach another machine, a connection fails after nothing is acknowledged
+// for this long. A client then has five more seconds to resume, because we promise ten in all.
 inline constexpr int unacknowledged_seconds_max = 5;
 // Otherwise, giving up gains nothing, so a client waits this long for the network to return.
 inline constexpr int outage_seconds_max = 60;

@@ -178,7 +178,11 @@ bool create_database(FileSystem& files, const fs::path& path, const Format& form
 }
 
 std::string describe(const fs::path& path, const Format& format, const Error& error) {
-  switch (error.primary_code()) {
+  switch (error.code() == SQLITE_IOERR_NOMEM ? SQLITE_NOMEM : error.primary_code()) {
+    case SQLITE_NOMEM:
+      return fmt::format("{}: cannot be used, because the process is out of memory. The file is "
+                         "not at fault. Give the server more memory and start it again.",
+                         path.string());
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
       return fmt::format("{}: is in use by another process. Stop that process, or use another data "

@@ -12,6 +12,10 @@ constexpr std::size_t tasks_per_yield = 8;
 // With this many changes waiting, the thread stops yielding, so that a query waits only briefly.
 constexpr std::size_t yielding_changes_max = 16'384;
 
+// Beside busy programs, each yield costs several time slices. A state that lags for seconds would
+// make the leader step down, so the thread stops yielding once its oldest task is this old.
+constexpr std::chrono::seconds yielding_age_max{1};
+
 // Only a job weighs nothing, because an append without changes still moves the position.
 std::size_t weight(const Worker::Task& task) {
   const auto* append = std::get_if<Worker::Append>(&task);
@@ -44,6 +48,7 @@ void ThreadQueue::push(Worker::Task task) {
     waiting_changes_ += changes;
     wakes = !is_woken_ && wants_wake(task);
     is_woken_ = is_woken_ || wakes;
+    if (queue_.empty()) queued_since_ = std::chrono::steady_clock::now();
     queue_.push_back(std::move(task));
   }
   if (wakes) wake_.notify_one();
@@ -76,7 +81,9 @@ void ThreadQueue::run() {
 // Clients wait for the io and raft.db threads, which may need this core. Lowering this thread's
 // priority instead would starve it on a busy machine, and the systemd units forbid that call.
 void ThreadQueue::yield_unless_awaited() const {
-  if (queued_jobs_ == 0 && queued_changes_ < yielding_changes_max) std::this_thread::yield();
+  if (queued_jobs_ == 0 && queued_changes_ < yielding_changes_max &&
+      std::chrono::steady_clock::now() - taken_since_ < yielding_age_max)
+    std::this_thread::yield();
 }
 
 Moment ThreadQueue::begin_step() {
@@ -106,6 +113,7 @@ bool ThreadQueue::take_tasks(std::deque<Worker::Task>& tasks) {
   is_woken_ = false;
   if (stopping_ && queue_.empty()) return false;
   tasks.swap(queue_);
+  taken_since_ = queued_since_;
   waiting_changes_ = 0;
   return true;
 }

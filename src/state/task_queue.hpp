@@ -54,7 +54,9 @@ class ThreadQueue : public TaskQueue {
   std::size_t waiting_changes_ = 0;  // in queue_
   bool wakes_by_itself_ = false;     // within commit_delay, as a transaction is open
   bool is_woken_ = false;
+  Moment queued_since_;  // when the first task of queue_ arrived
   bool stopping_ = false;
+  Moment taken_since_;  // the same for the tasks that the thread has taken; the thread's own
   std::atomic<std::size_t> queued_changes_ = 0;
   std::atomic<std::size_t> queued_jobs_ = 0;
   std::atomic<Moment> step_began_ = Moment::max();  // the maximum while the thread is idle

@@ -20,7 +20,9 @@
   SKIP(random_), SKIP(election_elapsed_ticks_), SKIP(election_deadline_ticks_),                \
   SKIP(election_delay_ticks_), SKIP(settled_term_),                                            \
   /* These only explain role changes to the operator. */                                       \
-  SKIP(campaign_reason_), SKIP(heard_a_leader_), SKIP(role_changes_),                          \
+  SKIP(campaign_reason_), SKIP(role_changes_),                                                 \
+  /* The machine adds this if it decides the step of the term. */                             \
+  SKIP(heard_a_leader_),                                                                       \
   /* These are empty after a turn. */                                                          \
   SKIP(messages_), SKIP(messages_after_persist_), SKIP(read_states_), SKIP(snapshots_wanted_), \
   SKIP(snapshot_to_install_), SKIP(compacted_to_hand_out_), SKIP(removed_)
@@ -80,8 +82,11 @@ class raft::Inspector::FingerprintWriter {
   ADD_ALL_FIELDS(Entry, entry_index, term, kind, data)
   ADD_ALL_FIELDS(Message, from, to, term, body, sender)
   ADD_ALL_FIELDS(search::PendingWrite, batch, token, messages)
-  ADD_ALL_FIELDS(search::Machine, core, disk, pending, leaving, has_stopped)
 
+  void add(const search::Machine& machine) {
+    const auto& [core, disk, skips_terms, pending, leaving, has_stopped] = machine;
+    add_each(core, disk, skips_terms && core.heard_a_leader_, pending, leaving, has_stopped);
+  }
   // The state machine is never saved, so there are no snapshots and no compactions.
   void add(const simulation::Disk& disk) { add_each(disk.hard_state(), disk.load().entries); }
   void add(const simulation::Batch& batch) { add_each(batch.hard_state, batch.entries); }

@@ -10,12 +10,14 @@
 namespace search {
 namespace {
 
-Machine start_machine(raft::NodeId id, std::uint64_t incarnation, const simulation::Disk& disk) {
+Machine start_machine(raft::NodeId id, std::uint64_t incarnation, const simulation::Disk& disk,
+                      bool skips_terms) {
   raft::CoreOptions options;
   options.id = id;
   options.process = {.incarnation = incarnation, .command_version = 1};
   options.founders_all_vote = true;
-  return {raft::RaftCore(options, disk.load()), disk};
+  options.cold_term_step_max = skips_terms ? 2 : 1;
+  return {raft::RaftCore(options, disk.load()), disk, skips_terms};
 }
 
 // Whether the disk holds everything that the message promises.
@@ -34,19 +36,19 @@ bool is_backed_by(const raft::Message& message, const simulation::Disk& disk) {
 
 }  // namespace
 
-Machine Machine::with_empty_disk(raft::NodeId id, std::uint64_t incarnation) {
+Machine Machine::with_empty_disk(raft::NodeId id, std::uint64_t incarnation, bool skips_terms) {
   simulation::State initial;
   for (std::uint64_t member = 1; member <= node_count; ++member)
     initial.configuration.members[raft::NodeId(member)].voter = true;
-  return start_machine(id, incarnation, simulation::Disk(initial));
+  return start_machine(id, incarnation, simulation::Disk(initial), skips_terms);
 }
 
 Machine Machine::restarted() const {
-  return start_machine(core.id(), core.process().incarnation, disk);
+  return start_machine(core.id(), core.process().incarnation, disk, skips_terms);
 }
 
 Machine Machine::wiped() const {
-  return with_empty_disk(core.id(), core.process().incarnation + 1);
+  return with_empty_disk(core.id(), core.process().incarnation + 1, skips_terms);
 }
 
 void Machine::perform(Action action, std::uint64_t argument) {

@@ -19,7 +19,7 @@ struct PendingWrite {
 
 // The functions throw simulation::Violation for the properties that concern only one node.
 struct Machine {
-  static Machine with_empty_disk(raft::NodeId id, std::uint64_t incarnation);
+  static Machine with_empty_disk(raft::NodeId id, std::uint64_t incarnation, bool skips_terms);
   Machine restarted() const;
   Machine wiped() const;
 
@@ -30,6 +30,7 @@ struct Machine {
 
   raft::RaftCore core;
   simulation::Disk disk;
+  bool skips_terms = false;  // A process that has heard no leader raises its term by 2.
   std::vector<PendingWrite> pending = {};
   std::vector<raft::Message> leaving = {};
   bool has_stopped = false;  // It has learned of its removal.

@@ -23,6 +23,7 @@ constexpr std::string_view usage = R"(usage: explore WORD...       run one searc
   delay=N        stall or resume a link or a disk up to N times (default: try every order)
   bootstrap      start with empty disks instead of a leader
   slow_disks     make each disk write a step
+  skip_terms     let a process that has heard no leader raise its term by 2
   states=N       fail as unfinished after N states
   mutant=NAME    enable a bug from core.txt or search.txt in tests/mutants
   expect=NAME    succeed only if this property is violated
@@ -54,6 +55,8 @@ Job parse_job(std::string_view line) {
       job.bounds.bootstraps = true;
     else if (word == "slow_disks")
       job.bounds.has_slow_disks = true;
+    else if (word == "skip_terms")
+      job.bounds.skips_terms = true;
     else if (name == "mutant")
       job.mutant = parse_mutant(value);
     else if (name == "expect")

@@ -23,7 +23,7 @@ struct ClusterState {
 
 class Model {
  public:
-  explicit Model(const Bounds& bounds) : bounds_(bounds), transitions_(bounds.has_slow_disks) {}
+  explicit Model(const Bounds& bounds) : bounds_(bounds), transitions_(bounds) {}
 
   // This and take() throw simulation::Violation.
   ClusterState initial();

@@ -50,6 +50,7 @@ struct Bounds {
   Budgets budgets;
   bool bootstraps = false;      // The disks are empty at the start. Otherwise, node 1 leads.
   bool has_slow_disks = false;  // Each disk write is a step. Otherwise, it finishes at once.
+  bool skips_terms = false;     // See Machine.
   std::size_t states_max = 40'000'000;  // A larger search would need several GiB.
 
   // Without a budget for delays, every order of the steps is tried.

@@ -8,7 +8,7 @@ namespace search {
 constexpr std::uint64_t first_incarnation = 1;
 
 Number Transitions::initial(raft::NodeId id) {
-  return add(Machine::with_empty_disk(id, first_incarnation));
+  return add(Machine::with_empty_disk(id, first_incarnation, skips_terms_));
 }
 
 const Transition& Transitions::from(Number state, Action action, Number argument) {

@@ -30,7 +30,8 @@ struct Transition {
 
 class Transitions {
  public:
-  explicit Transitions(bool has_slow_disks) : has_slow_disks_(has_slow_disks) {}
+  explicit Transitions(const Bounds& bounds)
+      : has_slow_disks_(bounds.has_slow_disks), skips_terms_(bounds.skips_terms) {}
 
   Number initial(raft::NodeId id);
   // `argument` is the number of the message to deliver, or the argument of Machine::perform().
@@ -45,6 +46,7 @@ class Transitions {
   Number add(Machine machine);
 
   bool has_slow_disks_;
+  bool skips_terms_;
   Numbering<NodeState> nodes_;
   Numbering<raft::Message> messages_;
   Numbering<raft::Entry> entries_;

@@ -38,6 +38,7 @@ HostOptions draw_options(const SimulationOptions& options) {
   if (random.chance(30)) host.core.progress.inflight_bytes_max = 1 + random.below(500);
   if (random.chance(20)) host.core.reads_max = 1 + random.below(3);
   if (random.chance(30)) host.core.heartbeat_ticks = 2;
+  host.core.cold_term_step_max = term_step_of_seed(options.seed);
   return host;
 }
 

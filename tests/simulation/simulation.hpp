@@ -28,6 +28,11 @@ struct Failure {
   Time at = 0;
 };
 
+// The seeds that are recorded as the killers of mutants are all below the first with large steps.
+inline std::uint64_t term_step_of_seed(std::uint64_t seed) {
+  return seed % 7 == 0 ? raft::server_term_step_max : 1;
+}
+
 struct Outcome {
   Statistics statistics;
   Time simulated = 0;

@@ -103,6 +103,7 @@ Card cluster_card(const Context& context, const boost::json::object& status) {
   card.fact("Log", joined({named("last log index", "last_log_index"),
                            named("snapshot index", "snapshot_index"),
                            named("command version", "command_version")}));
+  card.fact("Upgrade", piped::awaited_upgrades(status));
   return card;
 }
 

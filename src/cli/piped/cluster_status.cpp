@@ -1,7 +1,9 @@
 #include "cli/piped/cluster_status.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "base/text.hpp"
 #include "cli/common/object_text.hpp"
 
 namespace cli::piped {
@@ -65,6 +67,21 @@ std::vector<Column> member_columns() {
   };
 }
 
+std::string awaited_upgrades(const boost::json::object& status) {
+  const auto version_of = [](const boost::json::value& one) {
+    return base::parse_integer<std::uint32_t>(text_of(one, "command_version")).value_or(0);
+  };
+  const auto members = client::objects_of(client::member(status, "members"));
+  std::uint32_t newest = 0;
+  for (const boost::json::value& member : members) newest = std::max(newest, version_of(member));
+  std::vector<std::string> ids;
+  for (const boost::json::value& member : members)
+    if (version_of(member) < newest) ids.push_back(text_of(member, "node_id"));
+  if (ids.empty() || newest <= version_of(status)) return "";
+  return fmt::format("command version {} waits for node{} {}, which you must upgrade or remove",
+                     newest, ids.size() > 1 ? "s" : "", fmt::join(ids, ", "));
+}
+
 std::string cluster_status(const boost::json::object& status) {
   const std::string leader = leader_of(status);
   const std::string version = text_of(status, "command_version");
@@ -81,6 +98,7 @@ std::string cluster_status(const boost::json::object& status) {
       {"Last log index", text_of(status, "last_log_index")},
       {"Snapshot index", text_of(status, "snapshot_index")},
       {"Commands", version.empty() ? "" : "version " + version},
+      {"Upgrade", awaited_upgrades(status)},
   };
   std::string out;
   for (const auto& [title, value] : lines)

@@ -6,6 +6,8 @@
 namespace cli::piped {
 
 std::vector<Column> member_columns();
+// Names the members that keep a newer command version inactive, or returns an empty string.
+std::string awaited_upgrades(const boost::json::object& status);
 std::string cluster_status(const boost::json::object& status);
 
 }  // namespace cli::piped

@@ -143,6 +143,11 @@ base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
   auto log = (*store)->load();
   if (!log.ok()) return base::fail(with_advice(spec, log.error()));
   if (auto same = check_identity(spec, log->identity); !same.ok()) return base::fail(same.error());
+  try {
+    (*store)->return_free_pages();  // A full disk may have ended the previous process.
+  } catch (const raft::StorageFailure& failure) {
+    return base::fail(std::string(failure.what()));
+  }
   auto state = state::StateStore::open(files, spec.data_dir, std::move(post),
                                        std::move(on_failure), execution, spec.migrations);
   const bool is_log_complete =

@@ -43,12 +43,13 @@ class Relay:
     of each POST that waits for `released`. With 'start' or 'end', every response waits before its
     first or last bytes."""
 
-    def __init__(self, machine: Machine, port: int, holds: str = '', own_port: int = 0) -> None:
+    def __init__(self, machine: Machine, port: int, holds: str = '', own_port: int = 0,
+                 host: str = '') -> None:
         self.port, self.holds = port, holds
         self.requests: list[bytes] = []
         self.reached, self.released = threading.Event(), threading.Event()
         self.listener = socket_on(machine)
-        self.listener.bind((address(machine.node), own_port))
+        self.listener.bind((host or address(machine.node), own_port))
         machine.env.closers.append(self.listener.close)
         self.url = 'http://%s:%d' % self.listener.getsockname()
 
@@ -272,6 +273,32 @@ def power_loss_moves_a_client_to_another_address_of_the_name(env: Environment) -
     sites.cut_power()
     check_failover(sites, 'the client ends', lambda: not client.alive())
     sites.check_success(client)
+    check_equal(sites.count_hosts(), 2, 'the number of hosts')
+
+
+@test()
+def power_loss_behind_one_address_ends_no_command(env: Environment) -> None:
+    """Like a balancer that forwards packets, a route sends new connections to another machine."""
+    sites = Sites(env)
+    relays = [Relay(sites.failing, sites.server.port, holds) for holds in ('start', 'response')]
+    clients = []
+    for relay, words in zip(relays, (('list',), ('allocate', CIDR))):
+        relay.start()
+        sites.relays[words[0]] = relay
+        clients.append(env.start(words[0], ['./ipam', *words, '--server', relay.url]))
+    sites.wait_until_held()
+    sites.cut_power()
+    # The old connections keep their source address, so only they stay without an answer.
+    env.run([*sites.surviving.inside(), 'ip', 'address', 'add', f'{address(1)}/32', 'dev', 'lo'])
+    env.run([*sites.surviving.inside(), 'ip', 'route', 'add', 'blackhole', address(254)])
+    for relay in relays:
+        port = relay.listener.getsockname()[1]
+        successor = Relay(sites.surviving, sites.server.port, own_port=port, host=address(1))
+        successor.start()
+    env.run(['ip', 'address', 'add', f'{address(253)}/32', 'dev', BRIDGE])
+    env.run(['ip', 'route', 'add', address(1), 'via', address(2), 'src', address(253)])
+    check_failover(sites, 'all clients end', lambda: not any(map(Process.alive, clients)))
+    sites.check_success(*clients)
     check_equal(sites.count_hosts(), 2, 'the number of hosts')
 
 

@@ -199,7 +199,7 @@ def each_change_of_leader_says_why(env):
     leader.kill()
     others = [node for node in cluster.nodes if node is not leader]
     second = led_by_another(others, leader)
-    expect_logged(second, f'node {second.id} requests votes in term',
+    expect_logged(second, f'node {second.id} requests votes after term',
                   f'the connection from the leader, node {leader.id}, broke')
     leader.start().wait_healthy()
 

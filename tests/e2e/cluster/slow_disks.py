@@ -1,6 +1,12 @@
 """Tests slow and hanging disks. Leadership must move only if that helps, and elections must still
 finish."""
+import concurrent.futures
+import glob
+import os
+import time
+
 from harness import check, check_equal, test, wait_until
+from harness.clusters import Cluster
 from harness.disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
 
 
@@ -23,6 +29,28 @@ def leader_with_a_hung_state_database_transfers_leadership(env):
     check('cannot save its state' in stalled.process.log(), 'the log does not give the reason')
     speed_up(stalled)
     check_equal(len(stalled.get('/networks').json()), 2, 'networks on the old leader')
+
+
+@test(alone=True)
+def leader_beside_busy_programs_keeps_leading(env):
+    cluster = Cluster(env).form().start()
+    leader = cluster.leader()
+    leader.post('/networks', {'cidr': '10.48.0.0/14'})
+    term, core = leader.status()['term'], {max(os.sched_getaffinity(0))}
+    for thread in glob.glob(f'/proc/{leader.process.popen.pid}/task/*'):
+        os.sched_setaffinity(int(os.path.basename(thread)), core)
+    for number in range(10):
+        os.sched_setaffinity(
+            env.start(f'busy{number}', ['sh', '-c', 'while :; do :; done']).popen.pid, core)
+    end = time.monotonic() + 15
+
+    def write(_):
+        with leader.connected() as client:
+            while time.monotonic() < end:
+                client.request('POST', '/allocations', {'network_id': 'net-1'})
+    with concurrent.futures.ThreadPoolExecutor(24) as threads:
+        list(threads.map(write, range(24)))
+    check_equal(leader.status()['term'], term, 'the term')
 
 
 @test(150)

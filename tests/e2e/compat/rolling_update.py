@@ -7,7 +7,7 @@ import shutil
 from typing import Any
 
 from harness import check, check_equal, test, wait_until
-from harness.clusters import one_state
+from harness.clusters import one_state, url_of
 from harness.load import same_on_all
 from harness.releases import MixedCluster, add_node, install, released_program
 from harness.servers import start_server
@@ -40,6 +40,34 @@ def mixed_versions_bootstrap_a_cluster(env: Any) -> None:
     cluster.replace(old, env.binary)
     one_state(cluster.nodes)
     check_equal(len(json.loads(same_on_all(cluster.nodes, '/allocations'))), 1, 'allocations')
+
+
+@test(300)
+def mixed_versions_elect_leaders_of_both_releases_after_cold_starts(env: Any) -> None:
+    """The third node is down, and the status must say that the upgrade waits for it too."""
+    released = released_program(env)
+    install(env, released)
+    cluster = MixedCluster(env).form().start()
+    new, old, dead = cluster.nodes
+    dead.kill()
+    cluster.programs = {new.id: env.binary, old.id: released}
+    cluster.nodes = [new, old]
+    winners = set()
+
+    def both_have_won() -> bool:
+        for node in cluster.nodes:
+            node.kill()
+        for node in sorted(cluster.nodes, key=lambda one: one.id in winners):
+            cluster.start_node(node, cluster.programs[node.id])
+        cluster.wait_healthy()
+        winners.add(cluster.leader().id)
+        old.post('/vrfs', {'name': f'term-{old.status()["term"]}'})
+        return len(winners) == 2
+    wait_until('nodes of both releases have won an election', both_have_won, 200)
+    check(new.status()['term'] > 100, 'no term has taken a random step')
+    cluster.replace(old, env.binary)
+    wait_until('the status names the dead node', lambda: f'waits for node {dead.id},' in env.ipam(
+        'cluster', 'status', '--server', url_of(new), expect=None).stdout)
 
 
 @test()

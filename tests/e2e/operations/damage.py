@@ -8,7 +8,7 @@ import shutil
 import sqlite3
 
 from harness import check, check_equal, free_port, test, wait_until
-from harness.clusters import Cluster
+from harness.clusters import Cluster, url_of
 from harness.data_directories import compact_logs, flip_a_bit, remove_databases
 from harness.disks import fill, filler, mount_small_disks
 from harness.sample_data import CIDR, allocate, hostnames, make_history
@@ -190,6 +190,25 @@ def damage_missing_space_for_a_snapshot_is_reported(env):
     os.remove(filler(node))
     node.wait_healthy()
     check('snapshot' not in health(node), 'the warning remains')
+
+
+@test(180)
+def damage_low_disk_gets_the_space_of_the_compacted_log_back(env):
+    cluster = Cluster(env)
+    mount_small_disks(env, cluster)
+    cluster.form().start()
+    for node in cluster.nodes:
+        fill(node, 45)
+    cluster.leader().post('/networks', {'cidr': '10.48.0.0/16'})
+    with open(env.path('hosts.csv'), 'w', encoding='utf-8') as file:
+        file.write('ip,description\n')
+        file.writelines(f'10.48.{n // 250}.{n % 250 + 1},{"x" * 1000}\n' for n in range(1500))
+    server = ('--server', ','.join(map(url_of, cluster.nodes)))
+    for _ in range(36):  # Together, their log entries are larger than the free space.
+        env.ipam('import', 'hosts.csv', '--on-conflict', 'update', *server)
+    wait_until('a backup succeeds',
+               lambda: env.ipam('backup', 'saved.db', *server, expect=None).returncode == 0)
+    cluster.wait_healthy()
 
 
 @test()

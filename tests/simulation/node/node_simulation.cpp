@@ -30,6 +30,7 @@ NodeSettings draw_settings(std::uint64_t seed) {
   base::Random random(seed ^ 0x73657474696e6773);
   NodeSettings settings = production_settings();
   raft::DriverOptions& driver = settings.driver;
+  driver.core.cold_term_step_max = term_step_of_seed(seed);
   driver.proposal_timeout_ticks = 20 + random.below(80);
   driver.read_timeout_ticks = 20 + random.below(80);
   driver.read_retry_ticks = 10;
@@ -84,6 +85,7 @@ NodeSettings production_settings() {
   driver.core.election_timeout_ticks = 20;
   driver.core.heartbeat_ticks = 2;
   driver.core.founders_all_vote = true;
+  driver.core.cold_term_step_max = raft::server_term_step_max;
   driver.core.command_version_floor = ipam::command_version_floor;
   driver.disk_stall_ticks = 20;
   driver.state_stall_ticks = 100;

@@ -3,8 +3,11 @@
 #include "node_simulation.hpp"
 
 #include <doctest/doctest.h>
+#include <fmt/ranges.h>
+#include <set>
 
 #include "base/coverage.hpp"
+#include "scripts/scripts.hpp"
 #include "tests/unit/rounds.hpp"
 
 using namespace simulation;
@@ -91,4 +94,24 @@ TEST_CASE("a fault of whole nodes that is left out does not change the plan of t
   REQUIRE(plan.size() > 5);
   REQUIRE(longer.size() > plan.size());
   for (std::size_t i = 0; i < plan.size(); ++i) CHECK(plan[i].salt == longer[i].salt);
+}
+
+TEST_CASE("a rolled-back pair mixes the histories only without the random step of the term") {
+  simulation::NodeScript script =
+      simulation::scripts_named("rolled_back_pair_crashes_after_election").at(0);
+  const auto failures = [&script] {
+    std::set<std::string> invariants;
+    for (std::uint64_t seed = 1; seed <= script.variants; ++seed) {
+      simulation::SimulationOptions options;
+      options.seed = seed;
+      if (const auto failure = run_script(script, options).failure)
+        invariants.insert(failure->invariant);
+    }
+    return fmt::format("{}", fmt::join(invariants, " "));
+  };
+  CHECK(failures() == "");
+  script.configure = [](simulation::NodeSettings& settings) {
+    settings.driver.core.cold_term_step_max = 1;
+  };
+  CHECK(failures() == "histories_never_mix");
 }

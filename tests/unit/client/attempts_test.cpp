@@ -43,10 +43,13 @@ TEST_CASE("a temporary failure is repeated for the time of the policy") {
   CHECK(attempts_until_failure(http::Method::get, response_with(503), 5s) == 3);
 }
 
-TEST_CASE("a write whose first attempt timed out is sent once more, but a read is not") {
+TEST_CASE(
+    "a write whose first attempt timed out is sent once more, but a read only if the policy says "
+    "so") {
   const AttemptResult silence = failure_of_kind(AttemptKind::no_answer);
   CHECK(attempts_until_failure(http::Method::post, silence, 30s) == 2);
   CHECK(attempts_until_failure(http::Method::get, silence, 30s) == 1);
+  CHECK(attempts_until_failure(http::Method::get, silence, 30s, {.attempts_min = 2}) == 2);
 }
 
 TEST_CASE("only a patient request waits for an unreachable server or for the rate limit") {

@@ -1,6 +1,7 @@
 // Single nodes, message by message: what golden scripts and the simulation do not say as plainly.
 #include <doctest/doctest.h>
 
+#include <set>
 #include <vector>
 
 #include "core_node.hpp"
@@ -151,6 +152,30 @@ TEST_CASE("all founders elect the first leader, a majority the later ones") {
     for (const auto& [id, member] : core.configuration().members)
       CHECK(member.incarnation == (is_new ? id.value() * 11 : 0));
   }
+}
+
+TEST_CASE("only the first election after a cold start takes a random step") {
+  const auto step_of = [](std::uint64_t seed, const DurableState& durable, bool hears_leader) {
+    CoreOptions options;
+    options.id = NodeId(1);
+    options.seed = seed;
+    options.cold_term_step_max = server_term_step_max;
+    RaftCore core(options, durable);
+    if (hears_leader) core.step({NodeId(2), NodeId(1), core.term(), Heartbeat{}});
+    const Term before = core.term();
+    while (core.role() == Role::follower) core.tick();
+    core.step({NodeId(2), NodeId(1), before + 1, RequestVoteResponse{true, true}});
+    return core.term() - before;
+  };
+  std::set<std::uint64_t> steps;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    steps.insert(step_of(seed, with_log(3, {1}), false));
+    CHECK(step_of(seed, with_log(3, {1}), true) == 1);
+    CHECK(step_of(seed, with_log(3, {}), false) == 1);
+  }
+  CHECK(steps.size() == 20);
+  CHECK(*steps.begin() >= 2);
+  CHECK(*steps.rbegin() <= server_term_step_max);
 }
 
 TEST_CASE("a vote leaves only once it is durable (Raft figure 2)") {

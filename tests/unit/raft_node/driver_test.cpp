@@ -443,7 +443,7 @@ TEST_CASE("changes of role are told in words") {
     return describe({event, cause, Term(3), NodeId(2), 27}, NodeId(1), 50);
   };
   CHECK(words(RoleEvent::campaigns, RoleCause::leader_silent) ==
-        "node 1 requests votes in term 4: nothing was heard of the leader, node 2, for 1350 ms");
+        "node 1 requests votes after term 3: nothing was heard of the leader, node 2, for 1350 ms");
   CHECK(words(RoleEvent::leads, RoleCause::asked_by_leader) ==
         "node 1 leads in term 3: node 2 hands over to it");
   CHECK(words(RoleEvent::leads_no_more, RoleCause::higher_term) ==

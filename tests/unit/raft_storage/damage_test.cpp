@@ -1,6 +1,8 @@
+#include <sqlite3.h>
 #include <sys/wait.h>
 
 #include "helpers.hpp"
+#include "sqlite/database.hpp"
 
 using namespace raft_storage_test;
 
@@ -258,4 +260,13 @@ TEST_CASE("the verification of an open log reports a flipped bit until it is com
   CHECK(verify() == "log entry 1231 has a wrong checksum");
   opened.store->persist(compact_to(1300, 1));
   CHECK(verify().empty());
+}
+
+TEST_CASE("a lack of memory is not reported as damage") {
+  const sqlite::Format log_format{.kind = "Raft log", .remedy = LogStore::remedy};
+  for (const int code : {SQLITE_NOMEM, SQLITE_IOERR_NOMEM}) {
+    const std::string text = sqlite::describe("raft.db", log_format, {code, "failed"});
+    CHECK(contains(text, "out of memory"));
+    CHECK_FALSE(contains(text, LogStore::remedy));
+  }
 }

@@ -86,6 +86,56 @@ void rolled_back_majority(ScriptedRun& run) {
   expect_no_write_is_accepted(run);
 }
 
+// Kills the three nodes, and starts bare cores from their disks, of which node 1 campaigns. The
+// invariants of whole nodes follow each history separately, so they allow no vote across them.
+std::vector<raft::RaftCore> meet_after_crash(ScriptedRun& run) {
+  std::vector<raft::RaftCore> cores;
+  for (const std::uint64_t number : {1, 2, 3}) {
+    raft::CoreOptions options;
+    options.id = raft::NodeId(number);
+    options.process = run.node(number).core().process();
+    options.cold_term_step_max = run.cluster().settings().driver.core.cold_term_step_max;
+    const raft::Configuration members = run.node(number).core().configuration();
+    run.stop(number, Stop::killed);
+    raft::DurableState durable = run.node(number).model().load();
+    durable.applied.configuration = members;
+    cores.emplace_back(options, std::move(durable));
+  }
+  for (int round = 0; round < 200; ++round) {
+    cores.front().tick();
+    for (raft::RaftCore& core : cores) {
+      const raft::Ready ready = core.take_ready();
+      if (ready.token) core.on_persisted(*ready.token);
+      for (const auto* const messages : {&ready.messages, &ready.messages_after_persist})
+        for (const raft::Message& message : *messages)
+          cores.at(message.to.value() - 1).step(message);
+    }
+  }
+  return cores;
+}
+
+// The whole cluster starts cold once, and so does the pair after its rollback. The pair crashes
+// just after its election, so only the terms of its entries can show that the histories differ.
+void rolled_back_pair_crashes_after_election(ScriptedRun& run) {
+  run.bootstrap();
+  const RestorePoint point(run);
+  for (const std::uint64_t number : {1, 2, 3}) run.stop(number, Stop::killed);
+  run.recover();
+  for (int writes = 0; writes < 10; ++writes) run.commit(run.new_write());
+  run.wait(3 * second);
+  run.isolate(1);
+  for (const std::uint64_t number : {2, 3}) point.roll_back(run, number);
+  write_until_accepted(run, 2);
+  const raft::Log& own = run.node(2).core().log();
+  const raft::Entry other = own.at(own.last_index());
+  const raft::LogPosition lost_end = run.node(1).core().log().last();
+  const std::vector<raft::RaftCore> cores = meet_after_crash(run);
+  const raft::Log& log = cores.at(1).log();
+  if (log.last_index() >= lost_end.index && log.at(lost_end.index).term == lost_end.term &&
+      *log.at(other.index).data == *other.data)
+    throw Violation("histories_never_mix", "node 2 has entries of both histories");
+}
+
 // Grows a cluster to three nodes, and rolls its only initial member back to when it was alone. Both
 // sides of the partition then accept a write.
 void fork_sole_founder(ScriptedRun& run, const RestorePoint& point) {
@@ -149,6 +199,7 @@ void emptied_founder(ScriptedRun& run) {
 std::vector<NodeScript> history_scripts() {
   return {{"rolled_back_nodes_campaign_first", rolled_back_nodes_campaign_first},
           {"rolled_back_majority", rolled_back_majority, 2},
+          {"rolled_back_pair_crashes_after_election", rolled_back_pair_crashes_after_election, 8},
           {"sole_founder_sets_data_aside", sole_founder_sets_data_aside, 1, 1},
           {"undecided_fork", undecided_fork, 1, 1},
           {"emptied_founder", emptied_founder, 2}};
