@@ -17,11 +17,6 @@ constexpr std::uint64_t low_disk_log_divisor = 8;
 // A transfer that fails holds up writes for an election timeout, so it is not repeated at once.
 constexpr std::uint64_t stall_patience_elections = 3;
 
-bool only_announces_commit(const Message& message) {
-  const auto* const append = std::get_if<AppendEntries>(&message.body);
-  return append != nullptr && append->entries.empty() && append->previous.index <= append->commit;
-}
-
 bool is_heartbeat(const Message& message) {
   return std::holds_alternative<Heartbeat>(message.body);
 }
@@ -261,9 +256,6 @@ void Driver::receive(Message message) {
 }
 
 void Driver::handle_driver_message(Message& message) {
-  if (std::holds_alternative<ForwardProposals>(message.body) ||
-      std::holds_alternative<ReadIndexRequest>(message.body))
-    followers_busy_until_tick_ = now_ticks_ + options_.core.election_timeout_ticks;
   if (auto* forward = std::get_if<ForwardProposals>(&message.body)) {
     forwarded_to_us_.add(message.from, std::move(forward->proposals), output_.messages);
   } else if (const auto* refused = std::get_if<ForwardRefused>(&message.body)) {
@@ -482,9 +474,6 @@ Output Driver::take_output(const ClockReading& now) {
   tell_role();
   for (auto& failed : proposals_.take_failed()) output_.failed_proposals.push_back(failed);
   for (auto& reply : member_changes_.take_replies()) output_.member_changes.push_back(reply);
-  output_.messages_can_wait = !output_.messages.empty() &&
-                              now_ticks_ >= followers_busy_until_tick_ &&
-                              std::ranges::all_of(output_.messages, only_announces_commit);
   if (std::ranges::any_of(output_.messages, is_heartbeat)) heartbeat_sent_ms_ = now.monotonic_ms;
   return std::exchange(output_, {});
 }

@@ -128,8 +128,6 @@ struct Output {
   std::vector<Fork> forks;
   // This node was set back, and this one leads others that would catch it up if it had no data.
   NodeId taken_back_by;
-  // `messages` only announce the commit index, and no follower has had a request recently.
-  bool messages_can_wait = false;
   // For Host::on_undecided_forks, if the set has changed.
   std::optional<std::set<NodeId>> undecided_forks;
 
@@ -319,8 +317,6 @@ class Driver {
   bool host_migrating_ = false;
   std::uint64_t low_disk_retry_tick_ = 0;  // when it may hand over for that again
   std::uint64_t stall_retry_tick_ = 0;     // the same for stalled storage
-  // Until this tick, a client of a follower may be waiting for the commit index.
-  std::uint64_t followers_busy_until_tick_ = 0;
   NodeId told_successor_;
   HandOverCause hand_over_cause_ = HandOverCause::operator_asked;
   bool installing_ = false;

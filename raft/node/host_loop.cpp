@@ -134,10 +134,7 @@ void HostLoop::send(const std::vector<Message>& messages) {
 void HostLoop::perform(Output output) {
   send(output.messages);
   // Before the write is begun: the other nodes' disks work beside this one's.
-  if (output.messages_can_wait)
-    shell_.flush_messages_soon();
-  else if (!output.messages.empty())
-    shell_.flush_messages();
+  if (!output.messages.empty()) shell_.flush_messages();
   if (output.persist) {
     shell_.persist(std::move(*output.persist), [this] {
       driver_.on_persisted();

@@ -24,8 +24,6 @@ class HostLoop {
     virtual bool send(const Message& message) = 0;
     // What was taken by send() since the last call leaves now.
     virtual void flush_messages() = 0;
-    // Works like flush_messages(), but may wait a moment for further messages.
-    virtual void flush_messages_soon() { flush_messages(); }
     // Calls `done` on the io thread, later, once the batch is durable; never after a failure.
     virtual void persist(PersistBatch batch, std::function<void()> done) = 0;
     // turn() is to be called soon: what comes in before shares its write and its messages.

@@ -15,7 +15,6 @@ constexpr unsigned hand_over_ticks = 20;  // how long a stopping leader waits fo
 constexpr unsigned drain_ticks = 4;       // and then for its last messages to leave
 constexpr unsigned disk_check_ticks = 10;  // a full log may grow by some MiB meanwhile
 constexpr unsigned clock_check_ticks = 20;
-constexpr std::chrono::milliseconds flush_delay_max{2};
 constexpr std::chrono::milliseconds turn_delay_max{5};
 
 // A node belongs to no epoch until its log names the members. The initial members do not count,
@@ -69,8 +68,7 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
       loop_(logger, options_.driver, with_loss(std::move(durable), *store), host, *this),
       storage_(io, std::move(store), [this](const std::string& reason) { loop_.fail(reason); },
                [&host](const std::string& damage) { host.on_log_damage(damage); }),
-      tick_timer_(io),
-      flush_timer_(io) {
+      tick_timer_(io) {
   if (options_.address.empty()) return;
   Handshake self;
   self.cluster_id = options_.identity.cluster_id;
@@ -153,17 +151,6 @@ bool Node::send(const Message& message) { return transport_ && transport_->send(
 
 void Node::flush_messages() {
   if (transport_) transport_->flush();
-}
-
-// A flush does not cancel the timer, because setting it again would cost a system call per write.
-void Node::flush_messages_soon() {
-  if (std::exchange(flush_scheduled_, true)) return;
-  flush_timer_.expires_after(flush_delay_max);
-  flush_timer_.async_wait([this](const std::error_code& ec) {
-    if (ec) return;
-    flush_scheduled_ = false;
-    flush_messages();
-  });
 }
 
 void Node::persist(PersistBatch batch, std::function<void()> done) {
@@ -367,7 +354,6 @@ void Node::continue_stop() {
 void Node::finish_stop() {
   if (transport_) transport_->close();
   tick_timer_.cancel();
-  flush_timer_.cancel();
   if (auto done = std::exchange(stopped_, nullptr)) done();
 }
 

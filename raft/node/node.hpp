@@ -138,7 +138,6 @@ class Node : public Proposer, private HostLoop::Shell {
   // ---- HostLoop::Shell ----
   bool send(const Message& message) override;
   void flush_messages() override;
-  void flush_messages_soon() override;
   void persist(PersistBatch batch, std::function<void()> done) override;
   void schedule_turn() override;
   ClockReading clocks() override;
@@ -166,9 +165,7 @@ class Node : public Proposer, private HostLoop::Shell {
   StorageThread storage_;
   std::unique_ptr<Transport> transport_;  // none in standalone mode
   asio::steady_timer tick_timer_;
-  asio::steady_timer flush_timer_;
   std::optional<std::chrono::steady_clock::time_point> write_began_;
-  bool flush_scheduled_ = false;
   bool turn_scheduled_ = false;
   bool has_new_proposal_ = false;  // since the scheduled turn last looked
   unsigned ticks_until_disk_check_ = 0;

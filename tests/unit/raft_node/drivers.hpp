@@ -65,7 +65,6 @@ struct TestNode {
   std::uint64_t records_deleted = 0;  // The records up to this number cannot be looked up.
   ProcessInfo process;
   NodeId taken_back_by;
-  std::vector<Message> delayed;  // the messages that the driver allowed to wait
 };
 
 class TestCluster {
@@ -244,7 +243,6 @@ class TestCluster {
                                  : node.records.at(number - 1));
     if (output.taken_back_by) node.taken_back_by = output.taken_back_by;
     for (Message& message : output.messages) {
-      if (output.messages_can_wait) node.delayed.push_back(message);
       if (node.process.run != 0) message.sender = node.process;
       if (!node.driver->may_send(message)) {
         node.driver->on_not_sent(message);

@@ -171,26 +171,3 @@ TEST_CASE("a read is answered where the leader is far away, though it was asked 
   REQUIRE(replies.size() == 1);
   CHECK(replies[0].ok);
 }
-
-TEST_CASE("only the commit index may wait, and only while no follower has requests") {
-  TestCluster cluster({1, 2, 3});
-  cluster.elect(1);
-  const auto delayed_by_a_write_at = [&cluster](std::uint64_t id) {
-    for (auto& [_, node] : cluster.nodes) node.delayed.clear();
-    cluster.write(id, 1);
-    CHECK(cluster.nodes[2].delayed.empty());
-    return cluster.nodes[1].delayed;
-  };
-  const std::vector<Message> delayed = delayed_by_a_write_at(1);
-  REQUIRE(delayed.size() == 2);
-  for (const Message& message : delayed) {
-    CHECK(std::get<AppendEntries>(message.body).entries.empty());
-    CHECK(std::get<AppendEntries>(message.body).commit == cluster.nodes[1].position.index);
-  }
-  CHECK(delayed_by_a_write_at(2).empty());
-  cluster.tick(40);
-  CHECK(delayed_by_a_write_at(1).size() == 2);
-  cluster.nodes[3].driver->read(1);
-  cluster.run();
-  CHECK(delayed_by_a_write_at(1).empty());
-}
