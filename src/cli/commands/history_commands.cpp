@@ -131,14 +131,14 @@ FoundId find_host(Context& context, const std::string& name) {
   for (const boost::json::value& one : active)
     hosts.push_back(fmt::format("{} ({})", text_of(one, "ip"), text_of(one, "id")));
   if (!hosts.empty())
-    return base::fail(failed(fmt::format("several hosts have the hostname {}: {}. Give an "
-                                         "address or an ID instead",
+    return base::fail(failed(fmt::format("several hosts have the hostname {}: {}. Give one "
+                                         "of these IDs with --whole-host",
                                          printable(name), joined(hosts, ", "))));
   query.insert(query.end(), {{"all", "true"}, {"sort", "-id"}});
   TRY(const auto former, context.client.get_first("/allocations", query, 1));
   TRY(const auto ended, context.client.list(former));
   if (!ended.empty()) return text_of(ended.front(), "id");
-  return base::fail(failed(fmt::format("no host has or had the hostname {}{}", printable(name),
+  return base::fail(failed(fmt::format("no active or ended allocation has the hostname {}{}", printable(name),
                                        search_advice(name))));
 }
 
@@ -167,6 +167,8 @@ CommandResult show_history(Context& context) {
   for (const char* filter : {"vrf", "actor", "revision", "action", "site", "tenant", "since",
                              "until"})
     if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
+  if (arguments.has("whole-host") &&  std::ranges::count(query, "host", &Query::value_type::first) == 0)
+    query.emplace_back("host", "true");
   if (const auto text = arguments.get("search")) query.emplace_back("q", *text);
   const ListRequest request{"/history", query, limit_or(arguments, history_limit_default)};
   VrfNames vrfs;
@@ -262,6 +264,8 @@ std::vector<Command> history_commands() {
           "show only changes to this IP address, CIDR, hostname or object ID, such as net-1. A "
           "hostname also selects the earlier addresses of its host (default: all changes)", true}},
         {{"limit", 0, "N", "maximum number of changes to show (default 50)"},
+         {"whole-host", 0, "", "with the ID of an allocation, also show the earlier and later "
+                               "allocations of its host, as a hostname does"},
          {"vrf", 0, "VRF", "show only changes in this VRF"},
          {"actor", 0, "USER", "show only changes made by this user"},
          {"revision", 0, "N", "show only the change with this revision number. ipam numbers all "

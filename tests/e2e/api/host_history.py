@@ -88,6 +88,8 @@ def a_host_keeps_its_history_through_moves_and_undos(env):
                      for one in items if one['action'] == 'ip_allocated' and 'predecessor' in one},
                     {(one['resource'], one['successor']['resource'])
                      for one in items if 'successor' in one}, 'the links from both ends')
+        check_equal(ipam_json(env, 'history', first, '--whole-host', '--limit', '1000', *server),
+                    items, f'the whole host of {first}')
         if name != 'alloc-1' and sum(one['status'] == 'allocated' for one in own) < 2:
             check_equal(ipam_json(env, 'history', name, '--limit', '1000', *server), items, name)
     check_equal({one['resource'] for one in ipam_json(env, 'history', 'alloc-1', *server)},
