@@ -43,8 +43,9 @@ std::optional<ColumnRemedy> ColumnRemedies::remedy_for(const ReadError& warning)
   const auto is_named = [&name](const ColumnUse& one) { return is_same_heading(one.header, name); };
   const auto fits = [&](const ColumnUse& one) { return one.may_list_hosts || !is_named(one); };
   if (!is_guess && std::ranges::any_of(columns_, is_named) && std::ranges::all_of(columns_, fits)) {
-    remedy.detail = "To map it to ip";
-    remedy.values.push_back(name + "=ip");
+    const std::string field = table_field_of(name) == "gateway" ? "gateway" : "ip";
+    remedy.detail = "To map it to " + field;
+    remedy.values.push_back(name + "=" + field);
   }
   if (remedy.values.empty()) return std::nullopt;
   return remedy;

@@ -47,7 +47,7 @@ def a_sold_out_container_is_listed_and_raises_the_alert(env):
     check_equal(states, ['ipam_network_capacity_state{network="net-1",cidr="192.0.2.0/26",'
                          'vrf="default",supply="subnets"} 3'], 'the series of the alert')
     complains(env.ipam('network', 'carve', '10.1.0.0/22', '-p', '24', expect=1), 1,
-              'set a threshold with `ipam network edit --threshold`')
+              'set a threshold with `ipam network edit NETWORK --threshold PERCENT')
     refusal = env.ipam('network', 'carve', '192.0.2.0/26', '-p', '29', expect=1).stderr
     check('alert' not in refusal, refusal)
     check_equal(env.ipam('totals', '--columns', 'site,unassigned', '-o', 'csv').stdout.split(),

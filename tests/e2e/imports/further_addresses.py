@@ -69,6 +69,7 @@ def only_single_free_addresses_in_a_subnet_stop_an_import(env: Environment) -> N
     check(stops('10.0.0.9') and stops('10.0.0.9/24'), 'a free address passes')
     check(stops('10.1.0.9', '--create-subnets', '24'), 'a free address in a new subnet passes')
     check(stops('10.0.0.9', heading='Gateway'), 'a second gateway passes')
+    check_has(plan.load('IP,Gateway\n10.0.0.77,10.0.0.9\n', code=1), "'Gateway=gateway'")
 
 
 @test()
