@@ -161,6 +161,18 @@ def networks_of_different_statuses_are_not_merged(env: Environment) -> None:
 
 
 @test()
+def tenants_keep_their_hosts_in_a_merge(env: Environment) -> None:
+    client = start_server(env)[1]
+    client.post('/networks', network('10.0.0.0/25', 'A'))
+    client.post('/networks', network('10.0.0.128/25', 'B'))
+    client.post('/allocations', {'network_id': 'net-2'})
+    detail = client.post('/networks/merge', {'ids': ['net-1', 'net-2']}, 409).json()['detail']
+    check('has hosts of tenant B' in detail, detail)
+    merged = client.post('/networks/merge', {'ids': ['net-2', 'net-1']}).json()
+    check_equal(merged['metadata']['tenant'], 'B', 'the tenant')
+
+
+@test()
 def tenants_are_warned_if_only_the_size_prevents_reuse(env: Environment) -> None:
     client = start_server(env)[1]
     for cidr in ('10.0.0.0/16', '2001:db8::/48'):

@@ -98,7 +98,7 @@ Routes reshape_routes() {
        .returns = "Network",
        .problems = {invalid_field, invalid_argument, network_not_found, networks_not_mergeable,
                     network_exists, too_many_reservations, allocation_in_the_way,
-                    address_in_quarantine, too_much_to_move}},
+                    network_in_the_way, address_in_quarantine, too_much_to_move}},
   };
 }
 

@@ -404,8 +404,8 @@ Outcome Decision::decide(const Allocate& command) {
       return grant_refusal(*this, "the role editor is required " + purpose);
     if (!chosen && has_skipped_tenant)
       chosen.error().detail += fmt::format(
-          ". Networks of other tenants than {:.100} were left out: add a network, or name one "
-          "instead of the filter", tenant);
+          ", because the networks of other tenants than {:.100} were left out: add a network, or "
+          "name one instead of the filter", tenant);
     if (!chosen) return with_waiting(*this, with_skipped(chosen.error(), skipped), full);
     state = chosen.value();
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {

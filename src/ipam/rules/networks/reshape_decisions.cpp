@@ -20,6 +20,7 @@
 #include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/holdings.hpp"
+#include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/records/change_times.hpp"
 
 namespace ipam {
@@ -223,6 +224,16 @@ base::Result<Network, Error> merged(const std::vector<const NetworkState*>& stat
   return network;
 }
 
+// Most hosts only inherit their tenant, so they would pass to the other one.
+void warn_of_merged_tenant(Decision& decision, const NetworkState& part, const Network& whole) {
+  const std::string_view tenant = tenant_in(metadata_of(part.network));
+  if (!tenant.empty() && tenant != tenant_in(metadata_of(whole)) && !part.allocations.empty())
+    decision.warn({fmt::format("{} has hosts of tenant {:.100}, which the merged network does not "
+                               "get. Give all networks one tenant before you merge them.",
+                               name_of(part.network), tenant),
+                   nested_tenant_reason});
+}
+
 // Names the values of `part` that the merged network does not have.
 void warn_of_dropped_values(Decision& decision, const Network& part, const Network& whole) {
   const NetworkExtras old = part.extras.value_or_default();
@@ -418,6 +429,7 @@ Outcome Decision::decide(const MergeNetworks& command) {
     if (names.size() < description_bytes_max)
       names += (names.empty() ? "" : ", ") + name_of(state->network);
     note_former_gateway(*this, state->network);
+    warn_of_merged_tenant(*this, *state, *network);
     take_out(plan, *state, holdings);
     remove(parts.emplace_back(state->network));
   }
