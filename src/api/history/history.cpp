@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <functional>
 #include <iterator>
+#include <map>
 #include <memory>
 
+#include "api/core/audit_actions.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/warnings.hpp"
@@ -61,6 +63,63 @@ std::optional<ipam::AuditQuery> enclosing_search(ipam::AuditQuery query) {
   return query;
 }
 
+// Turns a search of one VRF into one for the changes that lie in none.
+std::optional<ipam::AuditQuery> shared_search(ipam::AuditQuery query) {
+  if (!query.places || query.places->vrfs.empty() || query.places->prefix || query.places->network)
+    return std::nullopt;
+  query.places->vrfs.clear();
+  ipam::AuditCondition changes{ipam::AuditField::action};
+  for (const std::string_view action : ipam::audit_actions) {
+    const bool is_of_hosts = action.starts_with("ip_") || action.starts_with("allocation") ||
+                             action.starts_with("reservation_") || action == ipam::restored_action;
+    const bool is_alert = is_threshold_action(action) || ipam::is_discovery_action(action);
+    if (!is_of_hosts && !is_alert && !is_network_change(action))
+      changes.any_of.emplace_back(action);
+  }
+  query.places->conditions.push_back(std::move(changes));
+  return query;
+}
+
+std::optional<ipam::AuditQuery> second_search(const HistoryFilter& filter,
+                                              const ipam::AuditQuery& first) {
+  if (filter.with_enclosing) return enclosing_search(first);
+  if (filter.with_shared && !filter.caller.is_limited()) return shared_search(first);
+  return std::nullopt;
+}
+
+// Returns an id that is above those of all entries whose versions have expired.
+Task<ipam::AuditId> find_end_of_expired(Steps& steps) {
+  const ipam::RevisionQuery present{steps.view().applied};
+  const auto history = co_await steps.ask<ipam::KnownRevision>(present);
+  if (!history.oldest) co_return ipam::AuditId();
+  const ipam::RevisionQuery expired{history.oldest};
+  const auto last = co_await steps.ask<ipam::KnownRevision>(expired);
+  co_return co_await find_entry_since(steps, last.time + 1);
+}
+
+// A write is undone if its latest undo is not itself undone. Only the newest undos are examined.
+Task<> mark_undone_writes(Steps& steps, std::vector<HistoryItem>& items) {
+  if (items.empty()) co_return;
+  const auto resource_of = [](ipam::Revision write) {
+    return fmt::format("revision-{}", write.value());
+  };
+  ipam::AuditPlacesQuery undos;
+  undos.conditions.push_back({ipam::AuditField::action, {std::string(ipam::undone_action)}});
+  ipam::AuditQuery query{.limit = list_objects_max, .from = items.back().entry.audit.id};
+  query.places = std::move(undos);
+  std::map<std::string, bool> is_undone;
+  for (std::uint64_t examined = 0; examined < history_examined_max; examined += query.limit) {
+    const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+    if (entries.empty()) break;
+    for (const ipam::AuditEntry& entry : entries)
+      if (entry.action == ipam::undone_action)
+        is_undone.try_emplace(entry.resource, !is_undone[resource_of(entry.revision)]);
+    query.before = entries.back().id;
+  }
+  for (HistoryItem& item : items)
+    item.is_undone = is_undone[resource_of(item.entry.audit.revision)];
+}
+
 // Merges the results of two searches, newest first. A search may have more entries after its last
 // one, so the result ends where the first of them has stopped.
 std::vector<ipam::AuditEntry> merge_searches(const std::vector<ipam::AuditEntry>& one,
@@ -94,15 +153,24 @@ class HistoryPage {
       before = std::min(before, first_later);
     }
     if (filter.is_of_network() && filter.object->number >= counters.next_network) before = oldest;
+    ipam::AuditId expired_end;
+    if (keeps_expired()) expired_end = co_await find_end_of_expired(steps);
     // The first query usually fills the page, and one more entry shows that another page follows.
     for (std::uint64_t count = std::min<std::uint64_t>(wanted_.limit + 1, list_objects_max);
          before > oldest; count = list_objects_max) {
-      const ipam::AuditQuery query = entries_query(steps.state(), oldest, before, count);
+      ipam::AuditQuery query = entries_query(steps.state(), oldest, before, count);
+      // The index has forgotten the VRFs of expired changes.
+      if (before > expired_end)
+        query.from = std::max(oldest, expired_end);
+      else if (query.places.value().conditions.empty())
+        query.places.reset();
+      else
+        query.places->vrfs.clear();
       auto audit = co_await ask_for_entries(steps, query);
-      const auto second = filter.with_enclosing ? enclosing_search(query) : std::nullopt;
+      const auto second = second_search(filter, query);
       if (second) {
-        const auto networks = co_await steps.ask<std::vector<ipam::AuditEntry>>(*second);
-        audit = merge_searches(audit, networks);
+        const auto others = co_await steps.ask<std::vector<ipam::AuditEntry>>(*second);
+        audit = merge_searches(audit, others);
       }
       const bool is_exhausted = query.is_search() ? audit.empty() : audit.size() < query.limit;
       before = is_exhausted ? query.from : audit.back().id;
@@ -119,12 +187,19 @@ class HistoryPage {
                               "the history of the oldest or newest one.",
                               host_allocations_max));
     co_await warn_of_expired_changes(steps, oldest, response);
+    if (is_by_write_) co_await mark_undone_writes(steps, items_);
     auto rendering = render_history(steps, wanted_, std::move(items_));
     response.body = co_await rendering;
     co_return response;
   }
 
  private:
+  bool keeps_expired() const {
+    const HistoryFilter& filter = wanted_.filter;
+    return filter.with_shared && !filter.caller.is_limited() && !filter.object && !filter.prefix &&
+           filter.labels.is_empty();
+  }
+
   // The index finds the entries of one resource, so a host needs a query for each allocation.
   Task<std::vector<ipam::AuditEntry>> ask_for_entries(Steps& steps, ipam::AuditQuery query) const {
     using Entries = std::vector<ipam::AuditEntry>;
@@ -143,7 +218,7 @@ class HistoryPage {
   // The indexes forget the places of expired versions, so nothing shows which entries would match.
   Task<> warn_of_expired_changes(Steps& steps, ipam::AuditId oldest, http::Response& response) {
     const HistoryFilter& filter = wanted_.filter;
-    if (has_more_ || !filter.depends_on_place()) co_return;
+    if (has_more_ || !filter.depends_on_place() || keeps_expired()) co_return;
     const ipam::RevisionQuery present{steps.view().applied};
     const auto history = co_await steps.ask<ipam::KnownRevision>(present);
     const ipam::Revision last = history.oldest;
@@ -202,10 +277,22 @@ class HistoryPage {
       const bool is_last = entry.id == filter.object && entry.audit.action == "network_created";
       const bool is_match = filter.may_match(entry) && filter.matches(entry);
       if (is_last && is_match) object_created_in_ = entry.audit.revision;
-      if (is_match && !add(std::move(entry))) return false;
+      if (is_match && !add_in_vrf(std::move(entry))) return false;
       if (is_last) return false;
     }
     return true;
+  }
+
+  // The entry that marks an undo lies in no VRF, but it belongs to the changes that precede it.
+  bool add_in_vrf(HistoryEntry entry) {
+    if (wanted_.filter.with_shared && entry.audit.action == ipam::undone_action) {
+      undo_mark_ = std::move(entry);
+      return true;
+    }
+    std::optional<HistoryEntry> mark = std::exchange(undo_mark_, std::nullopt);
+    if (mark && mark->audit.revision == entry.audit.revision && !add(*std::move(mark)))
+      return false;
+    return add(std::move(entry));
   }
 
   // Adds an entry to the page. Returns false if the entry belongs on the next page. With
@@ -235,6 +322,7 @@ class HistoryPage {
   std::uint64_t counted_ = 0;
   std::uint64_t compared_ = 0;
   ipam::Revision object_created_in_;  // This is set if the search has reached a network's creation.
+  std::optional<HistoryEntry> undo_mark_;
   std::vector<HistoryItem> items_;
 };
 
@@ -267,6 +355,8 @@ Body list_history(const Call& call) {
   if (!until) return Answer{until.error()};
   if (*is_oldest_first && *until)
     return Answer{invalid_parameter("until cannot be combined with order=oldest")};
+  if (*is_oldest_first && filter->with_shared)
+    return Answer{invalid_parameter("shared cannot be combined with order=oldest")};
   HistoryRequest wanted{std::move(filter).value(), *limit, {}, *with_objects, call.request};
   const bool starts_now = *is_oldest_first && query.text("since") == "now";
   if (!starts_now) {
@@ -295,9 +385,9 @@ Routes history_routes() {
        .handler = list_history,
        .access = for_viewers,
        .traits = Trait::reads_data,
-       .parameters = {"limit", "cursor", "resource", "ip", "within", "vrf", "actor", "revision",
-                      "order", "since", "until", "action", "site", "tenant", "q", "objects",
-                      "group", "enclosing", "host"},
+       .parameters = {"limit",    "cursor",  "resource", "ip",        "within", "vrf",   "actor",
+                      "revision", "order",   "since",    "until",     "action", "site",  "tenant",
+                      "q",        "objects", "group",    "enclosing", "host",   "shared"},
        .filters = {"action", "site", "tenant"},
        .group = "changes",
        .summary = "List changes with their old and new values",

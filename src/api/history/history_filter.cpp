@@ -42,6 +42,10 @@ bool has_wanted_labels(const Filter& labels, const std::optional<ipam::PlanObjec
 
 std::optional<http::Response> read_history_place(const Query& query, HistoryFilter& filter) {
   if (const std::string* vrf = query.find("vrf")) filter.vrf_reference = parse_vrf(*vrf);
+  const auto with_shared = query.boolean("shared");
+  if (!with_shared) return with_shared.error();
+  if (*with_shared && !filter.vrf_reference) return invalid_parameter("shared needs vrf");
+  filter.with_shared = *with_shared;
   if (const std::string* resource = query.find("resource")) {
     filter.object = ipam::parse_object_id(*resource);
     if (!filter.object || filter.object->number > ipam::number_max)
@@ -120,6 +124,18 @@ bool HistoryFilter::is_about_object(const HistoryEntry& entry) const {
                                 host.contains(ipam::AllocationId(entry.id->number)));
 }
 
+bool HistoryFilter::is_in_vrf(const HistoryEntry& entry) const {
+  const ipam::ObjectChange& change = entry.change;
+  if (!vrf || change.vrf_before == vrf || change.vrf_after == vrf) return true;
+  if (!with_shared || change.vrf_before || change.vrf_after) return false;
+  if (!entry.id) return true;
+  const ipam::ObjectKind kind = entry.id->kind;
+  if (kind == ipam::ObjectKind::vrf) return entry.id->number == vrf.value();
+  return !entry.is_known ||
+         (kind != ipam::ObjectKind::network && kind != ipam::ObjectKind::allocation &&
+          kind != ipam::ObjectKind::reservation);
+}
+
 bool HistoryFilter::may_match(const HistoryEntry& entry) const {
   const ipam::AuditEntry& audit = entry.audit;
   return (!actor || *actor == audit.user) && among(actions, audit.action) &&
@@ -161,8 +177,7 @@ bool HistoryFilter::matches(const HistoryEntry& entry) const {
            is_network_change(entry.audit.action);
   };
   return (may_see_change(caller, change) || entry.audit.action == ipam::gap_end_action) &&
-         (!vrf || change.vrf_before == vrf || change.vrf_after == vrf) &&
-         (!object || is_about_object(entry) || either(is_in_network)) &&
+         is_in_vrf(entry) && (!object || is_about_object(entry) || either(is_in_network)) &&
          (!prefix || either(is_in_prefix) || either(encloses_prefix)) &&
          (labels.is_empty() || has_wanted_labels(labels, change.before, entry.network_before) ||
           has_wanted_labels(labels, change.after, entry.network_after));

@@ -48,7 +48,8 @@ struct HistoryFilter {
   std::optional<ipam::Prefix> prefix;  // A single address is stored as a /32 or /128.
   bool with_enclosing = false;         // Changes of the networks around `prefix` match too.
   std::optional<ipam::VrfReference> vrf_reference;
-  ipam::VrfId vrf;  // resolve() sets this from `vrf_reference`.
+  ipam::VrfId vrf;           // resolve() sets this from `vrf_reference`.
+  bool with_shared = false;  // `vrf` excludes only the changes that are known to be of other VRFs.
   std::optional<std::string> actor;
   std::optional<ipam::Revision> revision;
   std::vector<std::string> actions;
@@ -64,6 +65,7 @@ struct HistoryFilter {
 
   bool is_of_network() const { return object && object->kind == ipam::ObjectKind::network; }
   bool is_about_object(const HistoryEntry& entry) const;
+  bool is_in_vrf(const HistoryEntry& entry) const;
   // Returns false if the audit entry alone shows that the change does not match.
   bool may_match(const HistoryEntry& entry) const;
   // Returns true if matches() depends on the versions of some objects.

@@ -155,7 +155,19 @@ void write_host_link(JsonWriter& json, const HostLink& link) {
   json.end_object();
 }
 
-void write_history_item(JsonWriter& json, const HistoryItem& item, const HistoryRequest& wanted) {
+// A deleted VRF has no name any more.
+void write_history_vrf(JsonWriter& json, const ipam::StateMachine& state, const Caller& caller,
+                       const ipam::ObjectChange& change) {
+  for (const ipam::VrfId id : {change.vrf_after, change.vrf_before}) {
+    const ipam::Vrf* const vrf = id && caller.may_see(id) ? state.vrf(id) : nullptr;
+    if (vrf == nullptr) continue;
+    json.text("vrf", vrf->name);
+    return;
+  }
+}
+
+void write_history_item(JsonWriter& json, const ipam::StateMachine& state, const HistoryItem& item,
+                        const HistoryRequest& wanted) {
   const HistoryEntry& entry = item.entry;
   const ipam::AuditEntry& audit = entry.audit;
   json.begin_object();
@@ -169,6 +181,7 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
   if (entry.id) json.text("kind", to_string(entry.id->kind));
   if (const auto& object = entry.change.after ? entry.change.after : entry.change.before)
     json.text("name", ipam::display_name(*object));
+  write_history_vrf(json, state, wanted.filter.caller, entry.change);
   if (may_read_details(wanted.filter.caller, entry)) json.text("details", audit.details);
   if (!audit.message.empty()) json.text("message", audit.message);
   if (entry.predecessor) {
@@ -190,6 +203,7 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
   const bool is_undoable = item.counts.empty() ? is_undoable_action(audit.action)
                                                : write_history_counts(json, item.counts);
   json.boolean("undoable", entry.is_known && is_undoable);
+  if (item.is_undone) json.boolean("undone", true);
   if (wanted.with_objects) write_history_objects(json, entry, wanted.filter.caller);
   json.end_object();
 }
@@ -248,7 +262,8 @@ Task<std::string> render_history(Steps& steps, const HistoryRequest& wanted,
     co_await read_links(steps, wanted.filter.caller, entries);
     auto reading = read_history_versions(steps, wanted, std::move(entries));
     co_await reading;
-    for (std::size_t i = begin; i < end; ++i) write_history_item(json, items[i], wanted);
+    for (std::size_t i = begin; i < end; ++i)
+      write_history_item(json, steps.state(), items[i], wanted);
   }
   json.end_array();
   co_return body;

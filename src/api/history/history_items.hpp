@@ -37,6 +37,7 @@ struct HistoryItem {
   // group=write.
   std::map<std::string, std::uint64_t> counts = {};
   std::uint64_t moves = 0;  // This counts the releases of moved hosts among those entries.
+  bool is_undone = false;   // This is set only with group=write.
 };
 
 // Looks up the VRF and the host of the filter. Returns an error response if the VRF is unknown.

@@ -68,6 +68,26 @@ std::string_view why_not_undoable(std::string_view action) {
   return "it is an event of the cluster and not a change of the address plan";
 }
 
+http::Response render_conflicts(std::string_view lines, ipam::Revision revision) {
+  std::vector<std::string> conflicts;
+  while (!lines.empty()) conflicts.emplace_back(base::take_until(lines, '\n'));
+  const auto shown =
+      std::span(conflicts).first(std::min(conflicts.size(), conflicts_in_detail_max));
+  return problem_with_conflicts(
+      fmt::format("revision {} was not undone, and nothing was changed: {}{}", revision.value(),
+                  fmt::join(shown, "; "),
+                  shown.size() < conflicts.size() ? "; and there are more conflicts" : ""),
+      conflicts);
+}
+
+// Such an edit changed no field, and only made an implicit record explicit. The state machine finds
+// conflicts by fields, so it would reverse that edit any number of times.
+bool is_already_reversed(const ipam::Reversal& reversal, const ipam::PlanObject& now) {
+  if (!reversal.earlier || !reversal.later) return false;
+  const ipam::Reverted reverted = ipam::revert_edit(now, *reversal.earlier, *reversal.later);
+  return reverted.changed_again.empty() && !reverted.keeps_lease && reverted.object == now;
+}
+
 // Reads what a revision changed, and builds the command that reverses it.
 class UndoBuilder {
  public:
@@ -104,6 +124,8 @@ class UndoBuilder {
     if (!undo_.reversals.empty() || !caller_.is_limited())
       undo_.reversals.insert(undo_.reversals.end(), namings_.begin(), namings_.end());
     if (undo_.reversals.empty()) return no_write();
+    if (needless_count_ == undo_.reversals.size())
+      return render_conflicts("there is nothing left to undo", undo_.revision);
     for (ipam::Reversal& reversal : undo_.reversals)
       if (reversal.earlier && reversal.later)
         ipam::omit_unchanged_text(*reversal.earlier, *reversal.later);
@@ -346,6 +368,8 @@ class UndoBuilder {
             if constexpr (requires { ipam::text_bytes(one); }) bytes_ += ipam::text_bytes(one);
           },
           *reversal.earlier);
+    if (now && needless_count_ == undo_.reversals.size() && is_already_reversed(reversal, *now))
+      ++needless_count_;
     undo_.reversals.push_back(std::move(reversal));
   }
 
@@ -353,7 +377,8 @@ class UndoBuilder {
   const bool is_forced_;
   ipam::Undo undo_;
   std::vector<ipam::Reversal> namings_;
-  bool is_undo_ = false;  // The write is itself an undo.
+  std::size_t needless_count_ = 0;  // So many of the first reversals would change nothing.
+  bool is_undo_ = false;            // The write is itself an undo.
   bool is_zone_import_ = false;
   UndoSurroundings surroundings_;
   ipam::AuditId last_entry_;  // The write's audit entries end with this one.
@@ -365,18 +390,6 @@ class UndoBuilder {
   std::size_t bytes_ = 0;
   std::optional<http::Response> refusal_;
 };
-
-http::Response render_conflicts(std::string_view lines, ipam::Revision revision) {
-  std::vector<std::string> conflicts;
-  while (!lines.empty()) conflicts.emplace_back(base::take_until(lines, '\n'));
-  const auto shown =
-      std::span(conflicts).first(std::min(conflicts.size(), conflicts_in_detail_max));
-  return problem_with_conflicts(
-      fmt::format("revision {} was not undone, and nothing was changed: {}{}", revision.value(),
-                  fmt::join(shown, "; "),
-                  shown.size() < conflicts.size() ? "; and there are more conflicts" : ""),
-      conflicts);
-}
 
 http::Response render_undo(const ipam::Outcome& outcome, ipam::Revision revision, bool dry_run,
                            bool is_zone_import) {

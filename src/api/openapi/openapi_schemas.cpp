@@ -83,6 +83,8 @@ const std::string history_item_schema = R"({"type":"object",
 "properties":{"field":{"type":"string"},
 "old":{"type":["string","integer","boolean","array","null"],"items":{"type":"string"}},
 "new":{"type":["string","integer","boolean","array","null"],"items":{"type":"string"}}}}},
+"vrf":{"description":"The VRF of a network, an allocation or a reservation","type":"string"},
+"undone":{"description":"With group=write, the write has been undone","type":"boolean"},
 "undoable":{"type":"boolean"}}})";
 
 // In these schemas, `required` lists the properties that a response always has.
@@ -345,8 +347,7 @@ const SchemaText schemas[] = {
 "network_id":{"type":"string"},"cidr":{"type":"string"},"vrf":{"type":"string"},
 "unknown":{"type":"integer"},"conflict":{"type":"integer"},"mismatch":{"type":"integer"},
 "stale":{"type":"integer"}}}}}})"},
-    {"SearchResults", R"({"type":"object","required":["results","next_cursor"],"properties":{
-"results":{"type":"array","items":{"type":"object","required":["type"],"properties":{
+    {"SearchResult", R"({"type":"object","required":["type"],"properties":{
 "type":{"type":"string","enum":["network","reservation","allocation","vlan"]},
 "mention":{"description":"The object only mentions the address in a text","type":"boolean"},
 "network_cidr":{"description":"The network of an allocation or a reservation","type":"string"},
@@ -354,7 +355,11 @@ const SchemaText schemas[] = {
 "vlan":{"$ref":"#/components/schemas/Vlan"},
 "reservation":{"$ref":"#/components/schemas/Reservation"},
 "network":{"$ref":"#/components/schemas/Network"},
-"allocation":{"$ref":"#/components/schemas/Allocation"}}}},
+"allocation":{"$ref":"#/components/schemas/Allocation"}}})"},
+    {"SearchResults", R"({"type":"object","required":["results","next_cursor"],"properties":{
+"results":{"type":"array","items":{"$ref":"#/components/schemas/SearchResult"}},
+"exact":{"description":"The allocations with this address, hostname, first label or MAC address",
+"type":"array","items":{"$ref":"#/components/schemas/SearchResult"}},
 "observations":{"description":"The observed hosts whose address, hostname or MAC address matches",
 "type":"array","items":{"$ref":"#/components/schemas/ObservedAddress"}},
 "more_observations":{"description":"More observations match than the limit allows",
@@ -374,6 +379,8 @@ const SchemaText schemas[] = {
 "value":{"type":"string"},"count":{"type":"integer"}}}}}})"},
     {"BulkReport", R"({"type":"object","required":["count","revision"],"properties":{
 "count":{"type":"integer","minimum":0},"revision":{"type":["integer","null"]},
+"changed":{"description":"How many of the objects have changed; absent in a dry run",
+"type":"integer","minimum":0},
 "ids":{"description":"The matching objects, in a dry run","type":"array",
 "items":{"type":"string"}},
 "new_vlans":{"description":"The VLANs that the change would create, in a dry run","type":"array",

@@ -591,6 +591,8 @@ const FieldText parameters[] = {
      "Add the changes of the networks around ip or within, including deleted ones", "true"},
     {"/history host", R"({"type":"boolean","default":false})",
      "Add the other allocations of the host whose allocation is the resource", "true"},
+    {"/history shared", R"({"type":"boolean","default":false})",
+     "Add the changes that belong to no VRF, such as those of labels, to those of vrf", "true"},
     {"/history group", R"({"type":"string","enum":["entry","write"],"default":"entry"})",
      "With write, return one item for each write, with the number of its entries", R"("write")"},
     {"X-Ipam-Message", R"({"type":"string"})",

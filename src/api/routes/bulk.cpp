@@ -19,6 +19,7 @@
 #include "api/core/route_table.hpp"
 #include "api/core/steps/step_work.hpp"
 #include "api/core/steps/write.hpp"
+#include "api/core/steps/written_entries.hpp"
 #include "api/core/warnings.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/filter_parameters.hpp"
@@ -113,6 +114,8 @@ struct BulkChange {
   NewVlans new_vlans;
 
   ipam::Revision revision;  // For a retry, this is the revision of the first request.
+  bool is_update = false;
+  std::optional<std::size_t> edited;  // The objects that an applied update has really changed.
 
   std::size_t operations_per_object() const { return move ? 2 : 1; }
 
@@ -337,9 +340,9 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
       fields.complain(Problem::invalid_field,
                       fmt::format("{} cannot be set in a bulk change", name));
   const bool changes_tags = !change.added_tags.empty() || !change.removed_tags.empty();
-  if (op.ends_with(".update") && object.empty() && !changes_tags && !change.only_lists)
+  if (change.is_update && object.empty() && !changes_tags && !change.only_lists)
     fields.complain(Problem::invalid_field, op + " needs set, add_tags or remove_tags");
-  if (!op.ends_with(".update") && changes_tags)
+  if (!change.is_update && changes_tags)
     fields.complain(Problem::invalid_field, op + " cannot add or remove tags");
   change.move = HostMove::read(fields, op == bulk_move_op);
   if (change.move && !object.empty()) fields.refuse("set", op + " cannot set fields");
@@ -472,6 +475,8 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
   JsonWriter json(body);
   json.begin_object();
   json.count("count", count);
+  if (!dry_run && (count == 0 || !change.is_update)) json.count("changed", count);
+  else if (change.edited) json.count("changed", std::min(count, *change.edited));
   if (dry_run || count == 0) json.null("revision");
   else json.count("revision", change.revision.value());
   if (dry_run) {
@@ -594,6 +599,32 @@ Task<> scan_for_bulk(Steps& steps, BulkChange& change, const BulkType& type) {
   while (type.scan_step(change, candidates, plan, position)) co_await steps.yield();
 }
 
+// The outcome of an update does not tell which objects have changed, but their revisions do.
+std::size_t count_edited_objects(const ipam::StateMachine& state, const BulkChange& change) {
+  const auto is_edited = [&state](const BulkObject& before) {
+    const auto now = state.find(ipam::parse_object_id(before.id).value());
+    return !now || ipam::revision_of(*now) != before.revision;
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(change.matched, is_edited));
+}
+
+// A retry may match other objects, so it counts the audit entries of the first request.
+Task<> count_audited_edits(Steps& steps, BulkChange& change, const BulkType& type) {
+  ipam::AuditQuery query{.limit = list_visits_max, .revision = change.revision};
+  query.action = fmt::format("{}_updated", type.name);
+  std::set<std::string> ids;
+  while (change.revision > steps.state().counters().audit_cut.revision) {
+    const auto entries = co_await read_written_entries(steps, query);
+    if (!entries) co_return;
+    for (const ipam::AuditEntry& entry : *entries) ids.insert(entry.resource);
+    if (entries->size() < query.limit) {
+      change.edited = ids.size();
+      co_return;
+    }
+    query.before = entries->back().id;
+  }
+}
+
 Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
                               const BulkType& type) {
   // The filter is parsed here, because its meaning depends on the custom fields. A retry gets its
@@ -622,6 +653,11 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
   const Decided* const decided = co_await propose(steps, write);
   if (decided->replayed) change.warnings.clear();  // They describe the state after the change.
   change.revision = decided->replayed ? decided->first_revision : decided->revision;
+  if (change.is_update && !write.is_dry_run &&
+      std::holds_alternative<ipam::Outcomes>(decided->outcome)) {
+    if (decided->replayed) co_await count_audited_edits(steps, change, type);
+    else change.edited = count_edited_objects(steps.state(), change);
+  }
   co_return render_bulk(change, write.is_dry_run, decided->outcome);
 }
 
@@ -632,7 +668,8 @@ Body change_in_bulk(const Call& call) {
   change->expected_count = fields.whole_number("expected_count", ipam::operations_max);
   const std::string op = fields.unchecked_text("op").value_or("");
   const BulkType* const type = read_bulk_type(fields, op);
-  change->only_lists = call.is_dry_run && op.ends_with(".update") && !fields.has("set") &&
+  change->is_update = op.ends_with(".update");
+  change->only_lists = call.is_dry_run && change->is_update && !fields.has("set") &&
                        !fields.has("add_tags") && !fields.has("remove_tags");
   const bool has_ids = fields.has("ids") || fields.has("previewed");
   if (fields.has("ids") && fields.has("previewed"))

@@ -1,5 +1,6 @@
 // GET /search: the VLANs, networks, reservations and active allocations that an address, a CIDR, an
-// id, words or filters find. Words and addresses also find observed hosts.
+// id, words or filters find. Words and addresses also find observed hosts. The first page also has
+// the exact matches, which the order of ids may put on any page.
 #include <fmt/format.h>
 
 #include <type_traits>
@@ -18,6 +19,8 @@
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/search_text.hpp"
 #include "api/query/search_terms.hpp"
+#include "base/unicode.hpp"
+#include "ipam/model/addresses/mac.hpp"
 
 namespace api {
 
@@ -43,6 +46,7 @@ struct WantedSearch {
   Filter filter = {};
   bool is_broad = false;
   bool has_sites = false;
+  bool is_first_page = false;
   // The search for an address resumes at a VRF. Any other search resumes at one of the other ids,
   // and then covers the kinds of object that follow it.
   std::optional<ipam::VlanId> vlan;
@@ -60,6 +64,96 @@ struct WantedSearch {
     allocation = ipam::parse_allocation_id(id);
     return vrf || vlan || network || reservation || allocation;
   }
+};
+
+// Finds the allocations whose address, hostname, first label or MAC address is the complete text.
+class ExactHosts {
+ public:
+  // REQUIRES: the filter is resolved.
+  ExactHosts(const WantedSearch& wanted, const ipam::PinnedView& plan)
+      : wanted_(wanted),
+        plan_(plan),
+        name_(base::fold_case(wanted.text)),
+        mac_(ipam::parse_mac(wanted.text)) {}
+
+  // Returns true if another step is needed.
+  bool advance() {
+    visits_ = 0;
+    is_paused_ = false;
+    if (const auto address = ipam::parse_address(wanted_.text)) visit_holders(*address);
+    else visit_named_hosts();
+    return is_paused_;
+  }
+  const std::vector<ipam::Allocation>& found() const { return found_; }
+
+ private:
+  static bool has_name(std::string_view hostname, std::string_view name) {
+    const std::string folded = base::fold_case(hostname);
+    std::string_view own = folded;
+    if (own.ends_with('.') && !name.ends_with('.')) own.remove_suffix(1);
+    return own == name || own.substr(0, own.find('.')) == name;
+  }
+
+  Clue clue() const {
+    TextClue whole{[name = name_](std::string_view text) { return has_name(text, name); },
+                   ipam::TextPlace::hostname};
+    TextClue label = whole;
+    whole.needle.add_whole({ipam::TextPlace::hostname, "", name_});
+    label.needle.add_part(name_ + ".");
+    std::vector<Clue> clues{Clue::of_text(std::move(whole)), Clue::of_text(std::move(label))};
+    if (mac_) clues.push_back(TextMatch(*mac_).clue());
+    return Clue::any_of(std::move(clues));
+  }
+
+  // Returns false if the list is full.
+  bool take(const ipam::Allocation& host) {
+    const Caller& caller = wanted_.caller;
+    if (caller.network(plan_, host.network_id) && wanted_.filter.admits_in(plan_, host)) {
+      found_.push_back(host);
+      bytes_ += ipam::text_bytes(host);
+    }
+    return found_.size() < wanted_.limit && bytes_ < search_answer_bytes;
+  }
+
+  void visit_holders(const ipam::Address& address) {
+    plan_.visit_vrfs(ipam::VrfId(next_id_), [&](const ipam::Vrf& vrf) {
+      next_id_ = vrf.id.value();
+      is_paused_ = is_step_over(visits_++, search_step_visits);
+      if (is_paused_) return false;
+      const ipam::Network* const network = plan_.network_of(address, vrf.id);
+      if (network == nullptr) return true;
+      const auto held = plan_.allocation_of(network->id, address);
+      return !held || take(*held);
+    });
+  }
+
+  void visit_named_hosts() {
+    if (!candidates_) {
+      const Clue hosts = clue();
+      candidates_.emplace(ipam::Table::allocations, wanted_.filter, wanted_.caller.vrfs, &hosts);
+    }
+    Candidates& candidates = *candidates_;
+    const ipam::StateMachine& state = plan_.current();
+    candidates.gather(state, state);
+    candidates.visit<ipam::Allocation>(state, plan_, next_id_, [&](const ipam::Allocation& host) {
+      next_id_ = host.id.value();
+      is_paused_ = is_step_over(visits_++, list_visits_max) || candidates.ends_step(next_id_);
+      if (is_paused_) return false;
+      const bool is_exact = has_name(host.hostname, name_) || (mac_ && mac_ == ipam::mac_of(host));
+      return !is_exact || take(host);
+    });
+  }
+
+  const WantedSearch& wanted_;
+  const ipam::PinnedView& plan_;
+  const std::string name_;
+  const std::optional<std::string> mac_;
+  std::optional<Candidates> candidates_;
+  std::vector<ipam::Allocation> found_;
+  std::size_t bytes_ = 0;
+  std::uint64_t next_id_ = 1;  // This is the id of a VRF if the text is an address.
+  std::size_t visits_ = 0;
+  bool is_paused_ = false;
 };
 
 // Collects the results. Objects that the caller may not see count only toward the size of a step.
@@ -152,16 +246,15 @@ class Search {
   }
   void found(const ipam::Allocation& allocation) {
     if (!is_wanted(allocation)) return;
-    begin("allocation");
-    write_allocation(json_, allocation);
-    write_place(allocation.network_id);
-    json_.end_object();
+    has_host_ = true;
+    write_host(allocation);
   }
 
   // Marks the results from here on as objects that only mention the address.
   void begin_mentions() { is_mention_ = true; }
   bool is_at_end() const { return cursor_.empty(); }
   bool is_full() const { return is_full_; }
+  bool may_have_hosts() const { return has_host_ || !is_at_end(); }
   // Returns the id at which the next step continues.
   std::string end_step() {
     ASSERT(!is_at_end());
@@ -187,8 +280,9 @@ class Search {
     return is_paused;
   }
 
-  http::Response response(const ObservationSearch& observed) {
+  http::Response response(const ObservationSearch& observed, const ExactHosts& exact) {
     json_.end_array();
+    write_exact(exact.found());
     if (cursor_.empty())
       json_.null("next_cursor");
     else
@@ -218,6 +312,22 @@ class Search {
     json_.begin_array();
     for (const ipam::Label& site : sites_) write_label(json_, site, std::nullopt);
     json_.end_array();
+  }
+
+  void write_exact(const std::vector<ipam::Allocation>& exact) {
+    if (exact.empty()) return;
+    is_mention_ = false;
+    json_.key("exact");
+    json_.begin_array();
+    for (const ipam::Allocation& host : exact) write_host(host);
+    json_.end_array();
+  }
+
+  void write_host(const ipam::Allocation& host) {
+    begin("allocation");
+    write_allocation(json_, host);
+    write_place(host.network_id);
+    json_.end_object();
   }
 
   void begin(std::string_view type) {
@@ -279,6 +389,7 @@ class Search {
   std::uint64_t step_visits_ = 0;
   bool is_full_ = false;
   bool is_mention_ = false;
+  bool has_host_ = false;
   std::string body_;
   JsonWriter json_{body_};
   std::uint64_t left_;
@@ -385,10 +496,14 @@ Task<http::Response> read_search_results(Steps& steps, WantedSearch& wanted) {
   std::optional<ipam::Address> address;
   if (const auto parsed = ipam::parse_address(wanted.text)) address = *parsed;
   ObservationSearch observed(search.terms(), wanted.filter, wanted.caller, wanted.limit, address);
-  if (search.is_at_end() && (address || is_search_for_words(wanted.text)))
+  const bool can_name_host = address || is_search_for_words(wanted.text);
+  if (search.is_at_end() && can_name_host)
     while (!observed.advance(plan)) co_await steps.yield();
+  ExactHosts exact(wanted, plan);
+  if (wanted.is_first_page && can_name_host && search.may_have_hosts())
+    while (exact.advance()) co_await steps.yield();
   while (wanted.has_sites && search.find_sites()) co_await steps.yield();
-  co_return search.response(observed);
+  co_return search.response(observed, exact);
 }
 
 Body search(const Call& call) {
@@ -412,7 +527,8 @@ Body search(const Call& call) {
   const auto is_broad = call.query.boolean("broad");
   if (!is_broad) return Answer{is_broad.error()};
   wanted.is_broad = *is_broad;
-  wanted.has_sites = *is_broad && wanted.filter.is_empty() && !call.query.find("cursor") &&
+  wanted.is_first_page = call.query.find("cursor") == nullptr;
+  wanted.has_sites = *is_broad && wanted.filter.is_empty() && wanted.is_first_page &&
                      !parse_cidr_or_address(wanted.text);
   if (const std::string* cursor = call.query.find("cursor"); cursor && !wanted.resume_at(*cursor))
     return invalid("cursor must be the next_cursor of an earlier response");

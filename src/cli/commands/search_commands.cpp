@@ -222,6 +222,20 @@ boost::json::array ranked_by_beginning(const boost::json::array& rows, const std
   return first;
 }
 
+// Puts the exact matches before the other rows, even those that belong to a later page.
+boost::json::array with_exact_first(const boost::json::array& rows,
+                                    const boost::json::value& found) {
+  boost::json::array ranked;
+  std::set<std::string> ids;
+  for (const auto& result : client::objects_of(client::member(found, "exact"))) {
+    ranked.push_back(row_of(result.get_object()));
+    ids.insert(text_of(ranked.back().get_object(), "id"));
+  }
+  for (const boost::json::value& row : rows)
+    if (!ids.contains(text_of(row.as_object(), "id"))) ranked.push_back(row);
+  return ranked;
+}
+
 ListLayout search_layout() {
   const auto description = [](const boost::json::object& row) {
     return row.contains("cidr") ? description_or_name(row) : text_of(row, "description");
@@ -263,7 +277,9 @@ base::Result<Content, CommandError> search_table(Context& context, const Query& 
   const std::string cursor = text_of(found, "next_cursor");
   boost::json::array rows = found_rows(context, found, /*with_observed=*/true);
   if (rows.empty() && cursor.empty()) return Content(std::string("Nothing found"));
-  if (is_ranked) rows = ranked_by_beginning(rows, search_text(context.arguments.positionals()));
+  if (is_ranked)
+    rows = with_exact_first(ranked_by_beginning(rows, search_text(context.arguments.positionals())),
+                            found);
   const View more{.message = prefixed("For any further results, add --cursor", cursor)};
   return Content::sequence({table_of(context, search_layout(), rows),
                             [&context, more] { return print(context, more); }});

@@ -3,7 +3,7 @@ import ipaddress
 import random
 from typing import Any
 
-from api.team_clients import admin_and_red_team
+from api.team_clients import admin_and_red_team, all_pages
 from harness import check, check_equal, test
 from harness.servers import start_server
 from harness.terminal import on_terminal
@@ -21,15 +21,6 @@ def reassign(client: Any, vrf: str = 'default') -> str:
     check_equal(client.request('DELETE', f'/networks/{first.json()["id"]}').status, 204, 'deletion')
     assign(client, '10.9.0.8/30', 'Globex', vrf)
     return str(first.headers['x-ipam-revision'])
-
-
-def all_pages(client: Any, path: str) -> list[Any]:
-    items = []
-    while path:
-        page = client.get(path)
-        items += page.json()
-        path = page.headers.get('link', '').partition('/api/v1')[2].partition('>')[0]
-    return items
 
 
 @test()

@@ -145,3 +145,6 @@ def a_filtered_history_says_that_older_changes_have_expired(env):
     since = client.get('/networks/net-2').json()['created_at']
     for subject in ('', 'alloc-1', 'net-2', f'10.1.0.1 --since {since}'):
         check_equal(ipam_line(env, f'history {subject}{server}').stderr, '', f'about {subject}')
+    shared = client.get('/history?vrf=default&shared=true&action=ip_released,vrf_created')
+    check_equal(([one['action'] for one in shared.json()], shared.headers.get('warning')),
+                (['ip_released'], None), 'the changes that are not of other VRFs')

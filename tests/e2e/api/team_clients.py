@@ -50,6 +50,15 @@ def messages(client: Any, query: str = '') -> List[Optional[str]]:
     return [item.get('message') for item in reversed(items)]
 
 
+def all_pages(client: Any, path: str) -> List[Any]:
+    items = []
+    while path:
+        page = client.get(path)
+        items += page.json()
+        path = page.headers.get('link', '').partition('/api/v1')[2].partition('>')[0]
+    return items
+
+
 def admin_and_red_team(env: Any) -> Tuple[Any, Any]:
     """Returns clients for an admin and for the team of the VRF red. The networks net-1 and net-2
     are in the VRFs red and blue."""

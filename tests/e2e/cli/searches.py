@@ -5,6 +5,7 @@ from cli.steps import start_with_plan
 from harness import check, check_equal, test
 from harness.commands import complains, ipam_json
 from harness.servers import start_server
+from harness.terminal import in_pipe, on_terminal
 
 
 def add_hosts(env):
@@ -23,6 +24,20 @@ def search_reads_several_addresses(env):
         check_equal(found, ['db-1', 'db-3'], repr(words))
     for word, cidr in (('10.1.0.*', '10.1.0.0/24'), ('10.2.*.*', '10.2.0.0/16')):
         complains(env.ipam('search', word), 0, f"Try 'within={cidr}'")
+
+
+@test()
+def only_a_terminal_shows_exact_matches_first(env):
+    add_hosts(env)
+    env.ipam('allocate', 'net-1', '--hostname', 'db')
+    others = [f'db-{number}' for number in range(1, 12)]
+
+    def names(lines):
+        return [word for line in lines for word in line if word.startswith('db')]
+
+    check_equal(names(on_terminal(env, 'search', 'db')), ['db', *others], 'on a terminal')
+    check_equal(names(on_terminal(env, 'search', 'db', '--limit', '1')), ['db', 'db-1'], 'one page')
+    check_equal(names(in_pipe(env, 'search', 'db')), [*others, 'db'], 'in a pipe')
 
 
 @test()

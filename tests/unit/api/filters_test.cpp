@@ -284,7 +284,8 @@ TEST_CASE("a bulk change edits what matches, and a dry run only lists it") {
   CHECK(reason(world, post("bulk", change + R"(,"expected_count":1})")) == "PRECONDITION_FAILED");
   CHECK(ids_of(world, "networks?tag=c").empty());
   const http::Response done = world.perform(post("bulk", change + R"(,"expected_count":2})"));
-  CHECK(done.body == fmt::format(R"({{"count":2,"revision":{}}})", world.revision().value()));
+  CHECK(done.body ==
+        fmt::format(R"({{"count":2,"changed":2,"revision":{}}})", world.revision().value()));
   CHECK(ids_of(world, "networks?tenant=Acme&metadata.rack=&description=") == "net-1 net-2");
   CHECK(text_at(world.perform(get("networks/net-1")), "tags") == R"(["b","c"])");
   must_post(world, "bulk", R"({"op":"reservation.delete","where":{"site":"London"}})");

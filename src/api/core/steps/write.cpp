@@ -12,6 +12,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/steps/refused_warnings.hpp"
+#include "api/core/steps/written_entries.hpp"
 #include "api/core/warnings.hpp"
 #include "base/text.hpp"
 #include "ipam/rules/limits.hpp"
@@ -31,8 +32,8 @@ class WriteSteps {
   static Decided take_preview(Steps& steps) {
     return std::exchange(steps.decided_, std::nullopt).value();
   }
-  static Steps::Wait<void> ask_for_last_entry(Steps& steps, ipam::Revision revision) {
-    return steps.end_step(effect::Ask{ipam::AuditQuery{.limit = 1, .revision = revision}, true});
+  static Steps::Wait<void> ask_for_entries(Steps& steps, const ipam::AuditQuery& query) {
+    return steps.end_step(effect::Ask{query, true});
   }
   static void warn(Steps& steps, const std::vector<std::string>& texts) {
     std::vector<ipam::Warning>& warnings = steps.decided_.value().warnings;
@@ -62,11 +63,9 @@ bool ends_undoable_write(std::string_view last_action) {
 
 // Also returns true if the query fails, because the undo checks the revision again.
 Task<bool> may_be_undoable(Steps& steps, ipam::Revision revision) {
-  co_await WriteSteps::ask_for_last_entry(steps, revision);
-  const auto answer = WriteSteps::take_answer(steps);
-  if (!answer) co_return true;
-  const auto& entries = std::get<std::vector<ipam::AuditEntry>>(*answer);
-  co_return !entries.empty() && ends_undoable_write(entries.front().action);
+  const ipam::AuditQuery last{.limit = 1, .revision = revision};
+  const auto entries = co_await read_written_entries(steps, last);
+  co_return !entries || (!entries->empty() && ends_undoable_write(entries->front().action));
 }
 
 // To undo a replayed write, a client needs the revision of the first request.
@@ -202,6 +201,14 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
   if (refusal) co_await steps.refuse(*refusal);
   if (error == nullptr) WriteSteps::warn(steps, warnings);
   co_return decided;
+}
+
+Task<std::optional<std::vector<ipam::AuditEntry>>> read_written_entries(Steps& steps,
+                                                                        ipam::AuditQuery query) {
+  co_await WriteSteps::ask_for_entries(steps, query);
+  auto answer = WriteSteps::take_answer(steps);
+  if (!answer) co_return std::nullopt;
+  co_return std::move(std::get<std::vector<ipam::AuditEntry>>(*answer));
 }
 
 Task<http::Response> propose_and_render(Steps& steps, Write& write) {
