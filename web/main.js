@@ -72,7 +72,7 @@ async function show(changes) {
   }
   const panel = showSheet(wanted, listing);
   /** @type {() => unknown} */
-  const draw = () => isMoved && shown === wanted && showScreen(wanted, changes);
+  const draw = () => isMoved && shown === wanted && showScreen(wanted, changes, listing);
   // After a jump, the user is waiting for the address, so drawing its network must not delay it.
   const showing = Promise.all([isJump ? panel.finally(nextPaint).then(draw, draw) : draw(), panel,
     changes === 'all' && followDefinitions()]);
@@ -100,13 +100,20 @@ function leaveVrf({vrf, view, cidr, sel}, known) {
   // A link without a VRF means the default one, which the user may not be allowed to read.
   if (vrf === 'default' && vrfs.length > 0 && !sel && !(cidr && isNetworkView(view)))
     return location.replace(linkTo({...shown, vrf: vrfs[0].name}));
-  tree.hidden = true;
-  [shown, drawn] = [{...shown}, null]; // The reads in flight must not draw.
+  clearScreen();
   return fill(holder, make('div', {class: 'welcome', role: 'alert'},
       make('h1', {}, `VRF ${vrf} is not available`),
       make('p', {}, 'It does not exist, or you may not read it. Ask an administrator for access.'),
       vrfs.length > 0 && make('a', {class: 'do first',
         href: linkTo({vrf: vrfs[0].name, view: 'net', cidr: ''})}, `Open VRF ${vrfs[0].name}`)));
+}
+
+/** Removes the data that the user may no longer read. */
+function clearScreen() {
+  tree.hidden = true;
+  [shown, drawn] = [{...shown}, null]; // The reads in flight must not draw.
+  fill(holder);
+  void sheet?.show('', '');
 }
 
 /**
@@ -132,13 +139,15 @@ async function followDefinitions() {
 const contextOf = (wanted, changes) =>
   ({place: wanted, changes, actions, isCurrent: () => shown === wanted});
 
-/** @param {Place} wanted @param {Changes | null} changes */
-async function showScreen(wanted, changes) {
+/** @param {Place} wanted @param {Changes | null} changes @param {unknown} listing of the VRFs */
+async function showScreen(wanted, changes, listing) {
   const screen = screenAt(wanted);
   document.title = titleAt(wanted);
-  const [code] = /** @type {[import('./shell/screens.js').Code, unknown]} */ (await Promise.all([
-    screen.module === 'networks/network-page' ? networkPage : screenOf(screen.module),
-    loadDefinitions()]));
+  const isNetworks = screen.module === 'networks/network-page';
+  // The other screens call limitingVrf(), which depends on the number of VRFs.
+  const [code] = /** @type {[import('./shell/screens.js').Code, ...unknown[]]} */ (
+    await Promise.all([isNetworks ? networkPage : screenOf(screen.module), loadDefinitions(),
+      isNetworks || Promise.allSettled([listing])]));
   if (shown !== wanted) return;
   const key = `${listedVrf(wanted)} ${wanted.at}`;
   if (current?.screen !== screen || current.key !== key || !current.element.isConnected) {
@@ -196,6 +205,8 @@ window.addEventListener('unhandledrejection', (event) => {
     event.preventDefault();
     noteMissedRead();
     showRefusal(event.reason);
+  } else {
+    say(`The web UI has failed: ${event.reason}`);
   }
 });
 
@@ -219,8 +230,12 @@ listenToKeys(focusSearch);
 watchHealth();
 void readWho();
 void show(null).finally(() => {
-  followChanges({show, shows, readWho, poll: async () =>
-    current?.code.poll?.(current.element, contextOf(shown, null))});
+  followChanges({show, shows, readWho, deny: (refusal) => {
+    clearScreen();
+    showRefusal(refusal);
+  }, poll: async () =>
+    (current?.element.isConnected ? current.code.poll?.(current.element, contextOf(shown, null)) :
+      undefined)});
   // Preload the code for the address panel, which users usually open next. Safari has no idle
   // callback.
   (window.requestIdleCallback ?? setTimeout)(() => Promise.allSettled([loadSheet()]));

@@ -1,5 +1,6 @@
 // Every action that writes: if a second client changes its target between showing and confirming,
 // that change survives until the user has seen it. A new action needs a row or an exemption.
+// Each action is opened by an impatient user, while responses are slow.
 import {readFileSync, readdirSync} from 'node:fs';
 import {api, check, flow, servers} from './browser.mjs';
 import {checkEqual, dialog, enter, pane, pick, press, upload} from './steps.mjs';
@@ -234,14 +235,48 @@ await flow('every action that writes has a row or an exemption', async () => {
     obsolete: covered.filter((one) => !found.includes(one))}, {uncovered: [], obsolete: []});
 });
 
+/**
+ * Runs in the page. Until a form opens, responses are slow, and the user clicks the action again
+ * and types ahead. `window.faults` lists what has gone wrong.
+ */
+function beImpatient() {
+  const send = window.fetch;
+  const forms = () => document.querySelectorAll('form.edit').length;
+  window.faults = new Set();
+  let isSlow = false;
+  window.fetch = async (...request) => {
+    if (isSlow && forms() === 0) await new Promise((done) => setTimeout(done, 40));
+    return send(...request);
+  };
+  document.addEventListener('click', ({target, isTrusted}) => {
+    const button = target.closest('button[data-writes], [role=menuitem]');
+    if (!isTrusted || !button || forms() > 0) return;
+    isSlow = true;
+    setTimeout(() => {
+      if (forms() > 0) return;
+      if (!document.querySelector('button[aria-busy]')) window.faults.add('nothing looks busy');
+      button.click();
+      for (const key of ['e', 'r', 'n', 'Delete', '?'])
+        document.activeElement.dispatchEvent(
+            new window.KeyboardEvent('keydown', {key, bubbles: true}));
+    });
+  }, true);
+  new window.MutationObserver(() => {
+    if (forms() > 0) isSlow = false;
+    if (forms() > 1) window.faults.add('a second form has opened');
+  }).observe(document.body, {childList: true, subtree: true});
+}
+
 /** Runs a flow that starts in a new plan, with the action's form filled in. */
 async function actionFlow(title, {view, open, values}, act) {
   const plan = await newPlan(view === 'system');
   await flow(title, async (page) => {
+    await page.evaluate(beImpatient);
     await open(page, plan);
     await form(page).waitFor();
     await enter(page.locator('dialog, aside').filter({has: form(page)}), values);
     await act(page, plan);
+    checkEqual(await page.evaluate(() => [...window.faults ?? []]), []);
   }, {hash: `#/vrf/${views[view](plan)}`});
 }
 

@@ -193,7 +193,7 @@ await flow('a token keeps its own role in its VRF if a grant lets it read more',
 if (servers.ways.proxy) {
   await signInBy('proxy');
   await flow('a person without a token has the grants of their groups', async (page) => {
-    await api('grants', {group: 'sales', role: 'allocator', site});
+    const {id} = await api('grants', {group: 'sales', role: 'allocator', site});
     const [cookie] = await page.context().cookies();
     await page.context().addCookies([{...cookie, value: 'bob'}]);
     await until('the node has the grant',
@@ -205,6 +205,13 @@ if (servers.ways.proxy) {
     await page.getByText(/^Your groups: .*sales/).waitFor();
     checkEqual(await cellsOf(page, 'Your grants', 'sales'),
         ['sales', 'allocator', `Site ${site}`, 'default']);
+
+    await goTo(page, `${hashOf(covered)}?sel=10.57.1.9`);
+    await heading(page, '10.57.1.9');
+    await live(page);
+    await api(`grants/${id}`, undefined, 'DELETE');
+    await heading(page, 'Access denied');
+    await sheet(page).waitFor({state: 'hidden'});
   }, {hash: hashOf(covered), isAlone: true});
 }
 

@@ -1,6 +1,6 @@
 // Tests what the web UI does while a response is outstanding, and when it arrives late.
 import {api, check, flow, heading, until} from './browser.mjs';
-import {dialog, pane, submit, visit} from './steps.mjs';
+import {checkEqual, dialog, enter, pane, press, submit, visit} from './steps.mjs';
 
 const cidr = '10.193.0.0/24';
 await api('networks', {cidr, gateway: cidr.replace('0/24', '254')});
@@ -57,6 +57,51 @@ for (const [name, [pattern, start]] of Object.entries(starts)) {
     check(hash.endsWith('/sites'), hash);
   }, options);
 }
+
+await flow('an action that the user has left opens no dialog, and a download locks its button',
+    async (page) => {
+  await heading(page, cidr);
+  const gate = await page.evaluateHandle(holdResponses, /\/networks\/net-\d+$/);
+  await press(pane(page), 'Edit');
+  await visit(page, 'System');
+  const button = page.getByRole('button', {name: 'Export CSV'});
+  await button.waitFor();
+  await gate.evaluate(({open}) => open());
+  await until('all responses have arrived', () => gate.evaluate(({inFlight}) => inFlight === 0));
+  const download = await page.evaluateHandle(() => {
+    const [send, state] = [window.fetch, {count: 0}];
+    window.fetch = (address, request) => (!String(address).includes('/export') ?
+      send(address, request) : ++state.count && Promise.resolve(new window.Response(
+        new window.ReadableStream({start: (stream) => (state.stream = stream)}))));
+    return state;
+  });
+  await button.dblclick();
+  await press(page, 'Add a field');
+  await submit(page, 'Cancel');
+  checkEqual(await download.evaluate(({count, stream}) => stream.error() ?? count), 1);
+  await page.getByText('The download of ipam.csv was interrupted').waitFor();
+}, {...options, notLimited: 'It needs the role admin.'});
+
+await flow('an edit after an unconfirmed save learns that the save succeeded', async (page) => {
+  const panel = page.getByRole('complementary');
+  await press(panel, 'Edit');
+  await enter(panel, {Description: 'first'});
+  await page.route(`**/allocations/${host.id}`, async (route) => {
+    if (!route.request().headers()['idempotency-key']) return route.continue();
+    await route.fetch();
+    return route.abort();
+  });
+  await press(panel, 'Save');
+  await panel.getByText('Retrying').waitFor();
+  await page.clock.setFixedTime(Date.now() + 120_000);
+  await panel.getByText('may or may not have been applied').waitFor();
+  await page.unrouteAll({behavior: 'wait'});
+  await enter(panel, {Description: 'second'});
+  await press(panel, 'Save');
+  await panel.getByText('The first attempt was saved').waitFor();
+  await press(panel, 'Save');
+  await panel.getByRole('definition').getByText('second').waitFor();
+}, {...options, hash: `${options.hash}?sel=${host.ip}`});
 
 await flow('the map has an accessible name while it loads', async (page) => {
   await page.route('**/map?*', () => {});

@@ -95,7 +95,7 @@ await flow('an override does not cover an obstacle that appears after its questi
   await api(`networks/${id}/reservations/${spare.id}`, undefined, 'DELETE');
   await api(`allocations/${(await allocate(20)).id}/release`, {});
   await press(dialog(page), 'Allocate anyway');
-  await alert(dialog(page), 'quarantine');
+  await alert(dialog(page), /quarantine.* \d{4}-\d\d-\d\d \d\d:/);
   checkEqual(await holder(20), null);
   await submit(page, 'Allocate anyway');
   check(await holder(20), 'the address was not allocated');
@@ -184,6 +184,22 @@ await flow('Allocate this address starts empty, and shows all values that it off
   const made = await holder(50);
   checkEqual([made.hostname, made.mac, ...Object.keys(made.metadata ?? {})].filter(Boolean), []);
 }, at(50));
+
+await allocate(55, {tags: ['Old'], owner: 'ops', metadata: {tenant: 'Acme'}});
+await allocate(56);
+await flow('Edit selected clears fields, ignores the case of tags, and counts its changes',
+    async (page) => {
+  for (const said of ['Saved 1 address. 1 address needed no change.', 'Nothing was changed']) {
+    for (const host of [55, 56]) await page.getByLabel(`Select ${ip(host)}`).check();
+    await press(page, 'Edit selected');
+    await enter(dialog(page), {'Remove tags': 'old', Role: ''});
+    for (const name of ['Owner', 'Tenant']) await dialog(page).getByLabel(`Clear ${name}`).check();
+    await submit(page, 'Save');
+    await page.locator('.toast').getByText(said).waitFor();
+  }
+  const {tags, owner, metadata} = await holder(55);
+  checkEqual([tags, owner || '', metadata ?? {}], [[], '', {}]);
+}, {hash: `#/vrf/${vrf}/net/${cidr}?addresses.filter=ip%3D${ip(55)}-56`});
 
 await allocate(60, {ttl: 3600});
 await flow('a lease cannot end in the past, and a duration needs its unit', async (page) => {

@@ -22,6 +22,7 @@ for (let i = 20; i < 40; ++i) await allocate('acme', `10.84.0.${i}`, {hostname: 
 await allocate('globex', '10.84.0.50', {hostname: 'crowd-50', mac});
 await allocate('acme', '10.84.0.51', {hostname: 'same-card', mac});
 await allocate('globex', '10.84.0.3', {hostname: 'twin'});
+await allocate('acme', '10.84.0.60', {hostname: 'crowd'});
 
 const panel = (page) => page.getByRole('complementary');
 const options = (page) => page.getByRole('listbox').getByRole('option');
@@ -40,6 +41,17 @@ await flow("the search lists the current VRF's matches first", async (page) => {
   await panel(page).getByRole('definition').getByText('globex').waitFor();
   await page.goto(`${url}/#/vrf/globex/search?q=crowd`);
   await pane(page).locator('.object').first().getByText('crowd-50', {exact: true}).waitFor();
+
+  // The exact hostname is the newest of its matches.
+  await page.goto(`${url}/#/vrf/acme/networks`);
+  await search(page, 'crowd');
+  await page.keyboard.press('Enter');
+  await heading(page, '10.84.0.60');
+  // Enter must not open the result of the same text in the previous VRF.
+  await page.goto(`${url}/#/vrf/globex/networks`);
+  await search(page, 'crowd');
+  await page.keyboard.press('Enter');
+  await heading(page, '10.84.0.50');
 }, {...at(`net/${cidr}`), notLimited: 'It needs two VRFs.'});
 
 await flow('the panel, its dialogs and their messages name the VRF', async (page) => {

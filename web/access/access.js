@@ -1,6 +1,6 @@
 // Grants and tokens: their cards on the System screen, and the forms that add and remove them.
 import {commandLine, read, screenOf, serverWord, write} from '../core/api.js';
-import {copy, localTime, make} from '../core/elements.js';
+import {copy, localTime, make, perform} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {actionButton, card, menuButton, pairs, siteLink, tenantLink} from '../core/widgets.js';
 
@@ -177,12 +177,12 @@ export function showSecret(/** @type {{name: string, secret: string}} */ {name, 
  * @param {() => Promise<void>} again reloads that list
  */
 export const revokeButton = (path, {id, name}, again) =>
-  make('button', {class: 'plain', 'data-id': id, onclick: async () => {
+  make('button', {class: 'plain', 'data-id': id, onclick: () => perform(null, async () => {
     const done = await ask(`Revoke ${name}`, 'Revoke', [],
         (_, once) => write('DELETE', `${path}/${id}`, undefined, once), {isDanger: true,
           writes: true, text: 'Clients that use this token will lose access immediately.'});
     if (done) await again();
-  }}, 'Revoke');
+  })}, 'Revoke');
 
 /** @param {import('../forms/dialogs.js').Values} values */
 function tokenPreview({role, vrfs, groups}) {

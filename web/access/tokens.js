@@ -45,7 +45,7 @@ export async function show(element) {
   /** @type {{data: Api.Caller}} */
   const {data: {user, credential}} = await read('whoami');
   const header = pageHeader({title: 'Personal tokens',
-    primary: credential === 'session' && {text: 'New token', act: create}});
+    primary: credential === 'session' && {text: 'New token', opens: 'dialog', act: create}});
   if (!credential)
     return fill(element, header, make('p', {}, 'Personal tokens are available only to people who ' +
       'have signed in with a company account.'));

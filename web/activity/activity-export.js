@@ -5,18 +5,19 @@ import {say} from '../core/elements.js';
 const {exportedMax, saveRows} = await screenOf('table/table-tools');
 
 const pageSize = 1000; // the maximum page size of GET /history
-const header = ['time', 'user', 'action', 'object', 'details', 'changes', 'message', 'revision'];
+const header = ['time', 'user', 'action', 'object', 'details', 'changes', 'message', 'revision',
+  'vrf'];
 
 const valueOf = (/** @type {unknown} */ value) => String(value ?? '') || '(empty)';
 
 /** @param {Api.HistoryItem} entry */
 function lineOf({timestamp, user, action, name, resource, details, changes, message, revision,
-  predecessor: former}) {
+  vrf = '', predecessor: former}) {
   const fields = former ?
     [`${former.cause === 'move' ? 'moved' : 'restored'} from ${former.name ?? former.resource}`] :
     changes?.map((one) => `${one.field}: ${valueOf(one.old)} → ${valueOf(one.new)}`);
   return [timestamp, user, action, name || resource, details ?? '',
-    fields?.join('; ') ?? '(no longer kept)', message ?? '', String(revision)];
+    fields?.join('; ') ?? '(no longer kept)', message ?? '', String(revision), vrf];
 }
 
 /**

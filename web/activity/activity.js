@@ -5,8 +5,9 @@ import {fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {earlierTimeAction, exportButton, pageHeader} from '../core/widgets.js';
 
-const [{showChanges, showFailure, showInstead, withoutRenewals}, {allocationsOfHost, isId, nameOfId,
-  nounOfId}] = await Promise.all([screenOf('activity/changes'), screenOf('core/names')]);
+const [{inScope, showChanges, showFailure, showInstead, withoutRenewals},
+  {allocationsOfHost, isId, nameOfId, nounOfId}] =
+  await Promise.all([screenOf('activity/changes'), screenOf('core/names')]);
 
 const namesakesMax = 6; // the maximum number of allocations that are read for one hostname
 const candidatesMax = 1000;
@@ -18,15 +19,14 @@ const examinedMax = 5000;
  * Returns the history filter for an ID, an address, a CIDR, or a term such as `site=Leeds`. Returns
  * null for any other text.
  * @param {string} text
- * @param {string} vrf
  */
-function filterFor(text, vrf) {
+function filterFor(text) {
   if (/^alloc-\d+$/.test(text)) return {resource: text, host: 'true'};
   if (!text || /^(net|res|vrf|vlan|label|field|token|node)-\d+$/.test(text))
     return {resource: text};
-  if (parseAddress(text)) return {ip: text, vrf, enclosing: 'true'};
+  if (parseAddress(text)) return {ip: text, enclosing: 'true'};
   const prefix = parsePrefix(text);
-  if (prefix) return {within: formatPrefix(prefix), vrf};
+  if (prefix) return {within: formatPrefix(prefix)};
   const [, kind, name] = /^(site|tenant)[= ](.+)$/i.exec(text) ?? [];
   if (kind) return {[kind.toLowerCase()]: name.replace(/^"(.*)"$/, '$1')};
   return null;
@@ -108,14 +108,11 @@ async function userNamed(text) {
  * is null if there is none.
  * @param {import('../core/place.js').Place} place
  */
-async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
-  const filter = filterFor(about, vrf);
+async function queryFor({vrf, cidr: about, by, q, from, to}) {
+  const filter = filterFor(about);
   const [[newest, ...earlier], actor] =
     await Promise.all([filter ? [] : hostsNamed(about, vrf), userNamed(by)]);
-  // `until` is exclusive. It is therefore set just after the last day, or just after the time of a
-  // point-in-time view.
-  const end = Math.min(startOf(to, 1) || Infinity, Date.parse(at) + 1 || Infinity);
-  const [since, until] = [startOf(from), end].map((time) =>
+  const [since, until] = [startOf(from), startOf(to, 1)].map((time) =>
     (Number.isFinite(time) ? new Date(time).toISOString() : undefined));
   const own = earlier.length > 0 ? (await allocationsOfHost(newest.id)).all : [];
   return {earlier: earlier.filter(({id}) => !own.includes(id)), query: filter || newest ?
@@ -126,7 +123,7 @@ async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
 async function exportShown(format) {
   const [{query}, {exportChanges}] =
     await Promise.all([queryFor(place()), screenOf('activity/activity-export')]);
-  if (query) await exportChanges(query, format);
+  if (query) await exportChanges(inScope(query), format);
 }
 
 /** Builds the filter form. Each input is named after the URL parameter that it sets. */
@@ -185,5 +182,5 @@ export function showHistory(element, {id, cidr}) {
   if (!element.firstChild)
     element.append(make('p', {class: 'history-tools small'}, make('a', {}, 'Filter and export')));
   element.querySelector('a')?.setAttribute('href', linkTo({view: 'activity', cidr}));
-  return showChanges(element, {resource: id}, {at: place().at});
+  return showChanges(element, {resource: id});
 }

@@ -3,10 +3,10 @@
 import {Refusal, hasSeveralRoles, isPast, read, readNext, reload, screenOf, write}
   from '../core/api.js';
 import {attributeName, labelOf} from '../core/custom-fields.js';
-import {counted, duration, fill, icon, localTime, make, unbroken}
+import {counted, duration, fill, icon, localTime, make, unbroken, withLocalTimes}
   from '../core/elements.js';
-import {hasSeveralVrfs, linkTo} from '../core/place.js';
-import {timeAgo, withLinks} from '../core/widgets.js';
+import {hasSeveralVrfs, limitingVrf, linkTo, listedVrf, place} from '../core/place.js';
+import {timeAgo, vrfTag, withLinks} from '../core/widgets.js';
 
 const [{ask, previewUndo, undoWarnings, warningLines}, {ago, numberText, quiet, setPermission},
   {briefAllocation, movedHolder, withoutFields, withoutNewId, withoutSuccessor},
@@ -56,6 +56,20 @@ const isMain = (/** @type {{name: string}} */ {name}) =>
   /^(network_split|network_merged|label_updated)$/.test(name);
 
 /** @typedef {Api.HistoryItem & {isRename?: boolean}} Item */
+
+/**
+ * Limits a query to the VRF and the time in view. One object has its complete history in any VRF.
+ * @param {import('../core/api.js').Query} query
+ * @returns {import('../core/api.js').Query}
+ */
+export function inScope(query) {
+  const vrf = query.resource ? '' : limitingVrf();
+  // `until` is exclusive, and the time in view is included.
+  const end = Math.min(Date.parse(String(query.until)) || Infinity,
+      Date.parse(place().at) + 1 || Infinity);
+  return {...query, vrf, shared: vrf && 'true',
+    until: Number.isFinite(end) ? new Date(end).toISOString() : ''};
+}
 
 /** Returns an element that shows the name of an object as soon as it is known. */
 function nameLater(/** @type {string} */ id) {
@@ -112,7 +126,7 @@ function plainSentence({action, name, changes}) {
  */
 function sentence(entry, isBrief = false) {
   const {action, name, resource, details, changes} = entry;
-  let text = details || plainSentence(entry);
+  let text = details ? withLocalTimes(details) : plainSentence(entry);
   if (entry.successor) text = withoutSuccessor(text);
   if (entry.predecessor?.cause === 'undo') text = text.replace(/^Allocated/, 'Restored');
   if (isBrief && resource.startsWith('alloc-')) text = briefAllocation(text);
@@ -239,7 +253,7 @@ async function explainConflicts(conflicts) {
   return Promise.all([...groups.values()].map(async (group) => {
     const [{revision, fields}] = group;
     const [later] = revision ? (await read('history', {revision, limit: 1})).data : [];
-    if (!later) return group.map((one) => [one.summary]);
+    if (!later) return group.map((one) => [withLocalTimes(one.summary)]);
     const labels = fields.map((field) => attributeName(undefined, field));
     const names = group.map(({name}) => name).join(', ');
     return [[`${names} ${group.length > 1 ? 'were' : 'was'} changed again` +
@@ -277,14 +291,21 @@ const entriesOf = async (revision) =>
   (await read('history', {revision, objects: 'true', limit: entriesPageSize})).data;
 
 /** Names the VRFs in which a write has changed something. @param {Api.Count} revision */
-async function vrfsOfWrite(revision) {
+async function vrfsOfWrite(revision, query = {}) {
   if (!hasSeveralVrfs()) return '';
-  /** @type {[Api.HistoryItem[], {data: Api.Vrf[]}]} */
-  const [entries, {data: vrfs}] = await Promise.all([entriesOf(revision), read('vrfs')]);
-  const ids = entries.flatMap(({network, before, after}) =>
-    [network, before, after].map((/** @type {any} */ one) => one?.vrf_id));
-  return vrfs.filter(({id}) => ids.includes(id)).map(({name}) => name).join(', ');
+  /** @type {Item[]} */
+  const entries = (await read('history', {...query, revision, limit: entriesPageSize})).data;
+  return [...new Set(entries.flatMap(({vrf}) => vrf ?? []))].sort().join(', ');
 }
+
+/** Names the VRF of an entry, unless it is the one in view. @param {Item} entry */
+function vrfOfEntry({kind, vrf}, /** @type {import('../core/api.js').Query} */ query) {
+  if (vrf) return vrf !== listedVrf() && vrfTag(vrf);
+  return !query.resource && ['network', 'allocation', 'reservation'].includes(kind ?? '') &&
+    vrfTag('unknown');
+}
+
+const undoneMark = () => make('span', {class: 'quiet small', 'data-undone': true}, 'Undone');
 
 /**
  * Lists everything that the undo of a write would change, and asks for confirmation.
@@ -325,7 +346,9 @@ async function undo(shown, verb) {
       (_, once) => write('POST', path, body, once), {subtitle, vrf, isDanger: body.force,
         said: () => (count > 1 ? `${counted(count, 'change')} were undone.` :
           'The change was undone.'), text: outlook});
-  if (done) await reload();
+  if (!done) return;
+  document.querySelector(`[data-revision="${shown.revision}"] .revert`)?.replaceWith(undoneMark());
+  await reload();
 }
 
 /** @param {Item} item @param {boolean} isWhole whether the item covers the complete write */
@@ -383,12 +406,21 @@ function expander({revision, count = 1}, query) {
     const answer = await read('history', {...query, revision, limit: entriesPageSize});
     fill(list);
     appendPage(list, answer, (entry) => make('li', {class: 'what'},
-        make('span', {}, ...sentence(entry)), ...differences(entry)),
+        make('span', {}, ...sentence(entry), vrfOfEntry(entry, query)), ...differences(entry)),
     (more) => make('li', {}, more));
   };
   const button = make('button', {class: 'plain expand', 'aria-expanded': 'false', onclick: toggle},
       icon('right'), `${numberText(count)} entries`);
   return [button, list];
+}
+
+/** @param {Item} item @param {import('../core/api.js').Query} query */
+function undoOffer(item, query) {
+  if (item.undone) return undoneMark();
+  // Few writes span VRFs, so that filter is not worth a request for each single change.
+  const isWhole =
+    !partialFilters.some((name) => query[name] && (Number(item.count) > 1 || name !== 'vrf'));
+  return item.undoable && undoButton(item, isWhole);
 }
 
 /** @param {Item} item @param {import('../core/api.js').Query} query @param {boolean} isBrief */
@@ -399,21 +431,22 @@ function row(item, query, isBrief) {
     make('div', {class: name, role: 'cell'}, ...children);
   const isGroup = Number(item.count ?? 1) > 1;
   const text = make('span', {}, ...summary(item, isBrief));
+  const vrfs = make('span', {}, vrfOfEntry(item, query));
   if (isGroup)
     void withMainEntry(item, query).then((named) =>
       named !== item && fill(text, ...summary((item = named), isBrief)));
+  if (isGroup && !query.vrf && !query.resource)
+    void vrfsOfWrite(item.revision, query).then((names) => names && fill(vrfs, vrfTag(names)));
   const [button, entries] = isGroup && !isBrief ? expander(item, query) : [];
   const isUpdate = item.action.endsWith('_updated');
-  // Few writes span VRFs, so that filter is not worth a request for each single change.
-  const isWhole = !partialFilters.some((name) => query[name] && (isGroup || name !== 'vrf'));
   return make('div', {class: 'entry', role: 'row', 'data-revision': item.revision},
       cell('when quiet', isBrief ? ago(timestamp) : localTime(timestamp)),
       cell('by', make('a', {class: 'quiet', title: `Show the changes by ${user}`,
         href: linkTo({view: 'activity', cidr: '', by: user})}, user)),
-      cell('what', text, ...(isGroup || (isBrief && !isUpdate) ? [] : differences(item)), button,
-          entries),
+      cell('what', make('span', {}, text, vrfs),
+          ...(isGroup || (isBrief && !isUpdate) ? [] : differences(item)), button, entries),
       cell('why', message && withLinks(message)),
-      cell('end', item.undoable && !isBrief && !isPast() && undoButton(item, isWhole)));
+      cell('end', !isBrief && !isPast() && undoOffer(item, query)));
 }
 
 /** Replaces the list of changes with a message. @param {Element} element @param {string} text */
@@ -435,16 +468,15 @@ export function showFailure(/** @type {Element} */ element, /** @type {unknown} 
  * already shown stay in place, so an expanded write stays open.
  * @param {Element} element
  * @param {import('../core/api.js').Query} query
- * @param {{at?: string, limit?: number}} options `at` hides later changes. `limit` selects the
- *   short form of the list that cards use, which has no renewals and no Undo.
+ * @param {{limit?: number}} options `limit` selects the short form of the list that cards use,
+ *   which has no renewals and no Undo.
  */
-export async function showChanges(element, query, {at = '', limit} = {}) {
-  if (limit) query = {...query, ...withoutRenewals};
-  const key = JSON.stringify([query, at]);
+export async function showChanges(element, query, {limit} = {}) {
+  query = inScope(limit ? {...query, ...withoutRenewals} : query);
+  const key = JSON.stringify(query);
   element.setAttribute('data-wanted', key);
-  const until = at && new Date(Date.parse(at) + 1).toISOString(); // The time `at` is included.
   /** @type {import('../core/api.js').Answer<Item[]>} */
-  const answer = await read('history', {until, ...query, limit: limit ?? pageSize, group: 'write'})
+  const answer = await read('history', {...query, limit: limit ?? pageSize, group: 'write'})
       .catch((error) => {
         if (element.getAttribute('data-wanted') !== key) throw error;
         return showFailure(element, error);
@@ -455,6 +487,11 @@ export async function showChanges(element, query, {at = '', limit} = {}) {
   const newest = old?.querySelector('[data-revision]')?.getAttribute('data-revision');
   const known = answer.data.findIndex(({revision}) => String(revision) === newest);
   if (old?.getAttribute('data-query') === key && known >= 0) {
+    for (const item of limit || isPast() ? [] : answer.data.slice(known)) {
+      const end = old.querySelector(`[data-revision="${item.revision}"] .end`);
+      if (end && Boolean(item.undone) !== Boolean(end.querySelector('[data-undone]')))
+        fill(end, undoOffer(item, query));
+    }
     old.prepend(...answer.data.slice(0, known).map(draw));
     while (limit && old.children.length > limit) old.lastChild?.remove();
     return;

@@ -3,7 +3,7 @@
 import {isPast, missingRole, permissionIn, read, screenOf} from '../core/api.js';
 import {customField, customFields, fieldEntries, fieldLabel, inheritedFields, isInvalid, labelOf,
   metadataValue, valueText} from '../core/custom-fields.js';
-import {copy, fill, hostName, localTime, make, reservationName, tagList, vacatedCause}
+import {copy, endAction, fill, hostName, localTime, make, reservationName, tagList, vacatedCause}
   from '../core/elements.js';
 import {go, place} from '../core/place.js';
 import {actionButton, iconButton, leaseLeft, menuButton, networkLink, pairs, siteLink, tenantLink,
@@ -78,6 +78,7 @@ export class Sheet extends Panel {
     /** The role that can change the allocation. @type {import('../core/api.js').Need} */
     this.needs = 'allocator';
     this.vrf = '';
+    this.at = '';
     this.related = new Related();
     /** The section that the form replaces while the address is edited. */
     this.body = make('section');
@@ -96,11 +97,13 @@ export class Sheet extends Panel {
    * @param {string} ip the address to show, or an empty string to close the panel
    */
   async show(vrf, ip) {
-    const isNew = ip !== this.ip || vrf !== this.vrf;
-    // The host of another VRF must not pass for this one's while that is being read.
-    if (!ip || vrf !== this.vrf) this.setOpen(false);
-    this.vrf = vrf;
-    this.ip = ip;
+    const {at} = place();
+    const isOtherScope = vrf !== this.vrf || at !== this.at;
+    const isNew = ip !== this.ip || isOtherScope;
+    // The host of another VRF or time must not pass for this one's while that is being read.
+    if (!ip || isOtherScope) this.setOpen(false);
+    Object.assign(this, {vrf, ip, at});
+    const isLeft = () => this.ip !== ip || this.vrf !== vrf || this.at !== at;
     if (isNew) {
       this.isEdited = false;
       this.closeMenu();
@@ -111,11 +114,11 @@ export class Sheet extends Panel {
     const discovery =
       data.observation && !isPast() ? await screenOf('addresses/observations') : null;
     const permission = await permissionIn(data.network);
-    if (this.ip !== ip || this.vrf !== vrf) return;
+    if (isLeft()) return;
     this.element.dataset.permission = permission;
     const isProtected =
       data.allocation && await forms.findProtected([data.allocation], this.element);
-    if (this.ip !== ip || this.vrf !== vrf) return;
+    if (isLeft()) return;
     this.needs = isProtected ? 'editor' : 'allocator';
     const changed = async () => {
       await unlessKept(this.element, () => (this.isEdited = false));
@@ -274,6 +277,7 @@ export class Sheet extends Panel {
   async edit() {
     if (!this.allocation || this.isEdited) return;
     const version = await read(`allocations/${this.allocation.id}`);
+    if (!endAction()) return;
     this.isEdited = true;
     this.editedId = version.data.id;
     const form = forms.allocationForm(version, async (result) => {

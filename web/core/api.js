@@ -1,5 +1,6 @@
 // Sends API requests to the server that served the web UI, and loads screen modules on demand.
 import {contains, parsePrefix} from './addresses.js';
+import {withLocalTimes} from './elements.js';
 
 /**
  * @template [Data=any]
@@ -424,8 +425,9 @@ function refusalOf(response, text) {
   if (response.type === 'opaqueredirect' || (response.status === 401 && !isOurs))
     return new Refusal(403, 'SIGNED_OUT', 'You are signed out. Reload the page to sign in.');
   const problem = isOurs ? JSON.parse(text) : {};
-  return new Refusal(response.status, problem.reason ?? '', problem.summary || problem.detail ||
-      response.statusText || `The request failed with HTTP status ${response.status}.`, problem);
+  const message = problem.summary || problem.detail || response.statusText ||
+    `The request failed with HTTP status ${response.status}.`;
+  return new Refusal(response.status, problem.reason ?? '', withLocalTimes(message), problem);
 }
 
 /**
@@ -459,7 +461,9 @@ async function send(method, path, headers, body, signal, sender = ask) {
         header('X-Ipam-Warning-Reason')?.split(',').map((one) => one.trim().split('=')) ?? []),
     warnings: [...(header('Warning') ?? '').matchAll(/"((?:\\.|[^"\\])*)"/g)]
         .map(([, one]) => one.replace(/\\(?:u([\da-f]{4})|(.))/g,
-            (_, code, plain) => plain ?? String.fromCharCode(parseInt(code, 16))))};
+            (_, code, plain) => plain ?? String.fromCharCode(parseInt(code, 16))))
+        .map(withLocalTimes)};
+  if (typeof data?.warnings?.[0] === 'string') data.warnings = data.warnings.map(withLocalTimes);
   return withNames(answer, `${answer.warnings} ${data?.warnings}`, path, body);
 }
 
@@ -567,8 +571,11 @@ export async function download(method, path, name, body) {
   const response = await ask(method, path, {}, body).catch(() => {
     throw noAnswer();
   });
-  if (!response.ok) throw refusalOf(response, await response.text());
-  saveFile(await response.blob(), name);
+  const file = await response.blob().catch(() => {
+    throw new Refusal(0, 'NO_ANSWER', `The download of ${name} was interrupted. Try again.`);
+  });
+  if (!response.ok) throw refusalOf(response, await file.text());
+  saveFile(file, name);
 }
 
 /**
@@ -591,11 +598,14 @@ export function saveFile(blob, name) {
  * @param {string} path
  * @param {unknown} body
  * @param {{key: string, etag?: string | null, again?: () => void, message?: string,
- *   sending?: () => void, applied?: (answer: Answer) => void}} options Without a key, the request
- *   is sent once. `again` is called before each retry, and `applied` is called after success.
- *   `sending` is called before each attempt, and throws to prevent it. The history keeps `message`.
+ *   sending?: (repeat: () => Promise<Answer>) => void, applied?: (answer: Answer) => void}} options
+ *   Without a key, the request is sent once. `again` is called before each retry, and `applied` is
+ *   called after success. `sending` is called before each attempt, and throws to prevent it. The
+ *   history keeps `message`.
  */
 export async function write(method, path, body, {key, etag, again, sending, applied, message}) {
+  if (moment)
+    throw new Refusal(409, '', 'An earlier time is read-only. Return to current data first.');
   /** @type {Record<string, string>} */
   const headers = key ? {'Idempotency-Key': key} : {};
   if (etag) headers['If-Match'] = etag;
@@ -603,11 +613,12 @@ export async function write(method, path, body, {key, etag, again, sending, appl
   const isFile = body instanceof Blob;
   if (body) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json';
   const content = isFile ? body : JSON.stringify(body);
+  const attempt = () => send(method, path, headers, content);
   const end = Date.now() + retrySeconds * 1000;
   for (let pause = 200; ; pause = Math.min(2 * pause, 3000)) {
     try {
-      sending?.();
-      const answer = await send(method, path, headers, content);
+      sending?.(attempt);
+      const answer = await attempt();
       applied?.(answer);
       return answer;
     } catch (error) {

@@ -1,5 +1,6 @@
 // Helpers that build DOM elements. Strings always become text nodes, so user input is never parsed
 // as markup and does not need escaping.
+import {viewKey} from './place.js';
 
 /** @typedef {Node | string | null | undefined | false} Child */
 
@@ -8,7 +9,8 @@
  * @template {keyof HTMLElementTagNameMap} Tag
  * @param {Tag} tag
  * @param {Record<string, any>} attributes `onclick` and the like are listeners; `style` is an
- *   object of CSS properties. Attributes that are null, undefined or false are omitted.
+ *   object of CSS properties. Attributes that are null, undefined or false are omitted. The
+ *   `onclick` of a button with `data-writes` goes through perform().
  * @param {Child[]} children
  * @returns {HTMLElementTagNameMap[Tag]}
  */
@@ -16,7 +18,9 @@ export function make(tag, attributes = {}, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (value === null || value === undefined || value === false) continue;
-    if (typeof value === 'function') element.addEventListener(name.slice(2), value);
+    if (name === 'onclick' && attributes['data-writes'])
+      element.addEventListener('click', () => perform(element, value));
+    else if (typeof value === 'function') element.addEventListener(name.slice(2), value);
     else if (name === 'style')
       for (const [property, text] of Object.entries(value))
         element.style.setProperty(property, text);
@@ -39,6 +43,60 @@ export function fill(element, ...children) {
   for (const child of [...element.childNodes]) if (child !== menu) child.remove();
   menu.before(...wanted);
 }
+
+/**
+ * The action whose dialog has not opened yet. `view` is empty if the user has pressed Escape.
+ * @type {{control: Element | null, view: string, isStarting: boolean} | null}
+ */
+let pending = null;
+
+export const isActionPending = () => pending !== null;
+
+/**
+ * Runs an action that writes or opens a dialog, unless another one is pending. Its control looks
+ * busy until the dialog opens or the action ends.
+ * @param {Element | null} control
+ * @param {() => unknown} act may call perform() again before it waits for anything
+ */
+export async function perform(control, act) {
+  if (pending) return void (pending.isStarting && await act());
+  const own = {control, view: viewKey(), isStarting: true};
+  pending = own;
+  control?.setAttribute('aria-busy', 'true');
+  try {
+    const result = act();
+    own.isStarting = false;
+    await result;
+  } finally {
+    if (pending === own) endAction();
+  }
+}
+
+/** Ends the pending action. Returns false if the user has left it, so that no form may open. */
+export function endAction() {
+  const isWanted = !pending || pending.view === viewKey();
+  pending?.control?.removeAttribute('aria-busy');
+  pending = null;
+  return isWanted;
+}
+
+window.addEventListener('keydown', ({key}) => key === 'Escape' && pending && (pending.view = ''),
+    true);
+
+/** Runs a download, which locks only its own button. @type {typeof perform} */
+async function performDownload(control, act) {
+  if (control?.ariaBusy) return;
+  control?.setAttribute('aria-busy', 'true');
+  try {
+    await act();
+  } finally {
+    control?.removeAttribute('aria-busy');
+  }
+}
+
+/** @param {Element} control @param {import('./widgets.js').Action} action */
+export const runAction = (control, {act, needs, opens = needs && 'dialog'}) =>
+  (!opens ? act() : (opens === 'file' ? performDownload : perform)(control, act));
 
 const ring = 'M2 8a6 6 0 1 0 12 0A6 6 0 0 0 2 8';
 const paths = {
@@ -120,8 +178,8 @@ export const counted = (count, noun) =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
 /** Makes a sentence of a server's message. A leading name, such as state.db, keeps its case. */
-export const sentence = (/** @type {string} */ text) =>
-  text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()).replace(/\.?$/, '.');
+export const sentence = (/** @type {string} */ text) => withLocalTimes(text)
+    .replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()).replace(/\.?$/, '.');
 
 /** Keeps names such as web-01.example.com on one line if they fit. @param {string} text */
 export const unbroken = (text) => text.split(/(\b\w+-[\w.-]*\w[.,?]?)/).map(
@@ -221,6 +279,11 @@ export function localTime(text) {
   return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
       .replace('T', ' ');
 }
+
+/** Shows the times in a server's message like all others, except in quotations and examples. */
+export const withLocalTimes = (/** @type {string} */ text) => text.replace(
+    /"[^"]*"|`[^`]*`|such as \S+|\b(\d{4}-\d\d-\d\dT[\d:.]+Z)/g,
+    (all, time) => (Date.parse(time) ? localTime(time) : all));
 
 /** Formats the remaining time of a lease, such as "42 min", "1 h 10 min" or "6 d 3 h". */
 export function timeLeft(/** @type {string} */ end, /** @type {number} */ now) {

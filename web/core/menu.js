@@ -1,6 +1,6 @@
 // The popup of a menu button.
 import {isPast, missingRole, whyDisabled} from './api.js';
-import {icon, make} from './elements.js';
+import {icon, make, runAction} from './elements.js';
 
 /** @typedef {import('./widgets.js').Action} Action */
 
@@ -19,13 +19,14 @@ export function openMenu(button, actions) {
     menu.hidePopover();
     (button.isConnected ? button : namesakes()[position])?.focus();
   };
-  const item = (/** @type {Action} */ {text, act, needs, icon: name, key, isDanger}) => {
+  const item = (/** @type {Action} */ action) => {
+    const {text, needs, icon: name, key, isDanger} = action;
     const reason = needs && whyDisabled(needs, button);
     return make('button', {type: 'button', role: 'menuitem', class: isDanger && 'bad',
       'aria-disabled': reason ? 'true' : null, title: reason || null, onclick: () => {
         if (reason) return;
         close();
-        act();
+        runAction(button, action);
       }}, name && icon(name), text,
     key && make('kbd', {class: 'push', 'aria-hidden': 'true'}, key));
   };

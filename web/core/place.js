@@ -40,6 +40,9 @@ let vrfCount = 0;
 export const setVrfCount = (/** @type {number} */ count) => void (vrfCount = count);
 export const hasSeveralVrfs = () => vrfCount > 1;
 
+/** Like listedVrf(), for data that also has parts without a VRF. The only VRF is no limit. */
+export const limitingVrf = () => (hasSeveralVrfs() ? listedVrf() : '');
+
 /** @param {string} text */
 function decoded(text) {
   try {
@@ -104,6 +107,9 @@ export function linkTo(change) {
 
 export const go = (/** @type {Partial<Place>} */ change) => void (location.hash = linkTo(change));
 
+/** Identifies what is in view, apart from the state of its tables. */
+export const viewKey = ({sel, at} = place()) => `${location.hash.split('?')[0]} ${sel} ${at}`;
+
 let navigations = 0;
 
 /**
@@ -112,7 +118,7 @@ let navigations = 0;
  */
 export function beginNavigation() {
   ++navigations;
-  const state = () => `${navigations} ${location.hash.split('?')[0]} ${place().sel}`;
+  const state = () => `${navigations} ${viewKey()}`;
   const before = state();
   return () => state() === before;
 }

@@ -1,6 +1,6 @@
 // The building blocks that screens share: page headers, menus, facts, cards, states and links.
 import {screenOf, shownTime} from './api.js';
-import {counted, icon, localTime, make, timeLeft} from './elements.js';
+import {counted, icon, localTime, make, runAction, timeLeft} from './elements.js';
 import {openMenu} from './menu.js';
 import {go, hasSeveralVrfs, linkTo, place} from './place.js';
 
@@ -12,6 +12,7 @@ import {go, hasSeveralVrfs, linkTo, place} from './place.js';
  * @property {() => unknown} act
  * @property {import('./api.js').Need} [needs] the role that the action requires, if it writes
  * @property {import('./api.js').Position} [position] of the network that a button adds
+ * @property {'dialog' | 'file'} [opens] what the user waits for, if the action does not write
  * @property {Icon} [icon]
  * @property {string} [key] its keyboard shortcut
  * @property {boolean} [isDanger]
@@ -24,10 +25,15 @@ const leaseTickMs = 10_000;
 const isPhone = () => matchMedia('(max-width: 800px)').matches;
 
 /** @param {Action} action */
-export const actionButton = ({text, act, needs, position, icon: name, key}, className = 'do') =>
-  make('button', {type: 'button', class: className, 'data-writes': needs, onclick: () => act(),
-    'data-position': position && JSON.stringify(position), 'aria-keyshortcuts': key,
+export function actionButton(action, className = 'do') {
+  const {text, needs, position, icon: name, key} = action;
+  /** @type {HTMLButtonElement} */
+  const button = make('button', {type: 'button', class: className, 'data-writes': needs,
+    onclick: () => runAction(button, action), 'aria-keyshortcuts': key,
+    'data-position': position && JSON.stringify(position),
     title: key && `Shortcut: ${key}`}, name && icon(name), text);
+  return button;
+}
 
 /** @param {Icon} name @param {string} label @param {(event: Event) => unknown} onclick */
 export const iconButton = (name, label, onclick, className = 'plain') => make('button',
@@ -59,8 +65,8 @@ export function menuButton(actions, label = 'More actions', className = 'do') {
 
 /** @param {(format: 'xlsx' | 'csv') => unknown} save */
 export function exportButton(save, className = 'do') {
-  const button = menuButton([{text: 'Excel workbook', act: () => save('xlsx')},
-    {text: 'CSV file', act: () => save('csv')}], 'Export', className);
+  const button = menuButton([{text: 'Excel workbook', opens: 'file', act: () => save('xlsx')},
+    {text: 'CSV file', opens: 'file', act: () => save('csv')}], 'Export', className);
   button.querySelector('svg')?.replaceWith(icon('save'));
   return button;
 }
@@ -95,14 +101,17 @@ export const importAction = ({vrf, changed}) => ({text: 'Import', icon: 'load', 
   act: async () => (await screenOf('import/import')).importText(vrf(), changed)});
 
 /** @type {Action} */
-export const earlierTimeAction = {text: 'View an earlier time', icon: 'clock', act: async () => {
+export const earlierTimeAction =
+  {text: 'View an earlier time', icon: 'clock', opens: 'dialog', act: askForTime};
+
+async function askForTime() {
   const {ask} = await screenOf('forms/dialogs');
   const time = await ask('View an earlier time', 'View', [{name: 'at', label: 'As of',
     type: 'datetime-local', value: place().at && localTime(place().at).slice(0, 16)}],
   async ({at}) => at,
   {vrf: '', text: 'Enter a time in your time zone, or leave it empty for current data.'});
   if (time !== null) go({at: time && new Date(time).toISOString().replace('.000', '')});
-}};
+}
 
 /**
  * Each entry has a label, a value and an optional class.

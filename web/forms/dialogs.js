@@ -2,7 +2,7 @@
 // after a double click or a lost response. It shows errors inside the form, and offers Undo after a
 // success.
 import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from '../core/api.js';
-import {fill, icon, linked, make, say, unbroken} from '../core/elements.js';
+import {endAction, fill, icon, linked, make, say, unbroken} from '../core/elements.js';
 import {linkTo, place, vrfInView, vrfsOf} from '../core/place.js';
 import {vrfTag} from '../core/widgets.js';
 
@@ -23,7 +23,7 @@ const namedMax = 4; // "More options" names at most this many fields.
  * @property {string | null} [etag]
  * @property {string} [message]
  * @property {() => void} again
- * @property {() => void} sending
+ * @property {(repeat: Repeat) => void} sending
  * @property {(answer: import('../core/api.js').Answer) => void} applied
  * @property {Set<string>} accepted the reasons of the objections that `act` has just thrown again,
  *   and that the user had overridden
@@ -34,6 +34,7 @@ const namedMax = 4; // "More options" names at most this many fields.
  *
  * @typedef {Pick<import('../core/api.js').Answer, 'warnings' | 'warningReasons'> &
  *   {data?: unknown}} Warnings
+ * @typedef {() => Promise<import('../core/api.js').Answer>} Repeat sends a request again
  * @typedef {{data: any, etag: string | null}} Version
  */
 
@@ -128,7 +129,7 @@ export const dryRunWarnings = (method, path, body, etag) =>
  * @param {string} warning
  * @param {string} result of the dry run, as JSON
  */
-const lastingPartOf = (warning, result) => warning.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '')
+const lastingPartOf = (warning, result) => warning.replace(/\d{4}-\d\d-\d\d [\d:]{8}/g, '')
     .replace(/[\da-f.:]*[\da-f]/g,
         (word) => (/[.:]/.test(word) && result.includes(`ip":"${word}"`) ? '' : word));
 
@@ -158,10 +159,11 @@ const needsForce = (/** @type {unknown} */ error) =>
   error instanceof Refusal && error.reason === 'UNDO_NEEDS_FORCE';
 
 /** Shows why an undo needs a confirmation, and performs it if the user agrees. */
-async function confirmUndo(/** @type {string} */ path) {
+async function confirmUndo(/** @type {string} */ path, /** @type {string} */ vrf) {
   const {trial, body} = await previewUndo(path);
   return ask('Undo this change', 'Undo', [], (_, once) => write('POST', path, body, once),
-      {isDanger: true, writes: true, text: make('div', {}, ...warningLines(undoWarnings(trial)))});
+      {vrf, isDanger: true, writes: true,
+        text: make('div', {}, ...warningLines(undoWarnings(trial)))});
 }
 
 /**
@@ -173,11 +175,12 @@ async function confirmUndo(/** @type {string} */ path) {
  */
 export function announce(text, revision, vrf = vrfInView(), button = 'Undo',
     /** @type {HTMLElement[]} */ links = []) {
+  endAction(); // Its request has ended, so the reload that follows must not block the next one.
   const key = newKey();
   const undo = async () => {
     const path = `revisions/${revision}/undo`;
     const answer = await write('POST', path, undefined, {key}).catch(async (error) => {
-      if (needsForce(error)) return confirmUndo(path);
+      if (needsForce(error)) return confirmUndo(path, vrf);
       const conflicts = error.problem?.conflict_details;
       if (!conflicts) throw error;
       const text = await (await screenOf('activity/changes')).conflictText(conflicts);
@@ -386,6 +389,24 @@ function livePreview(draw, inputs) {
 /** The outcome of a write that was not sent, because the user had canceled its form. */
 const canceled = new Refusal(400, 'CANCELED', 'The form was canceled.');
 
+const isKeyReused = (/** @type {Refusal} */ {reason}) => reason === 'IDEMPOTENCY_KEY_REUSED';
+
+/**
+ * Returns the response to the one request that the server knows under a key, or null if it was
+ * refused. The key is taken, so repeating the requests applies nothing.
+ * @param {Iterable<Repeat>} requests
+ */
+async function storedAnswer(requests) {
+  for (const repeat of requests) {
+    const answer = await repeat().catch((error) => {
+      if (!(error instanceof Refusal) || error.isOutage) throw error;
+      return null;
+    });
+    if (answer) return answer;
+  }
+  return null;
+}
+
 /** For each form, the function that stops its write. @type {WeakMap<Element, () => void>} */
 const stoppers = new WeakMap();
 
@@ -400,6 +421,8 @@ export function form({button, fields, version, current, said, links, back, act, 
   isReady, object, isPreviewBinding, isPreviewBrief, holdsInput, isBackLossy, offer, refreshed,
   vrf = vrfInView()}) {
   let key = newKey();
+  /** The requests that were sent, each with its key. @type {Map<Repeat, string>} */
+  const sent = new Map();
   let isRepeat = false;
   let isBusy = false;
   let isSent = false; // whether the current attempt has sent its write
@@ -518,6 +541,21 @@ export function form({button, fields, version, current, said, links, back, act, 
     }
   };
 
+  /**
+   * Handles values that were edited after an unconfirmed attempt, which did reach the server.
+   * Returns the error that says what became of that attempt.
+   */
+  const earlierOutcome = async () => {
+    const answer = await storedAnswer([...sent.keys()].filter((one) => sent.get(one) === key));
+    if (!answer)
+      return new Refusal(409, '', `Nothing has been saved yet. Click ${button} again.`);
+    if (current) inputs.rebase(await current());
+    void reload();
+    return new Refusal(409, '', 'The first attempt was saved, without your later edits. ' +
+      (current ? `Click ${button} to save those too.` :
+        `Clicking ${button} again would make a second change.`));
+  };
+
   /** Submits the values. Resolves with the control that an error is about, if there is one. */
   const send = async () => {
     await derived;
@@ -530,14 +568,17 @@ export function form({button, fields, version, current, said, links, back, act, 
       ++times;
       fill(problem, 'No response yet. Retrying; the change will not be applied twice.');
     };
-    const sending = () => {
+    const sending = (/** @type {Repeat} */ repeat) => {
       if (times > 1 && !element.isConnected) stop();
       if (isOver) throw canceled;
       isSent = true;
+      sent.set(repeat, key);
     };
     try {
       const result = await attempt(values, {again, sending, applied: (given) => (answer = given),
-        redraw: () => void outlook?.update()});
+        redraw: () => void outlook?.update()}).catch(async (error) => {
+        throw isKeyReused(error) ? await earlierOutcome() : error;
+      });
       // Omit a warning that the user has already seen.
       const known = [...accepted, ...reviewed];
       const warnings = (answer?.warnings ?? []).filter((one, index) =>
@@ -553,7 +594,8 @@ export function form({button, fields, version, current, said, links, back, act, 
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       if (isOver) return undefined;
-      const isKnown = error.status >= 400 && error.status < 500;
+      // Invalid values say nothing about an earlier attempt that was not confirmed.
+      const isKnown = error.status >= (isRepeat ? 401 : 400) && error.status < 500;
       // The server has refused the request, so the next attempt needs a new idempotency key.
       if (isKnown) key = newKey();
       if (isKnown) await deriveValues();
@@ -624,6 +666,7 @@ export function form({button, fields, version, current, said, links, back, act, 
  */
 export function ask(title, button, fields, act,
     {text, subtitle, isWide, isPreviewBeside, back, vrf = vrfInView(), ...options} = {}) {
+  if (!endAction()) return Promise.resolve(null);
   /** @type {Result | null} */
   let result = null;
   const close = () => dialog.close();

@@ -2,7 +2,7 @@
 // result is only displayed, so an unknown wording does no harm.
 import {screenOf} from '../core/api.js';
 import {attributeName} from '../core/custom-fields.js';
-import {counted, duration, localTime} from '../core/elements.js';
+import {counted, duration} from '../core/elements.js';
 
 await screenOf('core/names'); // Errors need it even if the server has become unavailable.
 
@@ -25,7 +25,7 @@ const withUnits = (text, isInDays) => text.replace(
  * @param {import('./controls.js').Control[]} controls of the form
  */
 export function errorText({message, status, problem}, controls) {
-  if (status !== 400) return message.replace(/\b\d{4}-\d\d-\d\dT[\d:.]+Z/g, localTime);
+  if (status !== 400) return message;
   const isTyped = (/** @type {string} */ word) => controls.some(({get}) => get().includes(word));
   const fieldOf = (/** @type {string} */ name) => controls.find(({field}) =>
     [name, `metadata.${name}`].includes(field.member ?? field.name))?.field;

@@ -55,12 +55,14 @@ export async function unlessKept(scope, discard) {
 }
 
 // A page cannot cancel a change of its URL, so the old URL is restored until the user agrees. Any
-// change closes a dialog, but the address panel stays open as long as its address does.
+// change closes a dialog, but the address panel stays open as long as its address and time do.
+/** @type {Record<string, string>} */
 let shown = {...place(), url: location.href};
 window.addEventListener('ipam-before-show', async () => {
+  /** @type {typeof shown} */
   const wanted = {...place(), url: location.href};
   const forms = wanted.url === shown.url ? [] : changedForms(document).filter((form) =>
-    form.closest('dialog') || wanted.sel !== shown.sel || wanted.vrf !== shown.vrf);
+    form.closest('dialog') || ['sel', 'vrf', 'at'].some((part) => wanted[part] !== shown[part]));
   if (forms.length === 0) {
     shown = wanted;
     return;

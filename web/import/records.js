@@ -2,7 +2,7 @@
 // that is not a table.
 import {parseAddress} from '../core/addresses.js';
 import {attributeName} from '../core/custom-fields.js';
-import {counted, make} from '../core/elements.js';
+import {counted, make, withLocalTimes} from '../core/elements.js';
 
 const rowsPerStep = 200; // the number of rows that are added each time the user scrolls to the end
 const lineLengthMax = 200;
@@ -95,7 +95,7 @@ export function detailsOf({outcome, noun = '', fields = {}, values = {}, detail,
   if (others)
     return [detail, make('b', {},
         `and ${counted(others.length, 'more such error')}, in rows ${rangesOf(others)}`)];
-  if (detail) return [detail];
+  if (detail) return [withLocalTimes(detail)];
   const holder = textOf((fields.hostname ?? fields.name)?.[0]);
   const isTaken = outcome === 'conflict' && holder && noun === 'allocation';
   const kind = noun.toLowerCase();

@@ -78,9 +78,7 @@ export async function show(element, context) {
   }
   const {totals, recent} = parts;
   await Promise.all([showTotals(totals, vrf, vrfs), !at && showProblems(parts, false),
-    // Filter by VRF only if there are several, because the filter hides changes to VLANs and
-    // labels.
-    showChanges(recent, hasVrfs ? {vrf} : {}, {at, limit: changesMax})]);
+    showChanges(recent, {}, {limit: changesMax})]);
 }
 
 /** @param {HTMLElement} element */

@@ -1,15 +1,15 @@
 // The top bar, with the VRF menu, the page links, the search box, the health badge and the account
 // menu.
 import {canWrite, forgetPerson, identify, read, screenOf, token} from '../core/api.js';
-import {fill, icon, localTime, logo, make} from '../core/elements.js';
+import {fill, icon, localTime, logo, make, perform} from '../core/elements.js';
 import {healthBadge, outageBanner} from './health.js';
 import {showKeys} from './keyboard.js';
 import {actions} from './navigation.js';
 import {pane} from '../networks/network-page.js';
 import {go, linkTo, listedVrf, place, setVrfCount} from '../core/place.js';
-import {screenAt} from './screens.js';
+import {screenAt, showsPresent} from './screens.js';
 import {phone} from '../table/table.js';
-import {earlierTimeAction, iconButton, menuButton} from '../core/widgets.js';
+import {actionButton, earlierTimeAction, iconButton, menuButton} from '../core/widgets.js';
 
 // The storage key of the theme, which is "light" or "dark". If it is not set, the system's theme
 // applies.
@@ -36,12 +36,43 @@ function openVrf(/** @type {string} */ vrf) {
 }
 
 const allVrfs = make('option', {value: ''}, 'All VRFs');
-const vrfs = make('select', {'aria-label': 'VRF', onchange: async () => {
-  if (vrfs.value !== newVrf) return openVrf(vrfs.value);
-  vrfs.value = listedVrf();
-  const made = await (await screenOf('networks/network-forms')).makeVrf();
-  return made && actions.choose('', made.name);
-}});
+// The keys of a closed menu change its value at once. That value waits for Enter or Tab.
+let isKeyDown = false;
+/** @type {string | null} */
+let browsed = null;
+const showVrf = () => (vrfs.value = browsed ?? listedVrf());
+
+function stopBrowsing() {
+  browsed = null;
+  showVrf();
+}
+
+function chooseVrf() {
+  const {value} = vrfs;
+  browsed = null;
+  if (value !== newVrf) return openVrf(value);
+  showVrf();
+  return perform(vrfs, async () => {
+    const made = await (await screenOf('networks/network-forms')).makeVrf();
+    return made && actions.choose('', made.name);
+  });
+}
+
+function onMenuKey(/** @type {KeyboardEvent} */ event) {
+  const {key} = event;
+  isKeyDown = key !== 'Enter';
+  setTimeout(() => (isKeyDown = false));
+  if (browsed === null) return;
+  if (key === 'Enter') event.preventDefault();
+  if (key === 'Escape' || (['Enter', 'Tab'].includes(key) && browsed === listedVrf()))
+    stopBrowsing();
+  else if (key === 'Enter' || key === 'Tab') void chooseVrf();
+}
+
+/** @type {HTMLSelectElement} */
+const vrfs = make('select', {'aria-label': 'VRF', onkeydown: onMenuKey, onkeypress: onMenuKey,
+  onblur: () => browsed === null || stopBrowsing(),
+  onchange: () => (isKeyDown ? (browsed = vrfs.value) : chooseVrf())});
 
 /** Fills the VRF menu, and returns the VRFs. */
 export async function readVrfs() {
@@ -52,7 +83,7 @@ export async function readVrfs() {
   fill(vrfs, allVrfs, ...[...new Set([...names, place().vrf])].map((name) =>
     make('option', {value: name}, name)),
   canWrite('catalog') && make('option', {value: newVrf}, 'New VRF …'));
-  vrfs.value = listedVrf();
+  showVrf();
   return data;
 }
 
@@ -114,7 +145,8 @@ const account = menuButton(() => [
     localStorage.setItem(schemeName, isDark() ? 'light' : 'dark');
     showScheme();
   }},
-  !phone.matches && {text: 'Keyboard shortcuts', icon: 'keyboard', key: '?', act: showKeys},
+  !phone.matches &&
+    {text: 'Keyboard shortcuts', icon: 'keyboard', key: '?', opens: 'dialog', act: showKeys},
   (caller?.credential === 'session' || token() !== '') &&
     {text: 'Sign out', icon: 'leave', act: signOut}], 'Account');
 
@@ -148,7 +180,7 @@ export function showPlace(/** @type {import('../core/place.js').Place} */ now) {
   }
   home.href = links[0].href;
   const {at} = now;
-  vrfs.value = listedVrf(now);
+  showVrf();
   allVrfs.disabled = at !== '';
   document.body.classList.toggle('past', at !== '');
   if (!at) return fill(past);
@@ -156,8 +188,9 @@ export function showPlace(/** @type {import('../core/place.js').Place} */ now) {
   const utc = at.replace('T', ' ').replace(/(:00)?Z$/, '');
   return fill(past, icon('clock'),
       make('p', {}, make('b', {}, `You are viewing read-only data from ${local} `),
-          local === utc ? 'UTC.' : `in your time zone (${utc} UTC).`),
-      make('button', {class: 'link push', onclick: earlierTimeAction.act}, 'Change the time'),
+          local === utc ? 'UTC.' : `in your time zone (${utc} UTC).`,
+          showsPresent(now) && make('b', {}, ' This page shows current data.')),
+      actionButton({...earlierTimeAction, text: 'Change the time', icon: undefined}, 'link push'),
       make('a', {href: linkTo({at: ''})}, 'Return to current data'));
 }
 

@@ -1,7 +1,7 @@
 // Handles the keyboard shortcuts, and files that are dropped on the window. A shortcut has no code
 // of its own. It runs the visible and enabled action of the focused object that names its key.
 import {canWrite, screenOf} from '../core/api.js';
-import {make} from '../core/elements.js';
+import {isActionPending, make, perform, runAction} from '../core/elements.js';
 import {isVisible} from '../core/focus.js';
 import {actions} from './navigation.js';
 import {pane} from '../networks/network-page.js';
@@ -65,7 +65,7 @@ function actionIn(scope, key) {
     for (const item of menus.get(button)?.() ?? [])
       if (typeof item === 'object' && item?.key === key &&
           (!item.needs || canWrite(item.needs, button)))
-        return item.act;
+        return () => runAction(button, item);
   }
   return undefined;
 }
@@ -80,11 +80,11 @@ function rowActionAt(focused, key) {
   if (!table?.hasSelection || (key !== 'e' && key !== 'Delete')) return undefined;
   const change = async () =>
     (await screenOf('table/table-tools')).changeSelected(table, key === 'Delete');
-  if (table.selected.size > 0) return change;
+  if (table.selected.size > 0) return () => perform(table.bulk, change);
   if (!otherRowAt(focused)?.object) return undefined;
   return () => {
     table.toggle(table.active, false);
-    return change().finally(() => table.select([]));
+    return perform(table.bulk, change).finally(() => table.select([]));
   };
 }
 
@@ -119,10 +119,11 @@ function actionOf({key, ctrlKey, metaKey, altKey, shiftKey, target}) {
   if (isControl)
     return key === 'z' && !shiftKey ? actionIn(document.querySelector('.toast'), 'Control+Z') :
       undefined;
-  if (focused.closest('form, select')) return undefined;
+  // Keys that are typed ahead are meant for the dialog that is about to open.
+  if (focused.closest('form, select') || isActionPending()) return undefined;
   if (key !== 'Delete' && localStorage.getItem(lettersName) === 'off') return undefined;
   if (key === '/') return focusSearch;
-  if (key === '?') return showKeys;
+  if (key === '?') return () => perform(null, showKeys);
   return rowActionAt(focused, key) ??
     (Object.hasOwn(letters, key) ? actionIn(letters[key][1](focused), key) : undefined);
 }
@@ -145,6 +146,7 @@ export function listenToKeys(search) {
     event.preventDefault();
     const file = event.dataTransfer?.files[0];
     if (file && canWrite('allocator'))
-      await (await screenOf('import/import')).importFile(file, place().vrf, actions.changed);
+      await perform(null, async () =>
+        (await screenOf('import/import')).importFile(file, place().vrf, actions.changed));
   });
 }

@@ -19,6 +19,7 @@ const pollMs = 30_000; // the interval between checks for changes that the strea
  * @property {(changes: Changes) => Promise<void>} show
  * @property {(ids: Set<string>) => boolean} shows
  * @property {() => Promise<void>} readWho
+ * @property {(refusal: Refusal) => void} deny replaces the screen, which the user may not read
  * @property {() => Promise<string[] | void>} poll
  */
 
@@ -71,6 +72,12 @@ async function readChanges() {
     if (changes === 'all' || page.shows(changes)) await page.show(changes);
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
+    if (error.reason === 'FORBIDDEN') {
+      // The stream reports a new grant, or opens again because of it.
+      hasMissedRead = true;
+      page.deny(error);
+      return 0;
+    }
     // Reload everything next time, because the stream will not repeat these changes.
     unread = 'all';
     haveGrantsChanged ||= isWhoStale;

@@ -1,5 +1,6 @@
 // The actions that lead from any screen to a network or an address.
 import {Refusal, read, reload, screenOf} from '../core/api.js';
+import {perform} from '../core/elements.js';
 import {isParent} from '../networks/network.js';
 import {beginNavigation, go, isNetworkView, linkTo, place} from '../core/place.js';
 
@@ -19,7 +20,11 @@ async function openAddress(/** @type {string} */ ip, vrf = place().vrf) {
     zoom: isHere ? now.zoom : ''});
 }
 
-async function makeNetwork(/** @type {string} */ cidr, vrf = place().vrf) {
+/** Rows and suggestions start this action too. */
+const makeNetwork = (/** @type {string} */ cidr, vrf = place().vrf) =>
+  perform(document.querySelector('button:focus'), () => createNetwork(cidr, vrf));
+
+async function createNetwork(/** @type {string} */ cidr, /** @type {string} */ vrf) {
   const made = await (await screenOf('networks/network-forms')).makeNetwork(vrf, cidr);
   if (!made) return;
   choose(made[0].cidr, made[0].vrf);

@@ -64,6 +64,10 @@ export function screenAt(/** @type {Place} */ {view, cidr}) {
   return Object.hasOwn(screens, view) && view !== 'network' ? screens[view] : screens.overview;
 }
 
+/** Whether a place shows current data even at an earlier time. */
+export const showsPresent = (/** @type {Place} */ {view}) =>
+  ['system', 'cluster', 'tokens', 'search', 'reservations', 'plan'].includes(view);
+
 /** Returns the title of the browser's tab. */
 export function titleAt(/** @type {Place} */ place) {
   const isNamed = isNetworkView(place.view) || ['sites', 'tenants'].includes(place.view);

@@ -7,7 +7,7 @@ import {customField, fieldLabel} from '../core/custom-fields.js';
 import {fill, hostName, localTime, make, networkName, reservationName, vacatedText}
   from '../core/elements.js';
 import {focusPage} from '../core/focus.js';
-import {go, hasSeveralVrfs, listedVrf} from '../core/place.js';
+import {go, hasSeveralVrfs, listedVrf, place} from '../core/place.js';
 import {Table, tagsColumn} from '../table/table.js';
 import {pageHeader} from '../core/widgets.js';
 
@@ -17,13 +17,15 @@ const resultsMax = 1000;
 const termsMax = 4; // the most search terms that are taken from a pasted text
 const sitesMax = 4;
 const tracesMax = 4;
+const furtherExactMax = 3; // the exact matches in other VRFs that follow a full list
 
 /**
  * @typedef {import('./screens.js').Actions} Actions
  * @typedef {import('../table/table.js').Stored} Found
  * @typedef {Found & {type: string, isMention: boolean, network?: string, text: string,
- *   title: string, match: string, observation?: Api.ObservedAddress}} Result `isMention` is true
- *   if the object only mentions the address that was searched for. An observed host has no `id`.
+ *   title: string, match: string, isExact?: boolean, observation?: Api.ObservedAddress}} Result
+ *   `isMention` is true if the object only mentions the address that was searched for. An observed
+ *   host has no `id`.
  * @typedef {{text: string, more: string, vrf?: string, open: () => void}} Suggestion
  */
 
@@ -105,8 +107,10 @@ function observedResult(observation) {
  */
 async function findAll(text, max, {goesOn, filter, vrf, signal}) {
   const address = addressIn(text);
-  /** @type {Api.SearchResults['results']} */
+  /** @type {Api.SearchResult[]} */
   const results = [];
+  /** @type {Api.SearchResult[]} */
+  const exact = [];
   /** @type {Api.Label[]} */
   const sites = [];
   /** @type {Result[]} */
@@ -118,17 +122,21 @@ async function findAll(text, max, {goesOn, filter, vrf, signal}) {
         {q: address || text, broad: 'true', filter, vrf, limit: max - results.length, cursor},
         signal);
     results.push(...data.results);
+    exact.push(...data.exact ?? []);
     sites.push(...data.sites ?? []);
     if (!isPast()) observed.push(...(data.observations ?? []).map(observedResult));
     hasMore = !isPast() && data.more_observations;
     warning ??= warnings[0];
     cursor = data.next_cursor ?? undefined;
   } while (cursor && results.length < max && goesOn?.());
+  const exactIds = new Set(exact.map(({allocation}) => allocation?.id));
+  const others = results.filter(({allocation}) => !exactIds.has(allocation?.id));
   /** @type {Result[]} */
-  const objects = results.map((result) => {
+  const objects = [...exact, ...others].map((result) => {
     /** @type {Found & {type: string, isMention: boolean}} */
     const one = {...result[result.type], type: result.type, isMention: result.mention === true};
     return {...one, vrf: one.vrf ?? result.vrf, network: result.network_cidr,
+      isExact: exactIds.has(one.id),
       text: one.cidr ?? one.ip ?? (one.vid ? `VLAN ${one.vid}` : `${one.start} – ${one.end}`),
       title: one.cidr ? networkName(one) : one.start ? reservationName(one) :
         hostName(one) || one.description || '',
@@ -172,8 +180,8 @@ async function findRanked(text, max, options) {
   const own = vrf ? (await findByPrefix(text, max, {...options, vrf})).objects : [];
   const objects = [...new Map([...own, ...found.objects].map((one) => [keyOf(one), one])).values()];
   const rank = (/** @type {Result} */ one) => 2 * Number(one.isMention) + Number(!isHere(one));
-  return {...found, objects:
-    objects.sort((a, b) => rank(a) - rank(b)).slice(0, Math.max(max, found.objects.length))};
+  return {...found, objects: objects.sort((a, b) => rank(a) - rank(b)).filter(
+      ({isExact}, i) => isExact || i < Math.max(max, found.objects.length))};
 }
 
 /** Whether the result is a host at the address that was searched for. */
@@ -251,13 +259,19 @@ export class Search {
     /** @type {Suggestion[]} */
     this.found = [];
     this.active = 0;
-    this.text = ''; // the text for which the suggestions were found
+    /** What `question()` returned when the suggestions were found, unless they are outdated. */
+    this.answered = '';
     this.requests = new AbortController();
     input.addEventListener('blur', () => this.close());
   }
 
+  question() {
+    return JSON.stringify([this.input.value.trim(), listedVrf(), place().vrf, place().at]);
+  }
+
   /** Aborts the requests for the previous text, and returns the signal for the new ones. */
   restart() {
+    this.answered = '';
     this.requests.abort();
     this.requests = new AbortController();
     return this.requests.signal;
@@ -270,7 +284,7 @@ export class Search {
 
   /** @param {AbortSignal} signal */
   async find(signal) {
-    const text = this.input.value.trim();
+    const [text, question] = [this.input.value.trim(), this.question()];
     if (!text) return this.close();
     const suggest = (/** @type {string} */ term) => this.suggest(term, signal).catch((error) => {
       if (!signal.aborted) throw error;
@@ -283,7 +297,7 @@ export class Search {
       found.push(...new Map(best.flat().map((one) => [`${one.text} ${one.vrf}`, one])).values());
     }
     if (signal.aborted) return undefined;
-    [this.text, this.found, this.active] = [text, [...found, ...rest], 0];
+    [this.answered, this.found, this.active] = [question, [...found, ...rest], 0];
     return this.draw();
   }
 
@@ -301,8 +315,10 @@ export class Search {
       labelsNamed(text, signal)]);
     if (text === this.input.value.trim()) this.warning = warning;
     const direct = await this.direct(text, objects, signal);
+    const listed = [...objects.slice(0, suggestionsMax),
+      ...objects.slice(suggestionsMax).filter(({isExact}) => isExact).slice(0, furtherExactMax)];
     /** @type {Suggestion[]} */
-    const found = objects.slice(0, suggestionsMax).map((one) => ({text: one.text, vrf: one.vrf,
+    const found = listed.map((one) => ({text: one.text, vrf: one.vrf,
       open: () => open(one, this.actions),
       more: [one.title || (one.type === 'allocation' ? 'allocated' : one.id && one.type),
         one.type === 'vlan' && one.group,
@@ -310,7 +326,8 @@ export class Search {
           .filter(Boolean).join(' · ')}));
     // The address itself precedes the hosts of other VRFs, if a network of this VRF contains it.
     const own = objects.filter((one) => isHere(one) && !one.isMention);
-    const holders = addressIn(text) ? (own.length > 0 ? own : objects).filter(isHolder) : [];
+    const holders = addressIn(text) ? (own.length > 0 ? own : objects).filter(isHolder) :
+      own.filter(({isExact}) => isExact);
     found.splice(holders.length, 0, ...named.map(labelPage), ...direct);
     found.push(...sites.filter(({id}) => !named.some((one) => one.id === id)).slice(0, sitesMax)
         .map(labelPage));
@@ -369,13 +386,16 @@ export class Search {
     make('span', {class: 'quiet'}, one.more),
       namesVrfs && one.vrf && make('span', {class: 'tag'}, `VRF ${one.vrf}`));
     fill(this.list, ...this.found.map(option), this.found.length === 0 &&
-      make('div', {class: 'quiet', role: 'option', id: 'found-0'}, this.warning ?? 'No results'));
+      make('div', {class: 'quiet', role: 'option', id: 'found-0'}, this.warning ?? 'No results'),
+    isPast() && make('div', {class: 'quiet', role: 'option', 'aria-disabled': 'true'},
+        'The search shows current data.'));
     this.list.hidden = false;
     this.input.setAttribute('aria-expanded', 'true');
     this.input.setAttribute('aria-activedescendant', `found-${this.active}`);
   }
 
   close() {
+    this.restart();
     this.list.hidden = true;
     this.input.setAttribute('aria-expanded', 'false');
     this.input.removeAttribute('aria-activedescendant');
@@ -386,18 +406,19 @@ export class Search {
     const one = this.found[at];
     if (!one) return;
     this.input.value = '';
+    this.close();
     focusPage();
     one.open();
   }
 
   /** @param {string} key an arrow, Enter or Escape */
   async onKey(key) {
+    if (key === 'Escape') return focusPage();
+    if (this.answered !== this.question()) await this.find(this.restart());
+    if (this.answered !== this.question()) return;
     if (key === 'Enter') {
-      if (this.text !== this.input.value.trim()) await this.find(this.restart());
-      if (this.text === this.input.value.trim()) this.open(this.active);
-    } else if (key === 'Escape') {
-      focusPage();
-    } else if (this.input.value.trim()) {
+      this.open(this.active);
+    } else {
       const step = key === 'ArrowDown' ? 1 : -1;
       this.active = Math.max(0, Math.min(this.active + step, this.found.length - 1));
       this.draw();
@@ -456,7 +477,6 @@ export async function show(element, {place: {q: text}, actions}) {
     return found;
   });
   const [{objects: shown, isComplete}] = await Promise.all([finding, table.refresh()]);
-  fill(status, isComplete ?
-    `The search covers all VRFs${isPast() ? ', in the current data' : ''}.` :
+  fill(status, isComplete ? 'The search covers all VRFs.' :
     `Only the first ${shown.length.toLocaleString('en')} are shown. Search for more words.`);
 }

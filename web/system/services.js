@@ -61,8 +61,9 @@ function rowsOf(service, again) {
           kind === 'dns' ? target?.replace(/,? +/g, ', ') : target),
           vrf !== 'default' && quiet(` · VRF ${vrf ?? service.vrf_id}`)),
       cell('key', lastSuccess(service)), cell('key', stateOf(service)),
-      cell('last', menuButton([{text: 'Show details', act: () => showDetails(service)},
-        !missingRole('admin') && {text: 'Forget', isDanger: true,
+      cell('last', menuButton([
+        {text: 'Show details', opens: 'dialog', act: () => showDetails(service)},
+        !missingRole('admin') && {text: 'Forget', opens: 'dialog', isDanger: true,
           act: async () => await forget(service) && again()}], `Actions for ${name}`, 'plain')));
   const tone = state === 'failing' ? 'bad' : state === 'silent' ? 'warn' : '';
   return [row, ...(hasNote ? [make('tr', {}, make('td', {colspan: 6, class: 'service-note'},

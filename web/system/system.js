@@ -1,9 +1,9 @@
 // The System screen: one scrolling page with a side menu for the health, the services, the grants,
 // the tokens, the custom fields and the backups. `#/vrf/V/system/SECTION` scrolls to a section.
-import {download, read, readOnlyReason, screenOf} from '../core/api.js';
+import {download, read, readOnlyReason, screenOf, withQuery} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 import {checkHealth, troubledNodes} from '../shell/health.js';
-import {linkTo} from '../core/place.js';
+import {hasSeveralVrfs, limitingVrf, linkTo, place} from '../core/place.js';
 import {actionButton, card, pageHeader} from '../core/widgets.js';
 
 const [access, {redraw, repeatWhileShown, unlessRefused}, {isBroken, serverCard, servicesCard},
@@ -18,29 +18,35 @@ const sections = [['health', 'Health', 'nodes'], ['services', 'Services', 'sync'
 
 /** @param {boolean} canBackUp */
 function backupsCard(canBackUp) {
-  const save = (/** @type {string} */ text, /** @type {string} */ format,
-      /** @type {string} */ name) =>
-    actionButton({text, act: () => download('GET', `export?format=${format}`, name)});
+  const {vrf, at} = place();
+  /** @type {(text: string, format: string, name: string, query?: object) => HTMLElement} */
+  const save = (text, format, name, query) => actionButton({text, opens: 'file',
+    act: () => download('GET', withQuery('export', {format, vrf, ...query}), name)});
+  const plan = {vrf: limitingVrf(), at};
+  const ofVrf = hasSeveralVrfs() ? ` of VRF ${vrf}` : '';
+  const hostsNote = ofVrf && !plan.vrf ? ` The hosts file covers VRF ${vrf}.` : '';
   const item = (/** @type {string} */ title, /** @type {string} */ text,
       /** @type {Node[]} */ ...buttons) => make('div', {class: 'item files'},
       make('div', {}, make('p', {}, title), make('p', {class: 'quiet small'}, text)),
       make('span', {class: 'buttons'}, ...buttons));
   const outage = readOnlyReason() &&
     'A backup needs a quorum, because this node may lack the latest changes.';
+  const backup = actionButton({text: 'Download backup', icon: 'save', opens: 'file',
+    act: () => download('POST', 'cluster/backup', 'ipam-backup.db')});
+  backup.disabled = !canBackUp || outage !== '';
+  if (!canBackUp) backup.title = 'This requires the role admin.';
   return card('Backups and exports', [],
       item('Backup', outage ||
-        'It contains all data, including the history. Restore it with "ipam restore".',
-          make('button', {class: 'do', disabled: !canBackUp || outage !== '',
-            title: !canBackUp && 'This requires the role admin.',
-            onclick: () => download('POST', 'cluster/backup', 'ipam-backup.db')},
-          icon('save'), 'Download backup')),
-      item('Address plan', 'CSV and JSON files contain the VRFs, networks, reservations and ' +
-        'allocations, and can be imported again.', save('Export CSV', 'csv', 'ipam.csv'),
-      save('Export JSON', 'json', 'ipam.json'), save('Export hosts file', 'hosts', 'hosts')),
-      item('DHCP configuration', 'It contains each network of the default VRF that has the tag ' +
-        '"dhcp".', save('Export for Kea', 'kea', 'ipam.json'),
-      save('Export for dnsmasq', 'dnsmasq', 'dnsmasq.hosts'),
-      save('Export for dhcpd', 'dhcpd', 'ipam.conf')));
+        'It contains all data, including the history. Restore it with "ipam restore".', backup),
+      item('Address plan', 'CSV and JSON files contain the networks, reservations and ' +
+        `allocations of ${plan.vrf ? `VRF ${vrf}` : 'all VRFs'}${at && ' at the earlier time'}, ` +
+        `and can be imported again.${hostsNote}`,
+      save('Export CSV', 'csv', 'ipam.csv', plan), save('Export JSON', 'json', 'ipam.json', plan),
+      save('Export hosts file', 'hosts', 'hosts', {at})),
+      item('DHCP configuration', `It contains each network${ofVrf} that has the tag "dhcp".`,
+          save('Export for Kea', 'kea', 'ipam.json'),
+          save('Export for dnsmasq', 'dnsmasq', 'dnsmasq.hosts'),
+          save('Export for dhcpd', 'dhcpd', 'ipam.conf')));
 }
 
 class SystemScreen {
@@ -96,12 +102,19 @@ class SystemScreen {
               icon('alert')))));
   }
 
+  /** A running download keeps its button, which is busy. */
+  drawBackups() {
+    const {backups} = this.parts;
+    if (this.canBackUp !== undefined && !backups.querySelector('[aria-busy]'))
+      redraw(backups, backupsCard(this.canBackUp));
+  }
+
   showState = async () => {
     const state = await checkHealth();
     const {health, cluster, services} = state;
     redraw(this.parts.services, servicesCard(services, this.showState));
     redraw(this.parts.health, serverCard(state));
-    if (this.canBackUp !== undefined) redraw(this.parts.backups, backupsCard(this.canBackUp));
+    this.drawBackups();
     this.problems = {services: services.some(isBroken),
       health: !health || Boolean(health.warning) || troubledNodes(cluster).length > 0};
     this.drawMenu();
@@ -120,7 +133,7 @@ class SystemScreen {
     redraw(this.parts.tokens, tokens);
     void this.fields.show(vrfs?.header('X-Ipam-Revision') ?? '');
     this.canBackUp = isAdmin || caller.role === 'backup';
-    redraw(this.parts.backups, backupsCard(this.canBackUp));
+    this.drawBackups();
     this.drawMenu();
   };
 }
@@ -132,9 +145,9 @@ let screen;
 export const poll = async () => screen?.showAccess();
 
 /** @param {HTMLElement} element @param {import('../shell/screens.js').Context} context */
-export async function show(element, {place, changes, isCurrent}) {
+export async function show(element, {place: {cidr: section}, changes, isCurrent}) {
   const isNew = screen?.element !== element;
   if (!screen || isNew) screen = new SystemScreen(element);
   await Promise.all([screen.showState(), screen.showAccess()]);
-  if ((isNew || !changes) && isCurrent()) screen.jumpTo(place.cidr);
+  if ((isNew || !changes) && isCurrent()) screen.jumpTo(section);
 }

@@ -38,7 +38,7 @@ export function bulkVlans(shown, setOf) {
     return withVlan({vlan, metadata: Object.fromEntries(entries)});
   };
   const dryRun = async (/** @type {Required<Pick<Body, 'metadata'>> & Body} */ set) => {
-    if (!set.vlan && Object.keys(set.metadata).length === 0) return null;
+    if (set.vlan === undefined && Object.keys(set.metadata).length === 0) return null;
     const key = JSON.stringify([set, shown.objects.length]);
     if (key !== known.key)
       known = {key, trial: write('POST', 'bulk', {op: 'network.update', set, dry_run: true,

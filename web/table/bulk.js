@@ -8,7 +8,7 @@ import {listedVrf, vrfsOf} from '../core/place.js';
 const [{ask, reviewedWrite}, {attributes, quarantinesOf}, {bulkInputs}, {bulkVlans}, {withVlan}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/address-forms'),
     screenOf('forms/custom-inputs'), screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
-const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf,
+const {bodyOf, halves, invalid, labelField, metadataField, more, patchOf, tagsField, tagsOf,
   textField} = await screenOf('forms/fields');
 const {Previewed, listedMax} = await screenOf('table/previewed');
 const {changeNotice} = await screenOf('forms/changed');
@@ -24,7 +24,7 @@ const filterValuesMax = 64; // the API's limit for `where`
  *   remove_tags?: string[]}} Change
  */
 
-/** @param {Type} type @param {Item[]} objects */
+/** @param {Type} type @param {{length: number}} objects */
 const countOf = (type, {length}) => (type === 'allocation' ?
   `${length.toLocaleString('en')} ${length === 1 ? 'address' : 'addresses'}` :
   counted(length, type === 'vlan' ? 'VLAN' : type));
@@ -76,22 +76,43 @@ function fieldsOf(type, objects, vlan) {
   const removed = {...tagsField('remove_tags', 'Remove tags'), hint: undefined};
   const keys = [...new Set(objects.flatMap(({metadata}) => Object.keys(metadata ?? {})))].sort();
   const custom = bulkInputs(type);
+  const labels = new Map([...first, ...custom, ...further].filter(({name}) => name !== 'status')
+      .map(({name, label}) => [name, label]));
   return [...halves(tagsField('add_tags', 'Add tags'), removed, ...first), ...custom,
     ...more([...further.map((field) => ({...field, isHalf: field.type !== 'lines'})),
       metadataField([...first, ...custom, ...further], type),
       {name: 'remove_keys', label: 'Remove metadata keys',
         hint: 'Separate keys with commas. Example: tenant, rack',
-        suggest: async () => keys.map((key) => [key])}])];
+        suggest: async () => keys.map((key) => [key])},
+      {name: 'cleared', label: 'Clear fields', type: 'checks', options: [...labels.keys()],
+        optionName: (name) => `Clear ${labels.get(name)}`}])];
 }
 
-/** @param {import('../forms/dialogs.js').Values} values @returns {Change} */
-function changeOf({status, remove_keys: keys, ...values}) {
-  const {add_tags, remove_tags, ...set} =
+/**
+ * Returns the tags of the objects that equal one of these in any letter case, as in a filter.
+ * @param {string[]} typed
+ * @param {Item[]} objects
+ */
+function spellingsOf(typed, objects) {
+  const wanted = new Set(typed.map((tag) => tag.toLowerCase()));
+  return [...new Set([...typed, ...objects.flatMap(
+      ({tags = []}) => tags.filter((tag) => wanted.has(tag.toLowerCase())))])];
+}
+
+/** @param {import('../forms/dialogs.js').Values} given @param {Item[]} objects @returns {Change} */
+function changeOf({status, remove_keys: keys, cleared, ...values}, objects) {
+  const {add_tags, remove_tags: typed, ...set} =
     bodyOf({...values, status: status === unchanged ? '' : status});
+  const remove_tags = typed && spellingsOf(typed, objects);
   for (const [key, value] of Object.entries(set.metadata ?? {}))
     if (!value) throw invalid(`The metadata key "${key}" has no value. Enter one, or list the ` +
       'key under "Remove metadata keys".');
   for (const key of tagsOf(keys ?? '')) set.metadata = {...set.metadata, [key]: null};
+  for (const name of tagsOf(cleared ?? '')) {
+    if (values[name]) throw invalid('A field cannot be both filled in and cleared.');
+    const {metadata, ...empty} = patchOf({[name]: ''});
+    Object.assign(set, empty, metadata && {metadata: {...set.metadata, ...metadata}});
+  }
   return {add_tags, remove_tags, set: Object.keys(set).length > 0 ? set : undefined};
 }
 
@@ -105,7 +126,7 @@ function effectsOn(type, one,
     {set: {metadata = {}, ...set} = {}, add_tags = [], remove_tags = []}) {
   const effect = (/** @type {string} */ name, /** @type {unknown} */ before,
       /** @type {unknown} */ after) => (String(before ?? '') === String(after ?? '') ? [] :
-    `${attributeName(type, name)}: ${before ? `${before} → ` : ''}${after ?? '(removed)'}`);
+    `${attributeName(type, name)}: ${before ? `${before} → ` : ''}${after || '(removed)'}`);
   return [...Object.entries(set).flatMap(([name, value]) =>
     effect(name, name === 'vlan' ? one.metadata?.vlan : one[/** @type {keyof Item} */ (name)],
         value)),
@@ -125,6 +146,13 @@ function outlookOf(type, objects, change, warnings) {
     [...cellsOf(one), effects[i].join('; ') || make('span', {class: 'quiet'}, 'No change')])));
 }
 
+/** @param {Type} type @param {Api.BulkReport} report */
+function savedText(type, {count, changed = count}) {
+  if (changed === 0) return 'Nothing was changed, because the rows already have these values.';
+  return `Saved ${countOf(type, {length: changed})}.` +
+    (changed < count ? ` ${countOf(type, {length: count - changed})} needed no change.` : '');
+}
+
 /**
  * @param {Type} type
  * @param {Item[]} rows
@@ -133,17 +161,17 @@ function outlookOf(type, objects, change, warnings) {
 export async function bulkEdit(type, rows, filter) {
   const shown = await Previewed.of(type, rows, filter);
   if (!shown) return null;
-  const vlans = bulkVlans(shown, (values) => changeOf(values).set);
+  const vlans = bulkVlans(shown, (values) => changeOf(values, shown.objects).set);
   const fields = fieldsOf(type, shown.objects, vlans.field);
   return ask(titleOf('Edit', shown), 'Save', fields, async (values, once) => {
-    const change = changeOf(values);
+    const change = changeOf(values, shown.objects);
     if (!Object.values(change).some(Boolean)) throw invalid('Fill in at least one field.');
     const body = {op: `${type}.update`, ...change, set: change.set && await withVlan(change.set)};
     return (await shown.confirm(once,
         (objects) => reviewedWrite('POST', 'bulk', {...body, ...objects}, once))).data;
   }, {subtitle: 'Empty fields stay unchanged.', isReady: () => shown.objects.length > 0,
-    vrf: vrfsOf(rows), said: () => `Saved ${countOf(type, shown.objects)}.`,
-    preview: (values) => outlookOf(type, shown.objects, changeOf(values),
+    vrf: vrfsOf(rows), said: (report) => savedText(type, report),
+    preview: (values) => outlookOf(type, shown.objects, changeOf(values, shown.objects),
         make('div', {}, shown.note(), type === 'network' && vlans.warningsOf(values)))});
 }
 
