@@ -169,6 +169,7 @@ api_sources = files(
   'import/known_subnets.cpp',
   'import/further_columns.cpp',
   'import/unusable_values.cpp',
+  'query/expansion.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json, utf8proc])

@@ -174,11 +174,13 @@ std::optional<http::Response> check_content_type(const http::Request& request) {
                              quoted(type)));
 }
 
-// An operation of a transaction has no query, and a DELETE may have dry_run in its body.
+// An operation of a transaction has no query, and a DELETE may have dry_run in its body. The
+// parameters of a route with a body only shape its response, so they are no fields.
 std::span<const std::string_view> parameters_as_fields(const Route& route, const Call& call) {
+  if (route.has_json_body()) return {};
   if (call.object != nullptr) return route.parameters;
   static constexpr std::string_view dry_run[] = {"dry_run"};
-  if (!route.has_json_body() && route.has(Trait::dry_run)) return dry_run;
+  if (route.has(Trait::dry_run)) return dry_run;
   return {};
 }
 

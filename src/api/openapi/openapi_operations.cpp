@@ -119,6 +119,7 @@ json::object operation_schema(const Route& route) {
     if (field.is_required) required.emplace_back(field.name);
   }
   for (const std::string_view name : route.parameters) {
+    if (route.has_json_body()) break;  // Its parameters only shape the response.
     const FieldText* const text = parameter_text(route, name);
     ASSERT(text != nullptr);
     properties[name] = described(text->schema, text->description);

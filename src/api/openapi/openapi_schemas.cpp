@@ -37,14 +37,18 @@ const std::string observation_schema =
 "planned_mac":{"type":["string","null"]},"planned_hostname":{"type":["string","null"]},
 "released_on":{"type":["string","null"],"format":"date"}}})";
 
-// Returns a copy of an object schema with `properties` added. `names` lists the new properties,
-// which all become required.
+// Returns a copy of an object schema with `properties` added. `names` lists those of the new
+// properties that are required.
 // REQUIRES: the schema begins with the keyword `required` and ends with its properties.
 std::string extended_schema(std::string schema, std::string_view names,
                             std::string_view properties) {
   schema.insert(schema.size() - 2, "," + std::string(properties));
-  return schema.insert(schema.find('[') + 1, std::string(names) + ",");
+  return names.empty() ? schema : schema.insert(schema.find('[') + 1, std::string(names) + ",");
 }
+
+const std::string expandable_allocation_schema =
+    extended_schema(allocation_schema, "", R"("network":{"description":"Only with expand=network",
+"oneOf":[{"$ref":"#/components/schemas/Network"},{"type":"null"}]})");
 
 const std::string observed_address_schema =
     extended_schema(observation_schema, R"("network_id","network","vrf")",
@@ -220,7 +224,7 @@ const SchemaText schemas[] = {
 "weeks":{"type":"array","items":{"type":"object","required":["date","used"],"properties":{
 "date":{"type":"string","format":"date"},"used":{"$ref":"#/components/schemas/Count"}}}},
 "growth_per_day":{"type":["number","null"]},"exhaustion_date":{"type":["string","null"]}}})"},
-    {"Allocation", allocation_schema},
+    {"Allocation", expandable_allocation_schema},
     {"Allocations", R"({"description":"One allocation, or an array if contiguous is false","oneOf":[
 {"$ref":"#/components/schemas/Allocation"},
 {"type":"array","items":{"$ref":"#/components/schemas/Allocation"}}]})"},

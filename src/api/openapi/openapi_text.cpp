@@ -378,6 +378,8 @@ const FieldText parameters[] = {
     {"at", R"({"type":"string"})",
      "Read the data as it was at this revision or RFC 3339 time, or at the end of this date in "
      "UTC. The response is 410 if that history is no longer kept", R"("17")"},
+    {"expand", R"({"type":"string","enum":["network"]})",
+     "Add each allocation's network, or null if it no longer exists", R"("network")"},
     {"all", R"({"type":"boolean","default":false})", "Include released and expired allocations",
      "true"},
     {"force", R"({"type":"boolean"})",

@@ -11,6 +11,7 @@
 #include "api/filter/candidates.hpp"
 #include "api/filter/sparse_hosts.hpp"
 #include "api/filter/vrf_counts.hpp"
+#include "api/query/expansion.hpp"
 #include "api/query/host_sources.hpp"
 #include "api/query/past_plan.hpp"
 
@@ -28,6 +29,8 @@ struct AllocationSource {
   bool has_ended = false;
   bool from_memory = false;  // Only the allocations that have since changed come from state.db.
   bool hides_former_vrfs = false;  // A limited caller reads an earlier revision.
+  bool expands = false;
+  bool expands_earlier_networks = false;
   ipam::Revision at = {};
   // These are set if the filter has exactly one, so that the list need not visit all allocations.
   std::optional<ipam::NetworkId> network_id = {};
@@ -40,12 +43,12 @@ struct AllocationSource {
   // A filtered list of the current revision reads this view, so that concurrent writes do not send
   // it to state.db for the many ids that it skips. If the view is lost, it continues without it.
   std::shared_ptr<const ipam::PinnedView> pinned = {};
-  PlanAt plan = {};  // Without that view, this has the networks if the filter needs them.
+  PlanAt plan = {};  // Without that view, this has the networks if the list needs them.
 
   // Makes `pinned` and `plan` valid again after a suspension.
   Task<> refresh(Steps& steps) {
     if (pinned && !pinned->is_valid()) pinned.reset();
-    if (!pinned && (filter.needs_network() || hides_former_vrfs))
+    if (!pinned && (filter.needs_network() || hides_former_vrfs || expands_earlier_networks))
       plan = co_await plan_at(steps, at);
   }
 
@@ -56,6 +59,11 @@ struct AllocationSource {
     if (hides_former_vrfs && !caller.network(*plan, allocation.network_id)) return false;
     return (pinned ? caller.network(*pinned, allocation.network_id)
                    : caller.network(state, allocation.network_id)) != nullptr;
+  }
+
+  std::string json_of(const ipam::StateMachine& state, const ipam::Allocation& allocation) const {
+    if (!expands) return allocation_json(allocation);
+    return Expansion{caller, expands_earlier_networks ? plan.get() : &state}.json_of(allocation);
   }
 
   bool collect_hosts(const ipam::StateMachine& state) {
@@ -197,7 +205,7 @@ class AllocationWalk {
       co_await require_history(steps_, source_.at, piece.oldest);
       co_await source_.refresh(steps_);
       co_await keep_all(piece.objects);
-      if (found_.size() > list_pending_max) {
+      if (has_too_many_pending()) {
         const http::Response refusal =
             problem(Problem::overloaded,
                     "too much data changed while the list was being read; send the request again");
@@ -212,6 +220,13 @@ class AllocationWalk {
     // An ascending window of ids ends with its first piece.
     end_ = query.from.value();
     found_.erase(found_.lower_bound(*end_), found_.end());
+  }
+
+  // Each expanded allocation has a copy of the network, which may be large.
+  bool has_too_many_pending() const {
+    const bool has_copies = source_.expands && !found_.empty();
+    const std::size_t bytes = has_copies ? found_.begin()->second.size() : 0;
+    return found_.size() * (1 + (bytes / object_bytes_usual)) > list_pending_max;
   }
 
   // The first windows of a descending list are short, so they share one step of gathering.
@@ -316,7 +331,8 @@ class AllocationWalk {
     const Key key = key_of(allocation);
     if (descending_ ? key >= *position_ : key < *position_) return;
     source_.hosts.note_match(body_.wants_texts() && body_.page().limit);
-    std::string text = body_.wants_texts() ? allocation_json(allocation) : std::string();
+    std::string text =
+        body_.wants_texts() ? source_.json_of(steps_.state(), allocation) : std::string();
     bytes_ += text.size();
     found_.emplace(key, std::move(text));
   }
@@ -415,13 +431,16 @@ Task<http::Response> read_allocation_page(Steps& steps, AllocationSource source,
 }  // namespace
 
 Body allocation_list(const Call& call, const Filter& filter, std::optional<ipam::Address> from,
-                     bool has_ended, const PageRequest& page, std::optional<Moment> moment) {
+                     bool has_ended, const PageRequest& page, std::optional<Moment> moment,
+                     bool expands) {
   AllocationSource source{.filter = filter,
                           .caller = call.caller,
                           .from = from,
                           .has_ended = has_ended,
                           .from_memory = !has_ended && !moment,
-                          .hides_former_vrfs = moment && call.caller.is_limited()};
+                          .hides_former_vrfs = moment && call.caller.is_limited(),
+                          .expands = expands,
+                          .expands_earlier_networks = expands && moment};
   if (const auto ids = filter.network_ids(); ids.size() == 1) source.network_id = ids.front();
   const auto held = filter.required<WantedAddresses>(object_fields::addresses, Comparison::covers);
   if (held.size() == 1) source.ip = held.front().prefix.base;

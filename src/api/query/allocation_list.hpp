@@ -8,8 +8,10 @@
 namespace api {
 
 // `from` is the lowest address of the list, and `has_ended` includes inactive allocations.
+// `expands` adds the networks as they were at `moment`, or else as they are now (expansion.hpp).
 // A VRF-limited caller gets only the allocations of the networks that are now in its VRFs.
 Body allocation_list(const Call& call, const Filter& filter, std::optional<ipam::Address> from,
-                     bool has_ended, const PageRequest& page, std::optional<Moment> moment);
+                     bool has_ended, const PageRequest& page, std::optional<Moment> moment,
+                     bool expands);
 
 }  // namespace api

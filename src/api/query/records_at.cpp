@@ -4,6 +4,7 @@
 
 #include "api/core/render.hpp"
 #include "api/core/steps/step_work.hpp"
+#include "api/query/expansion.hpp"
 #include "api/query/nearby_plan.hpp"
 #include "api/query/pages.hpp"
 
@@ -22,12 +23,17 @@ Task<http::Response> show_vrf_at(Steps& steps, Moment moment, const Caller& call
   co_return response;
 }
 
+// Returns a plan that has the network with its parent and its subnets.
+Task<Refusable<PlanAt>> plan_around(Steps& steps, ipam::Revision at, ipam::NetworkId id) {
+  WantedNetworks wanted{.has_relatives = true};
+  wanted.ids.insert(id);
+  co_return co_await nearby_plan_at(steps, at, wanted);
+}
+
 Task<http::Response> show_network_at(Steps& steps, Moment moment, const Caller& caller,
                                      ipam::NetworkId id) {
   const PointInTime when = co_await revision_at(steps, moment);
-  WantedNetworks wanted{.has_relatives = true};
-  wanted.ids.insert(id);
-  const Refusable<PlanAt> plan = co_await nearby_plan_at(steps, when.revision, wanted);
+  const Refusable<PlanAt> plan = co_await plan_around(steps, when.revision, id);
   if (!plan) co_return plan.error();
   const ipam::Network* const network = caller.network(**plan, id);
   if (network == nullptr) co_return network_not_found(ipam::to_string(id));
@@ -38,7 +44,7 @@ Task<http::Response> show_network_at(Steps& steps, Moment moment, const Caller& 
 }
 
 Task<http::Response> show_allocation_at(Steps& steps, Moment moment, const Caller& caller,
-                                        ipam::AllocationId id) {
+                                        ipam::AllocationId id, bool expands) {
   const PointInTime when = co_await revision_at(steps, moment);
   const ipam::AtQuery<ipam::Allocation> query{.at = when.revision, .from = id, .to = id + 1};
   const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Allocation>>(query);
@@ -48,7 +54,14 @@ Task<http::Response> show_allocation_at(Steps& steps, Moment moment, const Calle
       (caller.is_limited() && !caller.network(steps.state(), piece.objects.front().network_id)))
     co_return allocation_not_found(ipam::to_string(id));
   http::Response response = list_head(when.revision);
-  response.body = allocation_json(piece.objects.front());
+  const ipam::Allocation& allocation = piece.objects.front();
+  if (!expands) {
+    response.body = allocation_json(allocation);
+    co_return response;
+  }
+  const Refusable<PlanAt> plan = co_await plan_around(steps, when.revision, allocation.network_id);
+  if (!plan) co_return plan.error();
+  response.body = Expansion{caller, plan->get()}.json_of(allocation);
   co_return response;
 }
 
@@ -126,9 +139,9 @@ Body read_network_at(const Call& call, Moment moment, ipam::NetworkId id) {
              }};
 }
 
-Body read_allocation_at(const Call& call, Moment moment, ipam::AllocationId id) {
+Body read_allocation_at(const Call& call, Moment moment, ipam::AllocationId id, bool expands) {
   return Run{call.consistency, [=, caller = call.caller](Steps& steps) {
-               return show_allocation_at(steps, moment, caller, id);
+               return show_allocation_at(steps, moment, caller, id, expands);
              }};
 }
 

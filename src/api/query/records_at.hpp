@@ -10,7 +10,8 @@ namespace api {
 
 Body read_vrf_at(const Call& call, Moment moment, const ipam::VrfReference& vrf);
 Body read_network_at(const Call& call, Moment moment, ipam::NetworkId id);
-Body read_allocation_at(const Call& call, Moment moment, ipam::AllocationId id);
+// `expands` adds the network (expansion.hpp).
+Body read_allocation_at(const Call& call, Moment moment, ipam::AllocationId id, bool expands);
 Body read_reservation_at(const Call& call, Moment moment, ipam::NetworkId network,
                          ipam::ReservationId id, const http::Response& not_found);
 // The list is sorted by address.

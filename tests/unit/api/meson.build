@@ -15,7 +15,7 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_te
   'filters_test.cpp', 'confirmed_bulk_test.cpp',
   'write_routes_test.cpp',
   'dhcp_export_test.cpp', 'dhcp_settings_test.cpp', 'observations_test.cpp',
-  'observation_search_test.cpp',
+  'observation_search_test.cpp', 'expansion_test.cpp',
   dependencies: [usual_api, unit, api_harness]), timeout: 120, priority: 1)
 
 # These tests use NetBox's routes as well.

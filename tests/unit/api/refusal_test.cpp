@@ -253,8 +253,8 @@ TEST_CASE("query parameters and headers that are wrong are refused") {
   check({
       {get("allocations?foo=1"), 400, "UNKNOWN_PARAMETER",
        "unknown query parameter \"foo\"; known parameters: network_id, all, ip, "
-       "hostname, owner, tag, status, within, q, limit, cursor, sort, at, "
-       "from, count, site, tenant, role, vlan, vlan_group, vlan_id, mac, metadata.KEY, filter, "
+       "hostname, owner, tag, status, within, q, limit, cursor, sort, at, from, count, "
+       "expand, site, tenant, role, vlan, vlan_group, vlan_id, mac, metadata.KEY, filter, "
        "vrf, name, description, owner_prefix, discovery, consistency"},
       {get("networks?vrf=x"), 404, "VRF_NOT_FOUND", "VRF not found: x"},
       {get("networks?colour=x"), 400, "UNKNOWN_PARAMETER", "known parameters: vrf, cidr, within"},

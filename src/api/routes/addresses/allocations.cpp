@@ -8,7 +8,9 @@
 #include "api/core/route_table.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/allocation_list.hpp"
+#include "api/query/expansion.hpp"
 #include "api/query/records_at.hpp"
+#include "ipam/model/digest.hpp"
 
 namespace api {
 
@@ -58,11 +60,24 @@ Body list_allocations(const Call& call) {
     return Answer{problem(Problem::invalid_parameter,
                           "sort=ip lists only current allocations. Omit the parameters 'all' and "
                           "'at', and any status other than 'allocated'")};
-  return allocation_list(call, *filter, from, has_ended, *page, *moment);
+  const auto expands = read_expansion(call.query);
+  if (!expands) return Answer{expands.error()};
+  return allocation_list(call, *filter, from, has_ended, *page, *moment, *expands);
+}
+
+// The network can change while the allocation does not, so the ETag also has a digest of the body.
+// If-Match ignores that part (conditions.hpp).
+http::Response expanded_response(const ipam::Allocation& allocation, const Expansion& expansion) {
+  http::Response response = json_response(200, expansion.json_of(allocation));
+  ipam::Digest digest;
+  digest.add(std::string_view(response.body));
+  response.add_header(
+      "ETag", fmt::format("\"{}.{}\"", allocation.revision.value(), digest_text(digest.value())));
+  return response;
 }
 
 Task<http::Response> read_current_allocation(Steps& steps, ipam::AllocationId id,
-                                             const Caller& caller) {
+                                             const Caller& caller, bool expands) {
   // A VRF-limited caller sees only active allocations, because only their VRF is known.
   if (caller.is_limited()) {
     const auto active = steps.state().allocation(id);
@@ -72,6 +87,7 @@ Task<http::Response> read_current_allocation(Steps& steps, ipam::AllocationId id
   const ipam::AllocationQuery query{id};
   const auto found = co_await steps.ask<std::vector<ipam::Allocation>>(query);
   if (found.empty()) co_return allocation_not_found(ipam::to_string(id));
+  if (expands) co_return expanded_response(found.front(), {caller, &steps.state()});
   co_return with_entity_tag(json_response(200, allocation_json(found.front())),
                             found.front().revision);
 }
@@ -81,9 +97,11 @@ Body get_allocation(const Call& call) {
   if (!id) return Answer{allocation_not_found(call.id)};
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
-  if (*moment) return read_allocation_at(call, **moment, *id);
-  auto start = [id = *id, caller = call.caller](Steps& steps) {
-    return read_current_allocation(steps, id, caller);
+  const auto expands = read_expansion(call.query);
+  if (!expands) return Answer{expands.error()};
+  if (*moment) return read_allocation_at(call, **moment, *id, *expands);
+  auto start = [id = *id, caller = call.caller, expands = *expands](Steps& steps) {
+    return read_current_allocation(steps, id, caller, expands);
   };
   return Run{call.consistency, std::move(start), Run::Kind::query};
 }
@@ -100,7 +118,7 @@ Routes allocation_list_routes() {
            .access = for_viewers,
            .traits = Trait::reads_data,
            .parameters = {"network_id", "all", "ip", "hostname", "owner", "tag", "status", "within",
-                          "q", "limit", "cursor", "sort", "at", "from", "count"},
+                          "q", "limit", "cursor", "sort", "at", "from", "count", "expand"},
            .filters = {"network_id", "ip", "hostname", "owner", "tag", "status", "within", "q"},
            .group = "allocations",
            .summary = "List active allocations, optionally including ended ones",
@@ -118,7 +136,7 @@ Routes allocation_read_routes() {
        .handler = get_allocation,
        .access = for_viewers,
        .traits = Trait::reads_data | Trait::if_match | Trait::if_none_match,
-       .parameters = {"at"},
+       .parameters = {"at", "expand"},
        .group = "allocations",
        .summary = "Get an active or ended allocation",
        .returns = "Allocation",

@@ -10,7 +10,9 @@
 #include "api/core/render.hpp"
 #include "api/core/reused.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/write.hpp"
 #include "api/filter/where.hpp"
+#include "api/query/expansion.hpp"
 
 namespace api {
 
@@ -40,6 +42,43 @@ http::Response render_created_allocation(const ipam::Outcome& outcome) {
   ASSERT(allocation);
   const std::string location = "/api/v1/allocations/" + ipam::to_string(allocation->id);
   return with_entity_tag(created(location, allocation_json(*allocation)), allocation->revision);
+}
+
+// REQUIRES: the outcome is no error.
+std::string expanded_outcome(const ipam::Outcome& outcome, const Expansion& expansion) {
+  if (const auto* one = std::get_if<ipam::Allocation>(&outcome)) return expansion.json_of(*one);
+  if (const auto* reused = std::get_if<ipam::ReusedAllocation>(&outcome))
+    return expansion.json_of(*reused, /*is_reused=*/true);
+  std::string body;
+  JsonWriter json(body);
+  json.begin_array();
+  for (const ipam::Allocation& one : std::get<std::vector<ipam::Allocation>>(outcome))
+    json.raw(expansion.json_of(one));
+  json.end_array();
+  return body;
+}
+
+// The stored outcome has no network, so a retry gets the network as it is by then.
+Task<http::Response> allocate_and_expand(Steps& steps, Write& write, const Caller& caller) {
+  const Decided* const decided = co_await propose(steps, write);
+  http::Response response = write.render(decided->outcome);
+  if (std::holds_alternative<ipam::Error>(decided->outcome)) co_return response;
+  // A retry gets its outcome even if the grants that admitted it have ended since.
+  const bool may_read = !has_changed_grants(caller, ipam::Role::viewer, steps.state(), false);
+  response.body = expanded_outcome(decided->outcome, {caller, may_read ? &steps.state() : nullptr});
+  co_return response;
+}
+
+// Replaces the action with a refusal if the parameter is invalid.
+[[gnu::noinline]] void apply_expansion(const Call& call, Body& body) {
+  const auto expands = read_expansion(call.query);
+  if (!expands) {
+    body = Answer{expands.error()};
+  } else if (*expands) {
+    std::get<Write>(body).run = [caller = call.caller](Steps& steps, Write& write) {
+      return allocate_and_expand(steps, write, caller);
+    };
+  }
 }
 
 // The network of "network_id", "cidr" or "where": exactly one. An id that cannot exist is a 404
@@ -176,6 +215,7 @@ Body create_allocation(const Call& call) {
     fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
   read_network(fields, command);
   write.render = render_created_allocation;
+  if (!call.query.pairs().empty()) apply_expansion(call, body);
   return body;  // The router responds with the problem of the fields, if they have one.
 }
 
@@ -189,6 +229,7 @@ Routes allocation_creation_routes() {
        .handler = create_allocation,
        .access = for_allocators,
        .traits = Trait::plan_write,
+       .parameters = {"expand"},
        .body = with_attribute_fields({in_example("network_id"),
                                       "cidr",
                                       "count",
