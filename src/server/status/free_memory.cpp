@@ -1,5 +1,7 @@
 #include "server/status/free_memory.hpp"
 
+#include <sys/prctl.h>
+
 #include <algorithm>
 #include <cstddef>
 
@@ -25,6 +27,15 @@ std::optional<std::size_t> allocator_figure(const char* name) {
   return value;
 }
 
+// The kernel fills the holes of a heap again to make huge pages, even in an idle process. It
+// therefore gets to make none until the heap has reused most of what it returned.
+void keep_returned_pages_unmapped() {
+  static const bool may_use_huge_pages = ::prctl(PR_GET_THP_DISABLE, 0UL, 0UL, 0UL, 0UL) == 0;
+  if (!may_use_huge_pages) return;  // Whoever started the server has turned them off.
+  const bool has_holes = allocator_figure("tcmalloc.pageheap_unmapped_bytes") > kept_bytes;
+  ::prctl(PR_SET_THP_DISABLE, has_holes ? 1UL : 0UL, 0UL, 0UL, 0UL);
+}
+
 }  // namespace
 
 std::optional<std::size_t> memory_in_use() {
@@ -36,6 +47,7 @@ void give_back_free_memory() {
   const std::size_t free = allocator_figure("tcmalloc.pageheap_free_bytes").value_or(0);
   if (free > kept_bytes)
     MallocExtension_ReleaseToSystem(std::min(free - kept_bytes, given_back_at_once));
+  keep_returned_pages_unmapped();
 }
 
 }  // namespace server

@@ -6,7 +6,7 @@ import shutil
 import threading
 import time
 
-from harness import check, check_equal, test, wait_until
+from harness import Skip, check, check_equal, test, wait_until
 from harness.clocks import HOUR, form_with_clocks, set_clock
 from harness.clusters import Cluster, hand_over
 from harness.data_directories import copy_of, set_back
@@ -282,3 +282,20 @@ def a_downloaded_backup_is_synced_as_it_grows(env):
     check(os.path.getsize(draft) < 4 << 20 < os.path.getsize(env.path('later.db')), 'the sizes')
     os.remove(env.path('trigger'))
     check_equal(held.wait(), 0, 'the exit code of the held download')
+
+
+@test()
+def returned_memory_is_not_filled_again_for_huge_pages(env):
+    """The kernel would take minutes to fill it, so this checks that the kernel may not."""
+    server, client = start_server(env)
+
+    def may_get_huge_pages():
+        with open(f'/proc/{server.popen.pid}/status', encoding='ascii') as file:
+            return 'THP_enabled:\t1\n' in file.readlines()
+    if 'tcmalloc' not in env.ipam('version', '--verbose').stdout or not may_get_huge_pages():
+        raise Skip('the server has no huge pages')
+    client.post('/networks', {'cidr': '10.0.0.0/8'})
+    # The parsed form of this body is large, and it is freed after the refusal.
+    client.post('/transactions', {'operations': [[[[[[0]]]]] * 30_000] * 20}, expect=400)
+    wait_until('the server has returned memory and refuses huge pages',
+               lambda: not may_get_huge_pages())
