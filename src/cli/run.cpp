@@ -214,12 +214,12 @@ DataUse use_of_data(const CommandSpec& spec, const Arguments& arguments) {
 }
 
 // The note precedes the write, so that the user sees it before any question.
-void print_target_note(Io& io, const Target& target, DataUse use) {
+void print_target_note(Io& io, const Target& target, const SavedLogin* login, DataUse use) {
   if (!target.note.empty())
     io.print_note("Note: " + printable(target.note));
-  else if (io.takes_notes && use == DataUse::write &&
+  else if (io.takes_notes && use == DataUse::write && login != nullptr &&
            target.login_use == LoginUse::urls_and_credentials)
-    io.print_note("Note: using your login at " + printable(target.name));
+    io.print_note("Note: using your login at " + printable(cluster_name(*login)));
 }
 
 void print_undo_hint(Context& context) {
@@ -336,7 +336,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   const auto target = choose_target(*arguments, environment, hooks, login, command.cluster_command,
                                     needs_server, use);
   if (!target) return fail_with(io, target.error());
-  print_target_note(io, *target, use);
+  print_target_note(io, *target, login, use);
   aim_hints(hints, *target, *arguments, environment);
   Client client(*target->connection, target->name, token->empty() ? target->token : *token);
   if (target->login_use == LoginUse::urls_and_credentials) client.set_url_source("your login");

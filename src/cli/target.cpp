@@ -163,9 +163,17 @@ TargetResult connect_with_login(const Hooks& hooks, net::ClientTls tls, const Sa
   return target;
 }
 
+// Returns true unless XDG_CONFIG_HOME has chosen the login, which the next command may then lack.
+bool is_usual_login(const SavedLogin& login, const Environment& environment) {
+  const Environment usual{[&environment](const std::string& name) {
+    return name == "XDG_CONFIG_HOME" ? std::nullopt : environment.get(name);
+  }};
+  return login.file == login_file(usual);
+}
+
 // `data_dir` is the default directory, which the login hides.
 TargetResult saved_cluster(const Hooks& hooks, const net::ClientTls& tls, const SavedLogin& login,
-                           const std::string& data_dir) {
+                           const Environment& environment, const std::string& data_dir) {
   const std::string source = "the login in " + login.file;
   if (!login.problem.empty())
     return base::fail(failed(fmt::format("cannot use {}: {}. Run `ipam login URL`, or `ipam "
@@ -173,10 +181,11 @@ TargetResult saved_cluster(const Hooks& hooks, const net::ClientTls& tls, const 
   auto target = connect_with_login(hooks, tls, &login, source, login.url_list());
   if (!target) return target;
   target->login_use = LoginUse::urls_and_credentials;
+  if (is_usual_login(login, environment)) target->selector.clear();
   if (!hooks.has_database(data_dir)) return target;
   if (const auto running = hooks.server_of(data_dir); !running || !is_saved_server(login, *running))
     target->note = fmt::format("using your login at {0}, and not the database in ./{1}. To use "
-                               "that database, pass --db {1}", target->name, data_dir);
+                               "that database, pass --db {1}", cluster_name(login), data_dir);
   return target;
 }
 
@@ -228,7 +237,7 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   if (const auto data_dir = environment.get("IPAM_DB_PATH"))
     return directory("IPAM_DB_PATH", *data_dir);
   const std::string data_dir = cluster ? cluster_data_dir_default : data_dir_default;
-  if (login != nullptr) return saved_cluster(hooks, tls, *login, data_dir);
+  if (login != nullptr) return saved_cluster(hooks, tls, *login, environment, data_dir);
   if (hooks.has_database(data_dir)) {
     auto target = directory(by_default, data_dir);
     if (target) target->note = note_of_hidden_service(hooks, data_dir);
@@ -259,6 +268,9 @@ base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
   for (const std::string& item : is_list ? split_list(text) : std::vector<std::string>{text}) {
     auto url = client::parse_server_url(item);
     if (!url) return base::fail(usage(fmt::format("{} '{}' {}", source, item, url.error())));
+    // Every request adds the root of the API, which people often copy with the URL.
+    constexpr std::string_view api_root = "/api/v1";
+    if (url->prefix.ends_with(api_root)) url->prefix.resize(url->prefix.size() - api_root.size());
     urls.push_back(std::move(*url));
   }
   if (urls.empty()) return base::fail(usage(fmt::format("{} '{}' has no URL", source, text)));
@@ -269,6 +281,13 @@ TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::stri
                         const std::string& text) {
   net::TlsContext::Pointer context;
   return connect_in_context(hooks, tls, context, source, text);
+}
+
+std::string cluster_name(const SavedLogin& login) {
+  std::string first = client::authority_of(login.urls.at(0));
+  const std::size_t others = login.urls.size() - 1;
+  if (others == 0) return first;
+  return fmt::format("{} and {} other node{}", first, others, others == 1 ? "" : "s");
 }
 
 bool is_saved_server(const SavedLogin& login, const RunningServer& server) {

@@ -45,6 +45,10 @@ base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
 base::Result<Target, CommandError> connect_to(const Hooks& hooks, const net::ClientTls& tls,
                                               std::string_view source, const std::string& text);
 
+// Returns a short name for notes, such as "node1:8080 and 2 other nodes".
+// REQUIRES: the login is usable.
+std::string cluster_name(const SavedLogin& login);
+
 // Returns true if a saved URL evidently leads to this local server. Only notes depend on this.
 bool is_saved_server(const SavedLogin& login, const RunningServer& server);
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "client/silent_close.hpp"
 #include "http/response_parser.hpp"
 
 namespace client {
@@ -70,6 +71,8 @@ class HttpExchange : public BodyReader {
     if (unsent_ == wait_timed_out && !parser_.has_head()) timeout = {};
     const auto received = channel_.receive(parser_.prepare(), timeout);
     if (!received) return received.error();
+    if (*received == 0 && !has_received_) return std::string(closed_without_response);
+    has_received_ = true;
     heard_ = Clock::now();
     parser_.commit(*received);
     const Step step = *received > 0 ? parser_.next() : parser_.finish();
@@ -113,6 +116,7 @@ class HttpExchange : public BodyReader {
   const std::chrono::milliseconds silence_;
   Clock::time_point heard_ = Clock::now();
   std::optional<std::string> unsent_;  // Why the request was not sent completely.
+  bool has_received_ = false;
   bool is_complete_ = false;
 };
 

@@ -6,10 +6,12 @@
 
 #include "api/core/route_table.hpp"
 #include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "cli/client/advice.hpp"
 #include "cli/common/output.hpp"
 #include "client/json.hpp"
 #include "client/resend.hpp"
+#include "client/silent_close.hpp"
 #include "ipam/model/model.hpp"
 
 namespace cli {
@@ -24,6 +26,18 @@ constexpr int list_attempts_max = 5;
 
 http::Request make_get(std::string_view path, const Query& query) {
   return client::api_request(http::Method::get, path, query);
+}
+
+// The Raft port closes every connection of a client without sending a byte. A server that crashes
+// does so only once, so a request that is not repeated shows nothing.
+bool may_be_raft_port(const http::Request& request, const client::ConnectionError& error) {
+  const api::Route* const route = api::find_route(request);
+  const bool is_repeated =
+      client::is_read_only(request) || (route != nullptr && route->has(api::Trait::keyed));
+  return is_repeated && !error.failures.empty() &&
+         std::ranges::all_of(error.failures, [](const client::NodeFailure& failure) {
+           return failure.message.ends_with(client::closed_without_response);
+         });
 }
 
 }  // namespace
@@ -269,6 +283,9 @@ CommandError Client::error_of(const http::Request& request,
     result.message +=
         fmt::format(" (is `ipam server` running at that address, and is {} correct?)", url_source_);
   }
+  if (may_be_raft_port(request, error))
+    result.message +=
+        fmt::format(" (does {} have the Raft port instead of the API's port?)", url_source_);
   const bool states_doubt =
       is_one_refusal && error.failures[0].problem->reason == "OUTCOME_UNKNOWN";
   if (error.kind == Kind::no_answer && !client::is_read_only(request) && !states_doubt)

@@ -160,7 +160,7 @@ void note_missing_gateway(Context& context, const boost::json::array& hosts) {
   if (arguments.has("ip") || has_address_argument(arguments) || arguments.has("reservation"))
     return;
   const std::string id = text_of(hosts.front().as_object(), "network_id");
-  const auto network = get_object(context, "/networks/" + id);
+  const auto network = known_network(context, id);
   if (!network || !text_of(*network, "gateway").empty() || text_of(*network, "pool") == "true")
     return;
   const auto prefix = ipam::parse_prefix(text_of(*network, "cidr"));

@@ -126,7 +126,7 @@ CommandResult put_named_vlan(Context& context, boost::json::object& body) {
 // Returns the site of the nearest enclosing network that has one.
 std::string enclosing_site(Context& context, boost::json::object network) {
   while (!text_of(network, "parent_id").empty()) {
-    auto parent = get_object(context, "/networks/" + text_of(network, "parent_id"));
+    auto parent = known_network(context, text_of(network, "parent_id"));
     if (!parent) break;
     network = *std::move(parent);
     if (std::string site = metadata_field("site")(network); !site.empty()) return site;
@@ -370,13 +370,9 @@ std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
 CommandResult network_show(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
   if (!id) return base::fail(id.error());
-  Query query;
-  add_at(context.arguments, query);
-  auto answer = context.client.get("/networks/" + *id, query);
-  if (!answer) return base::fail(answer.error());
-  TRY(View view, record_view(context, answer, network_record(), ""));
+  TRY(auto network, known_network(context, *id));
+  TRY(View view, record_view(context, boost::json::serialize(network), network_record(), ""));
   view.for_people = [&]() -> base::Result<Card, CommandError> {
-    TRY(auto network, context.client.object(*answer));
     if (!context.arguments.has("at")) {
       TRY(network["stats"], get_object(context, "/networks/" + *id + "/stats"));
     }
@@ -491,7 +487,9 @@ std::vector<Command> network_commands() {
         "Create subnets in the free space of a network.",
         {{"NETWORK", "the network, given as a CIDR or as an id such as net-1"}},
         with_dry_run_option(with_place_options({
-         {"prefix-length", 'p', "N", "prefix length of the new subnets (default: that of --like)"},
+         {"prefix-length", 'p', "N",
+          "prefix length of the new subnets, which an argument such as /29 also gives (default: "
+          "that of --like)"},
          like_option(),
          parent,
          {"count", 'k', "N", "number of subnets to create (default 1)"},

@@ -7,6 +7,7 @@
 
 #include "base/unicode.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/object_text.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/view.hpp"
 
@@ -57,6 +58,51 @@ base::Result<boost::json::object, CommandError> read_transaction(Context& contex
   return body;
 }
 
+// Adds a row for each network, allocation and reservation in the result of an operation.
+void add_result_rows(boost::json::array& rows, std::size_t operation,
+                     const boost::json::value& result) {
+  for (const boost::json::value& one : client::elements_of(result))
+    add_result_rows(rows, operation, one);
+  const boost::json::object& object = client::object_of(result);
+  const auto add = [&](const std::string& address, const std::string& name) {
+    rows.push_back(boost::json::object{{"operation", operation},
+                                       {"id", text_of(object, "id")},
+                                       {"address", address},
+                                       {"name", name}});
+  };
+  if (object.contains("cidr"))
+    add(text_of(object, "cidr"), description_or_name(object));
+  else if (object.contains("ip"))
+    add(address_text(object), host_text(object));
+  else if (object.contains("start"))
+    add(reserved_text(object), text_of(object, "reason"));
+}
+
+View transaction_view(Context& context, const std::string& answer, bool is_dry_run) {
+  const boost::json::value parsed = client::parse_or_null(answer);
+  const boost::json::array& results = client::elements_of(parsed);
+  const std::size_t count = results.size();
+  boost::json::array rows;
+  for (std::size_t i = 0; i < count; ++i) add_result_rows(rows, i, results[i]);
+  const auto total = [](const char* title, std::size_t number) {
+    const auto text = [number](const auto& /*row*/) { return std::to_string(number); };
+    return Column{.title = title, .text = text, .shown = Shown::csv_only};
+  };
+  const std::vector<Column> columns{
+      total("Operations", count),
+      total("Applied", is_dry_run ? 0 : count),
+      {.title = "Operation", .text = field("operation")},
+      {.title = "ID", .text = field("id")},
+      {.title = "Address", .text = field("address")},
+      {.title = "Name", .text = field("name"), .shrinks = true, .hidden_if_empty = true}};
+  return {.message =
+              fmt::format("Transaction {}: {} operation{}",
+                          is_dry_run ? "would succeed" : "applied", count, count == 1 ? "" : "s"),
+          .json = answer,
+          .csv = rows.empty() ? render_csv_record(columns, {}) : render_csv(columns, rows),
+          .piped = rows.empty() ? Content() : render_table(columns, rows, context.io.canvas())};
+}
+
 CommandResult apply_transaction(Context& context) {
   auto body = read_transaction(context);
   if (!body) return base::fail(body.error());
@@ -66,13 +112,7 @@ CommandResult apply_transaction(Context& context) {
   auto answer = context.client.post("/transactions", *body);
   if (!answer) return base::fail(answer.error());
   name_new_records(context, *answer);
-  const std::size_t count = client::elements_of(client::parse_or_null(*answer)).size();
-  return print(
-      context,
-      {.message = fmt::format("Transaction {}: {} operation{}",
-                              dry_run ? "would succeed" : "applied", count, count == 1 ? "" : "s"),
-       .json = *answer,
-       .csv = fmt::format("Operations,Applied\r\n{},{}\r\n", count, dry_run ? 0 : count)});
+  return print(context, transaction_view(context, *answer, dry_run));
 }
 
 }  // namespace

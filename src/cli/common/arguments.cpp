@@ -151,6 +151,19 @@ UsageError unknown_option(const CommandSpec& spec, const std::vector<OptionSpec>
                       see_help(spec))};
 }
 
+// People write a prefix length as /29, both as the value of --prefix-length and in its place.
+void read_slash_as_prefix_length(const CommandSpec& spec, po::option& given) {
+  const std::string name = "prefix-length";
+  if (given.value.size() != 1 || (given.position_key < 0 && given.string_key != name)) return;
+  std::string& value = given.value.front();
+  if (!value.starts_with('/') || !base::parse_integer<unsigned>(value.substr(1)) ||
+      std::ranges::count(spec.options, name, &OptionSpec::name) == 0)
+    return;
+  value.erase(0, 1);
+  given.string_key = name;
+  given.position_key = -1;
+}
+
 // Why the positionals do not fit, or nullopt.
 std::optional<UsageError> check_positionals(const CommandSpec& spec,
                                             const std::vector<std::string>& given) {
@@ -198,9 +211,10 @@ base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
   Arguments arguments;
   try {
     const int style = po::command_line_style::unix_style & ~po::command_line_style::allow_guessing;
-    const po::parsed_options parsed =
+    po::parsed_options parsed =
         po::command_line_parser(args).options(description).style(style).run();
-    for (const po::option& option : parsed.options) {
+    for (po::option& option : parsed.options) {
+      read_slash_as_prefix_length(spec, option);
       if (option.position_key >= 0) {
         arguments.positionals_.insert(arguments.positionals_.end(), option.value.begin(),
                                       option.value.end());

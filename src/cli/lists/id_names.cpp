@@ -82,6 +82,8 @@ std::string IdNames::last_seen_of(const boost::json::object& host) {
 
 void IdNames::look_up(const std::string& id) {
   if (!id.starts_with("net-") && !id.starts_with("vrf-")) return;
+  if (const auto* const known = context_.client.known_networks().if_contains(id))
+    return remember(known->as_object());
   const std::string collection = id.starts_with("net-") ? "/networks" : "/vrfs";
   Query query;
   add_at(context_.arguments, query);

@@ -18,7 +18,7 @@ base::Result<std::vector<std::string>, CommandError> cidrs_of_address(Context& c
                                                                       const AddressScope& scope) {
   std::vector<std::string> cidrs;
   if (is_network_id(scope.network)) {
-    TRY(const auto network, get_object(context, "/networks/" + scope.network));
+    TRY(const auto network, known_network(context, scope.network));
     cidrs.push_back(text_of(network, "cidr"));
   } else if (!scope.network.empty()) {
     const auto prefix = ipam::parse_prefix(scope.network);

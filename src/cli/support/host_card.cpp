@@ -41,9 +41,7 @@ bool is_active_host(const boost::json::object& host) {
 // A network that was deleted, or that the token may not read, is shown by its ID.
 boost::json::object network_of_record(Context& context, const boost::json::object& record) {
   const std::string id = text_of(record, "network_id");
-  if (const auto* const known = context.client.known_networks().if_contains(id))
-    return known->as_object();
-  const auto network = get_object(context, "/networks/" + id);
+  const auto network = known_network(context, id);
   return network ? *network : boost::json::object{{"cidr", id}};
 }
 
@@ -167,7 +165,7 @@ Card known_host_card(Context& context, const KnownAddress& known, const std::str
   for (const auto& [title, value] : more) card.fact(title, value);
   std::vector<std::string_view> shown_keys;
   if (!text_of(host, "mac").empty()) shown_keys.emplace_back("mac");
-  add_entered_facts(context, card, "allocation", host, shown_keys);
+  add_entered_facts(context, card, "allocation", host, shown_keys, known.network);
   return card;
 }
 
@@ -196,7 +194,7 @@ Card unallocated_card(Context& context, const boost::json::object& address,
   const boost::json::value& vacated = client::member(address, "vacated");
   if (vacated.is_object()) card.alert(vacated_text(vacated.get_object()));
   if (!known.reservation.empty())
-    add_entered_facts(context, card, "reservation", known.reservation);
+    add_entered_facts(context, card, "reservation", known.reservation, {}, known.network);
   const std::string vrf = text_unless("vrf", "default")(known.network);
   const std::string in_vrf = vrf.empty() ? "" : shell_option("vrf", vrf);
   if (vacated.is_object() && known.seen.empty())
@@ -271,8 +269,9 @@ Card address_card(Context& context, const boost::json::object& address, const st
 Card reservation_card(Context& context, const boost::json::object& reservation) {
   Card card({reserved_text(reservation), text_of(reservation, "reason"), "reserved",
              text_of(reservation, "id")});
-  add_host_network(context, card, reservation, network_of_record(context, reservation), false);
-  add_entered_facts(context, card, "reservation", reservation);
+  const boost::json::object network = network_of_record(context, reservation);
+  add_host_network(context, card, reservation, network, false);
+  add_entered_facts(context, card, "reservation", reservation, {}, network);
   return card;
 }
 

@@ -41,7 +41,7 @@ base::Result<ipam::Address, CommandError> read_address_argument(const std::strin
 // Returns `id` if that network is in `vrf`, which is a name or an ID.
 FoundId confirm_network_vrf(Context& context, const std::string& id, const std::string& vrf,
                             const std::string& vrf_option) {
-  TRY(const auto network, get_object(context, "/networks/" + id));
+  TRY(const auto network, known_network(context, id));
   const std::string cidr = text_of(network, "cidr");
   TRY(const auto candidates, get_candidates(context, "/networks", {{"cidr", cidr}}, vrf));
   for (const boost::json::value& candidate : candidates)
@@ -64,8 +64,6 @@ bool holds_address(const boost::json::object& allocation, const ipam::Address& a
 CommandResult check_vrf_of_holder(Context& context, const std::string& ip,
                                   const boost::json::object& holder, bool is_release) {
   TRY(const VrfMatch match, find_vrf(context, ip));
-  for (const auto& [vrf, network] : match.networks)
-    context.client.known_networks()[text_of(network, "id")] = network;
   if (!match.is_ambiguous()) return base::Ok{};
   for (const auto& [vrf, network] : match.networks) {
     if (text_of(network, "id") != text_of(holder, "network_id")) continue;
@@ -166,6 +164,7 @@ base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::strin
   for (const boost::json::value& candidate : candidates) {
     const boost::json::object& network = candidate.as_object();
     if (!address && text_of(network, "cidr") != match.subject) continue;
+    context.client.known_networks()[text_of(network, "id")] = network;
     const std::string vrf = text_of(network, "vrf");
     boost::json::object& best = match.networks[vrf.empty() ? "default" : vrf];
     if (length_of(network) >= length_of(best)) best = network;
@@ -187,6 +186,14 @@ FoundObject get_object(Context& context, const std::string& path, Query query) {
   add_at(context.arguments, query);
   TRY(const auto body, context.client.get(path, query));
   return context.client.object(body);
+}
+
+FoundObject known_network(Context& context, const std::string& id) {
+  boost::json::object& known = context.client.known_networks();
+  if (const auto* const network = known.if_contains(id)) return network->as_object();
+  TRY(const auto network, get_object(context, "/networks/" + id));
+  known[id] = network;
+  return network;
 }
 
 FoundId find_network(Context& context, const std::string& name, const std::string& vrf_option) {

@@ -14,6 +14,9 @@ using FoundId = base::Result<std::string, CommandError>;
 using FoundObject = base::Result<boost::json::object, CommandError>;
 
 FoundObject get_object(Context& context, const std::string& path, Query query = {});
+// Sends no request if this command has already read the network, so the result may lack the
+// command's own write.
+FoundObject known_network(Context& context, const std::string& id);
 
 inline bool is_network_id(const std::string& name) { return name.starts_with("net-"); }
 inline bool is_allocation_id(const std::string& name) { return name.starts_with("alloc-"); }

@@ -5,7 +5,7 @@
 #include "cli/common/duration.hpp"
 #include "cli/common/shown_time.hpp"
 #include "cli/common/table.hpp"
-#include "cli/lists/id_names.hpp"
+#include "cli/support/lookup.hpp"
 #include "cli/support/object_facts.hpp"
 #include "cli/support/records.hpp"
 #include "cli/support/supplies.hpp"
@@ -57,8 +57,10 @@ Card network_card(Context& context, const boost::json::object& network) {
   card.fact("Gateway", text_of(network, "gateway"));
   add_place_facts(context, card, network);
   card.fact("VRF", text_unless("vrf", "default")(network));
-  const std::string parent = IdNames(context).names_of(text_of(network, "parent_id"));
-  card.fact("Parent", parent.substr(0, parent.find(' ')));
+  if (const std::string id = text_of(network, "parent_id"); !id.empty()) {
+    const auto parent = known_network(context, id);
+    card.fact("Parent", parent ? text_of(*parent, "cidr") : id);
+  }
   card.fact("Subnets", text_unless("children_count", "0")(network));
 
   card.gap();

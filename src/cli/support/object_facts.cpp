@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -43,6 +44,13 @@ std::string vlan_fact(Context& context, ipam::Metadata entries, const std::strin
   return joined({entries["vlan"], group, name.empty() ? "" : fmt::format("({})", name)}, " ");
 }
 
+bool has_field_values(const boost::json::object& object) {
+  const auto is_field = [](const auto& entry) {
+    return std::ranges::count(place_fact_keys, std::string_view(entry.key())) == 0;
+  };
+  return std::ranges::any_of(client::object_of(client::member(object, "metadata")), is_field);
+}
+
 }  // namespace
 
 void add_place_facts(Context& context, Card& card, const boost::json::object& object,
@@ -61,13 +69,14 @@ void add_place_facts(Context& context, Card& card, const boost::json::object& ob
 }
 
 void add_entered_facts(Context& context, Card& card, const std::string& kind,
-                       boost::json::object object,
-                       const std::vector<std::string_view>& shown_keys) {
+                       boost::json::object object, const std::vector<std::string_view>& shown_keys,
+                       const boost::json::object& network) {
   if (boost::json::object* const metadata = object["metadata"].if_object()) {
     for (const std::string_view key : place_fact_keys) metadata->erase(key);
     for (const std::string_view key : shown_keys) metadata->erase(key);
   }
-  object = with_field_labels(context, kind, std::move(object));
+  if (has_field_values(object) || has_field_values(network))
+    object = with_field_labels(context, kind, std::move(object));
   std::vector<std::string> tags;
   for (const boost::json::value& tag : client::elements_of(client::member(object, "tags")))
     tags.push_back(client::string_of(tag));

@@ -18,9 +18,11 @@ void add_place_facts(Context& context, Card& card, const boost::json::object& ob
 
 // Adds the tags, the comments, the custom fields and the other metadata as a group of their own.
 // `kind` is a kind of object, such as "network". The keys that add_place_facts() shows and the
-// `shown_keys` are left out.
+// `shown_keys` are left out. A host or a reservation passes its `network`, whose fields it may
+// inherit.
 void add_entered_facts(Context& context, Card& card, const std::string& kind,
                        boost::json::object object,
-                       const std::vector<std::string_view>& shown_keys = {});
+                       const std::vector<std::string_view>& shown_keys = {},
+                       const boost::json::object& network = {});
 
 }  // namespace cli

@@ -46,6 +46,14 @@ std::string vlan_in_words(const boost::json::value& vlan, const std::string& nam
                      name.empty() ? "" : " (" + name + ")");
 }
 
+// Returns true if the record of a placement is older than the command's write. A dry run has no
+// revision.
+bool existed_before_write(const Context& context, const boost::json::value& match) {
+  const std::vector<std::string>& revisions = context.client.written_revisions();
+  return member(match, "existing").is_object() &&
+         (revisions.empty() || text_of(match, "created_in") != revisions.back());
+}
+
 // Collects the new records of one write. It asks after the write, so that a record counts only if
 // this write has created it. A dry run has no revision, and its records are still missing.
 class NewRecords {
@@ -129,13 +137,12 @@ std::string joining_command(const Context& context, const boost::json::value& ne
       text_of(vlan, "id"));
 }
 
-// Sites commonly reuse VIDs, so the VLAN of another site is no reason to warn.
+// Sites commonly reuse VIDs, so the VLAN of another site is no reason to warn. Neither is any other
+// VLAN if the network's own site already had one with this VID.
 void warn_of_missed_vlan(Context& context, const boost::json::value& network,
                          const boost::json::value& vlan) {
   const boost::json::value& metadata = member(network, "metadata");
-  if (!member(metadata, "vlan_group").is_null() ||
-      text_of(member(vlan, "existing"), "implicit") == "false")
-    return;
+  if (!member(metadata, "vlan_group").is_null() || existed_before_write(context, vlan)) return;
   const std::string site = text_of(metadata, "site");
   for (const boost::json::value& other : client::elements_of(member(vlan, "elsewhere"))) {
     const std::string its_site = text_of(member(other, "metadata"), "site");

@@ -80,6 +80,48 @@ std::string bulk_objects_table(const Context& context, const BulkWords& words,
                      all.size() - shown.size());
 }
 
+// Returns the addresses that a move has released, in the order of its hosts. Only the response to a
+// dry run has them, so those of a real move come from its history.
+std::vector<std::string> old_addresses(Context& context, const boost::json::array& hosts,
+                                       const std::string& revision) {
+  std::vector<std::string> addresses;
+  if (revision.empty()) {
+    for (const boost::json::value& host : hosts) addresses.push_back(text_of(host, "title"));
+    return addresses;
+  }
+  const auto body = context.client.get_first(
+      "/history", {{"revision", revision}, {"action", "ip_released"}}, hosts.size());
+  const boost::json::value releases = client::parse_or_null(body ? *body : "");
+  for (const boost::json::value& one : client::elements_of(releases))
+    addresses.push_back(text_of(one, "name"));
+  std::ranges::reverse(addresses);
+  if (addresses.size() == hosts.size()) return addresses;
+  context.client.warn("the old addresses could not be read; see `ipam history --revision " +
+                      revision + "`");
+  return std::vector<std::string>(hosts.size());
+}
+
+std::string bulk_csv(Context& context, const BulkWords& words, const boost::json::object& report) {
+  const std::string revision = text_of(report, "revision");
+  const auto count = [&report](const auto& /*row*/) { return text_of(report, "count"); };
+  std::vector<Column> columns{{"Count", count},
+                              {"Revision", [&revision](const auto& /*row*/) { return revision; }}};
+  boost::json::array rows;
+  if (words.verb == "move") {
+    columns.insert(columns.end(), {{"Old IP", field("old_ip")},
+                                   {"New IP", field("new_ip")},
+                                   {"Name", field("name")}});
+    rows = client::elements_of(client::member(report, "objects"));
+    const std::vector<std::string> addresses = old_addresses(context, rows, revision);
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      boost::json::object row = client::object_of(rows[i]);
+      row["old_ip"] = addresses[i];
+      rows[i] = std::move(row);
+    }
+  }
+  return rows.empty() ? render_csv_record(columns, {}) : render_csv(columns, rows);
+}
+
 CommandResult print_bulk_report(Context& context, const BulkWords& words,
                                 const std::string& answer) {
   TRY(const auto report, context.client.object(answer));
@@ -99,7 +141,7 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
   return print(context,
                {.message = message,
                 .json = answer,
-                .csv = fmt::format("Count,Revision\r\n{},{}\r\n", count, revision),
+                .csv = [&] { return bulk_csv(context, words, report); },
                 .piped = [&] { return ids + table(false); },
                 .for_people = [&] { return table(true); }});
 }

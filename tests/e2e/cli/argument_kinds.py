@@ -217,6 +217,35 @@ def a_date_includes_its_whole_day_in_every_command(env):
 
 
 @test()
+def a_time_needs_neither_seconds_nor_a_zone(env):
+    start_with_two_vrfs(env)
+    for number, (typed, time) in enumerate((
+            ('2099-01-05 19:14', '19:14:00'), ('2099-01-05T19:14', '19:14:00'),
+            ('2099-01-05 19:14 UTC', '19:14:00'), ('2099-01-05 19:14:30', '19:14:30'),
+            ('2099-01-05 19:14:30.250', '19:14:30.250'), ('2099-01-05 19:14+02:00', '17:14:00'))):
+        done = env.ipam('token', 'create', f'ci{number}', '--role', 'viewer', '--expires', typed,
+                        '--output=json', env={**env.variables, 'TZ': 'JST-9'})
+        check_equal(json.loads(done.stdout)['expires_at'], f'2099-01-05T{time}Z', typed)
+    time = result_of(env, 'history alloc-2')[0]['timestamp']
+    check('alloc-2' in env.ipam('list', '--at', time.replace('T', ' ').rstrip('Z')).stdout, time)
+    for wrong in ('2099-01-05 25:14', '2099-01-05 19', '2099-01-05 19:14 CET'):
+        complains(env.ipam('list', '--at', wrong, expect=None), EXIT_FAILED, wrong)
+
+
+@test()
+def a_prefix_length_may_have_its_slash(env):
+    env.ipam('network', 'add', '10.0.0.0/24', '--status', 'container', '--tags', 'links')
+    for words in ('network carve net-1 --dry-run', 'network carve --where tag=links --dry-run',
+                  'network split 10.0.0.0/24 --dry-run', 'network free 10.0.0.0/24'):
+        for length in ('/29', '-p /29', '--prefix-length=/29'):
+            check_equal(result_of(env, f'{words} {length}')[0]['cidr'], '10.0.0.0/29', words)
+    for line, error in (('network carve net-1 /29 -p 30', 'given twice'),
+                        ('network carve net-1 /129', '1 to 128'),
+                        ('network show net-1 /29', "unexpected argument '/29'")):
+        complains(env.ipam(*line.split(), expect=None), EXIT_USAGE, error)
+
+
+@test()
 def allocate_finds_the_network_of_an_address(env):
     start_with_two_vrfs(env)
     for rest, network in (('10.0.1.9', 'net-3'), ('10.0.7.9', 'net-4'),

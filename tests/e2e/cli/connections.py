@@ -8,7 +8,8 @@ import socketserver
 import struct
 import threading
 
-from harness import Client, check, check_equal, free_port, test, wait_until
+from harness import Client, check, check_equal, check_has, free_port, test, wait_until
+from harness.clusters import Cluster
 from harness.demo import start_demo
 from harness.programs import need
 from harness.proxies import private_nginx_folders
@@ -149,6 +150,21 @@ def daily_commands_take_few_round_trips(env):
           f'too many connections/requests: {env.notes}')
 
 
+@test()
+def allocate_and_network_add_read_each_network_once(env):
+    _, client = start_demo(env)
+    relay = CountingRelay(env, client.port)
+    for command, requests_max, facts in (
+            ('allocate 10.10.20.0/24 -H web-77', 4, ('10.10.20.1\n', '20 (office)')),
+            ('allocate 10.10.20.77 -H web-78', 4, ('10.10.20.1\n', '20 (office)')),
+            ('network add 10.10.77.0/24 -d Lab', 2, ('10.10.0.0/16', 'network of London')),
+            ('network show 10.10.20.0/24', 5, ('10.10.0.0/16', 'Environment'))):
+        relay.reset()
+        check_has(on_screen(env, relay.url, command), *facts)
+        lines = [request.splitlines()[0] for request in relay.requests()]
+        check(len(lines) <= requests_max, f'{command}: {lines}')
+
+
 def start_with_network(env, *options):
     _, client = start_server(env, *options)
     client.post('/networks', {'cidr': '10.0.0.0/24', 'tags': ['dhcp']})
@@ -234,9 +250,9 @@ def write_on_a_dying_connection_is_applied_once(env):
         check(len(first) > 1 and first[-1] == second[0], f'the retry differs: {relay.connections}')
         check_equal(len(fresh_list(client, f'/allocations?hostname={fault}')), 1, 'allocations')
 
-        expected = env.ipam('network', 'show', '10.0.0.0/24').stdout
+        expected = env.ipam('network', 'children', '10.0.0.0/24').stdout
         relay.reset(once(fault, 'GET /api/v1/networks/net-1'))
-        check_equal(env.ipam('network', 'show', '10.0.0.0/24', '--server', relay.url).stdout,
+        check_equal(env.ipam('network', 'children', '10.0.0.0/24', '--server', relay.url).stdout,
                     expected, 'the result of a repeated read')
         check_equal(len(relay.connections), 2, 'connections of the read')
 
@@ -248,7 +264,7 @@ def write_without_a_key_gets_a_new_connection_and_no_retry(env):
     forget_service(env, client, relay)
     relay.reset(once('lost', 'DELETE'))
     done = forget_service(env, client, relay, expect=1)
-    check('may or may not have been made' in done.stderr, done.stderr)
+    check('may or may not have been made' in done.stderr and 'Raft' not in done.stderr, done.stderr)
 
 
 @test()
@@ -334,7 +350,7 @@ def tree_needs_no_request_for_single_networks(env):
 @test()
 def result_of_a_write_does_not_wait_for_its_details(env):
     _, client = start_server(env)
-    client.post('/networks', {'cidr': '10.50.0.0/24'})
+    client.post('/networks', {'cidr': '10.50.0.0/24', 'vlan': 50, 'metadata': {'rack': '7'}})
     relay = CountingRelay(env, client.port)
     relay.reset(lambda request: 'reset' if request.startswith('GET') and relay.requests('POST')
                 else None)
@@ -343,3 +359,18 @@ def result_of_a_write_does_not_wait_for_its_details(env):
     reads = requests[requests.index(relay.requests('POST')[0]) + 1:]
     check_equal(len({one.split()[1] for one in reads}), 1, 'reads that were tried after the write')
     check(len(reads) <= 12, f'the read was sent {len(reads)} times')
+
+
+@test()
+def url_may_end_with_the_root_of_the_api(env):
+    url = f'http://127.0.0.1:{start_with_network(env).port}'
+    for path in ('/api/v1', '/api/v1/'):
+        check_has(env.ipam('network', 'list', '--server', url + path).stdout, '10.0.0.0/24')
+    check_has(env.ipam('login', url + '/api/v1').stdout, f'Logged in to {url} as')
+
+
+@test()
+def url_with_the_raft_port_gets_advice(env):
+    node = Cluster(env, size=1).form().start().leader()
+    done = env.ipam('network', 'list', '--server', f'http://{node.address}', expect=1)
+    check_has(done.stderr, 'closed without a response', 'does --server have the Raft port')

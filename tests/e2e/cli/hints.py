@@ -295,9 +295,9 @@ def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
                                 other.data).stdout)
     for line in ('grant add netops --role admin', 'network add 10.0.0.0/24'):
         text = type_in(env, f'ipam {line}', expect=0)
-        check(f'using your login at {url}' in text, text)
+        check(f'using your login at {url.removeprefix("http://")}\n' in text, text)
     undo_in_production, = hints_in(text, 'undo')
-    check(url not in type_in(env, 'ipam network list'), 'a read has a note')
+    check('login' not in type_in(env, 'ipam network list'), 'a read has a note')
     check_equal(env.ipam('vrf', 'add', 'blue').stderr, '', 'notes in a pipe')
     untouched = shell(env, 'ipam audit')
     for ipam in ('IPAM_DB_PATH=trial ipam', 'XDG_CONFIG_HOME=/dev/null ipam',
@@ -314,6 +314,26 @@ def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
     log_in(env, secret, other.url, '--ca-cert', 'keys/ca.pem')
     type_in(env, undo_in_production, expect=0)
     check_has(env.ipam('network', 'list', '--db', 'production').stdout, 'No networks found')
+
+
+@test()
+def hints_omit_the_server_only_if_the_usual_login_chose_it(env: Environment) -> None:
+    env.variables['HOME'] = env.directory
+    del env.variables['XDG_CONFIG_HOME']
+    _, client = start_server(env, '--db', 'production')
+    url = f'http://127.0.0.1:{client.port}'
+    log_in(env, '', f'{url},http://localhost:{client.port}')
+    other_login = 'XDG_CONFIG_HOME=$PWD/other ipam'
+    shell(env, f'{other_login} login {url}')
+    check_has(type_in(env, 'ipam vrf add blue'),
+              f'Note: using your login at 127.0.0.1:{client.port} and 1 other node\n')
+    for ipam, has_server in (('ipam', False), ('XDG_CONFIG_HOME=$HOME/.config ipam', False),
+                             (f'ipam --server {url}', True), (f'IPAM_SERVER={url} ipam', True),
+                             (other_login, True)):
+        hint, = hints_in(type_in(env, f'{ipam} network add 10.0.0.0/24', expect=0), 'undo')
+        check_equal('--server' in hint, has_server, f'{ipam}: {hint}')
+        type_in(env, hint, expect=0)
+        check_equal(client.get('/networks').json(), [], f'networks after {hint}')
 
 
 @test()

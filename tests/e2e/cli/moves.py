@@ -30,6 +30,36 @@ def previews_name_their_objects_and_hosts_move_in_one_write(env):
           'the move of a free address')
 
 
+@test()
+def the_csv_of_a_move_pairs_the_old_and_new_addresses(env):
+    start_with(env, 'network add 10.0.1.0/24', 'network add 10.0.2.0/24',
+               'allocate 10.0.1.77 -H desk', 'allocate 10.0.1.9 -H lobby')
+    move = 'move net-1 --to net-2 --yes --output csv'
+    preview = ipam_line(env, f'{move} --dry-run').stdout
+    moved = ipam_line(env, move).stdout
+    for text, revision in ((preview, ''), (moved, result_of(env, 'history')[0]['revision'])):
+        check_equal(text.splitlines(),
+                    ['Count,Revision,Old IP,New IP,Name', f'2,{revision},10.0.1.9,10.0.2.1,lobby',
+                     f'2,{revision},10.0.1.77,10.0.2.2,desk'], 'the CSV')
+    check_equal(ipam_line(env, move).stdout.splitlines()[1:], ['0,,,,'], 'a move of no host')
+
+
+@test()
+def a_transaction_prints_its_addresses(env):
+    name = write(env, 'order.json', json.dumps([
+        {'op': 'vrf.create', 'name': 'lab'},
+        {'op': 'network.create', 'cidr': '10.0.0.0/24', 'description': 'Office'},
+        {'op': 'allocation.create', 'network_id': '$1.id', 'hostname': 'web', 'count': 2,
+         'contiguous': False},
+        {'op': 'reservation.create', 'network_id': '$1.id', 'start': '10.0.0.9', 'reason': 'VIP'}]))
+    rows = [['1', 'net-1', '10.0.0.0/24', 'Office'], ['2', 'alloc-1', '10.0.0.1', 'web'],
+            ['2', 'alloc-2', '10.0.0.2', 'web'], ['3', 'res-1', '10.0.0.9', 'VIP']]
+    preview = ipam_line(env, f'transaction apply {name} --dry-run --output csv').stdout
+    check_equal(preview.splitlines(), ['Operations,Applied,Operation,ID,Address,Name',
+                                       *(','.join(['4', '0', *row]) for row in rows)], 'the CSV')
+    check_equal(in_pipe(env, 'transaction', 'apply', name)[-4:], rows, 'the table')
+
+
 def transact(env, *operations):
     """Previews a transaction, and returns its last result and its warnings."""
     name = write(env, 'operations.json', json.dumps({'operations': operations}))

@@ -121,3 +121,9 @@ def new_records_warn_of_a_vlan_that_is_left_or_missed(env: Environment) -> None:
     follow(missed)
     check_equal(network_count('guest'), 1, 'the networks of the missed VLAN')
     check_equal(warning_of('network add 10.9.0.0/24 --site Hull --vlan 60'), '', 'another site')
+    for option in ('--dry-run', ''):
+        check('(guest)' in warning_of(f'network add 10.8.0.0/24 --site Hull --vlan 50 {option}'),
+              'the site lacks the VLAN')
+    for option in ('--dry-run', ''):
+        check_equal(warning_of(f'network add 10.8.1.0/24 --site Hull --vlan 50 {option}'), '',
+                    'the site has the VLAN')
