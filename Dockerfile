@@ -1,8 +1,10 @@
 # The container image of ipam. docs/start/installation.md explains how to build and run it.
 FROM debian:bookworm AS build
 WORKDIR /src
-# The packages come first, so that a change of the sources does not install them again.
-COPY scripts/setup.sh scripts/
+# The packages come first, so that a change of the sources does not install them again. The compiler
+# comes from conda-forge, because an image with its own g++ 16 would need a newer glibc.
+COPY --from=docker.io/mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY scripts/setup.sh scripts/install-gcc.sh scripts/
 RUN scripts/setup.sh build && rm -rf /var/lib/apt/lists/*
 # Only the inputs of the build are copied, so that editing another file compiles nothing.
 COPY meson.build meson_options.txt ./

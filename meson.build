@@ -2,7 +2,6 @@ project('ipam', 'cpp',
   version: '2.1.0',
   meson_version: '>=1.0.0',
   default_options: [
-    'cpp_std=c++20',
     'warning_level=2',
     'optimization=2',
     'debug=false',
@@ -11,10 +10,27 @@ project('ipam', 'cpp',
   ])
 
 cpp = meson.get_compiler('cpp')
+is_clang = cpp.get_id() == 'clang'
+if cpp.version().version_compare(is_clang ? '<22' : '<16')
+  error('ipam needs g++ 16 or clang 22, but the compiler is @0@ @1@. Set CXX to a newer one.'.format(
+    cpp.get_id(), cpp.version()))
+endif
+
+# The option cpp_std of Meson 1.0 does not know this standard.
+standard = ['-std=c++23']
+if is_clang
+  # Clang must use the standard library of g++ 16, which may lie outside the system's folders.
+  gcc = run_command(find_program('g++-16', 'g++'), '-print-libgcc-file-name', check: true)
+  gcc_folder = import('fs').parent(gcc.stdout().strip())
+  standard += '--gcc-install-dir=' + gcc_folder
+  add_project_link_arguments(standard[1], '-Wl,-rpath,' + gcc_folder / '../../..', language: 'cpp')
+endif
+add_project_arguments(standard, language: 'cpp')
 
 add_project_arguments(
   '-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS',
   '-DIPAM_VERSION="' + meson.project_version() + '"',
+  '-Wno-cpp',  # Abseil includes <ciso646>, of which the standard library warns.
   cpp.get_supported_arguments('-Wnon-virtual-dtor', '-Wimplicit-fallthrough'),
   language: 'cpp')
 
@@ -32,14 +48,12 @@ elif cpp.get_id() == 'gcc'
   add_project_arguments('--param=ggc-min-heapsize=786432', language: 'cpp')
 endif
 
-if cpp.get_id() != 'clang'
-  # Coroutine frames and variant visits give g++ 12 false positives here.
+if not is_clang
+  # Coroutine frames and variant visits give g++ false positives here.
   add_project_arguments('-Wno-maybe-uninitialized', '-Wno-stringop-overflow',
     '-Wno-array-bounds', '-Wno-restrict', '-Wno-dangling-pointer', language: 'cpp')
-  if cpp.version().version_compare('>=14')
-    # It sees a read past the end when an empty vector is assigned a list of one element.
-    add_project_arguments('-Wno-stringop-overread', language: 'cpp')
-  endif
+  # It sees a read past the end when an empty vector is assigned a list of one element.
+  add_project_arguments('-Wno-stringop-overread', language: 'cpp')
   if get_option('optimization') == '1'
     # These passes take much of the time that g++ spends on generating code, and gain little.
     pass_arguments = ['-fno-inline-functions-called-once', '-fno-tree-pta', '-fno-ipa-modref',
@@ -136,7 +150,7 @@ asio_arguments = [
   # Asio would find it or not by which standard header came first: one answer for all files.
   '-DASIO_DISABLE_STD_ALIGNED_ALLOC',
 ]
-if cpp.get_id() == 'clang'
+if is_clang
   # Asio 1.22 recognises coroutines under clang only when told.
   asio_arguments += ['-DASIO_HAS_CO_AWAIT=1', '-DASIO_HAS_STD_COROUTINE=1']
 else

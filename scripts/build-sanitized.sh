@@ -31,7 +31,7 @@ esac
 build=build-$1
 if [ ! -f "$build/build.ninja" ]; then
   # Large groups pay off, because most of each object file comes from the headers.
-  CC=clang-19 CXX=clang++-19 CXX_LD=${CXX_LD:-mold} meson setup "$build" -Dtests=true -Dunity=on \
+  CC=clang-22 CXX=clang++-22 CXX_LD=${CXX_LD:-mold} meson setup "$build" -Dtests=true -Dunity=on \
     -Dunity_size=100 -Db_lundef=false -Dportable=false -Dbuildtype=plain -Doptimization=0 \
     "${options[@]}"
 fi

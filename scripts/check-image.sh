@@ -40,7 +40,7 @@ done
 say() { printf '%s %4d s  %s\n' "$(date +%T)" "$SECONDS" "$*"; }
 fail() { echo "check-image: $*" >&2; exit 1; }
 
-for program in buildah podman podman-compose runc debootstrap iptables; do
+for program in buildah podman podman-compose runc debootstrap iptables micromamba; do
   command -v $program >/dev/null || fail "$program is missing; run scripts/setup.sh all"
 done
 
@@ -117,6 +117,13 @@ if ! have docker.io/library/debian:bookworm || ! have $slim; then
     buildah rm "$base" >/dev/null
     rm -rf "$work/root"
   fi
+fi
+mamba=docker.io/mambaorg/micromamba:2
+if ! have $mamba && ! timeout 60 buildah pull -q $mamba >/dev/null 2>&1; then
+  say "cannot pull $mamba; using the micromamba of this machine"
+  base=$(buildah from scratch)
+  buildah copy -q "$base" "$(command -v micromamba)" /bin/micromamba >/dev/null
+  buildah commit -q --rm "$base" $mamba >/dev/null
 fi
 if ! have localhost/ipam; then
   say "building the image; the log is $work/build.log"

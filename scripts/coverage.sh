@@ -17,10 +17,10 @@ mkdir -p build-logs
 tests=(tests/unit/raft_core/test_raft_core tests/unit/raft_node/test_raft_node
   tests/simulation/scenarios_without_mutants tests/simulation/test_simulation)
 
-command -v llvm-cov-19 > /dev/null ||
-  { echo "coverage: llvm-cov-19 is missing; run scripts/setup.sh ci" >&2; exit 1; }
+command -v llvm-cov-22 > /dev/null ||
+  { echo "coverage: llvm-cov-22 is missing; run scripts/setup.sh ci" >&2; exit 1; }
 if [[ ! -e $build/build.ninja ]]; then
-  CC=clang-19 CXX=clang++-19 CXX_LD=${CXX_LD:-mold} meson setup "$build" \
+  CC=clang-22 CXX=clang++-22 CXX_LD=${CXX_LD:-mold} meson setup "$build" \
     -Dtests=true -Dportable=false -Dbuildtype=plain -Doptimization=1 > build-logs/coverage.log \
     -Dunity=on -Dunity_size=100 \
     '-Dcpp_args=-fprofile-instr-generate -fcoverage-mapping -DCOVERAGE_COUNTERS' \
@@ -39,9 +39,9 @@ for test in "${tests[@]}"; do
   profiles+=("$profile")
   objects+=(-object "$build/$test")
 done
-llvm-profdata-19 merge -o "$build/all.profdata" "${profiles[@]}"
+llvm-profdata-22 merge -o "$build/all.profdata" "${profiles[@]}"
 report() {
-  llvm-cov-19 "$1" -instr-profile "$build/all.profdata" "${objects[@]:1}" "${@:2}" raft/core
+  llvm-cov-22 "$1" -instr-profile "$build/all.profdata" "${objects[@]:1}" "${@:2}" raft/core
 }
 report report -show-region-summary=false
 echo

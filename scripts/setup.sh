@@ -7,7 +7,8 @@ usage() {
 Usage: scripts/setup.sh [--list] [build|test|ci|all]
 
 Installs the missing packages on Debian 12, Debian 13 or Ubuntu 24.04, which requires root or sudo.
-The services in these packages are neither started nor left enabled.
+The services in these packages are neither started nor left enabled. If the system has no g++ 16,
+it is installed from conda-forge in /opt/gcc-16, which requires micromamba.
 
   build    the compiler and the libraries (the default)
   test     also a few small tools for scripts/test.sh
@@ -49,7 +50,7 @@ case $profile in
       krb5-user)
     ;&
   ci)
-    packages+=(clang-19 clang-tidy-19 clang-format-19 libclang-rt-19-dev llvm-19 shellcheck flake8
+    packages+=(clang-22 clang-tidy-22 clang-format-22 libclang-rt-22-dev llvm-22 shellcheck flake8
       mypy git ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev
       lintian python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
       pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
@@ -60,7 +61,6 @@ case $profile in
       libcrypt-openssl-bignum-perl libio-socket-timeout-perl libunicode-string-perl
       libgd-securityimage-perl libimage-magick-perl libmime-tools-perl libstring-random-perl
       libcookie-baker-perl libio-string-perl libconvert-base32-perl libio-socket-ssl-perl)
-    command -v npm >/dev/null || packages+=(nodejs npm)
     ;&
   test)
     packages+=(sqlite3 iproute2 faketime openssl)
@@ -85,8 +85,8 @@ check_build_tools() {
 setup: $tool is missing, and this script cannot install packages on '$system'.
 Install the equivalents of these Debian packages, and run the command again:
 $(fold -s -w 100 <<<"${packages[*]}")
-The build needs at least g++ 12, Asio 1.22, Boost 1.81, SQLite 3.40, OpenSSL 3 and fmt 9.
-Static libraries, ccache and mold are optional. The tests need Python 3.11.
+The build needs at least g++ 16, Asio 1.22, Boost 1.81, SQLite 3.40, OpenSSL 3 and fmt 9.
+Static libraries, ccache and mold are optional. The tests need Python 3.11 and Node.js 26.
 TEXT
     exit 1
   done
@@ -159,13 +159,29 @@ install_missing_packages() {
   fi
 }
 
+install_missing_compiler() {
+  local version
+  version=$(${CXX:-c++} -dumpversion 2>/dev/null || echo 0)
+  if [ "${version%%.*}" -ge 16 ] || command -v g++-16 >/dev/null; then return 0; fi
+  if ! command -v micromamba >/dev/null; then
+    echo "setup: ipam needs g++ 16, which '$system' lacks. Install that compiler, or put" \
+      "micromamba in the PATH and run this command again." >&2
+    exit 1
+  fi
+  echo "setup: installing g++ 16 from conda-forge"
+  as_root env "PATH=$PATH" "$(dirname "$0")/install-gcc.sh" /opt/gcc-16 /usr/local/bin/g++-16
+}
+
 if [ -n "$list" ]; then
   printf '%s\n' "${packages[@]}"
   exit 0
 fi
 [ "${IPAM_SKIP_SETUP:-}" != 1 ] || exit 0
 case $system in
-  "debian 12" | "debian 13" | "ubuntu 24.04") install_missing_packages ;;
+  "debian 12" | "debian 13" | "ubuntu 24.04")
+    install_missing_packages
+    install_missing_compiler
+    ;;
   *) check_build_tools ;;
 esac
 if [[ $profile =~ ci|all && $system = "debian 1"[23] ]]; then

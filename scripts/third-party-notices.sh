@@ -37,6 +37,11 @@ notice_of() {
 
 # Prints "SOURCE (= VERSION)" for the package whose copyright file is given.
 source_of() {
+  # The compiler's own libraries need not come from the package that has their license.
+  if [[ $1 == */libgcc-* || $1 == */libstdc++-* ]]; then
+    echo "gcc (= $("$(command -v g++-16 || echo c++)" -dumpfullversion))"
+    return
+  fi
   dpkg-query -W -f '${source:Package} (= ${source:Version})\n' "$(basename "$(dirname "$1")")" |
     sed -n 1p
 }
@@ -51,7 +56,7 @@ if [ "${1:-}" = --built-using ]; then
 fi
 
 echo 'The ipam binary contains the following third-party software. Each library is unchanged, and'
-echo "its source code is in the distribution's source package that is named below."
+echo "its source code is in the source package that is named below."
 for library in "${libraries[@]}"; do
   IFS='|' read -r name package license <<<"$library"
   notice=$(notice_of "$package")

@@ -22,6 +22,7 @@ jobs:
       options: --privileged --init
     env:
       PART: ${{ inputs.part }}
+      CXX: ccache g++-16 # scripts/setup.sh installs it.
     steps:
       - name: Install what the actions need
         run: |
@@ -34,7 +35,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -40,7 +40,7 @@ std::optional<ProposalId> HostLoop::propose(base::SharedBytes command) {
   return id;
 }
 
-void HostLoop::read(base::UniqueFunction<void(bool)> done) {
+void HostLoop::read(std::move_only_function<void(bool)> done) {
   const std::uint64_t id = new_request_id();
   reads_.emplace(id, std::move(done));
   driver_.read(id);

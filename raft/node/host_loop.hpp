@@ -10,7 +10,6 @@
 
 #include "base/entropy.hpp"
 #include "base/log.hpp"
-#include "base/unique_function.hpp"
 #include "raft/node/host.hpp"
 
 namespace raft {
@@ -46,7 +45,7 @@ class HostLoop {
   // nullopt: refused now, for the queue is full or the disk has failed.
   std::optional<ProposalId> propose(base::SharedBytes command);
   // `done(true)`: the host's state is at least as new as everything acknowledged before this call.
-  void read(base::UniqueFunction<void(bool ok)> done);
+  void read(std::move_only_function<void(bool ok)> done);
   void change_members(const MemberChange& change, std::function<void(MemberChangeReply)> done);
   // See Driver. True where a successor was asked.
   bool hand_over(HandOverCause cause);
@@ -110,7 +109,7 @@ class HostLoop {
   Driver driver_;
   bool failed_ = false;
   std::uint64_t request_count_ = 0;
-  std::unordered_map<std::uint64_t, base::UniqueFunction<void(bool)>> reads_;
+  std::unordered_map<std::uint64_t, std::move_only_function<void(bool)>> reads_;
   std::unordered_map<std::uint64_t, std::function<void(MemberChangeReply)>> member_changes_;
 };
 

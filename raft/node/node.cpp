@@ -107,7 +107,7 @@ std::optional<ProposalId> Node::propose(base::SharedBytes command) {
   return loop_.propose(std::move(command));
 }
 
-void Node::read(base::UniqueFunction<void(bool)> done) {
+void Node::read(std::move_only_function<void(bool)> done) {
   // Without turns and ticks it would wait for ever, and keep the process from its end.
   if (stopping_ || loop_.failed()) return done(false);
   loop_.read(std::move(done));

@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "base/unique_function.hpp"
 #include "raft/node/node.hpp"
 #include "raft/replica/data_directory.hpp"
 #include "raft/replica/replica.hpp"
@@ -21,7 +20,7 @@ namespace raft {
 using Status = base::Result<base::Ok, std::string>;
 // It is called exactly once, possibly before the request returns, and must not call the host.
 template <class T>
-using Reply = base::UniqueFunction<void(T)>;
+using Reply = std::move_only_function<void(T)>;
 
 Status check_member(std::uint64_t id, const std::string& address);
 

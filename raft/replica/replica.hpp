@@ -2,7 +2,7 @@
 // One thread runs the io_context, and all calls in both directions happen on that thread.
 #pragma once
 
-// With g++ 12, Asio 1.22 needs <utility> before its own headers.
+// Asio 1.22 needs <utility> before its own headers.
 #include <utility>
 
 #include <asio/awaitable.hpp>

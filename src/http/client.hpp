@@ -7,11 +7,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
-
-#include "base/unique_function.hpp"
 
 namespace http {
 
@@ -69,7 +68,7 @@ class Charge {
 
 class Client {
  public:
-  using Work = base::UniqueFunction<void()>;
+  using Work = std::move_only_function<void()>;
 
   Client() = default;  // A default-constructed client has no scheduler, so its work runs at once.
   explicit Client(std::shared_ptr<Account> account,

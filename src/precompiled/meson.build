@@ -6,7 +6,6 @@
 #
 # If sources are compiled in groups, these dependencies bring a shared precompiled header. Meson's
 # cpp_pch would build one for each target, which costs more time than it saves.
-is_clang = cpp.get_id() == 'clang'
 level = get_option('optimization')
 sanitizers = get_option('b_sanitize')
 
@@ -16,7 +15,7 @@ busy_arguments = sanitizers == 'none' ? [] : ['-O1']
 headers = {}
 if get_option('unity') != 'off' and not meson.is_subproject() and fmt_version > 0 and has_asio
   # All that changes the meaning of the header, or what is made of it.
-  options = ['-std=' + get_option('cpp_std'), '-I' + meson.project_source_root(),
+  options = [standard, '-I' + meson.project_source_root(),
     '-I' + meson.project_source_root() / 'src', '-D_FILE_OFFSET_BITS=64', '-pthread', fmt_arguments,
     '-DBOOST_ALL_NO_LIB',
     get_option('debug') ? '-g' : [], sanitizers == 'none' ? [] : '-fsanitize=' + sanitizers,

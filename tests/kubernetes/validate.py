@@ -23,20 +23,21 @@ CANARIES = (('maxUnavailable: 1', 'maxUnavailble: 1'), ('containerPort: 8080', '
             ('preStop:', 'beforeStop:'))
 
 SCRIPT = r'''
-const fs = require('fs'), yaml = require('js-yaml');
+import fs from 'node:fs';
+import {loadAll} from 'js-yaml';
 for (const name of process.argv.slice(2)) {
   let types = '';
-  yaml.loadAll(fs.readFileSync(`${name}.yaml`, 'utf8')).forEach((object, i) => {
-    const {apiVersion, kind} = object;
-    types += `import {I${kind} as Kind${i}} from 'kubernetes-models/${apiVersion}';\n` +
+  for (const [i, object] of loadAll(fs.readFileSync(`${name}.yaml`, 'utf8')).entries()) {
+    const {apiVersion, kind} = object, model = `kubernetes-models/${apiVersion}/${kind}`;
+    types += `import {I${kind} as Kind${i}} from '${model}';\n` +
       `export const object${i}: Kind${i} = ${JSON.stringify(object, null, 1)};\n`;
     try {
-      new (require('kubernetes-models/' + apiVersion)[kind])(object).validate();
+      new (await import(model))[kind](object).validate();
     } catch (error) {
       console.log(`${name}.yaml: ${apiVersion} ${kind}: ${error.message}`);
       process.exitCode = 1;
     }
-  });
+  }
   fs.writeFileSync(`${name}.ts`, types);
 }
 '''
@@ -50,9 +51,9 @@ def complaints(folder, texts):
         with open(os.path.join(folder, f'{name}.yaml'), 'w', encoding='utf-8') as file:
             file.write(text)
     said = dict.fromkeys(names, '')
-    for command in (['node', 'check.js', *names],
-                    ['node_modules/.bin/tsc', '--noEmit', '--strict', '--skipLibCheck',
-                     '--moduleResolution', 'node', '--module', 'commonjs',
+    for command in (['node', 'check.mjs', *names],
+                    ['node_modules/typescript-current/bin/tsc', '--noEmit', '--strict',
+                     '--skipLibCheck', '--module', 'preserve',
                      *(f'{name}.ts' for name in names)]):
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
         found = COMPLAINT.findall(done.stdout)
@@ -66,7 +67,7 @@ def complaints(folder, texts):
 def main():
     with tempfile.TemporaryDirectory(prefix='ipam-kubernetes-') as folder:
         link_npm_packages(folder)
-        with open(os.path.join(folder, 'check.js'), 'w', encoding='utf-8') as file:
+        with open(os.path.join(folder, 'check.mjs'), 'w', encoding='utf-8') as file:
             file.write(SCRIPT)
         paths = sorted(glob.glob(os.path.join(ROOT, 'examples/kubernetes/*.yaml')))
         # Kubernetes does not know the kind of Multus. tests/e2e/network_services/cni.py runs that configuration.

@@ -26,8 +26,9 @@ def generate_and_run(env):
         copy = shutil.copy(os.path.join(ROOT, 'tests', 'openapi', f'{name}.ts'), env.directory)
         with open(copy, encoding='utf-8') as file:
             harness.check_equal(CAST.findall(file.read()), [], f'casts in {name}.ts')
-    tool('tsc', '--strict', '--skipLibCheck', '--target', 'es2022', '--module', 'nodenext',
-         *(f'{name}.ts' for name in PROGRAMS))
+    env.run([env.path('node_modules/typescript-current/bin/tsc'), '--strict', '--skipLibCheck',
+             '--types', 'node', '--target', 'es2022', '--module', 'nodenext',
+             *(f'{name}.ts' for name in PROGRAMS)], seconds_max=180)
     for name in PROGRAMS:
         done = env.run(['node', f'{name}.js', f'http://127.0.0.1:{client.port}/api/v1'])
         harness.check_equal(done.stdout, 'released\n', f'the end of {name}')

@@ -14,8 +14,8 @@ import re
 import shlex
 import subprocess
 
-TOOL = 'clang-tidy-19'
-COMPILER = 'clang++-19'
+TOOL = 'clang-tidy-22'
+COMPILER = 'clang++-22'
 CACHE = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache',
                      'ipam', 'clang-tidy')
 # A file belongs to the first unit with a prefix of its path. Each unit repeats the work on the
@@ -49,7 +49,7 @@ def compile_flags(root, build):
         # This does nothing unless a meson.build has changed.
         command = ['ninja', '-C', build, 'build.ninja']
     done = subprocess.run(command, cwd=root, capture_output=True, text=True,
-                          env={**os.environ, 'CC': 'clang-19', 'CXX': COMPILER})
+                          env={**os.environ, 'CC': 'clang-22', 'CXX': COMPILER})
     if done.returncode != 0:
         raise RuntimeError(f'{shlex.join(command)} failed:\n{done.stdout[-2000:]}{done.stderr}')
     with open(os.path.join(build, 'compile_commands.json'), encoding='utf-8') as file:

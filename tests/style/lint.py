@@ -121,7 +121,7 @@ def broken_canaries():
         # The canaries force a split on purpose, so the note about it is not shown.
         with contextlib.redirect_stdout(io.StringIO()):
             found = findings(root, [path for path, _, _ in CANARIES if path != OLD],
-                             lambda: (root, {'src/good.cpp': ('-std=c++20',)}))
+                             lambda: (root, {'src/good.cpp': ('-std=c++23',)}))
     lines = [line for of_program in found.values() for line in of_program]
     for path, _, expected in CANARIES:
         own = [line for line in lines if line.startswith(f'{path}:')]

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Checks the sources against the current g++, fmt and Asio of conda-forge.
+"""Checks the sources against the current fmt, Asio and other libraries of conda-forge.
 
-Debian 12 has older versions, so the ordinary build misses what newer ones reject. The CI workflow
+Debian has older versions, so the ordinary build misses what newer ones reject. The CI workflow
 is checked here too, with actionlint.
 
 The sources are only parsed and type-checked. The versions are pinned, so that the check fails only
@@ -22,7 +22,7 @@ BUILD = os.path.join(ROOT, 'build-current')
 PACKAGES = ('gxx=16.2.0', 'fmt=12.2.0', 'asio=1.36.0', 'libboost-headers=1.91.0',
             'libsqlite=3.54.1', 'openssl=4.0.1', 'actionlint=1.7.12')
 PREFIX = os.path.join(BUILD, hashlib.sha256(repr(PACKAGES).encode()).hexdigest()[:12])
-FLAGS = ['-std=c++20', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-subobject-linkage',
+FLAGS = ['-std=c++23', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-subobject-linkage',
          '-DIPAM_VERSION="0"', '-DFMT_HEADER_ONLY', '-DASIO_STANDALONE', '-DASIO_NO_DEPRECATED',
          '-I.', '-Isrc', '-isystem', f'{PREFIX}/include',
          # This path has the headers of the C libraries that parse imported files.

@@ -195,7 +195,7 @@ def start_lint(env):
     with open(env.path('web/generated.d.ts'), 'w', encoding='utf-8') as file:
         file.write(api_types.declarations(f'http://127.0.0.1:{client.port}'))
     return [subprocess.Popen(command, cwd=env.directory) for command in (
-        ['node_modules/.bin/tsc', '-p', 'web'],
+        ['node_modules/typescript-current/bin/tsc', '-p', 'web'],
         ['node_modules/.bin/eslint', '--config', 'web/eslint.config.mjs', 'web',
          *map(os.path.basename, SCRIPTS)])]
 

@@ -138,8 +138,8 @@ FoundId find_host(Context& context, const std::string& name) {
   TRY(const auto former, context.client.get_first("/allocations", query, 1));
   TRY(const auto ended, context.client.list(former));
   if (!ended.empty()) return text_of(ended.front(), "id");
-  return base::fail(failed(fmt::format("no active or ended allocation has the hostname {}{}", printable(name),
-                                       search_advice(name))));
+  return base::fail(failed(fmt::format("no active or ended allocation has the hostname {}{}",
+                                       printable(name), search_advice(name))));
 }
 
 base::Result<Query, CommandError> subject_query(Context& context, std::string subject) {
@@ -167,7 +167,8 @@ CommandResult show_history(Context& context) {
   for (const char* filter : {"vrf", "actor", "revision", "action", "site", "tenant", "since",
                              "until"})
     if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
-  if (arguments.has("whole-host") &&  std::ranges::count(query, "host", &Query::value_type::first) == 0)
+  if (arguments.has("whole-host") &&
+      !std::ranges::contains(query, "host", &Query::value_type::first))
     query.emplace_back("host", "true");
   if (const auto text = arguments.get("search")) query.emplace_back("q", *text);
   const ListRequest request{"/history", query, limit_or(arguments, history_limit_default)};

@@ -5,17 +5,17 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <utility>
 
-#include "base/unique_function.hpp"
 #include "raft/core/types.hpp"
 
 namespace server {
 
 class IndexWaiters {
  public:
-  using Done = base::UniqueFunction<void(bool)>;
+  using Done = std::move_only_function<void(bool)>;
   using Ticket = std::pair<raft::Index, std::uint64_t>;
 
   Ticket add(raft::Index index, Done done) {

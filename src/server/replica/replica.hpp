@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/log.hpp"
-#include "base/unique_function.hpp"
 #include "ipam/decided.hpp"
 #include "ipam/state_machine.hpp"
 #include "raft/node/host.hpp"
@@ -68,7 +67,7 @@ class Replica : public raft::Host {
   }
   // Answers within the call where memory knows all that state.db does, otherwise by state.db, as of
   // what is applied now.
-  using Answered = base::UniqueFunction<void(base::Result<ipam::HistoryAnswer, std::string>)>;
+  using Answered = std::move_only_function<void(base::Result<ipam::HistoryAnswer, std::string>)>;
   void ask(ipam::HistoryQuery query, Answered done);
   // The same, always by state.db. All questions go to it by this way: some lack what memory adds.
   using AnsweredByStore = std::function<void(base::Result<ipam::HistoryAnswer, std::string>)>;

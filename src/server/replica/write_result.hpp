@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <variant>
 
-#include "base/unique_function.hpp"
 #include "ipam/decided.hpp"
 
 namespace server {
@@ -21,6 +21,6 @@ enum class WriteFailure : std::uint8_t {
 };
 using ipam::Decided;
 using WriteResult = std::variant<Decided, WriteFailure>;
-using Written = base::UniqueFunction<void(WriteResult&&)>;
+using Written = std::move_only_function<void(WriteResult&&)>;
 
 }  // namespace server

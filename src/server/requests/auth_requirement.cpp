@@ -21,7 +21,7 @@ void AuthRequirement::note_state() {
   if (is_recorded()) settle(AuthMode::required);
 }
 
-void AuthRequirement::decide(base::UniqueFunction<void()> done) {
+void AuthRequirement::decide(std::move_only_function<void()> done) {
   node_.read([this, done = std::move(done)](bool is_up_to_date) mutable {
     note_state();
     if (is_up_to_date && replica_.failure().empty()) settle(AuthMode::off);

@@ -32,7 +32,7 @@ class AuthRequirement {
   // Call this after the state has changed, and before a client can see the change.
   void note_state();
   // Calls `done` after a read barrier. The mode is still undecided if the barrier has failed.
-  void decide(base::UniqueFunction<void()> done);
+  void decide(std::move_only_function<void()> done);
   bool has_work() const;
   // Begins the barrier or the write that is due, if any. REQUIRES: no entry is being applied.
   void advance();

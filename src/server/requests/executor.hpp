@@ -15,7 +15,6 @@
 #include "api/core/steps/runner.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/watch/watch_hub.hpp"
-#include "base/unique_function.hpp"
 #include "raft/node/node.hpp"
 #include "server/replica/node_files.hpp"
 #include "server/replica/replica.hpp"
@@ -41,7 +40,7 @@ class Executor {
         verifiers_timer_(io),
         backups_(replica.store(), replica.store_waits(), std::move(on_backup_ended)) {}
 
-  using Done = base::UniqueFunction<void(http::Response&&)>;
+  using Done = std::move_only_function<void(http::Response&&)>;
   // `done` is called once, on the io thread, never from within this call.
   // All steps but the first wait for a turn of `client`; `body_bytes` are those of its request.
   void perform(api::Action&& action, Done&& done, const http::Client& client = {},

@@ -127,6 +127,7 @@ class SheetReader::Grid {
     has_table = sites_->fits(rows);
     if (has_table) {
       std::vector<UpperRow> above;
+      above.reserve(waiting_.size());
       for (const CsvRecord& title : waiting_) above.push_back({title});
       sites_->judge_columns(header, above, rows, findings);
       for (const CsvRecord& title : std::exchange(waiting_, {}))

@@ -54,7 +54,7 @@ def runner_finds_the_sanitizer_report_of_an_ignored_process(env):
         file.write('int main(int count, char **words) {\n'
                    '  char *one = __builtin_malloc(1);\n'
                    '  return count == 1 ? one[1] : count + __INT_MAX__;\n}\n')
-    env.run([need('clang-19'), '-fsanitize=address,undefined', '-fno-sanitize-recover=all',
+    env.run([need('clang-22'), '-fsanitize=address,undefined', '-fno-sanitize-recover=all',
              '-o', 'bugs', 'bugs.c'])
     for command, words in ('./bugs', 'heap-buffer-overflow'), ('./bugs 1', 'integer overflow'):
         env.run(['sh', '-c', f'{command} 2>/dev/null | cat'])

@@ -228,7 +228,7 @@ def dockerfile_copies_only_the_inputs_of_the_build(env):
     """The copied files suffice to plan the build and to load the training script."""
     with open(os.path.join(ROOT, 'Dockerfile'), encoding='utf-8') as file:
         stage = file.read().replace('\\\n', ' ').split('\nFROM ')[1]
-    inputs = ' '.join(re.findall(r'^COPY (.*) \S+$', stage, re.M)).split()
+    inputs = ' '.join(re.findall(r'^COPY (?!--from)(.*) \S+$', stage, re.M)).split()
     check(not {'.', 'docs', 'examples'} & {path.split('/')[0] for path in inputs}, f'{inputs}')
     os.mkdir(env.path('image'))
     env.run(['env', '-C', ROOT, 'cp', '-r', '--parents', *inputs, env.path('image')])
