@@ -83,6 +83,9 @@ if not meson.is_subproject() and get_option('optimization') not in ['plain', '0'
     language: 'cpp')
 endif
 
+# A debugger finds the symbols of a stripped binary by its build ID, which not every g++ adds.
+add_project_link_arguments(cpp.get_supported_link_arguments('-Wl,--build-id'), language: 'cpp')
+
 # These are the two builds of scripts/build.sh --optimized. The precompiled header needs the same
 # options as the sources, so it repeats those that Meson adds.
 profile_arguments = []

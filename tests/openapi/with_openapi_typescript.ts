@@ -14,16 +14,19 @@ async function main(): Promise<void> {
   assert(network);
   const {data: stream} = await api.GET('/watch', {parseAs: 'stream'});
   assert(stream);
+  // Node.js cancels a body without a reader when it collects the response.
+  const texts = stream.pipeThrough(new TextDecoderStream());
   for (const hostname of ['a', 'b', 'c', 'd'])
     await api.POST('/allocations', {body: {network_id: network.id, hostname}});
   // @ts-expect-error: the types know the fields
   assert.equal((await api.POST('/networks', {body: {cdir: ''}})).error?.reason, 'UNKNOWN_FIELD');
 
   const listed: components['schemas']['Allocation'][] = [];
+  const page = (cursor?: string) => api.GET('/allocations',
+    {params: {query: {network_id: network.id, hostname: ['a', 'b', 'd'], limit: 2, cursor}}});
   let cursor: string | undefined;
   do {
-    const query = {network_id: network.id, hostname: ['a', 'b', 'd'], limit: 2, cursor};
-    const {data, response} = await api.GET('/allocations', {params: {query}});
+    const {data, response} = await page(cursor);
     assert(data);
     listed.push(...data);
     cursor = response.headers.get('Link')?.match(/cursor=([^>]+)/)?.[1];
@@ -55,7 +58,6 @@ async function main(): Promise<void> {
 
   // openapi-fetch gives the bytes of a stream, and the document the type of its events.
   const seen: string[] = [];
-  const texts = stream.pipeThrough(new TextDecoderStream());
   for await (const message of texts.pipeThrough(new EventSourceParserStream())) {
     const event: Change = JSON.parse(message.data);
     for (const {allocation} of event.changes)

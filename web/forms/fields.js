@@ -283,7 +283,8 @@ function secondsOf(text) {
   if (!match[2] && Number(text) > 0)
     throw invalid(`"${text}" needs a unit, as in ${text} min, ${text} h or ${text} d.`);
   const units = {s: 1, m: 60, h: 3600, d: 86400, w: 604800};
-  return Number(match[1]) * units[/** @type {keyof units} */ ((match[2] ?? 's')[0].toLowerCase())];
+  const unit = /** @type {keyof typeof units} */ ((match[2] ?? 's')[0].toLowerCase());
+  return Number(match[1]) * units[unit];
 }
 
 /** Converts a local time. The server would release the host at once for one in the past. */

@@ -31,8 +31,12 @@ export async function readRanking(vrf) {
     unknown: Number(header('X-Ipam-Unknown-Capacity'))};
 }
 
-/** Draws a year from zero to the supply's size. @param {Api.Supply} shown */
-function sparkline(/** @type {Api.FullNetwork} */ {weeks = [], capacity}, shown) {
+/**
+ * Draws a year from zero to the supply's size.
+ * @param {Api.FullNetwork} network
+ * @param {Api.Supply} shown
+ */
+function sparkline({weeks = [], capacity}, shown) {
   // The weeks lack vacated addresses and the hosts of named ranges, and can belong to another
   // supply.
   const supply = capacity?.supplies.find(({kind}) => kind === shown.kind);

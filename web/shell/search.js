@@ -21,7 +21,7 @@ const furtherExactMax = 3; // the exact matches in other VRFs that follow a full
 
 /**
  * @typedef {import('./screens.js').Actions} Actions
- * @typedef {import('../table/table.js').Stored} Found
+ * @typedef {Omit<import('../table/table.js').Stored, 'network'>} Found
  * @typedef {Found & {type: string, isMention: boolean, network?: string, text: string,
  *   title: string, match: string, isExact?: boolean, observation?: Api.ObservedAddress}} Result
  *   `isMention` is true if the object only mentions the address that was searched for. An observed

@@ -147,7 +147,7 @@ const selectedRecords = (/** @type {Table} */ table) =>
 /** The type of the selected objects, or null if they have different types. */
 function selectedType(/** @type {Table} */ table) {
   const prefixes = new Set(selectedRecords(table).map(({id}) => id.split('-')[0]));
-  return prefixes.size === 1 ? types[/** @type {keyof types} */ ([...prefixes][0])] : null;
+  return prefixes.size === 1 ? types[/** @type {keyof typeof types} */ ([...prefixes][0])] : null;
 }
 
 /** @param {string | null} type @returns {import('../core/api.js').Need} */
@@ -289,7 +289,7 @@ function emptyMetadata(/** @type {Stored} */ {metadata = {}}) {
 /** @param {Stored} object */
 function typeOf({id, implicit, kind}) {
   if (!id) return 'observation';
-  const type = kind ? 'label' : types[/** @type {keyof types} */ (id.split('-')[0])];
+  const type = kind ? 'label' : types[/** @type {keyof typeof types} */ (id.split('-')[0])];
   return implicit ? `implicit ${type}` : type;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "api/core/token_secret.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
@@ -147,7 +148,9 @@ base::Result<Query, CommandError> subject_query(Context& context, std::string su
     TRY(subject, plain_address(context, subject));
   }
   if (subject.find('/') != std::string::npos) return Query{{"within", subject}};
-  if (subject.empty() || ipam::parse_object_id(subject)) return Query{{"resource", subject}};
+  // A secret is not a hostname, and the server's refusal says how to find the token's name.
+  if (subject.empty() || ipam::parse_object_id(subject) || api::has_secret(subject))
+    return Query{{"resource", subject}};
   const bool is_like_address = subject.find(':') != std::string::npos ||
                                subject.find_first_not_of("0123456789.") == std::string::npos;
   if (is_like_address && !ipam::parse_address(subject))

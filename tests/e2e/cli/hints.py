@@ -200,7 +200,7 @@ def hints_find_a_released_host_and_fit_the_token(env: Environment) -> None:
     for line in ('vrf add lab', 'network add 10.0.0.0/24', 'allocate 10.0.0.7 -H db.example.com',
                  'release 10.0.0.7'):
         shell(env, f'ipam {line}')
-    hint, = hints_in(type_in(env, 'ipam history db.example.com', expect=EXIT_FAILED), 'list')
+    hint, = hints_in(type_in(env, 'ipam history db.example', expect=EXIT_FAILED), 'list')
     check('10.0.0.7' in shell(env, hint), hint)
 
     def add_network(token: str, options: str, expect: int) -> str:

@@ -19,11 +19,6 @@ using api_test::text_at;
 using api_test::World;
 namespace json = boost::json;
 
-bool knows(std::span<const api::FieldText> texts, std::string_view name) {
-  return std::any_of(texts.begin(), texts.end(),
-                     [&](const api::FieldText& text) { return text.name == name; });
-}
-
 bool knows_schema(std::string_view name) {
   const auto texts = api::schema_texts();
   return std::any_of(texts.begin(), texts.end(),
@@ -148,7 +143,7 @@ TEST_CASE("every route is described") {
     CAPTURE(route.pattern);
     CHECK(!route.summary.empty());
     for (const std::string_view name : route.parameters)
-      CHECK_MESSAGE(knows(api::parameter_texts(), name), std::string(name));
+      CHECK_MESSAGE(api::parameter_text(route, name) != nullptr, std::string(name));
     std::string_view schema = route.returns;
     if (schema.starts_with("[]")) schema.remove_prefix(2);
     CHECK_MESSAGE((schema.empty() || schema.starts_with('@') || knows_schema(schema)),

@@ -233,7 +233,7 @@ class SearchedPlan {
     for (std::string cursor; cursor != "&cursor=null";) {
       const http::Response page =
           send(world_, get("search?broad=true&q=" + escaped_for_query(text) + cursor));
-      bodies += page.body;
+      bodies += boost::json::serialize(parsed(page).at("results"));  // `exact` repeats some.
       cursor = "&cursor=" + text_at(page, "next_cursor");
     }
     return numbers_after(R"("id":"alloc-)", bodies);

@@ -303,12 +303,12 @@ TEST_CASE("import sends what a file gives though it is what a new object has, or
   };
   CHECK(sent_with({"-"}) ==
         R"({"type":"network","cidr":"10.0.0.0/24","pool":"false"})" "\n"
-        R"({"type":"allocation","ip":"10.0.0.5","description":"x","metadata":{"site":"Bonn"}})"
-        "\n");
+        R"({"type":"allocation","ip":"10.0.0.5","description":"x","metadata":{"site":"Bonn"},)"
+        R"("derived":["follows_network"]})" "\n");
   CHECK(sent_with({"--clear-empty", "-"}) ==
         R"({"type":"network","cidr":"10.0.0.0/24","pool":"false","description":"",)"
         R"("metadata":{"hostname":"","site":""}})" "\n"
         R"({"type":"allocation","ip":"10.0.0.5","description":"x","hostname":"",)"
-        R"("metadata":{"pool":"","site":"Bonn"}})" "\n");
+        R"("metadata":{"pool":"","site":"Bonn"},"derived":["follows_network"]})" "\n");
   CHECK(world.raw_requests.back().query == "format=json&on_conflict=update&clear_empty=true");
 }

@@ -67,7 +67,8 @@ void set_option(http::Request& request, Intent& intent, const std::string& name,
   intent.is_dry_run = name == "dry_run" && value == true;
   if (name == "vacated") intent.forgets_vacated = value == true;
   if (name == "force") intent.ignores_leases = value == true;
-  if (request.method == http::Method::delete_ || request.path.ends_with("/import")) {
+  if (request.method == http::Method::delete_ || request.path.ends_with("/import") ||
+      name == "expand") {
     request.query += (request.query.empty() ? "" : "&") + name + "=" +
                      (value.is_string() ? std::string(value.get_string()) : json::serialize(value));
     return;
