@@ -369,7 +369,7 @@ class WriteReview {
     state_.for_each_network_containing(network.vrf, network.prefix, [&](const Network& around) {
       if (subnet == nullptr && std::ranges::count(around.tags, dhcp_pool_tag) > 0) subnet = &around;
     });
-    return subnet != nullptr ? *subnet : network;
+    return *(subnet != nullptr ? subnet : &network);
   }
 
   void visit_hosts_in(const Reservation& pool, VrfId vrf, const auto& visit) {

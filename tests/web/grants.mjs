@@ -148,7 +148,8 @@ await flow('the buttons of an editor with a scope follow a grant that comes and 
   await row(page, foreign).click();
   await heading(page, foreign);
   await lacks(page, 'Reserve', 'editor');
-  const reason = `editor. Your role here is viewer. You have that role for the site ${site}`;
+  const reason = `editor. Your role here is viewer. You have the required role for the site ${
+    site}`;
   await goTo(page, hashOf(block.cidr));
   await pane(page).locator('.row.gap').first().click();
   await page.getByRole('status').getByText(reason).waitFor();
@@ -182,7 +183,8 @@ await flow('a token keeps its own role in its VRF if a grant lets it read more',
   await api('grants', {group: 'readers', role: 'viewer'});
   await signInWith(page, {name: 'lab', role: 'editor', vrfs: ['lab'], groups: ['readers']});
   await lacks(page, 'Reserve', 'editor');
-  await lacks(page, 'Add a network', 'editor. Your role here is viewer. You have that role for');
+  await lacks(page, 'Add a network',
+      'editor. Your role here is viewer. You have the required role for');
   await page.getByRole('combobox', {name: 'VRF'}).selectOption('lab');
   await page.waitForURL(/vrf\/lab/);
   await visit(page, 'Networks');

@@ -45,6 +45,9 @@ await flow('Paste hosts lists every mistyped or refused line at once', async (pa
   for (const [text, ...expected] of [
     [`a ${ip(79)}\nb ${ip(80)} Shop, first floor`, `${ip(79)}|a|`, `${ip(80)}|b|Shop, first floor`],
     ['Hostname,IP Address\nsw2,74\nsw3,\nsw4,dhcp', `${ip(74)}|sw2|`, '|sw3|', 4],
+    ['Name,IP,MAC\na,.5,unknown\nb,-,n/a\nc,.6,00-11', `${ip(5)}|a|`, '|b|', 4],
+    [`Host,Description\na,firmware 7.0.1.2\nb,at ${ip(8)}`, '|a|firmware 7.0.1.2', 3],
+    ['Name,Address,Hostname,IP\nDesk,1 High St,a,.5', `${ip(5)}|a|Desk 1 High St`],
     ['Host name IP address\nsw2 74', `${ip(74)}|sw2|`],
     [`Gateway;Name;IP\n${ip(1)};a;.7`, `${ip(7)}|a|${ip(1)}`],
     ['#\tDescription\tName\n7\tHall\ta\n8\t\t', '|a|Hall'],

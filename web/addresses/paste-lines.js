@@ -1,7 +1,7 @@
 // Reads the lines of Paste hosts. One separator applies to all lines. A value is recognized by its
 // heading or else by its form, so the columns can be in any order. A value that resembles an
 // address is never taken for a name or a description.
-import {formatAddress, parseAddress} from '../core/addresses.js';
+import {contains, formatAddress, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, screenOf} from '../core/api.js';
 
 const {addressChoice, fullAddress} = await screenOf('forms/fields');
@@ -10,6 +10,8 @@ const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{
 const headings = {name: /^((host|dns|device)[ _-]?name|host|name|fqdn)$/i,
   ip: /^(ip(v[46])?([ _-]?addr(ess)?)?|address)$/i, mac: /^mac([ _-]?addr(ess)?)?$/i,
   description: /^(description|comments?)$/i, number: /^(#|no\.?|nr\.?|row)$/i};
+// These headings yield to a more exact one of their kind, as Name does to Hostname.
+const vagueHeading = /^(name|address)$/i;
 const separators = {'\t': 'tabs', ';': 'semicolons', ',': 'commas', ' ': 'spaces'};
 const rowNumber = /^\d+[.)]?$/;
 const quotedCell = /(?<=^|[\s;,])"(?:[^"]|"")*"(?=$|[\s;,])/g;
@@ -79,8 +81,9 @@ function columnsOf(line, separator, cidr) {
   const {cells} = cellsOf(
       separator === ' ' ? line.replace(/\b(ip\w*|mac) (?=addr)|\b(host|dns|device) (?=name)/gi,
           '$1$2') : line, separator);
-  const columns = cells.map((cell) =>
-    /** @type {Column} */ (Object.entries(headings).find(([, form]) => form.test(cell))?.[0]));
+  const columns = cells.map((cell) => /** @type {Column} */ (Object.entries(headings).find(
+      ([, form]) => form.test(cell) && !(vagueHeading.test(cell) &&
+        cells.some((other) => form.test(other) && !vagueHeading.test(other))))?.[0]));
   const named = columns.filter((one) => one !== 'number');
   return cells.every((cell) => kindOf(cell, cidr) === 'text' && !resemblesIp(cell)) &&
     named.slice(0, separator === ' ' ? 1 : undefined).some(Boolean) ? columns : null;
@@ -120,6 +123,17 @@ const addressIn = (/** @type {string} */ cell, /** @type {string} */ cidr) =>
     kindOf(word, cidr) === 'ip' || (/^\d+(\.\w+){3}$/.test(word) && resemblesIp(word))) ??
   /(?<![\d.])\d+(\.\d+){3}(?!\.?\w)/.exec(cell)?.[0];
 
+/** @param {string} address @param {string} cidr */
+function isInside(address, cidr) {
+  const [network, host] = [parsePrefix(cidr), parseAddress(fullAddress(address, cidr))];
+  return Boolean(network && host && contains(network, {...host, length: network.length}));
+}
+
+/** Recognizes "-" for no address, and "unknown" or "n/a" for no MAC address. */
+const isPlaceholder = (/** @type {string} */ cell, /** @type {Column} */ column) =>
+  (column === 'ip' && !/\w/.test(cell)) ||
+  (column === 'mac' && !/\d/.test(cell) && !macForm.test(cell) && !resemblesMac(cell));
+
 /**
  * Returns the values of a line and its errors. The text in the column of names, or else the first
  * text, is the name. Any further texts become the description.
@@ -138,21 +152,25 @@ function readCells(cells, columns, separator, cidr) {
     const form = kindOf(text, cidr);
     const hasOwnColumn = isAligned && form !== 'text' && columns.includes(form) && column !== form;
     return {text, column: isAligned ? column : undefined, kind: hasOwnColumn ? 'text' : form};
-  }).filter(({text}, i) => text && !(columns[i] === 'number' && rowNumber.test(text)));
+  }).filter(({text, column}, i) => text && !isPlaceholder(text, column) &&
+    !(columns[i] === 'number' && rowNumber.test(text)));
   const [ips, macs, texts] =
     ['ip', 'mac', 'text'].map((kind) => values.filter((one) => one.kind === kind));
   const typos = texts.filter(({text, column}) => column === 'ip' || column === 'mac' ||
     (kindOf(text, cidr) === 'text' && (resemblesIp(text) || resemblesMac(text) ||
       (ips.length === 0 && /^(?=.*\s)(\d+\s*\.\s*){3}\d/.test(text) && !addressIn(text, cidr)))));
-  const errors = [...typos.map(({text}) => `"${text}" is not a valid IP address or MAC address.`),
+  const errors = [...typos.map(({text, column}) => `"${text}" is not a valid ${
+    column === 'ip' || column === 'mac' ? column.toUpperCase() : 'IP address or MAC'} address.`),
     ...Object.entries({IP: ips, MAC: macs}).filter(([, found]) => found.length > 1).map(
         ([kind]) => `There are two ${kind} addresses. Use one line for each.`)];
   const at = isAligned && columns.includes('name') ?
     texts.findIndex(({column}) => column === 'name') :
     texts.findIndex(({column}) => column !== 'description');
   const name = texts[at]?.text ?? '';
-  // A description can mention an address, but not in place of the host's own.
-  const mentioned = texts.map(({text}) => addressIn(text, cidr)).find(Boolean);
+  // A description can mention an address, but not in place of the host's own. Under its heading,
+  // it can have a number outside the network, such as a firmware version.
+  const mentioned = texts.map(({text}) => addressIn(text, cidr)).find(
+      (found, i) => found && (texts[i].column !== 'description' || isInside(found, cidr)));
   if (errors.length === 0 && ips.length === 0 && mentioned)
     errors.push(`${mentioned} is not in ${columns.includes('ip') ? 'the column of addresses' :
       'a column of its own'}. The columns of this list are separated by ${separators[separator]}.`);

@@ -122,7 +122,7 @@ function scopesWith(need) {
         site && `the site ${site}`, within, all.length > 1 && vrfs.length > 0 &&
           `VRF ${all.filter(({id}) => vrfs.includes(id)).map(({name}) => name).join(', ')}`,
       ].filter(Boolean).join(' in ')).filter(Boolean))];
-  return scopes.length === 0 ? '' : ` You have that role for ${
+  return scopes.length === 0 ? '' : ` You have the required role for ${
     scopes.slice(0, scopesMax).join('; ')}${scopes.length > scopesMax ? ' and more' : ''}.`;
 }
 

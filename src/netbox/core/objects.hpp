@@ -145,7 +145,7 @@ class Display {
   json::object selected(json::object object, std::string_view brief) const;
 
   const ipam::StateMachine& with_catalog(const ipam::StateMachine& state) const {
-    return catalog_state_ != nullptr ? *catalog_state_ : state;
+    return *(catalog_state_ != nullptr ? catalog_state_ : &state);
   }
 
   const ipam::StateMachine* catalog_state_ = nullptr;
