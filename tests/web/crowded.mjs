@@ -67,6 +67,9 @@ await flow('the search reads pasted text if it cannot examine every object', asy
   await untilEqual(() => options.allTextContents(),
       [`${ip}newest`, `Show all resultsfor ${line}`]);
   await box.fill('https://newest/status');
-  await options.getByText('for newest', {exact: true}).click();
+  await untilEqual(() => options.allTextContents(),
+      [`${ip}newest`, 'Show all resultsfor https://newest/status']);
+  await box.fill('https://ewest/status'); // Only an exact match is found at once.
+  await options.getByText('for ewest', {exact: true}).click();
   await page.getByRole('row', {name: ip}).waitFor();
 }, {hash});
