@@ -97,7 +97,7 @@ await flow('every screen and export stays in its VRF and its time', async (page)
       [...source.matchAll(/^ {2}(\w+): {module/gm)].map(([, one]) => one));
   await heading(page, cidr);
   await page.evaluate(countRequests);
-  for (const [vrf, at] of [['north', ''], ['south', ''], ['north', earlier]])
+  for (const [vrf, at] of ['', earlier].flatMap((time) => vrfs.map((one) => [one, time])))
     for (const place of Object.values(places).flat()) await checkPlace(page, vrf, at, place);
 }, {hash: `#/vrf/north/details/${cidr}`, notLimited: 'It needs two VRFs.'});
 
