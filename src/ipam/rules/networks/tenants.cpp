@@ -1,12 +1,13 @@
 #include "ipam/rules/networks/tenants.hpp"
-#include "ipam/model/addresses/dhcp_pool.hpp"
-#include "ipam/rules/addresses/selection.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <utility>
+
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/addresses/selection.hpp"
 
 namespace ipam {
 namespace {
