@@ -67,8 +67,9 @@ await flow('networks are joined and divided', async (page) => {
   await button(page, 'Merge into 10.4.0.0/24').click();
   await button(page, 'Split 10.4.1.0/24').click();
   await line(page, '10.4.1.128/25').waitFor();
-  checkEqual(await page.locator('.planner tr').evaluateAll((rows) =>
-    [...new Set(rows.map((one) => getComputedStyle(one).display))]), ['table-row']);
+  // One step finds and measures the rows, because the planner may redraw them between two.
+  checkEqual(await page.evaluate(() => [...new Set([...document.querySelectorAll('.planner tr')]
+      .map((one) => getComputedStyle(one).display))]), ['table-row']);
   await button(page, 'Split 10.4.3.0/24').click();
   await page.getByLabel('Description of 10.4.3.128/25').fill('Garden');
   await page.keyboard.press('Enter');
