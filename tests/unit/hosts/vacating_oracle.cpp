@@ -38,9 +38,13 @@ class VacatingJudge {
     return !after_.networks.contains(network.id);
   }
   // A split or a merge replaces a network, whereas a deletion leaves its addresses to an older one.
+  // The address itself may lie in a subnet that stays.
   bool is_replaced_at(const Spot& spot) const {
-    const ipam::Network* const heir = after_.network_of(spot);
-    return !has_steps_ && !step_.intent.undoes && heir && !before_.networks.contains(heir->id);
+    const auto is_heir = [&](const auto& entry) {
+      return !before_.networks.contains(entry.first) && entry.second.vrf == spot.vrf &&
+             entry.second.prefix.contains(spot.address);
+    };
+    return !has_steps_ && !step_.intent.undoes && std::ranges::any_of(after_.networks, is_heir);
   }
   void give_up(const Spot& spot, const Due& due) {
     if (given_up_[spot].last_day < due.last_day) given_up_[spot] = due;
