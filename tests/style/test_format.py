@@ -11,7 +11,7 @@ import sys
 
 from test_style import ROOT, files_of_tree
 
-# Versions of clang-format disagree in details, and every supported system has this one.
+# Versions of clang-format disagree in details, so the check names one.
 TOOL = 'clang-format-22'
 LISTS = ('files-without-lint.txt', 'files-without-format.txt')
 CANARY = b'int  twice( int x ){return 2*x;}\n'
