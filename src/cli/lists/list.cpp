@@ -20,7 +20,7 @@ CommandError with_partial_output(CommandError error, const OutputQueue& output) 
 class LayoutChooser {
  public:
   LayoutChooser(Context& context, const ListLayout& layout)
-      : context_(context), is_for_people_(is_for_terminal(context.io, context.format)) {
+      : is_for_people_(is_for_terminal(context.io, context.format)) {
     if (!layout.fields_of.empty())
       fields_ = listed_fields_of(context, layout.fields_of, is_for_people_, layout.columns);
   }
@@ -58,7 +58,6 @@ class LayoutChooser {
   }
 
  private:
-  Context& context_;
   const bool is_for_people_;
   ShownFields fields_;
 };
