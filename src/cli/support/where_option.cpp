@@ -122,6 +122,16 @@ std::string bulk_csv(Context& context, const BulkWords& words, const boost::json
   return rows.empty() ? render_csv_record(columns, {}) : render_csv(columns, rows);
 }
 
+// The first line counts the matched objects, because scripts read it.
+void note_unchanged_objects(Context& context, const BulkWords& words,
+                            const boost::json::object& report) {
+  const auto count = client::whole_number_of(client::member(report, "count"));
+  const auto changed = client::whole_number_of(client::member(report, "changed"));
+  if (count && changed && *changed < *count)
+    context.io.print_note(fmt::format("Note: {} needed no change.",
+                                      words.objects(std::to_string(*count - *changed))));
+}
+
 CommandResult print_bulk_report(Context& context, const BulkWords& words,
                                 const std::string& answer) {
   TRY(const auto report, context.client.object(answer));
@@ -143,7 +153,8 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
                 .json = answer,
                 .csv = [&] { return bulk_csv(context, words, report); },
                 .piped = [&] { return ids + table(false); },
-                .for_people = [&] { return table(true); }});
+                .for_people = [&] { return table(true); },
+                .notes_for_people = [&] { note_unchanged_objects(context, words, report); }});
 }
 
 // `preview` is the response to a dry run of the change, if there was one.

@@ -139,3 +139,16 @@ def a_preview_names_the_vrf_of_each_host(env):
     shown = terminal_output(env, ['release', '--where', 'tag=old', '--dry-run'], 120)
     check_equal(['blue' in line for line in shown.splitlines() if '10.0.1.1' in line],
                 [False, True], f'the hosts in blue of {shown}')
+
+
+@test()
+def a_bulk_edit_says_how_many_objects_needed_no_change(env):
+    start_with_targets(env)
+
+    def edit(selection):
+        arguments = ['network', 'edit', '--where', selection, '-d', 'Office', '--yes']
+        return terminal_output(env, arguments, 120, has_notes=True)
+
+    check('no change' not in edit('tag=old'), 'a note although the network has changed')
+    check_has(edit('within=10.0.0.0/16'), 'Note: 1 network needed no change.')
+    check_has(edit('within=10.0.0.0/16'), 'Note: 3 networks needed no change.')
