@@ -41,12 +41,15 @@ std::optional<ipam::Address> address_without_zone(std::string_view text) {
   return ipam::parse_address(text.substr(0, text.find('%')));
 }
 
-std::string advice_to_strangers(bool is_node) {
+// A node that requires tokens rejects the peers that do not authenticate.
+std::string advice_to_strangers(bool is_node, bool authenticates_peers) {
   return fmt::format(
-      "Send the request to localhost on {}, or require tokens (docs/run/security.md): restart the "
-      "server with --auth required (IPAM_AUTH=required), and run `ipam token create root --role "
+      "Send the request to localhost on {}, or require tokens (docs/run/security.md): {}restart {} "
+      "with --auth required (IPAM_AUTH=required), and run `ipam token create root --role "
       "admin{}` there, with --db if you chose the data directory",
-      is_node ? "a node" : "that machine", is_node ? " --cluster" : "");
+      is_node ? "a node" : "that machine",
+      is_node && !authenticates_peers ? "first turn on peer authentication, then " : "",
+      is_node ? "each node" : "the server", is_node ? " --cluster" : "");
 }
 
 }  // namespace
@@ -74,7 +77,7 @@ api::Identity OpenAccess::identify(const http::Request& request, const api::Rout
     return api::Forbidden{fmt::format(
         "this server requires no tokens, so it serves only requests from its own machine, and this "
         "one {}. {}. --auth off would give everybody full access",
-        *why, advice_to_strangers(is_node_))};
+        *why, advice_to_strangers(is_node_, authenticates_peers_))};
   // What an admin does, such as adding a token or a node, outlives the time without tokens.
   const ipam::Role needed = route != nullptr ? route->access.role.value() : ipam::Role::viewer;
   if (ipam::includes(ipam::Role::editor, needed)) return api::Caller{.role = ipam::Role::editor};
@@ -82,7 +85,7 @@ api::Identity OpenAccess::identify(const http::Request& request, const api::Rout
   return api::Forbidden{fmt::format(
       "this request needs the role {}. This server requires no tokens, so it gives that role only "
       "to requests from its own machine, and this one {}. {}",
-      ipam::to_string(needed), *why, advice_to_strangers(is_node_))};
+      ipam::to_string(needed), *why, advice_to_strangers(is_node_, authenticates_peers_))};
 }
 
 std::optional<std::string> OpenAccess::why_not_local(const http::Request& request) const {

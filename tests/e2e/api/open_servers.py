@@ -256,6 +256,8 @@ def other_machines_are_editors_of_the_guides_cluster(env):
         if not variables:
             check_equal(ask(1, 'GET', '/whoami').json()['role'], 'editor', 'the role')
             advice.extend(advised_command(ask(1, 'GET', '/tokens').json()['detail']))
+        check_equal('turn on peer authentication' in ask(1, 'GET', '/tokens').json()['detail'],
+                    not variables, 'the advice to authenticate peers')
         options = ['--db', 'node1-data', '--output', 'json']
         env.run([*machines[0].inside(), *advice, *options])
         made = env.run([*machines[0].inside(), './ipam', 'token', 'create', 'editor', '--role',
