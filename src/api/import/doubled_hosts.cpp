@@ -245,8 +245,8 @@ class DoubledHostSearch {
     const std::string old = ipam::to_string(held.first);
     warnings_[index] = {
         .position = plan_.rows[index].position,
-        .text = fmt::format("{0} of {1} {2} already used by {3}{4}: if the host has moved, "
-                            "release {3}",
+        .text = fmt::format("{} of {} {} already used by {}{}: if both are the same host, release "
+                            "the address that it has left",
                             subject, ipam::to_string(row.first), verb, old, place),
         .source = plan_.rows[index].source,
         .earlier_host = transfer::EarlierHost{old, vrf_name_or_default(row.vrf)}};

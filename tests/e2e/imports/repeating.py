@@ -73,7 +73,7 @@ def repeated_imports_warn_of_a_corrected_address(env):
         check(warning not in output, f'{case}: {output}')
     corrected = 'ip,hostname\n10.0.0.6,WEB\n'
     check_has(plan.load(corrected, '--dry-run'), 'row 2', warning)
-    check_has(plan.load(corrected, '--strict'), '1 created', warning, 'release 10.0.0.5')
+    check_has(plan.load(corrected, '--strict'), '1 created', warning, 'the address that it has left')
     check(warning not in plan.load(corrected, *UPDATE), 'an unchanged row has the warning')
     plan.run('release', '10.0.0.5')
     check_equal([one['ip'] for one in plan.client.get('/allocations').json()], ['10.0.0.6'],
@@ -98,6 +98,8 @@ def a_doubled_host_is_recognized_by_its_name_or_mac_address(env):
                                      '--output', 'json').split('\n')[0])['warnings'][0]
         check_equal(first.get('earlier_host'), words and {'ip': '10.0.0.5', 'vrf': 'default'}, rows)
         check(first['detail'].startswith(words or ''), first['detail'])
+        # The row may be the outdated one, so the advice must not choose an address.
+        check('release 10.' not in first['detail'], first['detail'])
 
     def send():
         row = {'ip': '10.0.1.6', 'name': 'Reception PC', 'mac': MAC}
