@@ -132,16 +132,16 @@ class RouterRows {
     const bool may_reserve = router.is_mapped || subnet.is_made_for_hosts;
     const bool is_sheet_cell =
         std::ranges::count(row.hints.column_addresses, ip, &ipam::ColumnAddress::address) > 0;
-    const bool is_free = !known_.is_taken(vrf, ip) && !listed_.has(vrf, ip);
     if (host != nullptr && subnet.prefix == own->prefix && subnet.is_usable(ip) &&
         (may_reserve || (is_sheet_cell && !subnet.is_container())))
-      offer(row, *host, subnet, ip, is_free);
+      offer(row, *host, subnet, ip);
+    const bool is_free = !known_.is_taken(vrf, ip) && !listed_.has(vrf, ip);
     if (is_free && seen_.emplace(vrf_name_or_default(vrf), ip).second)
       unset_.push_back({&row, vrf, ip, subnet, may_reserve});
   }
 
   void offer(transfer::Row& row, const transfer::AllocationRow& host,
-             const KnownSubnets::Subnet& subnet, const ipam::Address& ip, bool is_free) {
+             const KnownSubnets::Subnet& subnet, const ipam::Address& ip) {
     if (subnet.row != nullptr && subnet.row->gateway) return;
     if (subnet.stored == nullptr || subnet.stored->gateway() == ip) {
       // The empty cell in the network's own row must not clear what its hosts have set.
@@ -151,7 +151,7 @@ class RouterRows {
     // A row for an existing network would be a conflict, so the host's row carries the change.
     const bool is_applied =
         options_.on_conflict == ipam::OnConflict::update || !known_.is_taken(host.vrf, host.first);
-    if (!options_.may_fill_gateways || !is_applied || !is_free || subnet.stored->gateway() ||
+    if (!options_.may_fill_gateways || !is_applied || subnet.stored->gateway() ||
         !known_.may_edit(*subnet.stored) || !filled_networks_.insert(subnet.stored->id).second)
       return;
     row.hints.network_gateway = ip;

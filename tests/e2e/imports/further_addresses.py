@@ -99,6 +99,17 @@ def the_gateway_of_hosts_survives_an_update_and_goes_with_an_undo(env: Environme
 
 
 @test()
+def the_gateway_of_hosts_is_set_even_if_the_router_is_a_host(env: Environment) -> None:
+    plan = Plan(env)
+    plan.run('network', 'add', '10.1.0.0/24')
+    plan.run('allocate', '10.1.0.1')
+    rows = 'IP,Hostname,Gateway\n10.0.0.1,router,\n10.0.0.5,a,10.0.0.1\n10.1.0.5,b,10.1.0.1\n'
+    plan.load(rows, '--strict')
+    check_equal([gateway(plan), gateway(plan, '10.1.0.0/24')], ['10.0.0.1', '10.1.0.1'], 'gateways')
+    check_has(plan.load(rows, *STRICT), '0 created, 0 updated')
+
+
+@test()
 def an_allocator_cannot_protect_a_router_or_a_server(env: Environment) -> None:
     env.ipam('network', 'add', '10.0.0.0/24')
     token = ipam_json(env, 'token', 'create', 'team', '--role', 'allocator')['secret']
