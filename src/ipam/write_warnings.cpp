@@ -28,6 +28,12 @@ struct BeforeWrite {
     bool is_vlan_implicit = true;
     bool states_vlan = false;  // The request says which VLAN the network gets.
   };
+  // A host that may pass to another network.
+  struct PassingHost {
+    AllocationId id = {};
+    NetworkId from = {};
+    std::optional<std::size_t> moved_by = {};  // the operation that allocates its new address
+  };
 
   Counters counters = {};   // Objects with these or higher ids are new.
   bool is_limited = false;  // The caller cannot read all VRFs.
@@ -40,6 +46,8 @@ struct BeforeWrite {
   std::map<NetworkId, EditedNetwork> networks = {};
   std::vector<std::size_t> from_reservations = {};  // the operations that name a reservation
   std::set<Address> adopted = {};
+  std::vector<PassingHost> passing_hosts = {};
+  std::map<NetworkId, Metadata> left_networks = {};  // It has the `from` of each passing host.
 };
 
 namespace {
@@ -51,6 +59,9 @@ constexpr std::string_view pool_lease_reason = "MAC_IN_POOL";
 constexpr std::string_view pool_host_reason = "HOST_IN_POOL";
 constexpr std::string_view enclosure_reason = "ENCLOSES_NETWORK";
 constexpr std::string_view left_vlan_reason = "LEAVES_VLAN";
+constexpr std::string_view lost_label_reason = "LOSES_LABEL";
+
+constexpr std::array host_label_keys = {site_key, tenant_key};
 
 // A warning is not counted against the cost of a command, so its searches need limits of their own.
 constexpr std::size_t warning_records_max = 65'536;
@@ -71,10 +82,15 @@ bool may_cause_warning(const Body& body) {
     return body.options && (body.options->ip || body.options->reservation ||
                             find_value(body.options->metadata, mac_key) != nullptr);
   if constexpr (std::is_same_v<Body, UpdateAllocation>) return body.metadata.has_value();
-  if constexpr (std::is_same_v<Body, CreateNetwork>)
-    return body.like || (body.extras && body.extras->gateway);
+  if constexpr (std::is_same_v<Body, DeleteNetwork>) return body.to_parent;
   return std::is_same_v<Body, CreateReservation> || std::is_same_v<Body, UpdateReservation> ||
-         std::is_same_v<Body, UpdateNetwork> || std::is_same_v<Body, Transaction>;
+         std::is_same_v<Body, CreateNetwork> || std::is_same_v<Body, UpdateNetwork> ||
+         std::is_same_v<Body, Transaction>;
+}
+
+std::string_view label_in(const Metadata& metadata, std::string_view key) {
+  const std::string* const value = find_value(metadata, key);
+  return value != nullptr ? std::string_view(*value) : std::string_view();
 }
 
 // Metadata that replaces all keys and repeats the VID does not choose a VLAN.
@@ -105,18 +121,29 @@ struct OperationNotes {
     if (const auto host = state.allocation(AllocationId(target)))
       before.edited_hosts.emplace(host->id, planned_mac_of(*host));
   }
-  void operator()(const Release&) const {
+  void operator()(const Release& release) const {
     const auto host = state.allocation(AllocationId(target));
     if (!host) return;
+    if (release.is_move && index > 0 && note_labels(*state.network(host->network_id)))
+      before.passing_hosts.push_back({host->id, host->network_id, index - 1});
     const MacNumber mac = planned_mac_of(*host);
     before.released_hosts.emplace(host->network_id, host->first, mac, host->hostname);
     before.released_macs.emplace(std::pair(host->network_id, mac), host->id);
   }
   void operator()(const UpdateReservation&) const { note_reservation(); }
   void operator()(const DeleteReservation&) const { note_reservation(); }
+  void operator()(const CreateNetwork& command) const {
+    if (const Vrf* const vrf = state.vrf(command.vrf)) note_hosts_in(vrf->id, command.prefix);
+  }
+  void operator()(const DeleteNetwork& command) const {
+    const Network* const network = state.network(NetworkId(target));
+    if (network != nullptr && command.to_parent) note_hosts_in(network->vrf, network->prefix);
+  }
   void operator()(const UpdateNetwork& edit) const {
     const Network* const network = state.network(NetworkId(target));
     if (network == nullptr) return;
+    if (edit.prefix && edit.prefix->length < network->prefix.length)
+      note_hosts_in(network->vrf, *edit.prefix);
     BeforeWrite::EditedNetwork& noted = before.networks[network->id];
     noted.prefix = network->prefix;
     noted.gateway = network->gateway();
@@ -130,6 +157,28 @@ struct OperationNotes {
     noted.is_vlan_implicit = vlan->is_implicit;
   }
   void operator()(const auto&) const {}
+
+  // Returns false if the network's hosts have no label to lose.
+  bool note_labels(const Network& network) const {
+    const Metadata& metadata = metadata_of(network);
+    const auto is_set = [&](std::string_view key) { return !label_in(metadata, key).empty(); };
+    if (std::ranges::none_of(host_label_keys, is_set)) return false;
+    before.left_networks.try_emplace(network.id, metadata);
+    return true;
+  }
+
+  // Notes those hosts in the prefix that belong to the smallest network which contains it.
+  void note_hosts_in(VrfId vrf, const Prefix& prefix) const {
+    const Network* home = nullptr;
+    state.for_each_network_containing(vrf, prefix, [&home](const Network& one) { home = &one; });
+    if (home == nullptr || !note_labels(*home)) return;
+    state.visit_allocations_in(home->id, prefix.base, [&](const Allocation& host) {
+      if (!prefix.contains(host.first) || before.passing_hosts.size() >= warning_records_max)
+        return false;
+      before.passing_hosts.push_back({host.id, home->id});
+      return true;
+    });
+  }
 
   void note_reservation() const {
     const Reservation* const range = state.reservation(ReservationId(target));
@@ -208,6 +257,13 @@ class WriteReview {
       if (const auto* const host = std::get_if<Allocation>(&own))
         from_reservations_.insert(host->id);
     }
+    for (const auto& [id, from, moved_by] : before.passing_hosts) {
+      const auto* const moved =
+          moved_by && outcomes != nullptr
+              ? std::get_if<Allocation>(&outcomes->of_operations.at(*moved_by))
+              : nullptr;
+      former_networks_.emplace(moved != nullptr ? moved->id : id, from);
+    }
   }
 
   void judge(const std::vector<Change>& changes) {
@@ -240,6 +296,7 @@ class WriteReview {
       if (const Network* const network = state_.network(id)) check_new_gateway(*network);
     warn_of_pool_hosts();
     warn_of_vlan_moves();
+    warn_of_lost_labels();
   }
 
   // More than a few warnings with one reason become one that lists the other subjects.
@@ -535,11 +592,37 @@ class WriteReview {
     }
   }
 
+  // Most hosts only inherit their site and tenant. Another site is the usual purpose of a move.
+  void warn_of_lost_labels() {
+    std::map<std::tuple<NetworkId, std::string_view, std::string_view>, Examples> losers;
+    for (const auto& [id, from] : former_networks_) {
+      const auto host = state_.allocation(id);
+      if (!host || host->network_id == from) continue;
+      const Metadata& offered = metadata_of(*state_.network(host->network_id));
+      for (const std::string_view key : host_label_keys) {
+        const std::string_view former = label_in(before_.left_networks.at(from), key);
+        const std::string_view next = label_in(offered, key);
+        const bool is_lost = key == tenant_key ? next != former : next.empty();
+        if (is_lost && !former.empty() && label_in(metadata_of(*host), key).empty())
+          losers[{host->network_id, key, former}].add(host_in_warning(*host));
+      }
+    }
+    for (const auto& [loss, hosts] : losers) {
+      const auto& [to, key, former] = loss;
+      const std::string cidr = to_string(state_.network(to)->prefix);
+      warn(lost_label_reason, cidr,
+           fmt::format("These hosts lose the {} {:.100}, unless you set it on them or on their new "
+                       "network {}: {}.",
+                       key, former, cidr, hosts.listed()));
+    }
+  }
+
   const BeforeWrite& before_;
   const StateMachine& state_;
   std::size_t records_read_ = 0;
   std::set<AllocationId> from_reservations_;
-  std::map<NetworkId, PoolLeases> leases_;  // by DHCP subnet
+  std::map<AllocationId, NetworkId> former_networks_;  // of the passing hosts, by their IDs now
+  std::map<NetworkId, PoolLeases> leases_;             // by DHCP subnet
   std::map<ReservationId, std::map<Address, AllocationId>> pool_hosts_;
   std::map<std::pair<VlanPlace, std::optional<VlanPlace>>, VlanMove> vlan_moves_;
   std::map<std::string_view, Found> found_;  // by reason

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -84,6 +85,8 @@ struct Decision {
   ReservationId first_new_reservation = ReservationId(counters.next_reservation);
   // The values from before the command, so they stay true if an Attempt is undone.
   std::map<NetworkId, Tenancy> former_tenancies = {};
+  // These networks are new, but their tenant had all of their addresses before the command.
+  std::set<NetworkId> reshaped_networks = {};
   const std::function<void()>* on_progress = nullptr;  // check_cost() calls it.
 
   // Must follow each successful command, operation or row. It keeps gateways protected, vacates

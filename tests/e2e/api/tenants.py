@@ -1,6 +1,7 @@
 """Tests that a filter spares assigned subnets, and that tenants do not overlap silently."""
 import json
 import pathlib
+import re
 from typing import Any
 
 from api.field_steps import patch, undo
@@ -144,6 +145,60 @@ def tenants_cannot_intrude_on_a_network_that_is_in_use(env: Environment) -> None
         # The error advises a container.
         quiet(patch(client, f'/networks/{own}', cidr=f'{block}.0/27', status='container'))
         warned(patch(client, f'/networks/{block}.0/27', status='active'), 'of tenant B')
+
+
+@test()
+def a_nested_tenant_cannot_grow_over_hosts_but_can_split_and_merge(env: Environment) -> None:
+    client = start_server(env)[1]
+    for number, use in enumerate(('host', 'pool')):
+        lan, own = f'10.{number}.0.0/16', f'10.{number}.0.0/24'
+        client.post('/networks', network(lan, 'B'))
+        client.post('/networks', network(own, 'A'))
+        use_network(client, use, own, f'10.{number}.0.5')
+        use_network(client, use, lan, f'10.{number}.2.5')
+        refusal = client.request('PATCH', f'/networks/{own}', {'cidr': f'10.{number}.0.0/22'})
+        check(refusal.status == 409 and 'of tenant B' in refusal.json()['detail'], repr(refusal))
+        undo(client, quiet(patch(client, f'/networks/{own}', cidr=f'10.{number}.0.0/23')))
+        halves = f'10.{number}.0.0/25 10.{number}.0.128/25'
+        ipam_line(env, f'network split {own} -p 25')
+        ipam_line(env, f'network merge {halves}')
+    # A split does not hide a new network, and a merge adds no addresses to the tenant's.
+    client.post('/transactions', {'operations': [
+        {'op': 'network.create', **network('10.0.8.0/24', 'A')},
+        {'op': 'network.split', 'id': '$0.id', 'prefix_length': 25}]}, 409)
+    other = client.post('/networks', network('10.0.1.0/24')).json()['id']
+    client.post('/networks/merge', {'ids': [client.get('/networks/10.0.0.0/24').json()['id'],
+                                            other]}, 409)
+
+
+@test()
+def hosts_lose_their_site_or_tenant_only_with_a_warning(env: Environment) -> None:
+    client = start_server(env)[1]
+    ipam_line(env, 'network add 10.0.0.0/16')
+    for number in (1, 2, 3):
+        ipam_line(env, f'network add 10.0.{number}.0/24 --site Leeds --tenant A')
+        ipam_line(env, f'allocate 10.0.{number}.9 -H inherits')
+        ipam_line(env, f'allocate 10.0.{number}.10 -H owns --metadata site=York,tenant=C')
+    ipam_line(env, 'network add 10.0.3.0/29')
+    ipam_line(env, 'network add 10.1.0.0/24 --site York --tenant A')
+    ipam_line(env, 'network add 10.2.0.0/24 --site Leeds --tenant B')
+    both = ('site Leeds', 'tenant A')
+    for command, labels in (('move 10.0.1.0/24 --to 10.0.0.0/16 --yes', both),
+                            ('move 10.0.1.0/24 --to 10.1.0.0/24 --yes', ()),
+                            ('move 10.0.1.0/24 --to 10.2.0.0/24 --yes', ('tenant A',)),
+                            ('network add 10.0.1.0/26 --site Leeds', ('tenant A',)),
+                            ('network add 10.0.1.0/26 --site Leeds --tenant A', ()),
+                            ('network add 10.0.1.128/26', ()),
+                            ('network delete 10.0.2.0/24 --keep-allocations', both),
+                            ('network edit 10.0.3.0/29 --cidr 10.0.3.0/28', both)):
+        for option in ('--dry-run', ''):
+            printed = ' '.join(ipam_line(env, f'{command} {option}').stderr.split())
+            check_equal(tuple(re.findall('These hosts lose the (.*?),', printed)), labels, printed)
+            check('(owns)' not in printed and printed.count('(inherits)') == len(labels), printed)
+        ipam_line(env, f'undo {client.get("/history?limit=1").json()[0]["revision"]}')
+    create = {'op': 'network.create', **network('10.0.1.0/26')}
+    repair = {'op': 'network.update', 'id': '$0.id', 'metadata': {'tenant': 'A'}}
+    quiet(client.post('/transactions', {'operations': [create, repair]}, 200))
 
 
 @test()

@@ -394,6 +394,7 @@ Outcome Decision::decide(const SplitNetwork& command) {
   for (const NetworkId id : ids) {
     const NetworkState& piece = *plan.network(id);
     note_threshold(piece, false);
+    note_reshaping(*this, {&whole, 1}, piece.network);
     pieces.push_back({piece.network, plan.context(piece.network)});
   }
   return pieces;
@@ -443,6 +444,7 @@ Outcome Decision::decide(const MergeNetworks& command) {
         fmt::format("Merged {} networks into {}{}: {}", states.size(), to_string(whole.prefix),
                     in_vrf(plan.vrf(whole.vrf)->vrf), names));
   note_threshold(*plan.network(whole.id), false);
+  note_reshaping(*this, parts, whole);
   // The warnings about gateways come first, because a response has room for only a few dozen.
   keep_gateways(*this);
   for (const Network& part : parts) {

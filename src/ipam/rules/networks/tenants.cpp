@@ -30,7 +30,8 @@ const Network* tenant_network_at(const VrfState& vrf, const Prefix& prefix) {
   return found;
 }
 
-// Finds the networks that lie in another tenant's network, and did not before the command.
+// Finds the networks that the command has put into another tenant's network, or has enlarged over
+// that network's hosts or pools.
 class TenantOverlaps {
  public:
   explicit TenantOverlaps(const Decision& decision) : decision_(decision), plan_(decision.plan) {
@@ -71,6 +72,10 @@ class TenantOverlaps {
 
   bool is_new(const Network& network) const { return network.id >= decision_.first_new_network; }
 
+  bool is_added(const Network& network) const {
+    return is_new(network) && !decision_.reshaped_networks.contains(network.id);
+  }
+
   bool is_resized(const Network& network) const {
     return !is_new(network) && former_tenancy(network.id).prefix != network.prefix;
   }
@@ -80,26 +85,33 @@ class TenantOverlaps {
            (is_lan(state) || !state.allocations.empty());
   }
 
-  // A new subnet takes over the hosts and pools in its range, which belonged to the outer network.
+  // A subnet takes over the hosts and pools at the addresses that it gains from the outer network.
   bool has_taken_over(const NetworkState& state) const {
-    const auto is_older_pool = [this](const auto& entry) {
-      return is_dhcp_pool(*entry.second) && entry.second->id < decision_.first_new_reservation;
+    const Network& network = state.network;
+    if (!is_added(network) && !is_resized(network)) return false;
+    const Prefix former = is_new(network) ? Prefix() : former_tenancy(network.id).prefix;
+    const auto is_gained = [&](const Address& address) {
+      return is_new(network) || !former.contains(address);
+    };
+    const auto is_taken_pool = [&](const auto& entry) {
+      const Reservation& range = *entry.second;
+      return is_dhcp_pool(range) && range.id < decision_.first_new_reservation &&
+             is_gained(range.first);
     };
     for (const PackedAllocation host : state.allocations)
-      if (host.id() < decision_.first_new_allocation) return true;
-    return state.withheld && std::ranges::any_of(state.withheld->reservations, is_older_pool);
+      if (host.id() < decision_.first_new_allocation && is_gained(host.first())) return true;
+    return state.withheld && std::ranges::any_of(state.withheld->reservations, is_taken_pool);
   }
 
-  // Returns true if one network was created or resized, and the other one is in use.
+  // Returns true if one network was added or resized, and the other one is in use.
   bool intrudes_on_lan(const Pair& pair) const {
     const NetworkState& inner = *plan_.network(pair.first->id);
     const NetworkState& outer = *plan_.network(pair.second->id);
     const auto intrudes = [this](const Network& one, const Network& other) {
-      return is_resized(one) || (is_new(one) && other.id < one.id);
+      return is_resized(one) || (is_added(one) && (!is_added(other) || other.id < one.id));
     };
     if (intrudes(outer.network, inner.network) && is_in_use(inner)) return true;
-    return intrudes(inner.network, outer.network) &&
-           (is_in_use(outer) || (is_new(inner.network) && has_taken_over(inner)));
+    return intrudes(inner.network, outer.network) && (is_in_use(outer) || has_taken_over(inner));
   }
 
   void check_changed(const NetworkState& state) {
@@ -127,7 +139,7 @@ class TenantOverlaps {
     if (parent == nullptr) return;
     const Network* const outer = tenant_network_at(*plan_.vrf(inner.vrf), parent->network.prefix);
     if (outer != nullptr && tenant_in(metadata_of(*outer)) != tenant &&
-        !overlapped_before(inner.id, outer->id))
+        (!overlapped_before(inner.id, outer->id) || has_taken_over(*plan_.network(inner.id))))
       pairs_.try_emplace(rank_of(inner), &inner, outer);
   }
 
@@ -180,6 +192,19 @@ std::string_view tenant_in(const Metadata& metadata) {
 void note_tenancy(Decision& decision, const Network& before) {
   if (before.id < decision.first_new_network)
     decision.former_tenancies.try_emplace(before.id, tenancy_of(before));
+}
+
+void note_reshaping(Decision& decision, std::span<const Network> sources, const Network& made) {
+  const std::string_view tenant = tenant_in(metadata_of(made));
+  const auto was_held = [&](const Network& source) {
+    const auto former = decision.former_tenancies.find(source.id);
+    return tenant_in(metadata_of(source)) == tenant &&
+           (former != decision.former_tenancies.end()
+                ? former->second == tenancy_of(source)
+                : decision.reshaped_networks.contains(source.id));
+  };
+  if (!tenant.empty() && std::ranges::all_of(sources, was_held))
+    decision.reshaped_networks.insert(made.id);
 }
 
 void warn_of_overlapping_tenants(Decision& decision, Outcome& outcome) {

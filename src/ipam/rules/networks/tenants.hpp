@@ -3,6 +3,7 @@
 // code does no I/O.
 #pragma once
 
+#include <span>
 #include <string_view>
 
 #include "ipam/rules/decision.hpp"
@@ -14,6 +15,9 @@ std::string_view tenant_in(const Metadata& metadata);
 
 // Must be called with the old values whenever a network is edited, moved or deleted.
 void note_tenancy(Decision& decision, const Network& before);
+
+// Must be called for each network that a split or a merge has made from the removed `sources`.
+void note_reshaping(Decision& decision, std::span<const Network> sources, const Network& made);
 
 // Gives one warning for all overlaps that the finished command has caused. An import gets it in its
 // report.
