@@ -59,6 +59,8 @@ SHORT = (
 NOT_SANITIZED = {
     'nothing_is_left_of_a_wait_for_a_revision_that_never_comes':
         'It reads the statistics of tcmalloc, which the sanitizer replaces.',
+    'returned_memory_is_not_filled_again_for_huge_pages':
+        'Only tcmalloc asks for huge pages, and the sanitizer replaces it.',
     'cni_500_concurrent_adds_survive_a_killed_leader':
         'Its 500 sanitized processes starve the nodes of all tests.',
     'debian_package': 'A package contains the binary with static libraries.',
