@@ -73,7 +73,8 @@ def repeated_imports_warn_of_a_corrected_address(env):
         check(warning not in output, f'{case}: {output}')
     corrected = 'ip,hostname\n10.0.0.6,WEB\n'
     check_has(plan.load(corrected, '--dry-run'), 'row 2', warning)
-    check_has(plan.load(corrected, '--strict'), '1 created', warning, 'the address that it has left')
+    check_has(plan.load(corrected, '--strict'), '1 created', warning,
+              'the address that it has left')
     check(warning not in plan.load(corrected, *UPDATE), 'an unchanged row has the warning')
     plan.run('release', '10.0.0.5')
     check_equal([one['ip'] for one in plan.client.get('/allocations').json()], ['10.0.0.6'],
