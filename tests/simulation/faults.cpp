@@ -124,6 +124,9 @@ bool FaultInjector::may_lose_tail(NodeId id) {
   if (configuration.joint || configuration.voter_count() < 3) return false;
   // A node may still have an earlier leader's uncommitted change, and then needs its quorum.
   const auto is_other = [&](NodeId voter) { return voter != id; };
+  // The leader's latest change may be among the lost entries, and then the one before applies.
+  if (!raft::has_quorum(leader->core().configuration_at(leader->core().commit()), is_other))
+    return false;
   for (const auto& [member, unused] : configuration.members) {
     const Disk& disk = cluster_.host(member).disk();
     const raft::Index settled =

@@ -61,6 +61,11 @@ TEST_CASE("a node keeps its log if an uncommitted membership change needs its vo
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
 }
 
+TEST_CASE("a leader keeps its log if the configuration before its last change needs its vote") {
+  const Outcome outcome = run(526534814, 600 * second);
+  if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
+}
+
 TEST_CASE("the same seed gives the same trace, another seed another one") {
   const Outcome first = run(7, 120 * second);
   const Outcome second_run = run(7, 120 * second);
