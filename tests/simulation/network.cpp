@@ -39,7 +39,11 @@ Time Network::transmit(Time now, const InFlight& in_flight) {
 
 void Network::schedule(Time now, InFlight in_flight) {
   const raft::NodeId to = in_flight.message.to;
-  const Time sent = transmit(now, in_flight);
+  Time arrival = transmit(now, in_flight) + delay();
+  if (quality.keeps_order) {
+    Time& last = last_arrival_[{in_flight.message.from, to}];
+    arrival = last = std::max(last, arrival);
+  }
   std::uint32_t slot;
   if (free_.empty()) {
     slot = static_cast<std::uint32_t>(slots_.size());
@@ -49,7 +53,7 @@ void Network::schedule(Time now, InFlight in_flight) {
     free_.pop_back();
     slots_[slot] = std::move(in_flight);
   }
-  events_.push(sent + delay(), EventKind::deliver, to, slot);
+  events_.push(arrival, EventKind::deliver, to, slot);
 }
 
 InFlight Network::take(std::uint64_t slot) {

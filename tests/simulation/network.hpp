@@ -25,6 +25,8 @@ struct LinkQuality {
   Time delay_max = 5 * millisecond;
   // Frames queue up in each direction of each link and leave at this rate. 0 means no limit.
   std::uint64_t bytes_per_second = 0;
+  // No message overtakes an earlier one on its link, as on a TCP connection that never breaks.
+  bool keeps_order = false;
 };
 
 struct InFlight {
@@ -71,6 +73,7 @@ class Network {
   Trace& trace_;
   std::array<std::uint64_t, nodes_max + 1> cut_{};
   std::map<std::pair<raft::NodeId, raft::NodeId>, Time> busy_until_;
+  std::map<std::pair<raft::NodeId, raft::NodeId>, Time> last_arrival_;
   std::vector<InFlight> slots_;
   std::vector<std::uint32_t> free_;
 };

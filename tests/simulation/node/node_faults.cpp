@@ -333,7 +333,7 @@ void NodeFaultInjector::end_all() {
   over_ = true;
   snapshot_faults_.end_all();
   world_.network.heal();
-  world_.network.quality = LinkQuality();
+  world_.network.quality = {.keeps_order = true};
   for (std::size_t i = 0; i < cluster_.size(); ++i) {
     SimulatedNode& node = cluster_.node(cluster_.id_at(i));
     node.paused_until = 0;
