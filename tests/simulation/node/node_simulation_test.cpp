@@ -75,6 +75,11 @@ TEST_CASE("a node that is killed while it writes raft.last still notices flipped
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
 }
 
+TEST_CASE("a node may regain the entries behind a damaged frame of its write-ahead log") {
+  const Outcome outcome = run(526533127, 120 * second);
+  if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
+}
+
 TEST_CASE("nodes that are rolled back apart from the others receive no earlier message") {
   const Outcome outcome = run(40, 120 * second);
   if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);

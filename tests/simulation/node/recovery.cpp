@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "simulated_files.hpp"
 #include "state/database/database.hpp"
 
@@ -71,6 +73,14 @@ std::string differs(const Disk& model, const std::optional<raft::PersistBatch>& 
   after.write(batch_for_model(batch));
   const std::string with_it = differs_from(after, found, invariants, hints);
   return with_it.empty() ? with_it : text + "; with the last write: " + with_it;
+}
+
+raft::DurableState without_regained(raft::DurableState found, const Disk& model,
+                                    const std::vector<raft::Entry>& cut_off) {
+  while (!found.entries.empty() && found.entries.back().index > model.last_index() &&
+         std::ranges::contains(cut_off, found.entries.back()))
+    found.entries.pop_back();
+  return found;
 }
 
 Disk model_of(const raft::DurableState& found) {

@@ -148,7 +148,8 @@ void SimulatedNode::start() {
 void SimulatedNode::accept(server::NodeFiles& files) {
   const raft::DurableState& found = files.durable;
   const bool knows = found.lost.index > Index();
-  const std::string loss = differs(model_, in_flight_, found, invariants(), !suspect);
+  const std::string loss = differs(model_, in_flight_, without_regained(found, model_, cut_off_),
+                                   invariants(), !suspect);
   if (!loss.empty() && !suspect)
     throw Violation("recovered_contains_acknowledged",
                     fmt::format("node {}: {}", id_.value(), loss));
@@ -173,6 +174,10 @@ void SimulatedNode::accept(server::NodeFiles& files) {
   // Also a write that was not reported any more may be known to the side file.
   if (knows && !raft::up_to_date(lost_, found.lost)) lost_ = found.lost;
   if (knows) invariants().lost_tail(id_, lost_.index);
+  const raft::Index end = found.compacted.index + found.entries.size();
+  for (auto index = std::max(end, model_.compacted().index) + 1; index <= model_.last_index();
+       ++index)
+    cut_off_.push_back(model_.at(index));
   model_ = model_of(found);
   in_flight_.reset();
   // Everything that counts has been read.

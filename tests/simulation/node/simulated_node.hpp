@@ -307,6 +307,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   Time started_at_ = 0, ended_at_ = 0;  // the process
   bool clock_was_set_ = false;  // since raft.db was last told how far it is off
   raft::LogPosition lost_;
+  std::vector<raft::Entry> cut_off_;  // These entries were durable, and a start did not find them.
   std::unique_ptr<Process> process_;
 };
 
