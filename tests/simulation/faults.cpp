@@ -263,7 +263,7 @@ Time FaultInjector::end_all() {
   Time well_from = world_.now;
   over_ = true;
   world_.network.heal();
-  world_.network.quality = LinkQuality();
+  world_.network.quality = {.keeps_order = true};
   for (std::size_t i = 0; i < cluster_.size(); ++i) {
     Host& host = cluster_.host(cluster_.id_at(i));
     // What a paused node missed waits for the end of its pause, its ticks too.
