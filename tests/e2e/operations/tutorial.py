@@ -54,7 +54,7 @@ def address_plan_examples_print_what_they_show(env):
 
 @test()
 def import_and_export_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/use/import-export.md'), 4, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/import-export.md'), 3, 'outputs that were compared')
 
 
 PHPIPAM_EXPORTS = {
