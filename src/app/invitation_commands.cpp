@@ -143,7 +143,7 @@ base::Result<Invitation, cli::CommandError> read_member_keys(cli::Context& conte
   if (!member->has_authority())
     return base::fail(cli::failed(
         "this cluster was not made by `ipam cluster create`, so it has no keys for an invitation. "
-        "Use `ipam cluster join` and `ipam cluster add-node` (see docs/reference/own-ca.md)"));
+        "Use `ipam cluster join` and `ipam cluster add-node` (see docs/run/own-ca.md)"));
   auto invitation = draft_invitation(*member, file);
   if (!invitation) return base::fail(cli::failed(invitation.error()));
   if (member->settings.contains("tls_cert"))

@@ -21,7 +21,7 @@ from harness.machines import make_machines
 from operations import systemctl
 
 NODES = (1, 2, 3)
-OWN_CA = '../reference/own-ca'
+OWN_CA = 'own-ca'
 # The binary finds the unit, its directory and the running server at their real paths.
 ENTER_MACHINE = ('mount -n --rbind "$MACHINE_ROOT/var/lib" /var/lib; '
                  'mount -n --bind "$MACHINE_ROOT/run" /run; exec "$@"')
@@ -195,7 +195,7 @@ class Deployment:
 
 
 class OwnCaDeployment(Deployment):
-    """The cluster of docs/reference/own-ca.md, whose keys the workstation has created."""
+    """The cluster of docs/run/own-ca.md, whose keys the workstation has created."""
 
     def __init__(self, env):
         super().__init__(env)

@@ -1,4 +1,4 @@
-"""Follows docs/run/tls.md and the upkeep in docs/reference/own-ca.md."""
+"""Follows docs/run/tls.md and the upkeep in docs/run/own-ca.md."""
 import shlex
 from pathlib import Path
 

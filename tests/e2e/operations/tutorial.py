@@ -49,7 +49,12 @@ def dhcp_guide_describes_a_network(env):
 
 @test()
 def address_plan_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/reference/address-plan.md'), 2, 'outputs that were compared')
+    check_equal(follow(env, 'docs/reference/address-plan.md'), 1, 'outputs that were compared')
+
+
+@test()
+def address_lifecycle_examples_print_what_they_show(env):
+    check_equal(follow(env, 'docs/reference/address-lifecycle.md'), 2, 'outputs that were compared')
 
 
 @test()
