@@ -8,8 +8,8 @@ COPY scripts/setup.sh scripts/install-gcc.sh scripts/
 RUN scripts/setup.sh build && rm -rf /var/lib/apt/lists/*
 # Only the inputs of the build are copied, so that editing another file compiles nothing.
 COPY meson.build meson_options.txt ./
-COPY scripts/build.sh scripts/jobs.sh scripts/embed_page.py scripts/installed_files.py \
-    scripts/third-party-notices.sh scripts/
+COPY scripts/build.sh scripts/compiler.sh scripts/jobs.sh scripts/embed_page.py \
+    scripts/installed_files.py scripts/third-party-notices.sh scripts/
 COPY raft raft
 COPY src src
 COPY web web
@@ -37,6 +37,8 @@ RUN useradd --system --uid 10001 --home-dir /data --shell /usr/sbin/nologin ipam
 COPY --from=build /src/build/ipam /usr/bin/ipam
 COPY --from=build /src/build/third-party-notices.txt /usr/share/doc/ipam/
 COPY examples/cluster/docker-entrypoint.sh examples/cluster/docker-healthcheck.sh /usr/lib/ipam/
+# COPY keeps the permissions of the clone, which depend on its owner's umask.
+RUN chmod 755 /usr/lib/ipam/*.sh
 USER ipam
 # Commands in the container use its data directory without --db.
 ENV IPAM_DB_PATH=/data

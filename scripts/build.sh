@@ -55,10 +55,8 @@ if [ ! -f "$build/build.ninja" ]; then
   if [ -z "${CXX_LD:-}" ] && command -v mold >/dev/null; then
     export CXX_LD=mold
   fi
-  if [ -z "${CXX:-}" ] && command -v g++-16 >/dev/null; then
-    CXX="$(command -v ccache || :) g++-16"  # Meson adds ccache only to the default compiler.
-    export CXX
-  fi
+  CXX=$(scripts/compiler.sh)
+  export CXX
   log=$(mktemp)
   trap 'rm -f "$log"' EXIT
   if ! meson setup "$build" -Doptimization=$level "${tests[@]}" "${groups[@]}" "${warnings[@]}" \

@@ -35,33 +35,50 @@ notice_of() {
   }
 }
 
-# Prints "SOURCE (= VERSION)" for the package whose copyright file is given.
+# Runs the g++ whose libraries the binary contains. A build with clang uses those of the default one.
+run_gcc() {
+  local compiler
+  compiler=$("$(dirname "$0")/compiler.sh")
+  [[ $compiler != *clang* ]] || compiler=$(CXX='' "$(dirname "$0")/compiler.sh")
+  ${compiler#ccache } "$@"
+}
+
+# Prints "SOURCE (= VERSION)" for the library with the name $1 and the copyright file $2. Prints
+# nothing for the libraries of a compiler that no package has installed.
 source_of() {
-  # The compiler's own libraries need not come from the package that has their license.
-  if [[ $1 == */libgcc-* || $1 == */libstdc++-* ]]; then
-    echo "gcc (= $("$(command -v g++-16 || echo c++)" -dumpfullversion))"
-    return
+  local package archive
+  package=$(basename "$(dirname "$2")")
+  if [[ $1 == libgcc || $1 == libstdc++ ]]; then
+    archive=$(run_gcc "-print-file-name=$1.a")
+    package=$(dpkg-query -S "$(realpath "$archive")" 2>/dev/null) || return 0
   fi
-  dpkg-query -W -f '${source:Package} (= ${source:Version})\n' "$(basename "$(dirname "$1")")" |
-    sed -n 1p
+  dpkg-query -W -f '${source:Package} (= ${source:Version})\n' "${package%%:*}" | sed -n 1p
 }
 
 if [ "${1:-}" = --built-using ]; then
   for library in "${libraries[@]}"; do
-    IFS='|' read -r _ package _ <<<"$library"
+    IFS='|' read -r name package _ <<<"$library"
     notice=$(notice_of "$package")
-    source_of "$notice"
+    source_of "$name" "$notice"
   done | LC_ALL=C sort -u | paste -sd , | sed 's/,/, /g'
   exit
 fi
 
 echo 'The ipam binary contains the following third-party software. Each library is unchanged, and'
-echo "its source code is in the source package that is named below."
+echo 'its entry names the source package or the release that has its source code.'
 for library in "${libraries[@]}"; do
   IFS='|' read -r name package license <<<"$library"
   notice=$(notice_of "$package")
   heading "$name"
-  printf 'License: %s\nSource package: %s\n\n' "$license" "$(source_of "$notice")"
+  echo "License: $license"
+  source=$(source_of "$name" "$notice")
+  if [ -n "$source" ]; then
+    printf 'Source package: %s\n\n' "$source"
+  else
+    version=$(run_gcc -dumpfullversion)
+    printf 'Source release: GCC %s, https://gcc.gnu.org/releases.html\n\n' "$version"
+    printf "The following notice is that of the distribution's own version of GCC.\n\n"
+  fi
   cat "$notice"
 done
 # The notices above refer to these licenses without quoting them.

@@ -57,7 +57,8 @@ class Planting(unittest.TestCase):
     def test_the_compiler_names_the_original_line(self):
         self.plant(MUTANT + 'after 1;\nput if (ACTIVE)\nput ++votes;\n'
                    'after return votes\nput + undeclared').check_returncode()
-        result = self.call('c++', '-std=c++23', '-fsyntax-only', f'-I{TREE}', self.copy)
+        compiler = self.call(TREE / 'scripts/compiler.sh').stdout.split()
+        result = self.call(*compiler, '-std=c++23', '-fsyntax-only', f'-I{TREE}', self.copy)
         self.assertRegex(result.stderr, r'vote.cpp:3:.*undeclared')
 
     def test_only_a_changed_copy_is_written(self):

@@ -19,8 +19,9 @@ OUTPUTS = re.compile(r'^\S*ccache | -(?:o|MF|MQ) \S+| -MD')
 def commands_in(build):
     """Returns the compile command of each source file. If a file is compiled more than once, the
     first command is used."""
+    compiler = subprocess.check_output(os.path.join(ROOT, 'scripts/compiler.sh'), text=True)
     subprocess.run(['meson', 'setup', build, '-Dtests=true'], cwd=ROOT, check=True,
-                   stdout=subprocess.DEVNULL)
+                   stdout=subprocess.DEVNULL, env={**os.environ, 'CXX': compiler.strip()})
     with open(os.path.join(build, 'compile_commands.json'), encoding='utf-8') as file:
         return {os.path.relpath(os.path.join(build, entry['file']), ROOT):
                 OUTPUTS.sub('', entry['command']) for entry in reversed(json.load(file))}

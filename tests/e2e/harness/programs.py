@@ -73,8 +73,16 @@ def link_npm_packages(folder: str) -> None:
 
 
 def install_from_conda_forge(folder: str, packages: Iterable[str]) -> None:
-    install([need('micromamba'), 'create', '-y', '-q', '-p', folder, '--override-channels',
+    """The option -q is left out, because it would hide the errors too."""
+    install([need('micromamba'), 'create', '-y', '-p', folder, '--override-channels',
              '-c', 'conda-forge', *packages])
+
+
+def meson_setup(env, *arguments, **options):
+    """Configures a build with the compiler that scripts/build.sh would use."""
+    compiler = env.run([os.path.join(ROOT, 'scripts/compiler.sh')]).stdout.strip()
+    return env.run(['meson', 'setup', *arguments], env={**env.variables, 'CXX': compiler},
+                   seconds_max=300, **options)
 
 
 def need_programs(env, *programs):

@@ -7,7 +7,7 @@ import shutil
 import signal
 
 from harness import ROOT, Client, Skip, check, check_equal, free_port, test, wait_until
-from harness.programs import need_root
+from harness.programs import meson_setup, need_root
 from harness.servers import make_certificates
 from operations.package_files import files_below, links_lead_somewhere
 
@@ -18,7 +18,7 @@ NOBODY = '65534'
 def meson_installs_what_the_package_has(env):
     """The build uses the existing binary instead of compiling one."""
     build, root = env.path('build'), env.path('root')
-    env.run(['meson', 'setup', build, ROOT, '--prefix', '/opt/ipam'], seconds_max=300)
+    meson_setup(env, build, ROOT, '--prefix', '/opt/ipam')
     steps = env.run(['ninja', '-C', build, '-n'], seconds_max=60).stdout
     check('src/server/ipam' in steps and 'tests/' not in steps and 'tools/' not in steps,
           f'an installation builds too much or too little:\n{steps}')
@@ -60,8 +60,8 @@ def counter_is_a_project_of_its_own(env):
         file.write(text.replace('../../..', ROOT))
     # The outer project treats warnings as errors. That setting must not apply to the ipam
     # subproject.
-    configured = env.run(['meson', 'setup', 'build', '--werror', '--warnlevel=3',
-                          '-Doptimization=0', '-Ddebug=false'], cwd=project, seconds_max=300).stdout
+    configured = meson_setup(env, 'build', '--werror', '--warnlevel=3', '-Doptimization=0',
+                             '-Ddebug=false', cwd=project).stdout
     check('oost' not in configured, f'asks for Boost:\n{configured}')
     jobs = env.run([os.path.join(ROOT, 'scripts/jobs.sh')]).stdout.strip()
     built = env.run(['nice', 'ninja', '-C', 'build', '-j', jobs], cwd=project,

@@ -10,7 +10,7 @@ import subprocess
 
 from harness import ROOT, Skip, check, check_equal, free_port, test, wait_until
 from harness.demo import start_demo
-from harness.programs import need
+from harness.programs import meson_setup, need
 from operations.package_files import files_below, links_lead_somewhere, made
 
 EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
@@ -91,15 +91,21 @@ def debian_package(env):
 
 
 def libraries_are_declared(env, notices, fields):
-    """Each library of the binary has a version, a license and a source package."""
+    """Each library of the binary has a version, a license and a source that exists."""
     lines = env.ipam('version', '--verbose').stdout.partition('Libraries:\n')[2].splitlines()
     check(len(lines) >= 10, f'too few libraries: {lines}')
     built_using = re.search(r'\nStatic-Built-Using: (.*)', fields)[1].split(', ')
+    installed = env.run(['dpkg-query', '-W', '-f', '${source:Package} (= ${source:Version})\n'])
+    check_equal(set(built_using) - set(installed.stdout.splitlines()), set(), 'unknown packages')
     for line in lines:
         name, version = line.split()
         check(re.fullmatch(r'\d+(\.\d+)+', version), f'{name} has the version {version}')
-        notice = re.search(rf'= {re.escape(name)} =+\n\nLicense: .+\nSource package: (.+)', notices)
-        check(notice and notice[1] in built_using, f'the package does not declare {name}')
+        notice = re.search(rf'= {re.escape(name)} =+\n\nLicense: .+\nSource (\w+): (.+)', notices)
+        check(notice, f'the notices lack {name}')
+        if notice[1] == 'release' and name in ('libgcc', 'libstdc++'):
+            check(notice[2].startswith(f'GCC {version}, '), f'{name} {version} is from {notice[2]}')
+        else:
+            check(notice[2] in built_using, f'the package does not declare {name}')
 
 
 def sync_units_are_opt_in(tree, control):
@@ -233,6 +239,7 @@ def dockerfile_copies_only_the_inputs_of_the_build(env):
     os.mkdir(env.path('image'))
     env.run(['env', '-C', ROOT, 'cp', '-r', '--parents', *inputs, env.path('image')])
     env.run(['find', 'image', '-name', '*.md', '-delete'])
-    env.run(['meson', 'setup', 'image/build', 'image'], seconds_max=100)
+    meson_setup(env, 'image/build', 'image')
+    env.run(['image/scripts/third-party-notices.sh', '--built-using'])
     env.run(['ninja', '-C', 'image/build', '-n', 'src/server/ipam'])
     env.run(['image/tools/train.py', '--help'])
