@@ -51,7 +51,7 @@ case $profile in
     ;&
   ci)
     packages+=(clang-22 clang-tidy-22 clang-format-22 libclang-rt-22-dev llvm-22 shellcheck flake8
-      mypy git ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev
+      mypy git nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev
       lintian python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
       pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
       kea-dhcp6-server isc-dhcp-client jq socat snmp snmpd chromium-headless-shell
@@ -71,6 +71,7 @@ case $profile in
       libgoogle-perftools-dev zlib1g-dev libexpat1-dev libfreexl-dev libldns-dev libminizip-dev
       libldap-dev libkrb5-dev libfmt-dev "libboost-url$boost-dev" libabsl-dev libutf8proc-dev
       doctest-dev curl python3)
+    packages+=(ca-certificates) # micromamba needs them to download the compiler.
     # The static OpenSSL of Debian 13 refers to this library.
     [ "$system" != "debian 13" ] || packages+=(libzstd-dev)
     ;;
@@ -78,7 +79,9 @@ esac
 
 # Meson looks for the libraries, and each test for its own tools.
 check_build_tools() {
-  local tool compiler=${CXX:-c++}
+  local tool compiler
+  compiler=$("$(dirname "$0")/compiler.sh")
+  compiler=${compiler#ccache }
   for tool in "${compiler%% *}" meson ninja pkg-config curl python3; do
     command -v "$tool" >/dev/null && continue
     cat >&2 <<TEXT
@@ -94,6 +97,14 @@ TEXT
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+}
+
+# Stops the script unless it can act as root. $1 says why it has to.
+need_root() {
+  if [ "$(id -u)" != 0 ] && ! command -v sudo >/dev/null; then
+    echo "setup: $1, and sudo is not available. Run as root: scripts/setup.sh $profile" >&2
+    exit 1
+  fi
 }
 
 # Prints the files through which systemd, SysV init or cron starts a service.
@@ -135,11 +146,7 @@ install_missing_packages() {
     awk '$2 == "installed" { print $1 }' || true)
   mapfile -t missing < <(printf '%s\n' "${packages[@]}" | grep -vxF -- "$installed")
   [ ${#missing[@]} != 0 ] || return 0
-  if [ "$(id -u)" != 0 ] && ! command -v sudo >/dev/null; then
-    echo "setup: packages are missing and sudo is not available." \
-      "Run as root: scripts/setup.sh $profile" >&2
-    exit 1
-  fi
+  need_root "packages are missing"
   echo "setup: installing ${missing[*]}"
 
   log=$(mktemp)
@@ -159,17 +166,37 @@ install_missing_packages() {
   fi
 }
 
+gcc_prefix=/opt/gcc-16
+
+# This runs the compiler, because the command g++-16 remains if its folder is deleted.
+has_compiler() {
+  local compiler version
+  for compiler in "${CXX:-c++}" g++-16; do
+    version=$($compiler -dumpversion 2>/dev/null) || continue
+    [ "${version%%.*}" -lt 16 ] || return 0
+  done
+  return 1
+}
+
+repair_compiler_permissions() {
+  [ -n "$(find "$gcc_prefix" ! -perm -o=r -print -quit 2>/dev/null)" ] || return 0
+  need_root "not every user can read $gcc_prefix"
+  echo "setup: making $gcc_prefix readable for every user"
+  as_root chmod -R a+rX "$gcc_prefix"
+}
+
+check_compiler_is_available() {
+  if has_compiler || command -v micromamba >/dev/null; then return 0; fi
+  echo "setup: ipam needs g++ 16, which '$system' lacks, so nothing was installed. Install that" \
+    "compiler, or put micromamba in the PATH so that this script can, and run the command again." >&2
+  exit 1
+}
+
 install_missing_compiler() {
-  local version
-  version=$(${CXX:-c++} -dumpversion 2>/dev/null || echo 0)
-  if [ "${version%%.*}" -ge 16 ] || command -v g++-16 >/dev/null; then return 0; fi
-  if ! command -v micromamba >/dev/null; then
-    echo "setup: ipam needs g++ 16, which '$system' lacks. Install that compiler, or put" \
-      "micromamba in the PATH and run this command again." >&2
-    exit 1
-  fi
+  ! has_compiler || return 0
+  need_root "g++ 16 is missing"
   echo "setup: installing g++ 16 from conda-forge"
-  as_root env "PATH=$PATH" "$(dirname "$0")/install-gcc.sh" /opt/gcc-16 /usr/local/bin/g++-16
+  as_root env "PATH=$PATH" "$(dirname "$0")/install-gcc.sh" "$gcc_prefix" /usr/local/bin/g++-16
 }
 
 if [ -n "$list" ]; then
@@ -179,6 +206,8 @@ fi
 [ "${IPAM_SKIP_SETUP:-}" != 1 ] || exit 0
 case $system in
   "debian 12" | "debian 13" | "ubuntu 24.04")
+    repair_compiler_permissions
+    check_compiler_is_available
     install_missing_packages
     install_missing_compiler
     ;;
