@@ -1,5 +1,5 @@
 project('ipam', 'cpp',
-  version: '2.1.0',
+  version: '2.2.0',
   meson_version: '>=1.0.0',
   default_options: [
     'warning_level=2',
@@ -128,7 +128,14 @@ if portable
   add_project_link_arguments('-static-libstdc++', '-static-libgcc', language: 'cpp')
 endif
 
-threads = dependency('threads')
+# The libstdc++ of conda-forge was configured for a glibc without this function. Its timed waits
+# would then follow the wall clock, and stop while that is set back. The macro is part of the
+# dependency, because a program on raft/ must define the same condition variable as raft/ does.
+clock_arguments = []
+if cpp.has_header_symbol('pthread.h', 'pthread_cond_clockwait')
+  clock_arguments = ['-D_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1']
+endif
+threads = declare_dependency(compile_args: clock_arguments, dependencies: dependency('threads'))
 sqlite = dependency('sqlite3', version: '>=3.40', static: portable,
   fallback: ['sqlite3', 'sqlite3_dep'])
 openssl = dependency('openssl', version: '>=3.0', static: portable)

@@ -17,7 +17,7 @@ if get_option('unity') != 'off' and not meson.is_subproject() and fmt_version > 
   # All that changes the meaning of the header, or what is made of it.
   options = [standard, '-I' + meson.project_source_root(),
     '-I' + meson.project_source_root() / 'src', '-D_FILE_OFFSET_BITS=64', '-pthread', fmt_arguments,
-    '-DBOOST_ALL_NO_LIB',
+    clock_arguments, '-DBOOST_ALL_NO_LIB',
     get_option('debug') ? '-g' : [], sanitizers == 'none' ? [] : '-fsanitize=' + sanitizers,
     is_clang ? ['-fpch-instantiate-templates', asio_arguments] : pass_arguments,
     hardening_arguments, profile_arguments, get_option('b_lto') ? '-flto' : [],
