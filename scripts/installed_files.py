@@ -80,6 +80,8 @@ def lay_out(binary: str, directory: str, bindir: str) -> None:
     for path in files_below(documents):
         if path.endswith('.md'):
             write(documents, path, without_dead_links(path))
+    # The copies have the permissions of the clone, which depend on its owner's umask.
+    subprocess.run(['chmod', '-R', 'u=rwX,go=rX', documents], check=True)
 
 
 def main() -> None:
