@@ -22,24 +22,23 @@ jobs:
       options: --privileged --init
     env:
       PART: ${{ inputs.part }}
-      CXX: ccache g++-16 # scripts/setup.sh installs it.
     steps:
-      - name: Install what the actions need
+      - name: Install what the actions and Node.js need
         run: |
           apt-get -qq update
-          apt-get -qq install -y --no-install-recommends ca-certificates git zstd
+          apt-get -qq install -y --no-install-recommends ca-certificates git libatomic1 zstd
           git config --system --add safe.directory '*'
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The upgrade tests build the previous release.
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cache/ccache
@@ -51,7 +50,7 @@ jobs:
         run: if [ "$PART" = ci ]; then .ci/run; else scripts/test.sh --all "$PART"; fi
       - name: Keep the logs of a failed run
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: build-logs-${{ inputs.part }}
           path: build-logs/

@@ -15,7 +15,7 @@ jobs:
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -44,7 +44,7 @@ jobs:
       IPAM_TEST_IMAGE: ipam:weekly
       IPAM_TEST_KUBE_CONTEXT: kind-ipam
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Build the image and load it into a new Kubernetes cluster
