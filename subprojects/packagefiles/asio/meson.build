@@ -1,4 +1,4 @@
-project('asio', 'cpp', version: '1.38.2', meson_version: '>=1.0.0')
+project('asio', 'cpp', version: '1.40.0', meson_version: '>=1.0.0')
 asio_dep = declare_dependency(
   include_directories: include_directories('include', is_system: true),
   compile_args: '-DASIO_STANDALONE',

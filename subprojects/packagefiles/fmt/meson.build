@@ -1,4 +1,4 @@
-project('fmt', 'cpp', version: '12.0.0', meson_version: '>=1.0.0')
+project('fmt', 'cpp', version: '12.2.1', meson_version: '>=1.0.0')
 # Header-only, as ipam uses the system's one too.
 fmt_dep = declare_dependency(
   include_directories: include_directories('include', is_system: true),

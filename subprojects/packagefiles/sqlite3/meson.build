@@ -1,4 +1,4 @@
-project('sqlite3', 'c', version: '3.53.4', meson_version: '>=1.0.0',
+project('sqlite3', 'c', version: '3.54.1', meson_version: '>=1.0.0',
   default_options: ['warning_level=0', 'werror=false', 'buildtype=release'])
 sqlite3_lib = static_library('sqlite3', 'sqlite3.c',
   c_args: ['-DSQLITE_THREADSAFE=1', '-DSQLITE_OMIT_LOAD_EXTENSION', '-DSQLITE_DQS=0'],
