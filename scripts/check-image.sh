@@ -5,23 +5,27 @@ cd "$(dirname "$0")/.."
 
 usage() {
   cat <<'TEXT'
-Usage: scripts/check-image.sh [--keep] [--ccache] [WORK_DIR]
+Usage: scripts/check-image.sh [--ordinary] [--keep] [--ccache] [WORK_DIR]
 
 Builds the container image from the Dockerfile and tests it. The script starts three nodes and nginx
-from examples/cluster/docker-compose.yml, writes to one node and reads from another. It kills the
+from examples/cluster/docker-compose.yml, runs the curl commands of
+tests/e2e/operations/compatible_commands.md, writes to one node and reads from another. It kills the
 leader, checks that writes continue, and stops all containers. Finally, it installs a Debian package
 of the image's binary on a plain Debian system.
 
 The check makes an optimized build, and it needs 10 GB in WORK_DIR (default: a new directory in
 /tmp). It requires root on Debian 12, free ports 8080 to 8083, and network access for packages.
 It uses buildah and podman, so Docker is not required. If debian:bookworm cannot be pulled from a
-registry, the script creates it with debootstrap.
+registry, the script creates it with debootstrap, and copies this machine's
+/usr/local/share/ca-certificates into it.
 
-  --keep     keep WORK_DIR at the end; a later run with the same WORK_DIR reuses its contents
-  --ccache   use this machine's compiler cache, so that a second build takes a few minutes
+  --ordinary   make the ordinary build, as docker-compose does, which is several times quicker
+  --keep       keep WORK_DIR at the end; a later run with the same WORK_DIR reuses its images
+  --ccache     use this machine's compiler cache, so that a second build takes a few minutes
 TEXT
 }
 
+build=optimized
 keep=
 volumes=()
 home=~root  # in the image
@@ -29,6 +33,7 @@ work=
 for argument in "$@"; do
   case $argument in
     -h | --help) usage; exit 0 ;;
+    --ordinary) build=ordinary ;;
     --keep) keep=1 ;;
     --ccache) volumes=(--volume "$(ccache -k cache_dir):$home/.cache/ccache") ;;
     -*) echo "check-image: unknown option '$argument' (see --help)" >&2; exit 2 ;;
@@ -108,6 +113,10 @@ if ! have docker.io/library/debian:bookworm || ! have $slim; then
     (cd "$work/root" && rm -rf var/cache/apt/archives/*.deb var/lib/apt/lists/*)
     # As in the registry's: packages are unpacked without a wait for the disk after each file.
     echo force-unsafe-io >"$work/root/etc/dpkg/dpkg.cfg.d/unsafe-io"
+    # A proxy that inspects TLS needs this machine's own authorities. They take effect only if the
+    # Dockerfile installs ca-certificates, which the base must lack, as the registry's does.
+    authorities=/usr/local/share/ca-certificates
+    [ ! -d $authorities ] || cp -rL $authorities "$work/root/usr/local/share/"
     base=$(buildah from scratch)
     buildah copy -q "$base" "$work/root" / >/dev/null
     buildah config --cmd bash \
@@ -125,9 +134,11 @@ if ! have $mamba && ! timeout 60 buildah pull -q $mamba >/dev/null 2>&1; then
   buildah copy -q "$base" "$(command -v micromamba)" /bin/micromamba >/dev/null
   buildah commit -q --rm "$base" $mamba >/dev/null
 fi
-if ! have localhost/ipam; then
+if have localhost/ipam; then
+  say "reusing the image in $work, so the Dockerfile is not checked"
+else
   say "building the image; the log is $work/build.log"
-  nice buildah bud --pull-never "${volumes[@]}" --build-arg IPAM_BUILD=optimized \
+  nice buildah bud --pull-never "${volumes[@]}" --build-arg IPAM_BUILD=$build \
     -t localhost/ipam . >"$work/build.log" 2>&1 ||
     { tail -n 20 "$work/build.log" >&2; fail "the image does not build"; }
 fi
@@ -165,6 +176,31 @@ allocate() {  # port: an address
   api "$1" /allocations -H 'Content-Type: application/json' -d '{"cidr": "10.0.0.0/16"}' | field ip
 }
 
+# Runs the guide's curl commands as they are written, except that net-123 becomes a real ID.
+run_guide_commands() {
+  local commands command expected status network=
+  mapfile -t commands < <(sed -e :a -e '/\\$/{N; s/\\\n *//; ba}' \
+    tests/e2e/operations/compatible_commands.md | grep '^curl ')
+  printf '%s\n' silent show-error 'max-time = 20' 'write-out = "%{http_code}"' \
+    "output = \"$work/response\"" >"$work/.curlrc"
+  for command in "${commands[@]}"; do
+    command=${command//net-123/$network}
+    case $command in
+      */cluster/nodes*) expected=204 ;;
+      *'-X POST'*) expected=201 ;;
+      *) expected=200 ;;
+    esac
+    : >"$work/response"
+    status=$(CURL_HOME=$work bash -c "$command") || fail "this command failed: $command"
+    [ "$status" = $expected ] ||
+      fail "$command returned $status instead of $expected: $(cat "$work/response")"
+    [[ $command != *'-X POST'*/networks* ]] || network=$(field id <"$work/response")
+  done
+  [[ $(api 8082 /allocations) == *'"web-server"'* ]] ||
+    fail "node2 lacks the allocation that the guide's commands make"
+  say "the guide's ${#commands[@]} curl commands work, with $network for net-123"
+}
+
 formed=1
 # Two things are not as with Docker: the name server has another address in each network, and Debian's
 # podman-compose knows no `aliases`, but options for podman.
@@ -176,8 +212,10 @@ cp -r examples/cluster "$work/cluster"
 sed -i "s/127\.0\.0\.11 /$names /" "$work/cluster/nginx.conf"
 sed -i '/aliases: \[nodes\]/d' "$work/cluster/docker-compose.yml"
 compose_file=$work/cluster/docker-compose.yml
+# The guide adds a fourth node, whose name must not lead out of the containers.
+options='--network-alias nodes --add-host node4.example.com:127.0.0.1'
 {
-  compose --podman-run-args='--network-alias nodes' up -d --no-build node1 node2 node3 &&
+  compose --podman-run-args="$options" up -d --no-build node1 node2 node3 &&
     compose up -d --no-build nginx
 } >"$work/compose.log" 2>&1 ||
   { tail -n 20 "$work/compose.log" >&2; fail "podman-compose up failed"; }
@@ -186,7 +224,7 @@ for service in node1 node2 node3 nginx; do
   wait_for "$service is healthy" podman healthcheck run "$(name $service)"
 done
 say "all four containers pass their health checks"
-api 8081 /networks -H 'Content-Type: application/json' -d '{"cidr": "10.0.0.0/16"}' >/dev/null
+run_guide_commands  # They also create 10.0.0.0/16.
 first=$(allocate 8081)
 api 8083 "/addresses/$first" >/dev/null
 second=$(allocate 8080)
