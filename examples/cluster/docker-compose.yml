@@ -1,8 +1,8 @@
 # Three ipam nodes behind nginx. Token authentication is off; see IPAM_AUTH below.
-#   cd examples/cluster && docker-compose up -d
+#   cd examples/cluster && docker compose up -d
 #   curl http://localhost:8080/api/v1/health          # through nginx; the web UI is at /
 #   curl http://localhost:8081/api/v1/cluster/status  # directly to a node: 8081, 8082 or 8083
-#   docker-compose down                               # add -v to delete the data too
+#   docker compose down                               # add -v to delete the data too
 # docs/run/containers.md explains backups and recovery.
 
 x-node: &node
@@ -17,7 +17,7 @@ x-environment: &environment
   IPAM_INITIAL_MEMBERS: "1:node1:5000,2:node2:5000,3:node3:5000"
   # The nodes authenticate each other with this secret, so it must be the same on all of them. The
   # default is public and is only for experiments. Before anyone else can reach the nodes' network,
-  # write your own secret to the file .env, which `docker-compose up` reads:
+  # write your own secret to the file .env, which `docker compose up` reads:
   #   echo "IPAM_CLUSTER_SECRET=$(openssl rand -hex 32)" >> .env
   IPAM_CLUSTER_SECRET: "${IPAM_CLUSTER_SECRET:-this-one-is-for-trying-it-and-everybody-knows-it}"
   IPAM_PEER_AUTH: required

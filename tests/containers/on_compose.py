@@ -2,7 +2,6 @@
 import json
 import os
 import shlex
-import shutil
 
 from harness import ROOT, Client, Skip, check, check_equal, free_port, wait_until
 from harness.documents import secret_in
@@ -12,6 +11,10 @@ from reader import NETWORK, STEP_SECONDS_MAX, Reader, check_allocated_once
 
 BUILD_SECONDS_MAX = 3000
 FILE = 'docker-compose.yml'
+WITHOUT_PLUGIN = """docker() {
+  if [ "$1" = compose ]; then docker-compose "${@:2}"; else command docker "$@"; fi
+}
+"""
 
 
 class TokenClient(Client):
@@ -28,8 +31,8 @@ class Compose(Reader):
     def __init__(self, folder):
         super().__init__(folder, 'cluster', 'containers')
         self.prelude = f'export COMPOSE_PROJECT_NAME={self.name} COMPOSE_FILE={FILE}\n'
-        if not shutil.which('docker-compose'):
-            self.prelude += 'docker-compose() { docker compose "$@"; }\n'
+        if self.attempt('docker compose version').returncode != 0:
+            self.prelude += WITHOUT_PLUGIN
         self.token = None
         self.ports = [free_port() for _ in range(4)]
         for number, port in enumerate(self.ports):
@@ -39,7 +42,7 @@ class Compose(Reader):
         self.edit(FILE, '# IPAM_AUTH:', 'IPAM_AUTH:')
 
     def ipam(self, node, arguments):
-        return self.run(f'docker-compose exec -T node{node} ipam {arguments}')
+        return self.run(f'docker compose exec -T node{node} ipam {arguments}')
 
     def client(self, **options):
         """Returns a client of nginx."""
@@ -55,10 +58,10 @@ class Compose(Reader):
         super().check_cluster(size, rows)
 
     def lose_volumes(self, *nodes):
-        self.run('docker-compose rm -sf ' + ' '.join(f'node{node}' for node in nodes))
+        self.run('docker compose rm -sf ' + ' '.join(f'node{node}' for node in nodes))
         for node in nodes:
             self.run(f'docker volume rm {self.name}_node{node}-data')
-        self.run('docker-compose up -d')
+        self.run('docker compose up -d')
 
 
 def import_through_nginx(compose):
@@ -75,11 +78,11 @@ def kill_the_leader_under_load(compose):
     load = RetryingLoad([compose], [network], clients=2, name='load').start()
     try:
         load.wait_for_more(100)
-        compose.run(f'docker-compose kill node{leader}')
+        compose.run(f'docker compose kill node{leader}')
         load.wait_for_more(100, 120)
     finally:
         load.stop()
-    compose.run('docker-compose up -d')
+    compose.run('docker compose up -d')
     compose.wait_healthy()
     check_allocated_once(compose.export(leader), load.acknowledged)
     print(f'{load.count()} allocations, longest gap {load.longest_gap()[0]:.1f} s, '
@@ -117,12 +120,12 @@ def follow_guide(compose):
 
 def rehearse(folder):
     compose = Compose(folder)
-    if compose.attempt('docker version; docker-compose version').returncode != 0:
+    if compose.attempt('docker version; docker compose version').returncode != 0:
         raise Skip('docker or Compose is not available')
     try:
         follow_guide(compose)
     except Exception:
-        print(compose.attempt('docker-compose logs --tail 15').stdout)
+        print(compose.attempt('docker compose logs --tail 15').stdout)
         raise
     finally:
-        compose.attempt(f'docker-compose down -v; docker rmi {compose.name}')
+        compose.attempt(f'docker compose down -v; docker rmi {compose.name}')

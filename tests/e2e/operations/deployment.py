@@ -55,7 +55,7 @@ def deployed_cluster_is_monitored_and_backed_up(env):
         output = cluster.at_client(*blocks(page, section))
         check(expected in output, f'{section}: {output}')
     cluster.at_client(*blocks('monitoring', 'Services'))
-    for page, section, expected in (('troubleshooting', 'Troubleshooting', 'leader'),
+    for page, section, expected in (('troubleshooting', 'Check a node', 'leader'),
                                     ('recovery', 'Full or failing disks', '"status":"healthy"')):
         output = cluster.follow(page, section, 2)
         check(expected in output, f'{section}: {output}')
@@ -247,7 +247,7 @@ def deployed_cluster_starts_without_a_missing_member(env):
     cluster.configure(1, 2)
     cluster.follow(OWN_CA, '3. Start the nodes', 1, 2)
     wait_until('node 1 is not ready', lambda: cluster.https_status(1, '/health') == '503')
-    status = cluster.follow('troubleshooting', 'Troubleshooting', 1)
+    status = cluster.follow('troubleshooting', 'Check a node', 1)
     check('Last log index: 0\n' in status, status)
     cluster.follow('membership', 'Empty a node', 1, 2)
     cluster.follow(OWN_CA, 'An initial member never starts', 1, 2)

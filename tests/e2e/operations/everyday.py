@@ -26,7 +26,7 @@ def one_node(env: Environment) -> Deployment:
 @test()
 def everyday_tasks_print_what_they_show(env: Environment) -> None:
     env.variables['TMPDIR'] = env.directory
-    check_equal(follow(env, 'docs/use/command-line.md'), 4, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/command-line.md'), 5, 'outputs that were compared')
 
 
 @test(120)
@@ -78,7 +78,7 @@ def everyday_repairs_use_the_local_node_despite_a_login(env: Environment) -> Non
     secret = secret_in(cluster.at_client('ipam token create former --role admin'))
     cluster.on(1, f'echo {secret} | ipam login https://node1.example.com:8080 --ca-cert ca.pem')
     cluster.at_client('ipam token revoke former')  # Any use of that login now fails.
-    check('leader' in cluster.follow('troubleshooting', 'Troubleshooting', 1), 'no status')
+    check('leader' in cluster.follow('troubleshooting', 'Check a node', 1), 'no status')
     cluster.on(1, blocks('recovery', 'Choose a history')[0], 'ipam backup verify other-history.db')
 
 
