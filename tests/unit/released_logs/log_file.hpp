@@ -12,8 +12,8 @@ namespace released_logs {
 
 // The number of kinds of commands in each released version, beginning with version 1. A version has
 // that many of the first alternatives of CommandBody.
-inline constexpr std::array<std::size_t, 12> kind_counts = {23, 25, 36, 44, 45, 48,
-                                                            49, 49, 49, 49, 49, 49};
+inline constexpr std::array<std::size_t, 13> kind_counts = {23, 25, 36, 44, 45, 48, 49,
+                                                            49, 49, 49, 49, 49, 50};
 
 struct Result {
   base::Bytes outcome;               // It is empty if only state.db has the outcome of a retry.

@@ -25,7 +25,7 @@ class RandomCommands : RandomValues {
         ReleaseNetwork, StepClock, RecordRefusal, DeleteVlan, DeleteLabel, ForgetObservations,
         CutAudit, SaveRecords, DeleteGrant, CreatePersonalToken, RevokeOwnToken, RevokePerson,
         RequireAuthentication>(1);
-    add<CreateCustomField, UpdateCustomField, DeleteCustomField>(2);
+    add<CreateCustomField, UpdateCustomField, DeleteCustomField, ForgetVacated>(2);
     add<FollowDirectory, Observe>(4);
   }
 
@@ -144,6 +144,7 @@ class RandomCommands : RandomValues {
     extras.is_pool = chance(10);
     extras.metadata = metadata();
     it.extras = extras;
+    it.states_quarantine = it.quarantine_seconds == 0 && chance(50);
     if (chance(10)) it.vlan = id<Vlan>();
     if (chance(50)) it.like = model();
     if (!it.like || chance(15)) return;
@@ -253,6 +254,8 @@ class RandomCommands : RandomValues {
     } else if (chance(10)) {
       it.network = NetworkId();
       it.where = selector();
+      if (chance(50)) options.metadata["tenant"] = name();
+      it.options = options;
     }
   }
   void fill_target(auto& it) {
@@ -394,6 +397,12 @@ class RandomCommands : RandomValues {
     if (!writes_.empty() && chance(40)) it.began_at = recent_write(10).revision;
   }
   void fill(ForgetObservations& it) { it = {vrf(), prefix()}; }
+  void fill(ForgetVacated& it) {
+    const Prefix network = prefix_of(id<Network>());
+    const Address first = address_in(network);
+    it = {vrf(), {network.base, network.last()}};
+    if (chance(50)) it.within = {first, after(first, 6)};
+  }
 
   // ---- commands that change several objects ----
   // Moves one or two hosts, with the operations in any order, and may allocate where they were.
@@ -479,6 +488,7 @@ class RandomCommands : RandomValues {
     if (chance(30)) add_dhcp_rows(it);
     if (chance(50)) add_returning_host(it);
     if (chance(25)) add_other_host(it);
+    if (chance(25)) add_host_with_gateway(it);
     if (has_kind(CreateLabel()) && chance(10)) {
       it.terms.resize(it.rows.size());
       add_row(make<CreateLabel>());
@@ -531,6 +541,12 @@ class RandomCommands : RandomValues {
       if (chance(25)) it.terms.back().encoded_hints = {"other_ipam"};
       return;
     }
+  }
+  void add_host_with_gateway(Import& it) {
+    const Prefix network = prefix_of(id<Network>());
+    it.terms.resize(it.rows.size());
+    it.rows.push_back({host_row(address_in(network)), {}});
+    it.terms.emplace_back().encoded_hints = {"network_gateway=" + to_string(address_in(network))};
   }
   // Adds edited rows of an export that was made after one of the recent writes.
   void add_exported_rows(Import& it) {
