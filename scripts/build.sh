@@ -80,6 +80,8 @@ fi
 export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}
 # Or ccache would preprocess each source once more, and keep nothing that has the precompiled header.
 export CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
+# With relative paths in its keys, ccache also serves another clone of the same sources.
+export CCACHE_BASEDIR=$PWD
 ninja -C "$build" -j "$jobs" "${targets[@]}"
 
 # Both builds use one directory, because g++ looks for each profile beside its object file.
