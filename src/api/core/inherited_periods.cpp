@@ -7,8 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "ipam/model/versions.hpp"
-
 namespace api {
 namespace {
 
@@ -16,9 +14,9 @@ namespace {
 // carved or split off has its parent's period, so it needs no entry.
 class PlannedPeriods {
  public:
-  PlannedPeriods(const ipam::StateMachine& state, ipam::CommandVersion version,
-                 std::span<const ipam::Operation> operations = {})
-      : state_(state), version_(version), operations_(operations) {}
+  explicit PlannedPeriods(const ipam::StateMachine& state,
+                          std::span<const ipam::Operation> operations = {})
+      : state_(state), operations_(operations) {}
 
   void follow(ipam::CommandBody& body, std::span<const ipam::Reference> references = {}) {
     if (auto* const create = std::get_if<ipam::CreateNetwork>(&body)) {
@@ -112,16 +110,14 @@ class PlannedPeriods {
     return 0;
   }
 
-  void complete(ipam::CreateNetwork& create, std::uint32_t inherited) const {
+  static void complete(ipam::CreateNetwork& create, std::uint32_t inherited) {
     if (!create.states_quarantine && !create.like) create.quarantine_seconds = inherited;
     // The log needs the flag only to tell a stated 0 from an omitted period.
-    create.states_quarantine = create.states_quarantine && !create.like &&
-                               create.quarantine_seconds == 0 &&
-                               ipam::rules_of(version_).has_stated_quarantine;
+    create.states_quarantine =
+        create.states_quarantine && !create.like && create.quarantine_seconds == 0;
   }
 
   const ipam::StateMachine& state_;
-  const ipam::CommandVersion version_;
   const std::span<const ipam::Operation> operations_;
   std::size_t index_ = 0;
   std::map<std::size_t, Place> places_;  // the network of each operation that creates or edits one
@@ -139,12 +135,11 @@ bool creates_networks(const ipam::CommandBody& body) {
   });
 }
 
-void inherit_periods(ipam::CommandBody& body, const ipam::StateMachine& state,
-                     ipam::CommandVersion version) {
+void inherit_periods(ipam::CommandBody& body, const ipam::StateMachine& state) {
   if (!creates_networks(body)) return;
   auto* const transaction = std::get_if<ipam::Transaction>(&body);
-  if (transaction == nullptr) return PlannedPeriods(state, version).follow(body);
-  PlannedPeriods periods(state, version, transaction->operations);
+  if (transaction == nullptr) return PlannedPeriods(state).follow(body);
+  PlannedPeriods periods(state, transaction->operations);
   for (ipam::Operation& one : transaction->operations) periods.follow(one.body, one.references);
 }
 

@@ -11,7 +11,6 @@ namespace api {
 bool creates_networks(const ipam::CommandBody& body);
 
 // Completes each CreateNetwork. Its parent may come from an earlier operation of the transaction.
-void inherit_periods(ipam::CommandBody& body, const ipam::StateMachine& state,
-                     ipam::CommandVersion version);
+void inherit_periods(ipam::CommandBody& body, const ipam::StateMachine& state);
 
 }  // namespace api

@@ -17,7 +17,6 @@
 #include "api/import/row_history.hpp"
 #include "api/import/unusable_values.hpp"
 #include "api/query/first_outcome.hpp"
-#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace api {
@@ -28,8 +27,7 @@ constexpr std::size_t large_import_rows_min = 2000;
 
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.
 std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
-                                             const Caller& caller, ipam::CommandVersion version,
-                                             ipam::Command& command) {
+                                             const Caller& caller, ipam::Command& command) {
   const ipam::OnConflict on_conflict = file.on_conflict;
   if (!file.vrf.empty() && !apply_default_vrf(file.plan, file.vrf, state, caller))
     return vrf_not_found(parse_vrf(file.vrf));
@@ -40,9 +38,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   drop_known(file.plan, state, caller);
   drop_dynamic_names(file.plan, state, caller);
-  add_missing_subnets(
-      file.plan, {file.subnet_lengths, on_conflict, ipam::rules_of(version).hosts_name_gateways},
-      state, caller);
+  add_missing_subnets(file.plan, {file.subnet_lengths, on_conflict}, state, caller);
   reserve_moved_ranges(file.plan, file.vrf, state, caller);
   refuse_strays(file.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !file.plan.refused.empty()) {
@@ -97,8 +93,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
   if (steps.state().has_key(write.command, steps.view().version)) as_read = file.plan;
   if (!write.early_response)
-    write.early_response =
-        prepare_import(file, steps.state(), caller, steps.view().version, write.command);
+    write.early_response = prepare_import(file, steps.state(), caller, write.command);
   std::uint64_t emptied = 0;
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
@@ -118,7 +113,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
     if (*plan != nullptr) {
       file.plan = *std::move(as_read);
       ipam::Command unused;
-      prepare_import(file, **plan, caller, steps.view().version, unused);
+      prepare_import(file, **plan, caller, unused);
       file.doubled_hosts = co_await find_doubled_hosts_at(steps, before, file, **plan, caller);
     }
   }

@@ -151,8 +151,8 @@ class RouterRows {
     // A row for an existing network would be a conflict, so the host's row carries the change.
     const bool is_applied =
         options_.on_conflict == ipam::OnConflict::update || !known_.is_taken(host.vrf, host.first);
-    if (!options_.may_fill_gateways || !is_applied || subnet.stored->gateway() ||
-        !known_.may_edit(*subnet.stored) || !filled_networks_.insert(subnet.stored->id).second)
+    if (!is_applied || subnet.stored->gateway() || !known_.may_edit(*subnet.stored) ||
+        !filled_networks_.insert(subnet.stored->id).second)
       return;
     row.hints.network_gateway = ip;
     filled_.emplace(vrf_name_or_default(host.vrf), ip);

@@ -13,7 +13,6 @@ inline constexpr std::string_view hosts_in_container_mark =
 struct SubnetOptions {
   SubnetLengths lengths;
   ipam::OnConflict on_conflict = ipam::OnConflict::fail;
-  bool may_fill_gateways = false;  // The command version has RowHints::network_gateway.
 };
 
 // Adds a row for each missing subnet whose family has a length, and advice about the others. If a

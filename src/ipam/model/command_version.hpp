@@ -10,10 +10,10 @@ namespace ipam {
 using CommandVersion = std::uint8_t;
 inline constexpr CommandVersion command_version_first = 1;
 // All earlier versions are released, so their rules must not change.
-inline constexpr CommandVersion command_version_latest = 13;
+inline constexpr CommandVersion command_version_latest = 14;
 // The version of the previous release, and the oldest that a node proposes or accepts from a peer.
 // Earlier versions occur only in stored logs.
-inline constexpr CommandVersion command_version_floor = 12;
-inline constexpr std::string_view release_of_floor = "2.0.0";
+inline constexpr CommandVersion command_version_floor = 13;
+inline constexpr std::string_view release_of_floor = "2.1.0";
 
 }  // namespace ipam

@@ -16,9 +16,7 @@ Result = tuple[int, str, str]  # The exit code, standard output and standard err
 FORMATS = ('', '--output json', '--output csv')
 COLUMNS = ('--columns id,name,cidr,ip,network,status,description', '--sort -id --columns id,time')
 # The command lines whose output has changed on purpose, with the reasons.
-INTENDED: dict[str, str] = {
-    'move .*--output csv': 'the CSV of a move lists the addresses',
-    'transaction apply (?!.*--output json)': 'a transaction lists its addresses'}
+INTENDED: dict[str, str] = {}
 
 
 def run_piped(env: Environment, line: str) -> Result:

@@ -82,7 +82,7 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
 
 @test()
 def released_requests_are_answered_as_they_were(env: Any) -> None:
-    server = Alone(env, 'empty').start().wait_healthy()
+    server = Alone(env, 'empty').start('--auth', 'off').wait_healthy()
     check_promises(PREVIOUS_RELEASE, 'requests', request_breaks(server, PREVIOUS_RELEASE))
     check_equal(server.process.stop(), 0, 'exit code')
 

@@ -28,7 +28,7 @@ def write_lines(path: str, rows: Iterable[Any]) -> None:
 
 
 def record_requests(env: Any, folder: str) -> None:
-    server = Alone(env, 'empty').start().wait_healthy()
+    server = Alone(env, 'empty').start('--auth', 'off').wait_healthy()
     client = server.client()
     conversation = replay.Conversation(client)
     rows = []

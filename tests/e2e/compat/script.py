@@ -529,6 +529,52 @@ REQUESTS: List[Request] = [
         Content_Type=PLAIN),
     ask('POST /revisions/<revision>/undo', {}),
 
+    # Vacated addresses, the history of a host, and `expand` were added in b0dce0f.
+    ask('POST /networks', {'cidr': '10.88.0.0/22', 'status': 'container',
+                           'quarantine_seconds': 7200}),
+    ask('POST /networks', {'cidr': '10.88.0.0/24', 'gateway': 'first', 'quarantine_seconds': 0,
+                           'metadata': {'site': 'Hull', 'tenant': 'Acme'}}),
+    ask('POST /networks', {'cidr': '10.88.1.0/24', 'metadata': {'tenant': 'Globex'}}),
+    ask('POST /allocations?expand=network', {'cidr': '10.88.0.0/24', 'hostname': 'nomad'}),
+    ask('PATCH /networks/10.88.0.0/24', {'gateway': 'last'}),
+    ask('POST /transactions', {'operations': [
+        {'op': 'reservation.create', 'network_id': '10.88.0.0/24', 'start': '10.88.0.100',
+         'end': '10.88.0.199', 'tags': ['dhcp']},
+        {'op': 'reservation.update', 'id': '$0.id', 'end': '10.88.0.149'}]}),
+    ask('POST /bulk', {'op': 'allocation.move', 'where': {'hostname': 'nomad'},
+                       'network_id': '10.88.1.0/24'}),
+    ask('DELETE /observations?within=10.88.0.190-10.88.0.199&vacated=true'),
+    ask('GET /networks/10.88.0.0/24/vacated'), ask('GET /networks/10.88.0.0/24/stats'),
+    ask('GET /addresses/10.88.0.1'), ask('GET /allocations?hostname=nomad&expand=network'),
+    ask('POST /allocations', {'cidr': '10.88.0.0/24', 'hostname': 'next'}),
+    ask('POST /revisions/<revision>/undo', {}),
+    ask('GET /history?within=10.88.0.0/22&group=write'),
+    ask('GET /history?resource=alloc-1&host=true'),
+    ask('GET /history?vrf=blue&shared=true&limit=3'), ask('GET /search?q=nomad'),
+    ask('GET /stats/totals?by=site&filter=within%3D10.88.0.0/22'),
+
+    # Tenants, unchanged objects, exclusions, and the evidence of a released lease
+    ask('POST /allocations', {'where': {'within': '10.88.0.0/22', 'vrf': 'default'},
+                              'metadata': {'tenant': 'Globex'}}),
+    ask('POST /networks', {'cidr': '10.88.0.224/28', 'metadata': {'tenant': 'Globex'}}),
+    ask('POST /bulk', {'op': 'allocation.update', 'where': {'within': '10.88.1.0/24'},
+                       'set': {'hostname': 'nomad'}}),
+    ask('POST /bulk', {'op': 'allocation.release',
+                       'where': {'filter': 'within=10.88.1.0/24 hostname!=nobody'}}),
+    ask('POST /allocations', {'cidr': '10.88.0.0/24', 'ip': '10.88.0.30', 'hostname': 'leaser'}),
+    ask('POST /observations', {'hosts': [
+        {'ip': '10.88.0.30', 'mac': '02:00:00:00:88:30', 'evidence': 'lease'}]}),
+    ask('POST /bulk', {'op': 'allocation.release', 'where': {'hostname': 'leaser'}}),
+    ask('GET /addresses/10.88.0.30'),
+
+    # Columns with gateways and with free addresses
+    ask('POST /import?format=csv', 'IP,Hostname,iLO\n10.88.1.20,blade,10.88.1.21\n',
+        Content_Type=CSV),
+    ask('POST /import?format=csv',
+        'IP,Hostname,Tenant,Gateway,P/W\n10.88.1.20,blade,Globex,10.88.1.254,hunter2\n',
+        Content_Type=CSV),
+    ask('GET /networks/10.88.1.0/24'),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -681,3 +727,16 @@ COMMANDS += [f'./ipam {words} --db eleventh' for words in (
     'allocation edit 10.17.0.1 --ttl 864000', 'list --columns ip,site,vrf,network_cidr',
     'import <(printf "\\$ORIGIN example.com.\\nwiki IN A 10.17.0.30\\n") -f zone',
     'undo --dry-run', 'undo --dry-run --force', 'audit --resource 10.17.0.1')]
+
+# These commands were added in b0dce0f.
+COMMANDS += [f'./ipam {words} --db twelfth' for words in (
+    'network add 10.18.0.0/22 --status container --quarantine 2h --site Hull',
+    'network add 10.18.0.0/24 --gateway first --quarantine 0', 'network carve 10.18.0.0/22 /29',
+    'allocate 10.18.0.0/24 -H web', 'network edit 10.18.0.0/24 --gateway last',
+    'move --where hostname=web --to 10.18.1.0/29 --yes -o csv', 'address show 10.18.0.1',
+    'observation forget --vacated 10.18.0.1-10.18.0.2', 'history web -o csv',
+    'history alloc-1 --whole-host --until "2999-01-01 10:30" -o csv',
+    'totals --columns name,unassigned',
+    'observation import <(echo 10.18.0.9 dev eth0 lladdr 02:00:00:00:18:09 REACHABLE) --complete',
+    'transaction apply <(echo \'{"operations": [{"op": "allocation.create", '
+    '"cidr": "10.18.0.0/24"}]}\')')]

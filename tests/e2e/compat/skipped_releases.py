@@ -74,7 +74,7 @@ def released_cluster_refuses_a_rolling_upgrade_that_skips_a_release(env, release
     wait_until('the log names both remedies', lambda: remedies in upgraded.process.log())
     wait_until('the health check names both remedies',
                lambda: remedies in upgraded.get('/health', expect=503).json()['detail'])
-    check_has(upgraded.get('/health', expect=503).json()['detail'], 'runs a release before 2.0.0')
+    check_has(upgraded.get('/health', expect=503).json()['detail'], 'runs a release before 2.1.0')
     wait_until('both peers were called', lambda: all(peer.claimed for peer in peers))
     for peer in peers:
         check(max(peer.claimed) <= version, f'the node claims the active version {peer.claimed}')

@@ -107,6 +107,8 @@ def fill(server: Any, requests: List[Any]) -> List[str]:
                     '/history?q=CHG&group=write', '/audit?action=audit_cut',
                     '/audit?action=grant_created', '/history?within=10.86.0.0/22',
                     '/addresses/10.86.0.5', '/addresses/10.86.1.2',
+                    '/history?within=10.88.0.0/22&group=write', '/addresses/10.88.0.30',
+                    '/networks/10.88.0.0/24/vacated',
                     '/audit?limit=1000&action=ip_allocated',
                     '/audit?limit=1000&action=network_created',
                     f'/allocations?at={revision}', f'/networks?at={int(revision) // 2}',

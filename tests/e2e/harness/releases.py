@@ -9,7 +9,7 @@ from harness.clusters import Cluster, Node
 RELEASES = os.path.join(ROOT, 'tests/e2e/compat/releases')
 COMMAND_VERSIONS = {'fbfdfd0': 1, 'bb3df2f': 2, 'e8b47cd': 3, 'ade729a': 4, '05a12ea': 5,
                     '7a524b8': 6, 'ea5902b': 7, 'd62fba5': 8, 'b43e95d': 9, 'bea6765': 10,
-                    'c1c1083': 11, '154d812': 12}
+                    'c1c1083': 11, '154d812': 12, 'b0dce0f': 13}
 # Only the programs of this release must keep working, so only its binary is built.
 PREVIOUS = max(COMMAND_VERSIONS, key=COMMAND_VERSIONS.__getitem__)
 RELEASED_COMMANDS = COMMAND_VERSIONS[PREVIOUS]

@@ -175,7 +175,7 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
     write.command.message.clear();
     write.early_response = std::move(refusal);
   }
-  inherit_periods(write.command.body, steps.state(), steps.view().version);
+  inherit_periods(write.command.body, steps.state());
   if (write.needs_preview && !write.early_response) {
     co_await WriteSteps::preview(steps, write.command);
     write.early_response = refusal_for(WriteSteps::take_preview(steps).warnings);
