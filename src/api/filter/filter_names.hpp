@@ -26,11 +26,11 @@ std::vector<std::string_view> filter_field_names();
 
 // Returns the name of the filter parameter for a term KEY=VALUE from a search or from the CLI's
 // --where.
-std::string filter_name_of_term(std::string_view key, std::string_view value);
+std::string filter_name_of_term(std::string_view key);
 
 // Returns the name and the value of the parameter for one --where option. A plain KEY=VALUE becomes
-// the parameter KEY, which compares exactly and which every release understands. `is_field` is
-// called only if the answer matters, so it may ask the server.
+// the parameter KEY, which compares exactly. `is_field` is called only if the answer matters, so it
+// may ask the server.
 std::pair<std::string, std::string> parameter_of_where(const std::string& text,
                                                        const IsField& is_field = {});
 

@@ -107,13 +107,8 @@ std::vector<std::string_view> filter_field_names() {
   return names;
 }
 
-std::string filter_name_of_term(std::string_view key, std::string_view value) {
-  // If the value is not a discovery status, `discovery` is treated as a metadata key, for
-  // compatibility with earlier releases.
-  const bool is_metadata =
-      !is_filter_name(key) ||
-      (key == "discovery" && std::ranges::count(object_fields::discovery_statuses, value) == 0);
-  return fmt::format("{}{}", is_metadata ? "metadata." : "", key);
+std::string filter_name_of_term(std::string_view key) {
+  return fmt::format("{}{}", is_filter_name(key) ? "" : "metadata.", key);
 }
 
 base::Result<Filter, http::Response> read_filter(const Query::Pairs& pairs,
@@ -139,7 +134,7 @@ std::pair<std::string, std::string> parameter_of_where(const std::string& text,
                             value.find('"') == std::string::npos &&
                             !add_filter_terms({{key, "=", value}}, {listed::all}, trial);
   const bool finds_misfits = key == misfit_filter && is_field && is_field(value);
-  if (!is_text_only && !finds_misfits) return {filter_name_of_term(key, value), value};
+  if (!is_text_only && !finds_misfits) return {filter_name_of_term(key), value};
   return {std::string(filter_parameter),
           value.empty() ? text : fmt::format("{}=\"{}\"", key, value)};
 }

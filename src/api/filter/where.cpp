@@ -88,7 +88,7 @@ Query::Pairs read_selector_pairs(Fields& fields) {
     const FilterTerms terms = read_where_terms(fields, text);
     bool is_usable = !terms.empty();
     for (const FilterTerm& term : terms) {
-      pairs.emplace_back(filter_name_of_term(term.key, term.value), term.value);
+      pairs.emplace_back(filter_name_of_term(term.key), term.value);
       is_usable = is_usable && term.operation == "=" && !term.value.empty() &&
                   is_among(pairs.back().first, selector_filters);
     }

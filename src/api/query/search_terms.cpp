@@ -36,7 +36,7 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
   pairs.reserve(comparisons.size());
   for (const FilterTerm& term : comparisons)
     if (is_misfit_term(scope, term)) pairs.emplace_back(filter_parameter, filter_text_of({term}));
-    else pairs.emplace_back(filter_name_of_term(term.key, term.value), term.value);
+    else pairs.emplace_back(filter_name_of_term(term.key), term.value);
   auto filter = read_filter(pairs, scope.catalog);
   if (!filter) return base::fail(std::string());
   meaning.filter = *std::move(filter);

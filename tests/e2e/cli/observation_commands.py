@@ -295,5 +295,7 @@ def a_parent_lists_its_subnets_and_silent_hosts_are_released_everywhere(env):
                 'the findings')
     unseen = env.ipam('observation', 'list', '--all', '--status', 'unseen').stdout
     check('desk' in unseen, unseen)
+    mistyped = env.ipam('release', '--where', 'discovery=unsen', '--yes', expect=1).stderr
+    check('unseen' in mistyped, f'the refusal lists the statuses: {mistyped}')
     env.ipam('release', '--where', 'discovery=unseen', '--yes')
     check_equal(addresses(env), ['10.30.10.1', '10.30.14.9'], 'after the release')
