@@ -191,7 +191,6 @@ struct Rules {
   // See rules/addresses/vacating.hpp. Earlier versions quarantine the addresses that leave a pool.
   bool addresses_are_vacated = version >= 13;
   bool releases_keep_leases = version >= 13;
-  bool has_stated_quarantine = version >= 13;
   // Earlier versions let a filter choose a network of another tenant than the host's.
   bool choices_respect_tenants = version >= 13;
   bool moves_name_successors = version >= 13;  // See with_successor() in released_text.hpp.
