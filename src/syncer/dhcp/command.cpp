@@ -30,6 +30,8 @@ constexpr std::uint64_t reload_interval_seconds_max = 86'400;
 // Kea's state is polled at these intervals while the status is `failing` or `pending`.
 constexpr std::chrono::milliseconds failure_poll_interval{5000};
 constexpr std::chrono::milliseconds pair_poll_interval{500};
+// A single run waits this long for Kea to clean up its lease file, which usually takes seconds.
+constexpr std::chrono::seconds busy_time_max{30};
 // The minimum interval between change events, which this command passes to the ipam server. Each
 // event causes an export, so the interval limits the load on a busy cluster.
 constexpr const char* event_interval_ms = "1000";
@@ -101,6 +103,10 @@ ResultWords words_for(const Installed& installed) {
 // Explains why the DHCP server is not in sync.
 std::string pending_message(const Installed& installed) {
   if (installed.outage) return installed.outage->reason;
+  if (installed.kind == Installed::Kind::busy)
+    return fmt::format("the reload is pending, because {}. Kea keeps serving its previous "
+                       "configuration until the next synchronization",
+                       installed.reason);
   return fmt::format("the reload is pending, because {}{}", installed.reason,
                      installed.kind == Installed::Kind::postponed
                          ? ". To reload now, run the command with --once --force"
@@ -133,10 +139,12 @@ class Synchronizer {
 
   // Synchronizes once. In a Kea high-availability pair, this server may have to wait until its
   // partner has reloaded. The function waits instead of exiting, because a later run would have to
-  // start the wait again.
+  // start the wait again. It also waits a while for a Kea that is busy.
   cli::CommandResult run_once() {
     auto result = round();
-    while (result && result->kind == Installed::Kind::awaiting_turn) {
+    const auto busy_end = Clock::now() + busy_time_max;
+    while (result && (result->kind == Installed::Kind::awaiting_turn ||
+                      (result->kind == Installed::Kind::busy && Clock::now() < busy_end))) {
       std::this_thread::sleep_for(pair_poll_interval);
       const auto waiting = installer_.still_postponed();
       result = waiting ? Outcome(*waiting) : round();

@@ -469,6 +469,8 @@ Installer::Outcome Installer::reload() {
   if (uses_socket()) {
     const auto reloaded = send_to_kea(socket(), "config-reload");
     if (!reloaded && reloaded.error().kind == KeaError::Kind::not_running) return not_running();
+    if (!reloaded && reloaded.error().kind == KeaError::Kind::busy)
+      return Installed{Installed::Kind::busy, "Kea is cleaning up its lease file"};
     // Record the time even if the reload failed. A failed reload also interrupts DHCP service, so
     // the minimum interval between reloads applies to it too.
     timing_.reset();

@@ -46,13 +46,16 @@ struct Installed {
     // The file is in place, and the reload waits only for the primary server of the
     // high-availability pair to reload first.
     awaiting_turn,
+    busy,  // The file is in place, and Kea has refused the reload for the moment.
   };
   Kind kind = Kind::unchanged;
   std::string reason = {};  // Why the reload is pending.
   std::optional<Outage> outage = {};
   bool is_verified = false;  // True if the DHCP server was asked what it serves.
 
-  bool is_postponed() const { return kind == Kind::postponed || kind == Kind::awaiting_turn; }
+  bool is_postponed() const {
+    return kind == Kind::postponed || kind == Kind::awaiting_turn || kind == Kind::busy;
+  }
   bool is_pending() const { return is_postponed() || kind == Kind::not_running; }
   bool is_in_sync() const { return !is_pending() && !outage; }
 };

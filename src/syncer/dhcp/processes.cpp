@@ -124,8 +124,11 @@ base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket
   if (!response.is_object()) return fail("the response is not a JSON object");
   const auto result = client::whole_number_of(client::member(response, "result"));
   if (result == 0U) return std::move(response.get_object()["arguments"]);
-  return fail(cli::printable(client::view_of(client::member(response, "text"))),
-              result == kea_result_unsupported ? Kind::unsupported : Kind::failed);
+  const std::string reason = cli::printable(client::view_of(client::member(response, "text")));
+  if (result == kea_result_unsupported) return fail(reason, Kind::unsupported);
+  // Kea 3.2 gives this refusal the result code of a broken configuration, so only its text differs.
+  return fail(reason,
+              reason.contains("lease file cleanup process is running") ? Kind::busy : Kind::failed);
 }
 
 }  // namespace syncer::dhcp

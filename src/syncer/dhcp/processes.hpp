@@ -32,7 +32,12 @@ base::Result<std::string, std::string> run_program(std::vector<std::string> word
                                                    const std::optional<Account>& account = {});
 
 struct KeaError {
-  enum class Kind : std::uint8_t { not_running, unsupported, failed };
+  enum class Kind : std::uint8_t {
+    not_running,
+    unsupported,
+    busy,  // Kea refused the command before it changed anything, and will accept it later.
+    failed,
+  };
   Kind kind = Kind::failed;
   std::string message;
 };

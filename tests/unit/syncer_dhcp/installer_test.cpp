@@ -4,9 +4,15 @@
 #include "syncer/dhcp/installer.hpp"
 
 #include <doctest/doctest.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 
+#include <array>
+#include <atomic>
 #include <filesystem>
+#include <thread>
 
+#include "base/file_descriptor.hpp"
 #include "tests/unit/temporary_directory.hpp"
 
 using namespace syncer::dhcp;
@@ -33,6 +39,45 @@ class Site {
 
  private:
   TemporaryDirectory folder_;
+};
+
+// The control socket of a Kea without subnets or hooks. Its refusal is the one that
+// src/bin/dhcp4/ctrl_dhcp4_srv.cc sends in Kea's source.
+class CleaningKea {
+ public:
+  explicit CleaningKea(const std::string& path) {
+    sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    path.copy(address.sun_path, sizeof(address.sun_path) - 1);
+    REQUIRE(::bind(socket_.get(), reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0);
+    REQUIRE(::listen(socket_.get(), 1) == 0);
+    thread_ = std::jthread([this] { serve(); });
+  }
+  ~CleaningKea() { ::shutdown(socket_.get(), SHUT_RDWR); }
+
+  std::atomic<bool> is_cleaning = true;
+  std::atomic<int> reload_count = 0;
+
+ private:
+  void serve() {
+    for (int accepted = 0; (accepted = ::accept(socket_.get(), nullptr, nullptr)) >= 0;) {
+      const base::FileDescriptor connection(accepted);
+      std::array<char, 256> request{};
+      if (::recv(accepted, request.data(), request.size() - 1, 0) <= 0) continue;
+      std::string_view response = R"({"result":0,"arguments":{"Dhcp4":{"subnet4":[]}}})";
+      if (std::string_view(request.data()).contains("config-reload")) {
+        ++reload_count;
+        if (is_cleaning)
+          response = R"({"result":1,"text":"Config reload failed: configuration error using file )"
+                     R"('kea.conf': Can not update configuration while lease file cleanup )"
+                     R"(process is running."})";
+      }
+      ::send(accepted, response.data(), response.size(), MSG_NOSIGNAL);
+    }
+  }
+
+  base::FileDescriptor socket_{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  std::jthread thread_;
 };
 
 }  // namespace
@@ -74,4 +119,26 @@ TEST_CASE("the reload stays pending while Kea is not running") {
   CHECK(site.install("[]")->kind == Installed::Kind::not_running);
   CHECK(*read_file(site.server.file) == "[]");
   CHECK(site.is_pending());
+}
+
+TEST_CASE("the new file stays while Kea cleans up its lease file, and is reloaded afterwards") {
+  Site site;
+  site.server.format = transfer::ExportFormat::kea;
+  site.server.reload_command.clear();
+  site.server.socket = site.server.file + ".socket";
+  site.server.reload_interval = std::chrono::seconds(3600);
+  CleaningKea kea(site.server.socket);
+  REQUIRE(replace_file(site.server.file, "[]").ok());
+  const std::string text = R"([{"id":1,"subnet":"10.0.0.0/24"}])";
+  const auto refused = site.install(text);
+  REQUIRE(refused.ok());
+  CHECK(refused->kind == Installed::Kind::busy);
+  CHECK(refused->is_postponed());
+  CHECK(*read_file(site.server.file) == text);
+  CHECK(site.is_pending());
+  // The refused reload has not interrupted Kea, so the interval between reloads does not apply.
+  kea.is_cleaning = false;
+  CHECK(site.install(text)->kind == Installed::Kind::reloaded);
+  CHECK(kea.reload_count == 2);
+  CHECK_FALSE(site.is_pending());
 }
