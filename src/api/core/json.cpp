@@ -19,6 +19,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
+#include "transfer/text/json_limits.hpp"
 
 namespace api {
 
@@ -31,10 +32,10 @@ using ErrorCode = boost::system::error_code;
 // json::parser silently keeps the last.
 class StrictHandler {
  public:
-  static constexpr std::size_t max_object_size = json_body_bytes_max;
-  static constexpr std::size_t max_array_size = json_body_bytes_max;
-  static constexpr std::size_t max_key_size = json_body_bytes_max;
-  static constexpr std::size_t max_string_size = json_body_bytes_max;
+  static constexpr std::size_t max_object_size = json_members_max;
+  static constexpr std::size_t max_array_size = json_elements_max;
+  static constexpr std::size_t max_key_size = json_string_bytes_max;
+  static constexpr std::size_t max_string_size = json_string_bytes_max;
 
   explicit StrictHandler(json::storage_ptr storage) {
     stack_.reset(std::move(storage));
@@ -315,18 +316,26 @@ Fields::Fields(std::unique_ptr<Memory> memory, json::object&& object)
 Fields::Fields(Fields&&) noexcept = default;
 Fields::~Fields() = default;
 
-base::Result<json::value, std::string> parse_json(std::string_view text,
-                                                  const json::storage_ptr& storage) {
+base::Result<json::value, JsonError> parse_json(std::string_view text,
+                                                const json::storage_ptr& storage) {
   json::parse_options options;
   options.max_depth = json_depth_max;
   json::basic_parser<StrictHandler> parser(options, storage);
   ErrorCode ec;
   const std::size_t consumed = parser.write_some(false, text.data(), text.size(), ec);
   if (const auto& key = parser.handler().duplicate_key())
-    return base::fail(fmt::format("the field {} is given twice", quoted(*key)));
-  if (ec) return base::fail(fmt::format("{} at byte {}", ec.message(), consumed));
+    return base::fail(JsonError{.text = fmt::format("the field {} is given twice", quoted(*key)),
+                                .duplicate_key = key});
+  if (ec) {
+    const auto limit = transfer::broken_json_limit(
+        ec, {json_depth_max, json_elements_max, json_members_max, json_string_bytes_max});
+    return base::fail(
+        limit ? JsonError{fmt::format("{} (at byte {})", *limit, consumed), true}
+              : JsonError{fmt::format("{} at byte {}", ec.message(), consumed)});
+  }
   if (consumed < text.size())
-    return base::fail(fmt::format("unexpected data follows the JSON value at byte {}", consumed));
+    return base::fail(
+        JsonError{fmt::format("unexpected data follows the JSON value at byte {}", consumed)});
   return parser.handler().release();
 }
 
@@ -341,9 +350,12 @@ base::Result<json::value, http::Response> read_json_body(const http::Request& re
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   auto parsed = parse_json(text, storage);
   if (parsed) return *std::move(parsed);
-  return base::fail(problem(Problem::invalid_json,
-                            fmt::format("the body is not valid JSON: {}{}", parsed.error(),
-                                        likely_cause(text))));
+  const JsonError& error = parsed.error();
+  return base::fail(problem(
+      Problem::invalid_json,
+      error.is_limit
+          ? "the body exceeds a limit: " + error.text
+          : fmt::format("the body is not valid JSON: {}{}", error.text, likely_cause(text))));
 }
 
 Fields Fields::read(const Route& route, const Call& call) {

@@ -26,11 +26,22 @@ struct Route;
 inline constexpr std::size_t json_depth_max = 16;  // bounds the parser's stack
 // The largest valid body has some 56 KiB of text, a third of it addresses to leave out.
 inline constexpr std::size_t json_body_bytes_max = 64 * 1024;
+// This bounds the parser's memory. It is so high that a list of objects or IDs in the largest body
+// reaches its route, which knows the limit that a user must observe.
+inline constexpr std::size_t json_elements_max = 1 << 20;
+inline constexpr std::size_t json_members_max = 65'536;  // Each one is compared with the others.
+inline constexpr std::size_t json_string_bytes_max = 64 * 1024;  // Field names count as strings.
 
-// RFC 8259 without extensions; also refuses invalid UTF-8, a key given twice, depth beyond
-// json_depth_max. The error says what is wrong at which byte.
+struct JsonError {
+  std::string text;       // What is wrong, and where.
+  bool is_limit = false;  // The text exceeds a limit, and may be valid JSON.
+  std::optional<std::string> duplicate_key = {};
+};
+
+// RFC 8259 without extensions; also refuses invalid UTF-8, a key given twice, and whatever exceeds
+// the limits above.
 // The values lie in `storage`, which has to be there as long as they are.
-base::Result<boost::json::value, std::string> parse_json(
+base::Result<boost::json::value, JsonError> parse_json(
     std::string_view text, const boost::json::storage_ptr& storage = {});
 
 // The body of a request, of whatever kind of value. The error is the answer: 400, 413 or 415.

@@ -17,10 +17,8 @@ namespace api {
 namespace {
 
 constexpr std::size_t report_body_bytes_max = 8u << 20;  // the same as http::Limits::body_bytes_max
-// The maximum number of hosts in a report, which is enough for a /16. The JSON parser does not
-// accept longer arrays.
+// The maximum number of hosts in a report, which is enough for a /16.
 constexpr std::size_t report_hosts_max = 65'536;
-static_assert(report_hosts_max == json_body_bytes_max);
 
 // Parses one field of a reported host into `sighting`. If the value is invalid, returns a
 // description of the valid values.
@@ -126,7 +124,12 @@ Body record_observations(const Call& call) {
   report.is_damaged = fields.boolean("damaged").value_or(false);
   report.began_at = ipam::Revision(fields.whole_number("began_at_revision", INT64_MAX).value_or(0));
   if (fields.has("vrf")) report.vrf = parse_vrf(fields.text("vrf", ipam::vrf_name_bytes_max));
-  if (const boost::json::array* const hosts = fields.array("hosts")) {
+  const boost::json::array* const hosts = fields.array("hosts");
+  if (hosts != nullptr && hosts->size() > report_hosts_max) {
+    fields.complain(Problem::invalid_field,
+                    fmt::format("hosts must have at most {} elements, not {}. Send several reports",
+                                report_hosts_max, hosts->size()));
+  } else if (hosts != nullptr) {
     report.sightings.reserve(hosts->size());
     for (std::size_t i = 0; i < hosts->size() && !fields.problem(); ++i)
       report.sightings.push_back(read_reported_host(fields, (*hosts)[i], i));

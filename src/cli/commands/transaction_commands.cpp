@@ -10,6 +10,7 @@
 #include "cli/common/object_text.hpp"
 #include "cli/support/placement.hpp"
 #include "cli/view.hpp"
+#include "transfer/text/json_limits.hpp"
 
 namespace cli {
 
@@ -47,6 +48,8 @@ base::Result<boost::json::object, CommandError> read_transaction(Context& contex
   boost::system::error_code error;
   boost::json::value value =
       boost::json::parse(base::without_byte_order_mark(text.view()), error);
+  if (const auto limit = transfer::broken_json_limit(error))
+    return base::fail(failed(fmt::format("{} exceeds a limit: {}", name, *limit)));
   if (error) return base::fail(failed(fmt::format("{} is not JSON: {}", name, error.message())));
   if (value.is_object()) return std::move(value.as_object());
   if (!value.is_array())

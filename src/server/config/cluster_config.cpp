@@ -102,14 +102,13 @@ std::string duplicate_node(std::uint64_t id) {
   return fmt::format("initial_members: duplicate node id {}", id);
 }
 
-// api::parse_json() quotes a repeated key in its error. Only node ids are numeric keys.
-std::string explain_json_error(std::string error) {
-  std::ranges::replace(error, '\n', ' ');  // a key can contain a line break
-  const std::size_t first = error.find('"') + 1;
-  const std::size_t end = error.find_first_not_of("0123456789", first);
-  if (end > first && end < error.size() && error[end] == '"')
-    return "initial_members: duplicate node id " + error.substr(first, end - first);
-  return "not valid JSON: " + error;
+// Only node ids are numeric keys.
+std::string explain_json_error(api::JsonError error) {
+  const std::string key = error.duplicate_key.value_or("");
+  if (!key.empty() && key.find_first_not_of("0123456789") == std::string::npos)
+    return "initial_members: duplicate node id " + key;
+  std::ranges::replace(error.text, '\n', ' ');  // a key can contain a line break
+  return error.is_limit ? error.text : "not valid JSON: " + error.text;
 }
 
 // {"1":"host:port"}

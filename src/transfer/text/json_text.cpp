@@ -8,6 +8,8 @@
 #include <boost/json/serialize.hpp>
 #include <charconv>
 
+#include "transfer/text/json_limits.hpp"
+
 namespace transfer {
 
 namespace json = boost::json;
@@ -49,6 +51,8 @@ base::Result<json::value, std::string> parse_next_document(std::string_view text
   boost::system::error_code ec;
   const std::string_view rest = text.substr(begin);
   begin += parser.write_some(rest.data(), rest.size(), ec);
+  if (const auto limit = broken_json_limit(ec, {.depth = nesting_max}))
+    return base::fail(fmt::format("the JSON exceeds a limit at byte {}: {}", begin, *limit));
   if (ec)
     return base::fail(fmt::format("invalid JSON at byte {}, {:?}: {}", begin,
                                   text.substr(begin, invalid_bytes_shown), ec.message()));

@@ -24,7 +24,7 @@ std::string json_string(std::string_view text) {
 
 std::string error_of(std::string_view text) {
   const auto parsed = parse_json(text);
-  return parsed ? "" : parsed.error();
+  return parsed ? "" : parsed.error().text;
 }
 
 }  // namespace
@@ -134,10 +134,33 @@ TEST_CASE("strict JSON refuses what RFC 8259 leaves to the reader") {
   const std::string deep(json_depth_max, '[');
   const std::string closing(json_depth_max, ']');
   CHECK(error_of(deep + closing) == "");
-  CHECK(error_of("[" + deep + closing + "]").find("too deep") != std::string::npos);
+  CHECK(error_of("[" + deep + closing + "]").contains("at most 16 levels deep"));
   CHECK(error_of(std::string(60000, '[')) != "");
   CHECK(error_of("1e999999999999") != "");
   CHECK(error_of("-1e999") != "");
+}
+
+TEST_CASE("a body that exceeds a limit of the parser is told that limit") {
+  const std::string long_string = '"' + std::string(json_string_bytes_max + 1, 'x') + '"';
+  std::string elements = "[0";
+  for (std::size_t i = 0; i < json_elements_max; ++i) elements += ",0";
+  std::string members = R"({"":0)";
+  for (std::size_t i = 0; i < json_members_max; ++i) members += fmt::format(R"(,"{}":0)", i);
+  const std::pair<std::string, std::string> rows[] = {
+      {std::string(17, '[') + std::string(17, ']'), "nested at most 16 levels deep"},
+      {elements + ']', "an array must have at most 1048576 elements"},
+      {members + '}', "an object must have at most 65536 fields"},
+      {long_string, "a string must be at most 65536 bytes long"},
+      {'{' + long_string + ":0}", "a field name must be at most 65536 bytes long"},
+      {"1e999", "a number must be between"}};
+  for (const auto& [body, limit] : rows) {
+    http::Request request;
+    request.body = body;
+    const std::string refusal = read_json_body(request, body.size()).error().body;
+    CAPTURE(refusal);
+    CHECK(refusal.contains(limit));
+    CHECK_FALSE(refusal.contains("not valid JSON"));
+  }
 }
 
 TEST_CASE("a key is noticed again among few and among many, in its own object alone") {

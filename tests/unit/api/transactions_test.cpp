@@ -163,6 +163,16 @@ TEST_CASE("ten thousand operations fit, one more does not") {
   CHECK(world.perform(post("networks", std::string(70'000, ' '))).status == 413);
 }
 
+TEST_CASE("a list that is far too long is told the limit of its route") {
+  World world;
+  std::string objects = "{}";
+  for (int i = 1; i < 100'000; ++i) objects += ",{}";
+  CHECK(text_at(world.perform(transaction(objects)), "detail") ==
+        "operations must have at most 10000 elements, not 100000");
+  CHECK(text_at(world.perform(post("observations", R"({"hosts":[)" + objects + "]}")), "detail") ==
+        "hosts must have at most 65536 elements, not 100000. Send several reports");
+}
+
 TEST_CASE("a dry run gives the answer and changes nothing") {
   World world;
   const auto tried = world.perform(transaction(create + "," + allocate_operation, true));

@@ -44,6 +44,9 @@ TEST_CASE("a file that is no transaction is not sent") {
     world.in = text;
     CHECK(world.run({"transaction", "apply", "-"}) == 1);
   }
+  world.in = std::string(40, '[') + std::string(40, ']');
+  CHECK(world.run({"transaction", "apply", "-"}) == 1);
+  CHECK(world.err.contains("exceeds a limit: arrays and objects must be nested at most 32 levels"));
   CHECK(world.run({"transaction", "apply", "."}) == 1);
   CHECK(world.err == "Error: cannot read .\n");
   CHECK(world.run({"transaction", "apply", "no/such/file"}) == 1);

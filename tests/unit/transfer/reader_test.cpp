@@ -87,6 +87,8 @@ TEST_CASE("what a json must not be") {
         "remove this row\n");
   CHECK(
       errors_of(Format::json, "{\"cidr\":\"10.0.0.0/8\"}\n{\n").starts_with("2: invalid JSON at"));
+  CHECK(errors_of(Format::json, R"({"tags":)" + std::string(40, '[') + std::string(40, ']') + '}')
+            .contains("nested at most 32 levels deep"));
   CHECK(errors_of(Format::json, "[1]") == "1: the row is not a JSON object\n");
   CHECK(
       errors_of(Format::json, "[{\"cidr\":\"10.0.0.0/8\"}").starts_with("0: the file ends inside"));
