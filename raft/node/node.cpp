@@ -255,7 +255,7 @@ void Node::schedule_tick() {
 void Node::watch_disk_space() {
   if (stopping_ || loop_.failed() || ticks_until_disk_check_-- > 0) return;
   ticks_until_disk_check_ = disk_check_ticks;
-  storage_.measure_space([this](std::optional<sqlite::Space> space) {
+  storage_.measure_space(options_.returns_free_pages, [this](std::optional<sqlite::Space> space) {
     const bool low = space && is_low(*space, disk_low_);
     if (low == disk_low_) return;
     disk_low_ = low;

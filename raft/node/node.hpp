@@ -49,6 +49,7 @@ struct NodeOptions {
   // It is called on the io thread with the bytes that another member passed to Node::broadcast().
   std::function<void(NodeId from, base::BytesView data)> on_broadcast = {};
   bool warns_about_clocks = true;  // A host that does not use replicated time can turn this off.
+  bool returns_free_pages = true;  // See LogStore::return_free_pages(). A reader turns this off.
   // If this is set, the node uses its result instead of the machine's clocks.
   std::function<ClockReading(ClockReading real)> simulated_clocks = {};
 };

@@ -45,9 +45,9 @@ void StorageThread::persist(PersistBatch batch, Persisted done) {
   });
 }
 
-void StorageThread::measure_space(Measured done) {
-  push([done = std::move(done)](LogStore& store) {
-    store.return_free_pages();
+void StorageThread::measure_space(bool returns_free_pages, Measured done) {
+  push([returns_free_pages, done = std::move(done)](LogStore& store) {
+    if (returns_free_pages) store.return_free_pages();
     return [done, space = store.space()] { done(space); };
   });
 }

@@ -33,7 +33,7 @@ class StorageThread {
   // Of the disk under raft.db, where it can be told; never after a failure. The store first returns
   // its free pages if the disk needs them.
   using Measured = std::function<void(std::optional<sqlite::Space> space)>;
-  void measure_space(Measured done);
+  void measure_space(bool returns_free_pages, Measured done);
 
  private:
   // Runs on the thread; what it returns runs on the io thread.

@@ -408,7 +408,17 @@ void LogStore::return_free_pages() {
   Implementation& self = *implementation_;
   // A store that has found a loss must leave the evidence as it is.
   if (!self.poison.empty() || self.regressed_from) return;
-  if (const auto disk = space()) self.or_poison([&] { self.return_free_pages(*disk); });
+  const auto disk = space();
+  if (!disk) return;
+  self.or_poison([&] {
+    try {
+      self.return_free_pages(*disk);
+    } catch (const sqlite::Error& error) {
+      // Another program may have taken the room since it was measured.
+      if (!sqlite::is_disk_full(error)) throw;
+      if (self.connection.in_transaction()) self.connection.execute("ROLLBACK");
+    }
+  });
 }
 
 void LogStore::Implementation::return_free_pages(const sqlite::Space& space) {
@@ -419,8 +429,12 @@ void LogStore::Implementation::return_free_pages(const sqlite::Space& space) {
   // A disk that is not low can still lack the room for a backup.
   const std::uint64_t file_bytes = bytes_of("PRAGMA page_count");
   if (space.free_bytes >= std::max(2 * sqlite::reserve_bytes(space), file_bytes)) return;
-  // After a checkpoint, the write-ahead log is overwritten from its beginning.
-  const std::uint64_t room = space.free_bytes + files.file_size(sqlite::with_suffix(path, "-wal"));
+  // A checkpoint first appends the pages that exist only in the write-ahead log. Only then is that
+  // log overwritten from its beginning.
+  const std::uint64_t growth = file_bytes - std::min(file_bytes, files.file_size(path));
+  if (growth > space.free_bytes) return;
+  const std::uint64_t room =
+      space.free_bytes - growth + files.file_size(sqlite::with_suffix(path, "-wal"));
   if (room < 2 * vacuum_margin_bytes) return;
   if (has_old_rows) delete_some_compacted();
   const std::uint64_t unused = bytes_of("PRAGMA freelist_count");

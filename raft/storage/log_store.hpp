@@ -103,8 +103,9 @@ class LogStore {
   std::optional<sqlite::Space> space() const;
 
   // Takes one bounded step toward returning the free pages of raft.db to the file system, if they
-  // are most of the file and the disk needs them. It does nothing that would need more space than
-  // the disk has. Call it after load(), and then about once a second. Throws StorageFailure.
+  // are most of the file and the disk needs them. If the disk lacks the room for a step, the step
+  // is skipped. Any other I/O error throws StorageFailure. Call it after load(), and then about
+  // once a second.
   void return_free_pages();
 
   // Folds the WAL into the database file, where it has grown to a size: to be called after each

@@ -33,20 +33,24 @@ std::string user_name() {
   return std::string(entry->pw_name).substr(0, ipam::actor_bytes_max);
 }
 
-bool saves_or_verifies(const http::Request& request) {
-  return request.path == "/api/v1/cluster/backup" || request.path == "/api/v1/audit/verify";
-}
+// The files that a command opens.
+struct Source {
+  std::unique_ptr<DirectoryLock> lock;
+  std::unique_ptr<cli::ScratchDirectory> scratch = nullptr;  // It is set if they are a copy.
+  bool is_disk_full = false;
+};
 
 class EmbeddedConnection : public client::Connection {
  public:
   static base::Result<std::unique_ptr<client::Connection>, std::string> create(
-      const NodeSpec& spec, cli::DataUse use, std::unique_ptr<DirectoryLock> lock,
-      const SimulatedClocks& clocks, std::unique_ptr<cli::ScratchDirectory> scratch = nullptr) {
+      const NodeSpec& spec, cli::DataUse use, Source source, const SimulatedClocks& clocks = {}) {
     auto connection = std::make_unique<EmbeddedConnection>();
-    connection->scratch_ = std::move(scratch);
+    connection->scratch_ = std::move(source.scratch);
+    connection->is_disk_full_ = source.is_disk_full;
     InstanceOptions options;
+    options.outlives_state_store = source.is_disk_full;
     options.node = spec;
-    options.node.keeps_stored_version = use != cli::DataUse::write;
+    options.node.only_reads = use != cli::DataUse::write;
     std::error_code ignored;
     options.node.follows_server =
         use == cli::DataUse::write &&
@@ -56,8 +60,8 @@ class EmbeddedConnection : public client::Connection {
     events.on_stop_wanted = [self = connection.get()](const std::string& reason, bool) {
       self->failure_ = reason;
     };
-    auto instance = Instance::open(connection->io_, connection->logger_, options, std::move(lock),
-                                   std::move(events));
+    auto instance = Instance::open(connection->io_, connection->logger_, options,
+                                   std::move(source.lock), std::move(events));
     if (!instance.ok()) return base::fail(instance.error());
     connection->instance_ = std::move(*instance);
     connection->use_ = use;
@@ -133,9 +137,10 @@ class EmbeddedConnection : public client::Connection {
   // Any new command in the log would hide the outage from the server's next start.
   void start_for(const http::Request& request) {
     std::error_code ignored;
-    if (use_ == cli::DataUse::stale_backup || instance_->would_upgrade() ||
-        (use_ == cli::DataUse::read &&
-         (saves_or_verifies(request) || std::filesystem::exists(server_marker_, ignored)))) {
+    if (use_ != cli::DataUse::write &&
+        (use_ != cli::DataUse::read || scratch_ || is_disk_full_ || instance_->would_upgrade() ||
+         request.path == "/api/v1/audit/verify" ||
+         std::filesystem::exists(server_marker_, ignored))) {
       mode_ = Mode::read_only;
       instance_->start_read_only();
     } else if (const auto started = instance_->start(); started.ok()) {
@@ -157,6 +162,7 @@ class EmbeddedConnection : public client::Connection {
   // A read-only instance has no timer that would keep run_one() waiting for state.db.
   asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
   cli::DataUse use_ = cli::DataUse::write;
+  bool is_disk_full_ = false;
   std::filesystem::path server_marker_;
   Mode mode_ = Mode::unstarted;
   base::Logger logger_{base::LogLevel::error, base::LogFormat::text};
@@ -195,7 +201,29 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_for_stale_ba
   TRY(NodeCopy copy, copy_stopped_node(data_dir));
   for (const std::string& text : copy.notes) note(text);
   TRY(auto lock, DirectoryLock::try_acquire(copy.spec.data_dir));
-  return EmbeddedConnection::create(copy.spec, use, std::move(lock), {}, std::move(copy.scratch));
+  return EmbeddedConnection::create(copy.spec, use, {std::move(lock), std::move(copy.scratch)});
+}
+
+// A reader prefers a copy on another disk, because the history can be read only after state.db has
+// stored the end of the log. If there is no other disk, the current data can still be read.
+base::Result<std::unique_ptr<client::Connection>, std::string> open_on_full_disk(
+    const NodeSpec& spec, cli::DataUse use, std::unique_ptr<DirectoryLock> lock) {
+  sqlite::PosixFileSystem files;
+  // A copy would lack the files that make a cluster node's directory refuse the command.
+  if (!is_cluster_directory(files, spec.data_dir)) {
+    auto scratch = copy_databases(spec.data_dir, use);
+    if (!scratch && use != cli::DataUse::read) return base::fail(scratch.error());
+    if (scratch) {
+      NodeSpec of_copy = spec;
+      of_copy.data_dir = (*scratch)->path();
+      TRY(auto own_lock, DirectoryLock::try_acquire(of_copy.data_dir));
+      auto opened =
+          EmbeddedConnection::create(of_copy, use, {std::move(own_lock), std::move(*scratch)});
+      if (opened) return opened;
+      return base::fail(cli::about_source(opened.error(), of_copy.data_dir, spec.data_dir));
+    }
+  }
+  return EmbeddedConnection::create(spec, use, {.lock = std::move(lock), .is_disk_full = true});
 }
 
 }  // namespace
@@ -212,7 +240,9 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
   NodeSpec spec;
   spec.data_dir = data_dir;
   spec.initial_members = {{1, ""}};
-  if (*lock) return EmbeddedConnection::create(spec, use, std::move(*lock), clocks);
+  if (*lock && use != cli::DataUse::write && !has_room_to_read(data_dir, use))
+    return open_on_full_disk(spec, use, std::move(*lock));
+  if (*lock) return EmbeddedConnection::create(spec, use, {std::move(*lock)}, clocks);
   if (to_holder) return to_holder;
   return base::fail(fmt::format("another ipam process has kept the data directory {} locked for {} "
                                 "seconds; try again once that process has finished",

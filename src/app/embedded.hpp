@@ -15,9 +15,10 @@ namespace server {
 
 // Waits a while for another `ipam` that holds the directory (lock_timeout). Where a server comes up
 // in it meanwhile, the result is a connection to that server. A directory without a database gets
-// one by the first write; `note` reports that to the user. With DataUse::read, a directory of
+// one by the first write; `note` reports that to the user. For a reader, a directory of
 // an earlier release keeps its format and its command version, so that release can still open it.
-// Nothing expires either if a server used it last, or if the first request saves or verifies it.
+// Nothing expires either if a server used it last, if its disk is full, or if the command saves or
+// verifies it.
 base::Result<std::unique_ptr<client::Connection>, std::string> open_embedded(
     const std::string& data_dir, cli::DataUse use, std::function<void(const std::string&)> note);
 

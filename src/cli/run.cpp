@@ -209,7 +209,8 @@ void aim_hints(Hints& hints, const Target& target, const Arguments& arguments,
 }
 
 DataUse use_of_data(const CommandSpec& spec, const Arguments& arguments) {
-  if (spec.words == "backup" && arguments.has("stale")) return DataUse::stale_backup;
+  if (spec.words == "backup")
+    return arguments.has("stale") ? DataUse::stale_backup : DataUse::backup;
   return only_reads(spec, arguments) ? DataUse::read : DataUse::write;
 }
 

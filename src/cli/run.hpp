@@ -101,8 +101,9 @@ struct BackupCluster {
 struct Command;
 
 // What a command does with a database that it opens itself. Only a write upgrades the database.
-// A stale backup is a read that also accepts the directory of a stopped cluster node.
-enum class DataUse : unsigned char { read, stale_backup, write };
+// A backup is a read that needs room for a copy. A stale backup also accepts the directory of a
+// stopped cluster node.
+enum class DataUse : unsigned char { read, backup, stale_backup, write };
 
 // All must be set.
 struct Hooks {

@@ -66,6 +66,7 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   out.driver.core.first_wait_ticks_min = std::min(2 * out.driver.core.heartbeat_ticks + 1,
                                                   out.driver.core.election_timeout_ticks);
   if (options.node.cluster_mode) out.address = options.node.raft_addr;
+  out.returns_free_pages = !options.node.only_reads;
   out.listen_address = options.raft_listen;
   out.credentials = options.credentials;
   out.simulated_clocks = options.simulated_clocks;
@@ -82,8 +83,8 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   std::unique_ptr<Instance> instance(new Instance(io, logger, std::move(lock)));
   Instance* self = instance.get();
   const auto post = [&io](std::function<void()> work) { asio::post(io, std::move(work)); };
-  const auto failed = [self](const std::string& reason) {
-    if (self->replica_) self->replica_->on_failure(reason);
+  const auto failed = [self, outlives = options.outlives_state_store](const std::string& reason) {
+    if (self->replica_ && !outlives) self->replica_->on_failure(reason);
   };
   auto files = open_for_use(self->file_system_, options.node, base::fresh_id(), post, failed);
   if (!files.ok()) return base::fail(files.error());
@@ -94,7 +95,7 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
       static_cast<void>(apply_whole_log(logger, options.node, *files, state::Execution::thread));
     return base::fail(files->missing_log);
   }
-  if (options.node.keeps_stored_version) {
+  if (options.node.only_reads) {
     const ipam::CommandVersion stored = stored_command_version(*files);
     options.node.command_version = std::max(stored, ipam::command_version_floor);
     instance->would_upgrade_ = options.node.command_version != stored;

@@ -47,6 +47,9 @@ struct InstanceOptions {
   std::string shared_settings;                // See config/shared_settings.hpp.
   state::Provenance provenance = {};          // The caller fills in only the CA.
   std::function<raft::ClockReading(raft::ClockReading real)> simulated_clocks = {};
+  // For start_read_only() on a full disk. Current data is then still served from memory if state.db
+  // fails, and only the reads that need that file return its error.
+  bool outlives_state_store = false;
 };
 
 class Instance {

@@ -78,7 +78,13 @@ void FileGuard::check() {
 
 void FileGuard::checkpoint() {
   check();
-  connection_.checkpoint();
+  try {
+    connection_.checkpoint();
+  } catch (const Error& error) {
+    // A part of the write-ahead log has been copied, which check() must not blame on others.
+    if (is_disk_full(error) && file_id_ && wal_id_) file_mark_ = read_file_mark();
+    throw;
+  }
   if (!file_id_ || !wal_id_) return;
   file_mark_ = read_file_mark();
   frame_ = 0;

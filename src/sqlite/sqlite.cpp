@@ -30,6 +30,8 @@ bool is_corruption(const Error& error) {
   return error.primary_code() == SQLITE_CORRUPT || error.primary_code() == SQLITE_NOTADB;
 }
 
+bool is_disk_full(const Error& error) { return error.primary_code() == SQLITE_FULL; }
+
 // ---- Statement ----
 
 void Statement::Finalize::operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
@@ -333,6 +335,8 @@ void Connection::checkpoint_on_close(bool is_wanted) {
   require_ok(
       sqlite3_db_config(handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, is_wanted ? 0 : 1, nullptr));
 }
+
+bool Connection::in_transaction() { return sqlite3_get_autocommit(handle()) == 0; }
 
 void Connection::forget_cached_pages() { sqlite3_db_release_memory(handle()); }
 

@@ -32,6 +32,8 @@ class Error : public std::runtime_error {
 
 // True if the error means that the file is malformed, rather than unreadable or locked.
 bool is_corruption(const Error& error);
+// True if a file could not grow. Unlike a failed sync, this leaves no earlier write in doubt.
+bool is_disk_full(const Error& error);
 
 // Marks bytes that are bound as a blob; a plain string is bound as text.
 struct Blob {
@@ -155,6 +157,7 @@ class Connection {
   using KeyRange = std::pair<std::int64_t, std::int64_t>;
   void scan(std::string_view table, std::string_view where, std::span<const KeyRange> ranges,
             const RowVisitor& visit);
+  bool in_transaction();
   // Makes later reads come from the file instead of SQLite's cache.
   void forget_cached_pages();
   // Resets every statement, such as one that an exception has left in the middle of its rows.

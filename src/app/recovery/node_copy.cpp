@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <initializer_list>
+#include <array>
+#include <optional>
+#include <span>
 #include <system_error>
 #include <utility>
 
@@ -18,9 +20,47 @@
 namespace server {
 namespace {
 
+using FileNames = std::span<const char* const>;
+constexpr std::array log_files{"raft.db", "raft.db-wal", "raft.last"};
+constexpr std::array state_files{"state.db", "state.db-wal", state::provenance_name};
+
+std::uint64_t size_of_existing(const std::filesystem::path& directory, FileNames names) {
+  std::uint64_t total = 0;
+  for (const char* name : names) {
+    std::error_code ec;
+    if (const auto bytes = std::filesystem::file_size(directory / name, ec); !ec) total += bytes;
+  }
+  return total;
+}
+
+// If the free space is unknown, the operation is tried and reports its own error.
+std::optional<sqlite::Space> known_space(const std::filesystem::path& directory) {
+  try {
+    return sqlite::PosixFileSystem().space(directory);
+  } catch (const std::system_error&) {
+    return std::nullopt;
+  }
+}
+
+// A backup copies state.db once more, next to the database.
+base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> make_scratch_with_room(
+    const std::filesystem::path& directory, cli::DataUse use) {
+  TRY(auto scratch, cli::ScratchDirectory::make());
+  const std::uint64_t bytes =
+      size_of_existing(directory, log_files) +
+      (use == cli::DataUse::read ? 1 : 2) * size_of_existing(directory, state_files);
+  const auto space = known_space(scratch->path());
+  if (!space || sqlite::has_room(*space, bytes)) return scratch;
+  return base::fail(fmt::format(
+      "{} has too little free disk space for a temporary copy of {}, so nothing was saved. Set "
+      "TMPDIR to a directory with at least {} MiB free",
+      std::filesystem::path(scratch->path()).parent_path().string(), directory.string(),
+      ((bytes + sqlite::reserve_bytes_max) >> 20) + 1));
+}
+
 base::Result<base::Ok, std::string> copy_existing(const std::filesystem::path& from,
                                                   const std::filesystem::path& to,
-                                                  std::initializer_list<const char*> names) {
+                                                  FileNames names) {
   using std::filesystem::perms;
   for (const char* name : names) {
     std::error_code ec;
@@ -37,7 +77,7 @@ base::Result<base::Ok, std::string> copy_existing(const std::filesystem::path& f
 
 base::Result<raft::LoadedLog, std::string> copy_log(const std::filesystem::path& from,
                                                     const std::filesystem::path& to) {
-  TRY_VOID(copy_existing(from, to, {"raft.db", "raft.db-wal", "raft.last"}));
+  TRY_VOID(copy_existing(from, to, log_files));
   sqlite::PosixFileSystem files;
   const auto store = raft::LogStore::open(files, to);
   auto log = store ? (*store)->load() : base::fail(store.error());
@@ -71,6 +111,22 @@ std::size_t count_logged_writes(const std::filesystem::path& directory, raft::In
   return log ? writes_after(log->entries, index) : 0;
 }
 
+bool has_room_to_read(const std::filesystem::path& directory, cli::DataUse use) {
+  const auto space = known_space(directory);
+  if (!space) return true;
+  // Even a read writes to the disk, because it first applies the end of the log to state.db.
+  if (use == cli::DataUse::read) return space->free_bytes >= sqlite::reserve_bytes_min;
+  return sqlite::has_room(*space, size_of_existing(directory, state_files));
+}
+
+base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> copy_databases(
+    const std::filesystem::path& directory, cli::DataUse use) {
+  TRY(auto scratch, make_scratch_with_room(directory, use));
+  TRY_VOID(copy_existing(directory, scratch->path(), log_files));
+  TRY_VOID(copy_existing(directory, scratch->path(), state_files));
+  return scratch;
+}
+
 base::Result<NodeCopy, std::string> copy_stopped_node(const std::filesystem::path& directory) {
   // A directory on a read-only disk cannot be locked, but no node can start in it either.
   const auto lock = DirectoryLock::acquire(directory, [] { return true; });
@@ -79,13 +135,13 @@ base::Result<NodeCopy, std::string> copy_stopped_node(const std::filesystem::pat
                                   "finished",
                                   directory.string()));
   NodeCopy copy;
-  TRY(copy.scratch, cli::ScratchDirectory::make());
+  TRY(copy.scratch, make_scratch_with_room(directory, cli::DataUse::stale_backup));
   NodeSpec& spec = copy.spec;
   spec.data_dir = copy.scratch->path();
   TRY(const raft::LoadedLog log, copy_log(directory, spec.data_dir));
-  TRY_VOID(copy_existing(directory, spec.data_dir,
-                         {"state.db", "state.db-wal", state::provenance_name}));
+  TRY_VOID(copy_existing(directory, spec.data_dir, state_files));
   spec.cluster_mode = true;
+  spec.only_reads = true;
   spec.node_id = log.identity.node_id.value();
   spec.cluster_id = log.identity.cluster_id;
   if (const auto config = read_cluster_config(directory / cluster_config_name))

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/run.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "server/replica/node_files.hpp"
 
@@ -18,6 +19,14 @@ bool holds_client_write(const raft::Entry& entry);
 
 // Counts the clients' writes after `index` in the directory's raft.db. An unreadable log has none.
 std::size_t count_logged_writes(const std::filesystem::path& directory, raft::Index index);
+
+// Returns whether the directory's own disk has the room that a reading command needs.
+bool has_room_to_read(const std::filesystem::path& directory, cli::DataUse use);
+
+// Copies the databases to TMPDIR, for a command that lacks the room to read them in place. The
+// error is a message for the user. REQUIRES: the caller holds the directory's lock.
+base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> copy_databases(
+    const std::filesystem::path& directory, cli::DataUse use);
 
 struct NodeCopy {
   std::unique_ptr<cli::ScratchDirectory> scratch;

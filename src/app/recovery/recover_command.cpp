@@ -68,12 +68,14 @@ net::TlsContext::Pointer dialing_context(const std::string& file, const cli::Env
   return loaded ? loaded->tls.dialling : nullptr;
 }
 
-base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSystem& files) {
+base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSystem& files,
+                                        bool only_reads) {
   auto config = read_cluster_config(file);
   if (!config) return base::fail(failed(config.error()));
   NodeSpec spec;
   spec.data_dir = data_directory(*config, file);
   spec.cluster_mode = true;
+  spec.only_reads = only_reads;
   spec.node_id = config->node_id;
   spec.cluster_id = config->cluster_id;
   spec.raft_addr = config->raft_addr;
@@ -208,7 +210,7 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
   auto gap = read_gap(arguments);
   if (!gap) return base::fail(gap.error());
   sqlite::PosixFileSystem files;
-  auto node = open(*file, files);
+  auto node = open(*file, files, !arguments.has("yes"));
   if (!node) return base::fail(node.error());
   widen_gap(*gap, arguments, node->files.state_machine.counters().now);
   const std::uint64_t epochs =

@@ -144,7 +144,8 @@ base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
   if (!log.ok()) return base::fail(with_advice(spec, log.error()));
   if (auto same = check_identity(spec, log->identity); !same.ok()) return base::fail(same.error());
   try {
-    (*store)->return_free_pages();  // A full disk may have ended the previous process.
+    // A full disk may have ended the previous process.
+    if (!spec.only_reads) (*store)->return_free_pages();
   } catch (const raft::StorageFailure& failure) {
     return base::fail(std::string(failure.what()));
   }

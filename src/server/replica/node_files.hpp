@@ -31,9 +31,9 @@ struct NodeSpec {
   std::uint32_t idempotency_keys = ipam::idempotency_keys_default;
   ipam::CommandVersion command_version = ipam::command_version_latest;  // the program's latest
   state::Migrations migrations = state::known_migrations();
-  // For a process that only reads. Instance::open() lowers `command_version` to the version of the
-  // directory, but not below the floor. See Instance::would_upgrade.
-  bool keeps_stored_version = false;
+  // Such a process never shrinks raft.db. Instance::open() also lowers `command_version` to the
+  // version of the directory, but not below the floor. See Instance::would_upgrade.
+  bool only_reads = false;
   bool is_server = false;
   // True for the first command that writes after a server. The time between later commands is no
   // outage, so leases get no grace period for it.

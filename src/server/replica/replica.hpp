@@ -63,7 +63,7 @@ class Replica : public raft::Host {
   ipam::CommandVersion command_version() const;
   // The version by which a client's write would be decided. A write upgrades a kept version first.
   ipam::CommandVersion deciding_version() const {
-    return spec_.keeps_stored_version ? ipam::command_version_latest : command_version();
+    return spec_.only_reads ? ipam::command_version_latest : command_version();
   }
   // Answers within the call where memory knows all that state.db does, otherwise by state.db, as of
   // what is applied now.

@@ -7,7 +7,7 @@ import re
 import shutil
 import sqlite3
 
-from harness import check, check_equal, free_port, test, wait_until
+from harness import check, check_equal, check_has, free_port, test, wait_until
 from harness.clusters import Cluster, url_of
 from harness.data_directories import compact_logs, flip_a_bit, remove_databases
 from harness.disks import fill, filler, mount_small_disks
@@ -190,6 +190,47 @@ def damage_missing_space_for_a_snapshot_is_reported(env):
     os.remove(filler(node))
     node.wait_healthy()
     check('snapshot' not in health(node), 'the warning remains')
+
+
+@test()
+def damage_full_disk_can_still_be_read_and_saved(env):
+    cluster = Cluster(env)
+    mount_small_disks(env, cluster)
+    disk = cluster.nodes[0]
+    data = ('--db', os.path.join(disk.directory, 'data'))
+    server, client = start_server(env, *data)
+    client.post('/networks', {'cidr': '10.48.0.0/16'})
+    # The write-ahead log grows beyond 2 MiB, and state.db lacks the last hosts.
+    for n in range(400):
+        client.post('/allocations', {'cidr': '10.48.0.0/16', 'hostname': f'desk-{n}'})
+    server.kill()
+    fill(disk)
+
+    def run(*words, expect=0, temporary=disk.directory):
+        return env.ipam(*words, *data, env={**env.variables, 'TMPDIR': temporary}, expect=expect)
+    for command in ('list', 'export'):
+        check_equal(run(command).stdout.count('desk-'), 400, f'hosts in `ipam {command}`')
+    check_has(run('allocate', '10.48.0.0/16', '--dry-run').stdout, '10.48.1.')
+    for options in ((), ('--stale',)):
+        check_has(run('backup', 'saved.db', *options, expect=1).stderr, 'Set TMPDIR')
+        run('backup', 'saved.db', *options, temporary=env.path(''))
+        restored = f'restored{len(options)}'
+        env.ipam('restore', 'saved.db', '--data-dir', restored)
+        check_equal(env.ipam('list', '--db', restored).stdout.count('desk-'), 400, 'saved hosts')
+        os.remove(env.path('saved.db'))
+    check_has(run('audit', temporary=env.path('')).stdout, 'desk-399')
+
+
+@test()
+def damage_full_disk_of_a_directory_without_a_server_can_be_read(env):
+    cluster = Cluster(env)
+    mount_small_disks(env, cluster)
+    disk = cluster.nodes[0]
+    data = ('--db', os.path.join(disk.directory, 'data'))
+    env.ipam('network', 'add', CIDR, *data)
+    fill(disk)
+    listed = env.ipam('network', 'list', *data, env={**env.variables, 'TMPDIR': disk.directory})
+    check_has(listed.stdout, CIDR)
 
 
 @test(180)

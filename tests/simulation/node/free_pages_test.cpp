@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "raft/storage/log_store.hpp"
+#include "server/replica/node_files.hpp"
 #include "simulated_files.hpp"
 
 namespace {
@@ -34,6 +35,16 @@ struct CompactedLog {
     }
     store->persist({{}, {}, {}, raft::LogPosition{Index(stored_entries - kept), Term(1)}});
     store->checkpoint();
+  }
+
+  // Stores and compacts more entries than raft.db has room for. They stay in the write-ahead log.
+  void outgrow_file() {
+    const Index last(stored_entries + 2);
+    const raft::Entry large{Index(stored_entries + 1), Term(1), raft::EntryKind::command,
+                            base::share(base::Bytes(2 * stored_entries * stored_entry_bytes, 'x'))};
+    entries = {{last, Term(1), raft::EntryKind::command, base::share(base::Bytes(1, 'x'))}};
+    store->persist({raft::HardState{Term(1), raft::NodeId(1), last}, {}, {large, entries[0]}, {}});
+    store->persist({{}, {}, {}, raft::LogPosition{large.index, Term(1)}});
   }
 
   raft::LoadedLog start() {
@@ -93,4 +104,54 @@ TEST_CASE("raft.db keeps its size on a large disk, and shrinks on a full one") {
   log.store->return_free_pages();
   CHECK(log.is_small());
   log.check_after_power_cut();
+}
+
+TEST_CASE("raft.db is left alone if the disk lacks the room for a checkpoint") {
+  CompactedLog log(1);
+  log.outgrow_file();
+  const std::uint64_t bytes = log.files.file_size("raft.db");
+  log.files.free_bytes = 100'000;
+  log.disk.set_room(100'000);
+  log.store->return_free_pages();
+  CHECK(log.disk.errors() == 0);
+  CHECK(log.files.file_size("raft.db") == bytes);
+  log.check_after_power_cut();
+}
+
+TEST_CASE("a disk that fills up while raft.db shrinks does not end the store") {
+  for (const std::uint64_t room : {0, 5'000, 1'000'000}) {
+    CAPTURE(room);
+    CompactedLog log(room);
+    log.outgrow_file();
+    log.disk.set_room(room);
+    log.store->return_free_pages();
+    CHECK(log.disk.errors() > 0);
+    log.disk.set_full(false);
+    log.disk.set_room(100 << 20);
+    log.store->return_free_pages();
+    CHECK(log.is_small());
+    log.check_after_power_cut();
+  }
+}
+
+TEST_CASE("any other I/O error while raft.db shrinks ends the store") {
+  CompactedLog log(1);
+  log.outgrow_file();
+  log.disk.fail_sync(1);
+  CHECK_THROWS_AS(log.store->return_free_pages(), raft::StorageFailure);
+  CHECK_THROWS_AS(log.store->checkpoint(), raft::StorageFailure);
+}
+
+TEST_CASE("opening a data directory shrinks raft.db unless the process only reads") {
+  for (const bool only_reads : {true, false}) {
+    CompactedLog log(1);
+    log.store.reset();
+    server::NodeSpec spec;
+    spec.only_reads = only_reads;
+    // The missing state.db makes this fail, but only after raft.db has been opened.
+    std::ignore = server::open_node_files(
+        log.files, spec, 1, [](const std::function<void()>& work) { work(); },
+        [](const std::string&) {}, state::Execution::caller);
+    CHECK(log.is_small() == !only_reads);
+  }
 }
