@@ -10,10 +10,6 @@ namespace client {
 
 namespace {
 
-bool is_temporary(const http::Response& response) {
-  return response.status == 503 || is_in_doubt(response);
-}
-
 // Returns whether the response to a retried write also reveals the outcome of the earlier attempts.
 // Returns false if the response comes from a proxy, or if a node rejected the request before it
 // checked the idempotency key.
@@ -31,14 +27,14 @@ Attempts::Attempts(const http::Request& request, std::size_t node_count, RetryPo
   ASSERT(policy.attempts_min > 0);
 }
 
-Attempts::Next Attempts::note(std::size_t node, const std::string& name, Duration began,
+Attempts::Next Attempts::note(std::size_t node, const std::string& name, Span span,
                               const base::Result<http::Response, ConnectionError>& result) {
   ASSERT(node < failures_.size());
   // A write that may have been applied is repeated only if it cannot be applied twice.
   ASSERT(!is_in_doubt_ || is_safe_to_resend(request_));
   if (result && is_accepted(*result)) return Next::accept;
   if (result || result.error().kind != ConnectionError::Kind::not_reachable) {
-    first_received_ = first_received_.value_or(began);
+    first_received_ = first_received_.value_or(span.began);
     ++received_count_;
   }
   if (!result) {
@@ -46,6 +42,10 @@ Attempts::Next Attempts::note(std::size_t node, const std::string& name, Duratio
     return note_error(result.error());
   }
   failures_[node] = NodeFailure{name, "", read_problem(*result)};
+  // The retry time is meant for an election, which cannot begin before a network outage has ended.
+  if (result->status == 503 && !std::exchange(has_seen_503_, true) &&
+      span.ended - *first_received_ > policy_.time / 2)
+    first_received_ = span.ended;
   return note_refusal(*result);
 }
 

@@ -18,14 +18,18 @@ class Attempts {
  public:
   using Duration = std::chrono::nanoseconds;
   enum class Next : unsigned char { accept, other_node, give_up };
+  // When an attempt ran. All times count from the same moment, such as the first attempt.
+  struct Span {
+    Duration began;
+    Duration ended;
+  };
 
   // `request` must outlive this object. If the request needs an Idempotency-Key, the caller must
   // have added the key already.
   Attempts(const http::Request& request, std::size_t node_count, RetryPolicy policy);
 
-  // Records the result of an attempt, and returns what to do next. `began` is the time at which
-  // this attempt began. All times count from the same moment, such as the first attempt.
-  Next note(std::size_t node, const std::string& name, Duration began,
+  // Records the result of an attempt, and returns what to do next.
+  Next note(std::size_t node, const std::string& name, Span span,
             const base::Result<http::Response, ConnectionError>& result);
 
   // Ends a round of attempts, one at each node. Returns whether another round should begin after
@@ -44,8 +48,9 @@ class Attempts {
   const http::Request& request_;
   const RetryPolicy policy_;
   std::vector<std::optional<NodeFailure>> failures_;  // The latest failure of each node.
-  // The start time of the first attempt that reached a node.
+  // The start of the retry time. It is set once an attempt has reached a node.
   std::optional<Duration> first_received_;
+  bool has_seen_503_ = false;
   // The number of failed attempts, counted as described at RetryPolicy::attempts_min.
   int count_ = 0;
   bool is_in_doubt_ = false;  // True if an attempt may have applied the write.

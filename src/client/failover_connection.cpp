@@ -88,8 +88,9 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request, 
       const Attempts::Duration began = clock.now() - start;
       Answer answer = attempt(*node.connection, request);
       track_outage(answer);
-      was_silent = !answer && clock.now() - start - began > silent_attempt_time_min;
-      const Attempts::Next next = attempts.note(current_, node.name, began, answer);
+      const Attempts::Duration ended = clock.now() - start;
+      was_silent = !answer && ended - began > silent_attempt_time_min;
+      const Attempts::Next next = attempts.note(current_, node.name, {began, ended}, answer);
       has_working_node_ = next == Attempts::Next::accept;
       if (has_working_node_) return answer;
       // A load balancer may choose another node for a new connection.
@@ -105,10 +106,12 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request, 
 }
 
 void FailoverConnection::track_outage(const Answer& answer) {
-  if (answer || options_.retry.time.count() == 0) {
+  if ((answer && !is_temporary(*answer)) || options_.retry.time.count() == 0) {
     outage_end_ = RetryClock::TimePoint::min();
     return;
   }
+  // A client may reach its node again before the nodes reach each other.
+  if (answer) return;
   const auto outage = answer.error().outage;
   // A machine that accepts every connection and then falls silent must not prolong the wait.
   if (outage && outage_end_ == RetryClock::TimePoint::min())

@@ -91,8 +91,9 @@ class FailoverConnection : public Connection {
   bool has_working_node_ = false;  // True if the current node served the latest request.
   // The node that leave_streaming_node() has left. The next attempt goes to another node.
   std::optional<std::size_t> avoided_;
-  // After an outage has broken a connection, rounds continue until this time or until any node
-  // responds. It outlasts a request, because the caller repeats a broken stream with a new one.
+  // After an outage has broken a connection, rounds continue until this time, or until a response
+  // is no temporary failure. It outlasts a request, because the caller repeats a broken stream with
+  // a new one.
   RetryClock::TimePoint outage_end_ = RetryClock::TimePoint::min();
   std::size_t streaming_ = 0;  // The index of the node that received the latest stream request.
 };

@@ -34,6 +34,10 @@ bool is_in_doubt(const http::Response& response) {
   return response.status == 502 || response.status == 504;
 }
 
+bool is_temporary(const http::Response& response) {
+  return response.status == 503 || is_in_doubt(response);
+}
+
 bool is_about_sender(const http::Response& response) {
   return response.status == 401 || response.status == 403 || response.status == 429;
 }

@@ -21,6 +21,9 @@ bool is_safe_to_resend(const http::Request& request);
 // lost its server returns 502 or 504, and ipam returns 504 if it does not know the outcome.
 bool is_in_doubt(const http::Response& response);
 
+// Returns whether the same request may succeed soon, for example after an election.
+bool is_temporary(const http::Response& response);
+
 // Returns whether the response rejects the client itself, for example because of its credentials.
 // Such a response does not reveal whether an earlier attempt was applied.
 bool is_about_sender(const http::Response& response);

@@ -8,7 +8,8 @@ namespace client {
 
 struct RetryPolicy {
   // The client keeps starting new rounds for this long, so that an election or a restart can
-  // finish. The time counts from the first attempt that reached a node.
+  // finish. The time counts from the first attempt that reached a node. It begins again at the
+  // first 503 if more than half of it has passed by then.
   std::chrono::milliseconds time{15000};
   std::chrono::milliseconds pause{250};  // The time between two rounds.
   // The minimum number of attempts before the client gives up, even if `time` has passed. A round

@@ -29,7 +29,8 @@ int attempts_until_failure(http::Method method, const AttemptResult& result,
   client::Attempts attempts(request, 1, policy);
   std::chrono::milliseconds now{0};
   for (int count = 1; count < 1000; ++count) {
-    if (attempts.note(0, "server", now, result) != client::Attempts::Next::other_node) return count;
+    if (attempts.note(0, "server", {now, now + each}, result) != client::Attempts::Next::other_node)
+      return count;
     if (!attempts.end_round(now + each)) return count;
     now += each + policy.pause;
   }
