@@ -12,6 +12,7 @@ Problem parse_problem(int status, std::string_view text) {
   const boost::json::value document = parse_or_null(text);
   Problem problem{.status = status,
                   .reason = string_of(member(document, "reason")),
+                  .title = string_of(member(document, "title")),
                   .field = string_of(member(document, "field")),
                   .summary = string_of(member(document, "summary")),
                   .cause = string_of(member(document, "cause")),

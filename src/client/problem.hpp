@@ -14,6 +14,7 @@ namespace client {
 struct Problem {
   int status = 0;
   std::string reason = {};  // A stable error code for programs, such as NETWORK_FULL.
+  std::string title = {};   // Names the kind of error, but says nothing about its effect.
   std::string detail = {};  // The explanation for people. It may contain control characters.
   // This is the body field or query parameter that was refused.
   std::string field = {};

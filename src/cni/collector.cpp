@@ -342,6 +342,12 @@ class Collector {
         is_own ? reclaim(container, address, networks, client) : Done(base::fail(is_own.error()));
     if (done || !is_still_there(container)) return;
     note_row(config, "lost", address, "", owner);
+    if (Error error = done.error(); error.is_in_doubt) {
+      error.message += fmt::format(". The change reclaims {} for the container {}",
+                                   ipam::to_string(address), container.cached.attachment.container);
+      note_error(config.name, std::move(error));
+      return;
+    }
     note_error(config.name,
                {done.error().code,
                 fmt::format("the container {} has {}, but ipam has lost that allocation and it "
@@ -444,7 +450,8 @@ class Collector {
   }
 
   void note_error(const std::string& network, Error error) {
-    error.message = fmt::format("network {}: {}", network, error.message);
+    error.message = error.is_in_doubt ? fmt::format("{} (network {})", error.message, network)
+                                      : fmt::format("network {}: {}", network, error.message);
     // An error that repeats the previous error is dropped, because during an outage every address
     // fails in the same way.
     if (report_.errors.empty() || report_.errors.back().message != error.message)

@@ -28,6 +28,8 @@ struct Error {
   std::string message;
   std::string details = {};  // Tells the user what to do.
   std::string reason = {};   // The API's `reason` code, if the server refused a request.
+  // True if a write may have been applied. `message` begins with that, so add text only at its end.
+  bool is_in_doubt = false;
 };
 
 template <class Value>

@@ -73,7 +73,9 @@ CollectOptions options_of(const cli::Arguments& arguments, std::uint64_t min_age
   return options;
 }
 
-cli::CommandResult print_report(const json::array& rows, cli::OutputFormat format, cli::Io& io) {
+cli::CommandResult print_report(const CollectReport& report, cli::OutputFormat format,
+                                cli::Io& io) {
+  const json::array& rows = report.rows;
   const std::vector<cli::Column> columns = {{.title = "Network", .text = cli::field("network")},
                                             {.title = "Action", .text = cli::field("action")},
                                             {.title = "IP", .text = cli::field("ip")},
@@ -87,7 +89,9 @@ cli::CommandResult print_report(const json::array& rows, cli::OutputFormat forma
       cli::secondary({.title = "Owner", .text = cli::field("owner")})};
   cli::View view{.json = json::serialize(rows), .csv = cli::render_csv(columns, rows)};
   if (rows.empty()) {
-    view.message = "No addresses were released.";
+    view.message = std::ranges::any_of(report.errors, &Error::is_in_doubt)
+                       ? "No release was confirmed."
+                       : "No addresses were released.";
   } else {
     view.piped = cli::render_table(columns, rows);
     view.for_people = cli::render_table(cli::without_empty_columns(for_people), rows, io.canvas());
@@ -118,7 +122,7 @@ cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat
                                                    : cli::ExitCode::failed,
                cli::printable(fmt::format("{}. {}", error.message, error.details))};
   }
-  TRY_VOID(print_report(report->rows, format, io));
+  TRY_VOID(print_report(*report, format, io));
   if (failure) return base::fail(*std::move(failure));
   return base::Ok{};
 }

@@ -8,6 +8,7 @@
 
 #include "base/ascii.hpp"
 #include "base/try.hpp"
+#include "client/doubt.hpp"
 #include "ipam/model/timestamp.hpp"
 
 namespace cni {
@@ -56,6 +57,12 @@ Error refusal_of(const client::Problem& problem) {
   else if (status >= 500)
     set(Code::internal, "Check the log of the server.");
   return error;
+}
+
+Error failure_of(const client::ConnectionError& error) {
+  return {Code::try_again_later,
+          "no ipam server completed the request: " + describe(error, without_api_advice),
+          "Check that the servers in ipam.server are running, and try again."};
 }
 
 // Returns the time in the Date header, in milliseconds since 1970, or 0 if it is missing or
@@ -130,12 +137,15 @@ Result<json::value> PlanClient::send(http::Request request) {
   client::add_token(request, token_);
   client::add_message(request, message_);
   const auto response = connection_.perform(request);
-  if (!response)
-    return base::fail(Error{
-        Code::try_again_later,
-        "no ipam server completed the request: " + describe(response.error(), without_api_advice),
-        "Check that the servers in ipam.server are running, and try again."});
-  if (response->status >= 300) return base::fail(refusal_of(client::read_problem(*response)));
+  if (!response || response->status >= 300) {
+    Error error =
+        response ? refusal_of(client::read_problem(*response)) : failure_of(response.error());
+    if (auto doubt = client::describe_doubt(request, response)) {
+      error.message = *std::move(doubt);
+      error.is_in_doubt = true;
+    }
+    return base::fail(std::move(error));
+  }
   server_time_ms_ = time_of(*response);
   return parse_or_null(response->body);
 }

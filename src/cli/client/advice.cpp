@@ -170,9 +170,6 @@ std::string in_cli_terms(const client::Problem& problem,
     return problem.summary + "; check the allocation with `ipam allocation show` first";
   if (problem.cause == "NO_LEADER")
     return problem.summary + "; try again, or check `ipam cluster status`";
-  if (reason == "OUTCOME_UNKNOWN" && !problem.summary.empty())
-    return problem.summary + "; check `ipam audit` before you try again, because repeating an "
-                             "allocation can allocate a second address";
   if (reason == "INVALID_FIELD" && problem.field.starts_with("metadata."))
     return fmt::format("{} (use --metadata {})", detail,
                        base::shell_word(problem.field.substr(problem.field.find('.') + 1) +

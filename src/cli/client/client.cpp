@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "cli/client/advice.hpp"
 #include "cli/common/output.hpp"
+#include "client/doubt.hpp"
 #include "client/json.hpp"
 #include "client/resend.hpp"
 #include "client/silent_close.hpp"
@@ -38,6 +39,16 @@ bool may_be_raft_port(const http::Request& request, const client::ConnectionErro
          std::ranges::all_of(error.failures, [](const client::NodeFailure& failure) {
            return failure.message.ends_with(client::closed_without_response);
          });
+}
+
+std::string_view advice_in_doubt(const http::Request& request) {
+  const api::Route* const route = api::find_route(request);
+  if (route != nullptr && route->has(api::Trait::repeatable)) return "Trying again is safe";
+  if (route != nullptr && route->has(api::Trait::keyed))
+    return "Check `ipam audit` before you try again, or the change may be made twice";
+  return request.path.starts_with("/api/v1/cluster/")
+             ? "Check `ipam cluster status` before you try again"
+             : "Check the current state before you try again";
 }
 
 }  // namespace
@@ -249,6 +260,13 @@ base::Result<http::Response, CommandError> Client::take_result(
     return !failure.problem || failure.problem->status >= 500;
   };
   is_unavailable_ = !result && std::ranges::all_of(result.error().failures, is_temporary);
+  if (const auto doubt = client::describe_doubt(request, result)) {
+    CommandError error = failed(printable(*doubt));
+    error.is_in_doubt = true;
+    if (!result) error.message += raft_port_hint(request, result.error());
+    error.message += fmt::format(". {}", advice_in_doubt(request));
+    return base::fail(std::move(error));
+  }
   if (!result) return base::fail(error_of(request, result.error()));
   note_write(request, *result);
   return std::move(*result);
@@ -283,16 +301,14 @@ CommandError Client::error_of(const http::Request& request,
     result.message +=
         fmt::format(" (is `ipam server` running at that address, and is {} correct?)", url_source_);
   }
-  if (may_be_raft_port(request, error))
-    result.message +=
-        fmt::format(" (does {} have the Raft port instead of the API's port?)", url_source_);
-  const bool states_doubt =
-      is_one_refusal && error.failures[0].problem->reason == "OUTCOME_UNKNOWN";
-  if (error.kind == Kind::no_answer && !client::is_read_only(request) && !states_doubt)
-    result.message +=
-        "; the change may or may not have been made, so check the current state "
-        "before you try again";
+  result.message += raft_port_hint(request, error);
   return result;
+}
+
+std::string Client::raft_port_hint(const http::Request& request,
+                                   const client::ConnectionError& error) const {
+  if (!may_be_raft_port(request, error)) return {};
+  return fmt::format(" (does {} have the Raft port instead of the API's port?)", url_source_);
 }
 
 CommandError Client::error_of(const client::Problem& problem) const {

@@ -116,6 +116,8 @@ class Client {
       const http::Request& request, base::Result<http::Response, client::ConnectionError> result);
   CommandError error_of(const http::Request& request, const client::ConnectionError& error) const;
   CommandError error_of(const client::Problem& problem) const;
+  std::string raft_port_hint(const http::Request& request,
+                             const client::ConnectionError& error) const;
   // Returns the name by which people know an allocation, or an empty string.
   std::string host_of(const std::string& allocation_id);
   std::string reworded(const client::Problem& problem) const;

@@ -380,9 +380,13 @@ class Importer {
   CommandResult take_answer(base::Result<http::Response, CommandError> answer,
                             const std::string& body) {
     if (!answer) {
-      // What was sent may have been done: only what was before it is certain.
-      if (!is_whole_) answer.error().message += so_far();
-      return base::fail(answer.error());
+      CommandError& error = answer.error();
+      if (!is_whole_ && error.is_in_doubt)
+        error.message += fmt::format(". This concerns one batch of {} rows{}", positions_.size(),
+                                     totals_.rows == 0 ? ", which was the first" : so_far());
+      else if (!is_whole_)
+        error.message += so_far();
+      return base::fail(error);
     }
     const boost::json::value value = masked_report(*answer);
     const boost::json::object* report = value.if_object();

@@ -21,6 +21,8 @@ struct CommandError {
   std::string holder = {};
   bool can_force = false;
   std::string reason = {};
+  // True if a write may have been applied. `message` begins with that, so add text only at its end.
+  bool is_in_doubt = false;
 };
 
 inline CommandError failed(std::string message) { return {ExitCode::failed, std::move(message)}; }

@@ -89,7 +89,7 @@ class ServiceReporter::Sender {
   void run() {
     const auto error =
         settings_.with_new_client([this](cli::Client& client) { report_until_stopped(client); });
-    if (error) warn(error->message);
+    if (error) warn(*error);
   }
 
   void report_until_stopped(cli::Client& client) {
@@ -150,21 +150,22 @@ class ServiceReporter::Sender {
     if (!response) {
       // Print a warning only in a single run. A long-running command retries the report, and it
       // already logs elsewhere that the server is unreachable.
-      if (description_.is_single_run) warn(response.error().message);
+      if (description_.is_single_run) warn(response.error());
       return Outcome::unavailable;
     }
     if (response->status < 300) return Outcome::stored;
-    warn(client.refused(*response).message);
+    warn(client.refused(*response));
     return classify_refusal(*response) == Refusal::temporary ? Outcome::unavailable
                                                              : Outcome::refused;
   }
 
   // Prints the warning with a single `<<`, so that the line cannot be interleaved with the
   // command's own output.
-  void warn(const std::string& reason) {
-    if (std::exchange(warning_, reason) == reason) return;
-    settings_.log << fmt::format("Warning: the status of {} was not reported: {}\n", name_,
-                                 cli::printable(reason));
+  void warn(const cli::CommandError& error) {
+    if (std::exchange(warning_, error.message) == error.message) return;
+    settings_.log << fmt::format("Warning: the status of {} {} reported: {}\n", name_,
+                                 error.is_in_doubt ? "may not have been" : "was not",
+                                 cli::printable(error.message));
   }
 
   const cli::ServiceSettings settings_;

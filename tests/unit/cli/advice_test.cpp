@@ -11,7 +11,10 @@ namespace {
 // is the JSON field that the server refused.
 std::string advised(std::string reason, std::string detail, const std::string& given = "",
                     std::string field = "") {
-  const client::Problem problem{400, std::move(reason), std::move(detail), std::move(field)};
+  const client::Problem problem{.status = 400,
+                                .reason = std::move(reason),
+                                .detail = std::move(detail),
+                                .field = std::move(field)};
   return cli::in_cli_terms(problem,
                            [&given](const std::string& option) { return option == given; });
 }
@@ -40,7 +43,6 @@ TEST_CASE("the CLI advises commands instead of routes") {
         "it failed; check the allocation with `ipam allocation show` first");
   CHECK(advised("OUTCOME_UNKNOWN", "unknown; check GET /api/v1/cluster/status") ==
         "unknown; check `ipam cluster status`");
-  CHECK(summarized("OUTCOME_UNKNOWN").starts_with("it failed; check `ipam audit`"));
   CHECK(summarized("READ_TIMEOUT", "NO_LEADER") ==
         "it failed; try again, or check `ipam cluster status`");
 }
@@ -84,6 +86,10 @@ TEST_CASE("the CLI names the option that the user gave for a refused field") {
 }
 
 TEST_CASE("an error in a file keeps the file's field names") {
-  const client::Problem problem{400, "INVALID_FIELD", R"("ttl" must be a number)", "ttl", true};
+  const client::Problem problem{.status = 400,
+                                .reason = "INVALID_FIELD",
+                                .detail = R"("ttl" must be a number)",
+                                .field = "ttl",
+                                .is_about_item = true};
   CHECK(cli::in_cli_terms(problem, [](const std::string&) { return true; }) == problem.detail);
 }

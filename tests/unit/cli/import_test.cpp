@@ -141,18 +141,19 @@ TEST_CASE("a piece that one of many tries may have done is not called undone") {
   const client::ConnectionError broken{client::ConnectionError::Kind::no_answer, "it broke"};
   const client::ConnectionError away{client::ConnectionError::Kind::not_reachable,
                                      "cannot reach h"};
-  const std::string doubt =
-      "; the change may or may not have been made, so check the current state "
-      "before you try again\n";
+  const auto is_doubt = [&world](const std::string& cause) {
+    return world.err.starts_with("Error: the change may or may not have been made: ") &&
+           world.err.contains(cause + ". Check `ipam audit");
+  };
   world.answers.push_back(base::fail(broken));
   for (int i = 1; i < 40; ++i) world.answers.push_back(base::fail(away));
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err == "Error: cannot reach h" + doubt);
+  CHECK(is_doubt("cannot reach h"));
 
   world.answer_problem(504, "its result is not known yet");
   for (int i = 1; i < 40; ++i) world.answer_problem(503, "no leader");
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err == "Error: no leader" + doubt);
+  CHECK(is_doubt("returned 503 (T)"));
 
   // What a proxy says that lost the server; and who may no more learn what became of it.
   world.answer(502, "<html>", "text/html");
@@ -161,12 +162,27 @@ TEST_CASE("a piece that one of many tries may have done is not called undone") {
   world.answer(502, "<html>", "text/html");
   world.answer_problem(401, "the token is not valid");
   CHECK(world.run(import_prefixes) == 1);
-  CHECK(world.err == "Error: the token is not valid" + doubt);
+  CHECK(is_doubt("returned 401 (T)"));
 
   for (int i = 0; i < 40; ++i) world.answers.push_back(base::fail(away));
   CHECK(world.run(import_prefixes) == 3);
   CHECK(world.err.starts_with("Error: cannot reach h (is `ipam server` running"));
   CHECK(world.answers.empty());
+}
+
+TEST_CASE("a strict import whose first batch is in doubt does not say that nothing was imported") {
+  World world;
+  for (int i = 0; i < 10'001; ++i)
+    world.in += "10." + std::to_string(i / 256) + "." + std::to_string(i % 256) + ".0/24\n";
+  for (int dry_run = 0; dry_run < 6; ++dry_run) world.answer(200, report(1, 0));
+  world.answer_problem(504, "its result is not known yet");
+  world.answer_problem(503, "no leader: nothing was changed");
+  world.repeats_last_answer = true;
+  CHECK(world.run({"import", "--format", "prefixes", "--strict", "-"}) == 1);
+  CAPTURE(world.err);
+  CHECK(world.err.contains("Error: the change may or may not have been made: "));
+  CHECK(world.err.ends_with("one batch of 2000 rows, which was the first\n"));
+  CHECK_FALSE(world.err.contains("nothing was"));
 }
 
 TEST_CASE("a piece that was one request too many is sent again, not so with a wrong token") {

@@ -61,7 +61,7 @@ struct ScriptedCluster {
 };
 
 bool warns_of_doubt(const cli::CommandError& error) {
-  return error.message.find("may or may not") != std::string::npos;
+  return error.is_in_doubt && error.message.starts_with("the change may or may not have been made");
 }
 
 }  // namespace
@@ -172,6 +172,21 @@ TEST_CASE("a single server that stays unavailable is reported in its own words")
   CHECK(world.err == "Error: no leader\n");
   CHECK(world.now.time_since_epoch() > std::chrono::seconds(14));
   CHECK(world.now.time_since_epoch() <= std::chrono::seconds(15));
+}
+
+TEST_CASE("a write whose response was lost is not called unchanged if its retries are refused") {
+  for (const char* const servers : {"a:1", "a:1,b:1"})
+    for (const int status : {403, 503, 504}) {
+      World world;
+      world.fail_to_answer(FailureKind::no_answer, "the connection broke");
+      world.answer_problem(status, "nothing was changed");
+      world.repeats_last_answer = true;
+      CHECK(world.run({"vrf", "add", "blue", "--server", servers}) == 1);
+      CAPTURE(world.err);
+      CHECK(world.err.starts_with("Error: the change may or may not have been made: "));
+      CHECK(world.err.contains("Check `ipam audit"));
+      CHECK_FALSE(world.err.contains("nothing was"));
+    }
 }
 
 TEST_CASE("a token is not requested again from a single server that did not respond") {

@@ -36,9 +36,8 @@ TEST_CASE("any other body gives only the status") {
 
 TEST_CASE("a program rewords the explanations in an error of several nodes") {
   client::ConnectionError error;
-  error.failures = {{"a", "cannot reach a"},
-                    {"b", "", client::Problem{503, "NO_LEADER", "no leader"}},
-                    {"c", "", client::Problem{502}}};
+  const client::Problem refusal{.status = 503, .reason = "NO_LEADER", .detail = "no leader"};
+  error.failures = {{"a", "cannot reach a"}, {"b", "", refusal}, {"c", "", client::Problem{502}}};
   CHECK(describe(error, [](const client::Problem& problem) { return problem.reason; }) ==
         "cannot reach a; b returned 503 (NO_LEADER); c returned 502");
 }
