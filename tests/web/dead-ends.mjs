@@ -79,6 +79,34 @@ await flow('a write whose outcome is unknown is not called unchanged', async (pa
   check(!(await alert.textContent()).includes('nothing was changed'), 'the form says both');
 }, {...at(`net/${office.cidr}`), isAlone: true});
 
+/** Loses the response to the first write of the page, and refuses later ones with this status. */
+function loseThenRefuse(page, pattern, status) {
+  let count = 0;
+  return page.route(pattern, (route) => {
+    const request = route.request();
+    if (request.method() === 'GET' || request.postData()?.includes('dry_run'))
+      return route.continue();
+    return count++ === 0 ? route.abort() :
+      route.fulfill({status, json: {reason: 'FORBIDDEN', detail: 'Nothing was changed'}});
+  });
+}
+
+await flow('a refused retry does not hide that the first attempt may count', async (page) => {
+  await press(pane(page), 'Edit');
+  await loseThenRefuse(page, '**/networks/net-*', 403);
+  await enter(dialog(page), {Description: 'Shop'});
+  await press(dialog(page), 'Save');
+  const text = await dialog(page).getByRole('alert').filter({hasText: '403'}).textContent();
+  check(text.startsWith('The change may or may not') && !text.includes('Nothing'), text);
+  await page.unrouteAll({behavior: 'wait'});
+  await press(dialog(page), 'Save');
+  await dialog(page).waitFor({state: 'hidden'});
+
+  await loseThenRefuse(page, '**/undo', 429);
+  await press(page, 'Undo');
+  await page.getByText(/^The change may or may not .* 429\. Check the current state/).waitFor();
+}, {...at(`net/${office.cidr}`), isAlone: true});
+
 const [old, next] = [await network('2001:db8:90:1::/64'), await network('2001:db8:90:2::/64')];
 const hosts = await api('allocations', {network_id: old.id, count: 2, contiguous: false});
 await flow('IPv6 hosts in the list of all addresses move to IPv6 networks', async (page) => {

@@ -1,8 +1,8 @@
 // The forms that allocate, edit, move, renew and release addresses, and the forms for reservations
 // and vacated addresses.
 import {formatAddress, lastOf, parseAddress, parsePrefix, usableRange} from '../core/addresses.js';
-import {Refusal, isPast, missingRole, permissionIn, read, reload, screenOf, withQuery, write}
-  from '../core/api.js';
+import {Refusal, Unconfirmed, isPast, missingRole, permissionIn, read, reload, screenOf, withQuery,
+  write} from '../core/api.js';
 import {requiredBuiltIns} from '../core/custom-fields.js';
 import {duration, fill, hostName, localTime, make, networkName, vacatedCause}
   from '../core/elements.js';
@@ -66,7 +66,7 @@ export const overridesOf = (/** @type {Values} */ body, /** @type {Set<string>} 
  * @returns {Promise<never>}
  */
 export async function explain(error, hasAddress, place = '', request) {
-  if (!(error instanceof Refusal)) throw error;
+  if (!(error instanceof Refusal) || error instanceof Unconfirmed) throw error;
   const message = `${place}${error.message}`;
   const {can_force: canForce, holder: id} = error.problem;
   if (canForce && hasAddress) {

@@ -1,7 +1,8 @@
 // The warning that a host is about to get the first address of a subnet without a gateway, which
 // often belongs to the router.
 import {formatAddress, parseAddress, parsePrefix, sizeOf} from '../core/addresses.js';
-import {Refusal, newKey, permissionIn, read, reload, screenOf, write} from '../core/api.js';
+import {Refusal, Unconfirmed, newKey, permissionIn, read, reload, screenOf, write} from
+  '../core/api.js';
 import {fill, make} from '../core/elements.js';
 
 const {Objection, announce} = await screenOf('forms/dialogs');
@@ -56,7 +57,8 @@ async function recordButton(network, gateway, recorded) {
       form?.querySelector('input')?.focus();
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      fill(problem, `Recording the gateway failed: ${error.message}`);
+      fill(problem, error instanceof Unconfirmed ? error.message :
+        `Recording the gateway failed: ${error.message}`);
     } finally {
       isBusy = false;
     }

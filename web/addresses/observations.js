@@ -3,7 +3,7 @@
 // adopt observed hosts, which means allocating their addresses.
 import {orderOf} from './address-list.js';
 import {parseAddress} from '../core/addresses.js';
-import {Refusal, canWrite, newKey, read, screenOf, write} from '../core/api.js';
+import {Refusal, Unconfirmed, canWrite, newKey, read, screenOf, write} from '../core/api.js';
 import {counted, fill, hostName, icon, make, say, sentence} from '../core/elements.js';
 import {labelOf} from '../core/custom-fields.js';
 import {vrfsOf} from '../core/place.js';
@@ -354,7 +354,6 @@ async function adoptionWarnings(operations) {
 export async function adopt(network, observations) {
   if (isAdopting) return false;
   isAdopting = true;
-  let isRetried = false;
   try {
     const present = [];
     for (const one of observations)
@@ -379,19 +378,12 @@ export async function adopt(network, observations) {
         async () => true, {vrf, text: make('div', {}, ...warningLines(known))}))
       return false;
     const {revision, warnings} = await write('POST', 'transactions', {operations}, {key: newKey(),
-      again: () => {
-        isRetried = true;
-        say('No response yet. Retrying; the change will not be applied twice.');
-      }});
+      again: () => say('No response yet. Retrying; the change will not be applied twice.')});
     announce([`Adopted ${what}.${note}`,
       ...warnings.filter((one) => !known.includes(one))].join(' '), revision, vrf);
     return true;
   } catch (error) {
-    const isUnknown = error instanceof Refusal && (error.status < 400 || error.status >= 500);
-    if (isUnknown && isRetried)
-      error.message = 'The server did not confirm the change. The hosts may or may not have been ' +
-        'adopted.';
-    else if (error instanceof Refusal)
+    if (error instanceof Refusal && !(error instanceof Unconfirmed))
       error.message = `Nothing was adopted: ${error.message}` +
         (error.problem.can_force ? '. Open the address to allocate it anyway.' : '');
     throw error;

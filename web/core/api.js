@@ -35,6 +35,23 @@ export class Refusal extends Error {
   }
 }
 
+/** The failure of a write that may have been applied. */
+export class Unconfirmed extends Refusal {
+  /**
+   * @param {Refusal} last the failure of the last attempt. Its message is left out, because its
+   *   "nothing was changed" need not hold for the earlier attempts.
+   * @param {boolean} hasKey whether the write can be repeated safely with its idempotency key
+   */
+  constructor({status, problem: {title}}, hasKey) {
+    const summary = 'The change may or may not have been applied. ' + (status === 0 ?
+      'The server is not responding.' :
+      `The last attempt ended with HTTP status ${status}${title ? ` (${title})` : ''}.`);
+    super(504, 'OUTCOME_UNKNOWN', `${summary} Check the current state before you try again.`);
+    this.summary = summary;
+    this.hasKey = hasKey;
+  }
+}
+
 const root = new URL('api/v1/', document.baseURI);
 const tokenName = 'ipam-token';
 const retrySeconds = 60;
@@ -591,19 +608,30 @@ export function saveFile(blob, name) {
 }
 
 /**
+ * Returns whether a write may have been applied although its last attempt has failed.
+ * @param {Refusal} error
+ * @param {boolean} isRepeat whether there were earlier attempts. A refusal reveals their outcome
+ *   only if the server has looked up the idempotency key.
+ */
+const isInDoubt = ({status, reason}, isRepeat) => [0, 500, 502, 504].includes(status) ||
+  (isRepeat && (status > 500 || !reason || [401, 403, 408, 413, 429].includes(status)));
+
+/**
  * Sends a write. If its outcome is unknown, it is retried with the same idempotency key for up to a
- * minute. The write is therefore applied at most once. If no retry succeeds, the outcome is
- * reported as unknown.
+ * minute. The write is therefore applied at most once. If no retry reveals the outcome, the error
+ * is an Unconfirmed.
  * @param {string} method
  * @param {string} path
  * @param {unknown} body
  * @param {{key: string, etag?: string | null, again?: () => void, message?: string,
- *   sending?: (repeat: () => Promise<Answer>) => void, applied?: (answer: Answer) => void}} options
+ *   sending?: (repeat: () => Promise<Answer>) => void, applied?: (answer: Answer) => void,
+ *   isRepeat?: boolean}} options
  *   Without a key, the request is sent once. `again` is called before each retry, and `applied` is
  *   called after success. `sending` is called before each attempt, and throws to prevent it. The
- *   history keeps `message`.
+ *   history keeps `message`. `isRepeat` means that an earlier call with this key was unconfirmed.
  */
-export async function write(method, path, body, {key, etag, again, sending, applied, message}) {
+export async function write(method, path, body,
+    {key, etag, again, sending, applied, message, isRepeat = false}) {
   if (moment)
     throw new Refusal(409, '', 'An earlier time is read-only. Return to current data first.');
   /** @type {Record<string, string>} */
@@ -614,6 +642,7 @@ export async function write(method, path, body, {key, etag, again, sending, appl
   if (body) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json';
   const content = isFile ? body : JSON.stringify(body);
   const attempt = () => send(method, path, headers, content);
+  const isDryRun = Object(body).dry_run === true || /[?&]dry_run=true/.test(path);
   const end = Date.now() + retrySeconds * 1000;
   for (let pause = 200; ; pause = Math.min(2 * pause, 3000)) {
     try {
@@ -622,9 +651,11 @@ export async function write(method, path, body, {key, etag, again, sending, appl
       applied?.(answer);
       return answer;
     } catch (error) {
-      const isUnknown = error instanceof Refusal && [0, 502, 503, 504].includes(error.status);
-      if (!key || !isUnknown || Date.now() > end) throw error;
+      if (!(error instanceof Refusal)) throw error;
+      if (!key || ![0, 502, 503, 504].includes(error.status) || Date.now() > end)
+        throw !isDryRun && isInDoubt(error, isRepeat) ? new Unconfirmed(error, key !== '') : error;
     }
+    isRepeat = true;
     again?.();
     await new Promise((done) => setTimeout(done, pause));
   }

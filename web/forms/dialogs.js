@@ -1,7 +1,8 @@
 // The shared code of all dialogs and forms. Each form performs one API write exactly once, even
 // after a double click or a lost response. It shows errors inside the form, and offers Undo after a
 // success.
-import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from '../core/api.js';
+import {Refusal, Unconfirmed, newKey, readOnlyReason, reload, screenOf, write} from
+  '../core/api.js';
 import {endAction, fill, icon, linked, make, say, unbroken} from '../core/elements.js';
 import {linkTo, place, vrfInView, vrfsOf} from '../core/place.js';
 import {vrfTag} from '../core/widgets.js';
@@ -467,11 +468,15 @@ export function form({button, fields, version, current, said, links, back, act, 
     submit.focus();
     element.requestSubmit();
   });
-  /** The last attempt's "nothing was changed" need not hold for the earlier ones. */
-  const showError = (/** @type {Refusal} */ error) => fill(problem,
-      isRepeat && error.status >= 500 ? 'The server could not confirm the change.' :
-        inputs.describe(error),
-      isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
+  /** Begins with the doubt about an unconfirmed attempt, if there is one. */
+  const explanationOf = (/** @type {Refusal} */ error) => {
+    if (!isRepeat) return [inputs.describe(error)];
+    const retry = ` Click ${button} to retry safely.`;
+    if (error instanceof Unconfirmed) return [error.summary, retry];
+    return ['The earlier attempt may or may not have been applied. This attempt failed',
+      ...(error.isOutage ? ['.'] : [': ', inputs.describe(error)]), retry];
+  };
+  const showError = (/** @type {Refusal} */ error) => fill(problem, ...explanationOf(error),
       error instanceof Objection ? make('div', {class: 'anyway'}, error.remedy,
           error.alternative &&
             overrideButton(error, error.alternative.button, error.alternative.reason),
@@ -599,7 +604,7 @@ export function form({button, fields, version, current, said, links, back, act, 
       // The server has refused the request, so the next attempt needs a new idempotency key.
       if (isKnown) key = newKey();
       if (isKnown) await deriveValues();
-      isRepeat = !isKnown && (isRepeat || times > 1);
+      isRepeat = !isKnown && (isRepeat || (error instanceof Unconfirmed && error.hasKey));
       if (error.status !== 412 || !current) showError(error);
       else
         fill(problem, 'Someone else changed this record while you were editing it. ',
