@@ -88,6 +88,7 @@ Outcome decided(Decision& decision, const Command& command) {
     warn_of_overlapping_tenants(decision, outcome);
   }
   if (!decision.notes.vacated.empty()) warn_of_vacated(decision);
+  if (!decision.notes.dropped.empty()) warn_of_dropped_ranges(decision);
   decision.plan.forget_notes();
   return outcome;
 }

@@ -47,7 +47,16 @@ class DhcpSource final : public http::BodySource {
  private:
   // The stages of the export. The networks of a DHCP subnet are visited twice, because the writer
   // needs all pools before any allocation.
-  enum class Stage : std::uint8_t { tags, search, pools, allocations, quarantines, output, done };
+  enum class Stage : std::uint8_t {
+    tags,
+    search,
+    pools,
+    allocations,
+    quarantines,
+    vacated,
+    output,
+    done
+  };
 
   void step() {
     if (stage_ == Stage::tags) return find_tagged();
@@ -56,6 +65,7 @@ class DhcpSource final : public http::BodySource {
       return;
     }
     if (stage_ == Stage::quarantines) return read_quarantine();
+    if (stage_ == Stage::vacated) return read_vacated();
     if (stage_ == Stage::search) return search(skip_to_tagged() ? next_network() : nullptr);
     const ipam::Network* const network = next_network();
     if (network != nullptr && subnet_.contains(network->prefix)) return read(*network);
@@ -98,12 +108,30 @@ class DhcpSource final : public http::BodySource {
   void read_quarantine() {
     const auto address = may_have_quarantines_ ? writer_.next_in_pool(unchecked_) : std::nullopt;
     if (!address) {
-      stage_ = Stage::output;
+      stage_ = Stage::vacated;
+      unchecked_ = 0;
       return;
     }
     const ipam::Quarantine* const quarantine = plan_.current().quarantine_of(*address, vrf_);
     if (quarantine != nullptr) writer_.add_quarantine(*quarantine);
     unchecked_ = (quarantine != nullptr ? quarantine->last : *address).value + 1;
+  }
+
+  // Reads the next vacated range from the current state, like a quarantine. A former pool needs no
+  // check, because a pool that covers it again ends its mark.
+  void read_vacated() {
+    std::optional<ipam::VacatedRange> next;
+    if (const auto address = writer_.next_in_pool(unchecked_))
+      plan_.current().visit_vacated(vrf_, {*address, subnet_.last()}, [&next](const auto& range) {
+        next = range;
+        return false;
+      });
+    if (!next)
+      stage_ = Stage::output;
+    else if (next->cause == ipam::VacatedBy::pool)
+      unchecked_ = next->last.value + 1;
+    else
+      unchecked_ = writer_.add_vacated(*next);
   }
 
   // Returns the first network at or after `next_`. Networks are sorted by address, and a network
@@ -191,7 +219,7 @@ class DhcpSource final : public http::BodySource {
   std::optional<ipam::U128> resume_at_;
   // Whether the subnet being written may have quarantined addresses.
   bool may_have_quarantines_ = false;
-  // The lowest address that has not been checked for a quarantine yet.
+  // The lowest address that the current stage has not checked yet.
   ipam::U128 unchecked_ = 0;
   bool is_cancelled_ = false;
 };

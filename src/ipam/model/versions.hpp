@@ -200,6 +200,11 @@ struct Rules {
   // A refusal names the sender's scopes, all hosts in the way of a split, and only those
   // quarantines that kept a request from a reservation's addresses.
   bool refusals_name_what_matters = version >= 13;
+
+  // Version 14.
+  // In version 13, a pool ends or replaces the mark of a former gateway or a moved host.
+  bool pools_spare_vacated_devices = version >= 14;
+  bool pool_tags_ignore_case = version >= 14;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

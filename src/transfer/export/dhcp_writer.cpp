@@ -22,6 +22,12 @@ constexpr std::uint64_t gateway_id = UINT64_MAX;
 // The placeholder allocation ID for a quarantined address in UsedMap. It also sorts after a real
 // allocation of the same address. Both can exist if the quarantine began during the export.
 constexpr std::uint64_t quarantine_id = gateway_id - 1;
+constexpr std::uint64_t vacated_id = quarantine_id - 1;
+
+std::string_view state_in_pool(std::uint64_t id) {
+  if (id == vacated_id) return "vacated";
+  return id == quarantine_id ? "in quarantine" : "in use";
+}
 
 std::uint64_t ipv4_number(const ipam::Address& address) {
   return static_cast<std::uint64_t>(address.value);
@@ -230,6 +236,17 @@ void ExportWriter::add_quarantine(const ipam::Quarantine& quarantine) {
   add_used(ipv4_number(quarantine.first), quarantine_id, {.last = ipv4_number(quarantine.last)});
 }
 
+ipam::U128 ExportWriter::add_vacated(const ipam::VacatedRange& range) {
+  const Number first = ipv4_number(range.first);
+  const auto after = used_.upper_bound({first, gateway_id});
+  if (after != used_.begin() && std::prev(after)->second.last >= first)
+    return std::prev(after)->second.last + 1;
+  const Number next_used = after != used_.end() ? after->first.first : beyond_ipv4;
+  const Number last = std::min(ipv4_number(range.last), next_used - 1);
+  add_used(first, vacated_id, {.last = last});
+  return last + 1;
+}
+
 std::optional<ipam::Address> ExportWriter::next_in_pool(ipam::U128 from) const {
   const Number found = pool_address_from(static_cast<Number>(from));
   if (found == beyond_ipv4) return std::nullopt;
@@ -302,11 +319,11 @@ void ExportWriter::check_next(std::string& out) {
   // A host inside a pool is still written, because omitting it would not protect its address.
   const bool is_declared = !used.mac.empty();
   if (is_exposed)
-    out += fmt::format("{}{}{}: it is in {} inside a pool, so dhcpd could lease it to another "
+    out += fmt::format("{}{}{}: it is {} inside a pool, so dhcpd could lease it to another "
                        "client{}. Change the range in dhcpd's configuration and the pool in ipam "
                        "to exclude it.\n",
                        left_out_comment, is_declared ? "the exclusion of " : "", addresses,
-                       id == quarantine_id ? "quarantine" : "use",
+                       state_in_pool(id),
                        is_declared ? ", although its host is exported" : "");
 }
 

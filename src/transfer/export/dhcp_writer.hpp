@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/vacated_range.hpp"
 #include "ipam/model/model.hpp"
 #include "transfer/export/dhcp_settings.hpp"
 #include "transfer/export/writer.hpp"
@@ -61,6 +62,9 @@ class ExportWriter {
   void add_network(std::string& out, const ipam::Network& network);
   void add_allocation(std::string& out, const ipam::Allocation& allocation);
   void add_quarantine(const ipam::Quarantine& quarantine);
+  // Adds vacated addresses after all of the above, which take precedence. It stops at the first
+  // address in use, and returns the address with which the caller must continue.
+  ipam::U128 add_vacated(const ipam::VacatedRange& range);
   // Returns the first address at or after `from` that lies in a pool of the open subnet.
   std::optional<ipam::Address> next_in_pool(ipam::U128 from) const;
   // Writes a few lines at most, so that the caller can interrupt a large subnet. Returns false once

@@ -189,6 +189,24 @@ def dhcp_pools_leave_out_an_address_until_its_quarantine_ends(env):
 
 
 @test()
+def dhcp_kea_does_not_lease_a_moved_hosts_address(env):
+    lab = Lab(env, 'kea-dhcp4')
+    start_plan(env)
+    sync = lab.configure_kea()
+    env.ipam('move', '10.77.0.100', '--to', '10.77.0.20')
+    env.ipam(*sync, '--once')
+    lab.start_kea()
+    env.start('sync', ['./ipam', *sync])
+    check_equal(lab.address(mac(98)), '10.77.0.101', 'the first client')
+    check_equal(lab.address(mac(99), attempts=1), '', 'the second client')
+
+    env.ipam('observation', 'forget', '--vacated', '10.77.0.100')
+    wait_until('the address returns to the pool',
+               lambda: '10.77.0.100' in kea_subnets()[0]['pools'][0]['pool'])
+    check_equal(lab.address(mac(99)), '10.77.0.100', 'the second client afterward')
+
+
+@test()
 def dhcp_pools_can_be_resized_and_vacate_their_addresses(env):
     server, client = start_plan(env)
     env.ipam('network', 'edit', NETWORK, '--quarantine', '3600')

@@ -13,6 +13,7 @@ constexpr ipam::TimeMs vacating_day_ms = 86'400'000;
 struct Due {
   ipam::Day last_day = 0;
   const char* rule = "";
+  bool is_of_device = true;  // A gateway or a host may still be there, so no pool ends it.
 };
 
 class VacatingJudge {
@@ -26,7 +27,9 @@ class VacatingJudge {
     for (const auto& [spot, due] : given_up_) check_vacated(spot, due, true);
     for (const ipam::VacatedRange& range : before_.vacated)
       for (const Spot& spot : Plan::spots_between(range.vrf, range.first, range.last))
-        if (!is_forgotten(spot)) check_vacated(spot, {range.last_day, "vacating ended early"});
+        if (!is_forgotten(spot))
+          check_vacated(
+              spot, {range.last_day, "vacating ended early", range.cause != ipam::VacatedBy::pool});
     if (!has_steps_) check_nothing_else_vacated();
     check_new_hosts();
     check_chosen_subnets();
@@ -81,7 +84,7 @@ class VacatingJudge {
         const bool is_router =
             network.gateway() == spot.address || (has_steps_ && later.is_gateway);
         if (!later.is_pooled && !is_router && ms > 0)
-          give_up(spot, {day_in(ms), "former pool address not vacated"});
+          give_up(spot, {day_in(ms), "former pool address not vacated", false});
       }
     }
   }
@@ -120,9 +123,10 @@ class VacatingJudge {
       const bool is_covered = after_.protection_of(later).is_pooled &&
                               (!before_.protection_of(spot).is_pooled || has_steps_ ||
                                later != spot || step_.intent.undoes);
-      if (is_covered || !after_.vrfs.contains(later.vrf)) return;
+      if ((is_covered && !due.is_of_device) || !after_.vrfs.contains(later.vrf)) return;
       const ipam::VacatedRange* const range = after_.vacated_at(later, step_.now);
       if (range == nullptr || range->last_day < due.last_day) continue;
+      if (due.is_of_device && range->cause == ipam::VacatedBy::pool) continue;
       if (is_new && !step_.warnings.says_how_to_forget(spot.address))
         throw Violation("vacating not reported", describe(spot));
       return;

@@ -13,8 +13,8 @@ inline constexpr Day vacated_days = 30;
 // Beyond this number of ranges, those that end first are dropped.
 inline constexpr std::size_t vacated_ranges_max = 100'000;
 
-// Of two causes with the same last day, the greater one counts. Values are written to disk: never
-// reuse one.
+// Of two causes with the same last day, the greater one counts, but see vacate() in vacating.cpp.
+// Values are written to disk: never reuse one.
 enum class VacatedBy : std::uint8_t { gateway = 1, move = 2, pool = 3 };
 constexpr bool is_valid(VacatedBy cause) {
   return cause >= VacatedBy::gateway && cause <= VacatedBy::pool;

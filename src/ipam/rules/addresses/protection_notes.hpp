@@ -35,9 +35,10 @@ struct ProtectionNotes {
     bool is_new = true;
   };
 
-  using Mark = std::array<std::size_t, 5>;
+  using Mark = std::array<std::size_t, 6>;
   Mark mark() const {
-    return {ranges.size(), pooled.size(), given_up.size(), vacated.size(), warnings.size()};
+    return {ranges.size(),  pooled.size(),   given_up.size(),
+            vacated.size(), warnings.size(), dropped.size()};
   }
   void roll_back(const Mark& to) {
     ranges.resize(std::min(ranges.size(), to[0]));
@@ -45,6 +46,7 @@ struct ProtectionNotes {
     given_up.resize(std::min(given_up.size(), to[2]));
     vacated.resize(to[3]);
     warnings.erase(warnings.begin() + static_cast<std::ptrdiff_t>(to[4]), warnings.end());
+    dropped.resize(to[5]);
   }
 
   // Decision::finish_operation() empties these three.
@@ -52,6 +54,7 @@ struct ProtectionNotes {
   std::vector<Pooled> pooled = {};
   std::vector<GivenUp> given_up = {};
   std::vector<VacatedRange> vacated = {};  // what the command has vacated so far
+  std::vector<VacatedRange> dropped = {};  // what the limit on ranges has ended early
   std::vector<Warning> warnings = {};
 };
 

@@ -1,6 +1,7 @@
 #include "ipam/rules/addresses/vacated_texts.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -35,18 +36,25 @@ std::string_view origin_of(VacatedBy cause, bool is_one) {
   return is_one ? "belonged to a host that has moved" : "belonged to hosts that have moved";
 }
 
-Warning vacating_warning(const AddressPlan& plan, const std::vector<VacatedRange>& ranges) {
+// One sentence can describe the ranges of each group.
+using AlikeRanges = std::map<std::tuple<VrfId, Family, VacatedBy, Day>, std::vector<VacatedRange>>;
+
+void add_alike(AlikeRanges& alike, const VacatedRange& range) {
+  alike[{range.vrf, range.first.family, range.cause, range.last_day}].push_back(range);
+}
+
+// `state` stands between the origin of the addresses and their last day.
+std::string vacated_sentences(const AddressPlan& plan, const std::vector<VacatedRange>& ranges,
+                              std::string_view state) {
   const VacatedRange& lowest = ranges.front();
   const bool is_one = lowest.first == ranges.back().last;
-  const bool is_pool = lowest.cause == VacatedBy::pool;
   const std::string_view amount = ranges.size() > 1 ? "Some addresses of " : "";
-  return {
-      fmt::format("{}{} {}, and {} vacated through {}. When no {} uses {} any more, run {}.",
-                  amount.empty() && !is_one ? "The addresses " : amount,
-                  held_range(lowest.first, ranges.back().last), origin_of(lowest.cause, is_one),
-                  is_one ? "is" : "are", date_text(lowest.last_day), is_pool ? "client" : "device",
-                  is_one ? "it" : "them", forgetting_command(plan, ranges)),
-      is_pool ? "POOL_QUARANTINE" : "VACATES_ADDRESS"};
+  return fmt::format("{}{} {}, and {} {} through {}. When no {} uses {} any more, run {}.",
+                     amount.empty() && !is_one ? "The addresses " : amount,
+                     held_range(lowest.first, ranges.back().last), origin_of(lowest.cause, is_one),
+                     is_one ? "is" : "are", state, date_text(lowest.last_day),
+                     lowest.cause == VacatedBy::pool ? "client" : "device", is_one ? "it" : "them",
+                     forgetting_command(plan, ranges));
 }
 
 }  // namespace
@@ -82,20 +90,57 @@ std::string forgetting_command(const AddressPlan& plan, std::span<const VacatedR
 
 void warn_of_vacated(Decision& decision) {
   const AddressPlan& plan = decision.plan;
-  std::map<std::tuple<VrfId, Family, VacatedBy, Day>, std::vector<VacatedRange>> alike;
+  AlikeRanges alike;
   for (const VacatedRange& noted : decision.notes.vacated)
-    plan.vacated().visit(
-        noted.vrf, noted.first, noted.last.value, plan.today(), [&](const VacatedRange& part) {
-          alike[{part.vrf, part.first.family, part.cause, part.last_day}].push_back(part);
-          return true;
-        });
+    plan.vacated().visit(noted.vrf, noted.first, noted.last.value, plan.today(),
+                         [&](const VacatedRange& part) {
+                           add_alike(alike, part);
+                           return true;
+                         });
   // These come first, because the last warnings of a large write do not fit into its response.
   std::vector<Warning>& warnings = decision.notes.warnings;
   auto place = warnings.begin();
   for (auto& [kind, ranges] : alike) {
     join_vacated(ranges);
-    place = warnings.insert(place, vacating_warning(plan, ranges)) + 1;
+    const bool is_pool = ranges.front().cause == VacatedBy::pool;
+    place = warnings.emplace(place, vacated_sentences(plan, ranges, "vacated"),
+                             is_pool ? "POOL_QUARANTINE" : "VACATES_ADDRESS");
+    ++place;
   }
+}
+
+void warn_of_gaps_in_pool(Decision& decision, std::span<const VacatedRange> parts) {
+  AlikeRanges alike;
+  for (const VacatedRange& part : parts) add_alike(alike, part);
+  for (auto& [kind, ranges] : alike) {
+    join_vacated(ranges);
+    decision.warn(
+        {vacated_sentences(decision.plan, ranges, "kept out of the DHCP pool"), "VACATED_IN_POOL"});
+  }
+}
+
+void warn_of_dropped_ranges(Decision& decision) {
+  const std::vector<VacatedRange>& dropped = decision.notes.dropped;
+  std::vector<std::string> named;
+  for (const VacatedRange& range : dropped) {
+    if (named.size() == vacated_ranges_named_max) break;
+    const VrfState* const state = decision.plan.vrf(range.vrf);
+    if (state != nullptr &&
+        (decision.vrfs.empty() || std::ranges::contains(decision.vrfs, range.vrf)))
+      named.push_back(held_range(range.first, range.last) + in_vrf(state->vrf));
+  }
+  const bool is_one = dropped.size() == 1;
+  std::string text =
+      fmt::format("At most {} ranges can be vacated, so this write ends the protection of {} early",
+                  vacated_ranges_max, is_one ? "one" : fmt::format("{} of them", dropped.size()));
+  if (!named.empty())
+    text += fmt::format("{} {}", named.size() < dropped.size() ? ", including" : ":",
+                        fmt::join(named, ", "));
+  text +=
+      ". Reserve the addresses that a device may still use, and end other ranges with `ipam "
+      "observation forget --vacated`.";
+  decision.notes.warnings.emplace(decision.notes.warnings.begin(), std::move(text),
+                                  "VACATED_LIMIT");
 }
 
 }  // namespace ipam

@@ -25,4 +25,10 @@ std::string forgetting_command(const AddressPlan& plan, std::span<const VacatedR
 // the addresses into a pool again.
 void warn_of_vacated(Decision& decision);
 
+// Says until when a new pool lacks these parts of it, and how to end that.
+void warn_of_gaps_in_pool(Decision& decision, std::span<const VacatedRange> parts);
+
+// Names the ranges that the limit has ended early, as far as the caller can read their VRFs.
+void warn_of_dropped_ranges(Decision& decision);
+
 }  // namespace ipam

@@ -6,6 +6,8 @@
 #include <tuple>
 #include <utility>
 
+#include "ipam/rules/addresses/vacated_texts.hpp"
+
 namespace ipam {
 namespace {
 
@@ -93,18 +95,59 @@ std::vector<FreeRun> pooled_parts(AddressPlan& plan, VrfId vrf, const AddressRan
   return parts;
 }
 
+// Adds the parts of the range that are neither allocated nor the gateway.
+void add_unused_parts(const AddressPlan& plan, const VacatedRange& range,
+                      std::vector<VacatedRange>& parts) {
+  const FreeRun all{range.first.value, range.last.value};
+  std::vector<FreeRun> used;
+  for (const NetworkState* const state : plan.networks_over(range.vrf, range.first, range.last)) {
+    if (const auto gateway = state->network.gateway())
+      used.push_back({gateway->value, gateway->value});
+    U128 from = all.first;
+    while (const PackedAllocation host = state->first_allocation_in(from, all.last)) {
+      used.push_back({host.first().value, host.last().value});
+      if (used.back().last >= all.last) break;
+      from = used.back().last + 1;
+    }
+  }
+  for (const FreeRun& run : runs_outside(all, std::move(used)))
+    parts.push_back(with_bounds(range, run));
+}
+
+// The DHCP server knows its own leases, but not a device with a static address. The mark of such a
+// device therefore stays, and the exports keep its address out of the pool.
+void end_former_pools(Decision& decision, VrfId vrf, const AddressRange& pool) {
+  AddressPlan& plan = decision.plan;
+  std::vector<AddressRange> former_pools;
+  std::vector<VacatedRange> lacking;
+  plan.vacated().visit(vrf, pool.first, pool.last.value, 0, [&](const VacatedRange& part) {
+    plan.note_steps(1);
+    if (part.cause == VacatedBy::pool)
+      former_pools.push_back({part.first, part.last});
+    else if (part.holds_on(plan.today()))
+      add_unused_parts(plan, part, lacking);
+    return true;
+  });
+  for (const AddressRange& range : former_pools) cut_vacated(decision, vrf, range);
+  warn_of_gaps_in_pool(decision, lacking);
+}
+
+void end_all_marks(Decision& decision, VrfId vrf, const AddressRange& pool) {
+  for (const VacatedRange& ended : cut_vacated(decision, vrf, pool))
+    if (ended.cause != VacatedBy::pool)
+      decision.warn(fmt::format(
+          "A DHCP pool now covers {}, which {} may still use. Make sure that it has left, or the "
+          "DHCP server may lease its address.",
+          held_range(ended.first, ended.last),
+          ended.cause == VacatedBy::gateway ? "the former gateway" : "a moved host"));
+}
+
 void end_pooled(Decision& decision, const ProtectionNotes::Pooled& noted) {
   const auto& [vrf, first, last] = noted;
   if (decision.plan.vacated().first_in(vrf, first, last.value) == nullptr) return;
+  const auto end = decision.rules.pools_spare_vacated_devices ? end_former_pools : end_all_marks;
   for (const FreeRun& pool : pooled_parts(decision.plan, vrf, {first, last}))
-    for (const VacatedRange& ended :
-         cut_vacated(decision, vrf, {{first.family, pool.first}, {first.family, pool.last}}))
-      if (ended.cause != VacatedBy::pool)
-        decision.warn(fmt::format(
-            "A DHCP pool now covers {}, which {} may still use. Make sure that it has left, or the "
-            "DHCP server may lease its address.",
-            held_range(ended.first, ended.last),
-            ended.cause == VacatedBy::gateway ? "the former gateway" : "a moved host"));
+    end(decision, vrf, {{first.family, pool.first}, {first.family, pool.last}});
 }
 
 // Joins the range with an equal one that ends just below it, because hosts move in ascending order.
@@ -119,7 +162,8 @@ void add_vacated(Decision& decision, VacatedRange range) {
   store_vacated(decision, range);
 }
 
-// No address ends up with an earlier last day than it had.
+// No address ends up with an earlier last day than it had. The cause `pool` hides no other cause,
+// because the next pool would end that mark while a device may still use the address.
 void vacate(Decision& decision, const ProtectionNotes::GivenUp& noted) {
   AddressPlan& plan = decision.plan;
   const VacatedRange& range = noted.range;
@@ -128,21 +172,33 @@ void vacate(Decision& decision, const ProtectionNotes::GivenUp& noted) {
   std::vector<FreeRun> holes;
   if (range.cause == VacatedBy::pool)
     holes = pooled_parts(plan, range.vrf, {range.first, range.last});
+  std::vector<VacatedRange> combined;
   plan.vacated().visit(range.vrf, range.first, all.last, 0, [&](const VacatedRange& there) {
     plan.note_steps(1);
-    if (std::tie(there.last_day, there.cause) >= std::tie(range.last_day, range.cause))
+    const bool is_combined = decision.rules.pools_spare_vacated_devices &&
+                             there.holds_on(plan.today()) &&
+                             (there.cause == VacatedBy::pool) != (range.cause == VacatedBy::pool);
+    if (is_combined)
+      combined.push_back({there.vrf, there.first, there.last, std::min(there.cause, range.cause),
+                          std::max(there.last_day, range.last_day)});
+    if (is_combined ||
+        std::tie(there.last_day, there.cause) >= std::tie(range.last_day, range.cause))
       holes.push_back({there.first.value, there.last.value});
     return true;
   });
   for (const FreeRun& part : runs_outside(all, std::move(holes)))
     add_vacated(decision, with_bounds(range, part));
+  for (const VacatedRange& part : combined) add_vacated(decision, part);
   if (noted.is_new) decision.notes.vacated.push_back(range);
 }
 
 void drop_surplus_vacated(Decision& decision) {
   const VacatedTable& table = decision.plan.vacated();
-  while (table.size() > vacated_ranges_max)
-    drop_vacated(decision.plan, decision.changes, table.ending_first());
+  while (table.size() > vacated_ranges_max) {
+    const VacatedRange range = table.ending_first();
+    if (range.holds_on(decision.plan.today())) decision.notes.dropped.push_back(range);
+    drop_vacated(decision.plan, decision.changes, range);
+  }
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ void give_up_pool(Decision& decision, const Network& network, const AddressRange
 // Lets the vacated addresses of `prefix` follow their network to another VRF.
 void carry_vacated(Decision& decision, const Prefix& prefix, VrfId from, VrfId to);
 
-// Ends the ranges that new pools cover, and then vacates what was given up.
+// Ends the marks of former pools that new pools cover, and then vacates what was given up.
 void vacate_noted(Decision& decision);
 
 // Deletes the ranges whose last day has passed.
