@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "api/core/render.hpp"
+#include "ipam/model/versions.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
 #include "netbox/core/range_fields.hpp"
@@ -66,7 +67,9 @@ ipam::UpdateReservation read_range_fields(Item& item, const ipam::Reservation& b
   return {.id = before.id,
           .reason = form.text("description"),
           .tags = item.tags(before.tags, before.revision),
-          .metadata = std::move(patch)};
+          .metadata = std::move(patch),
+          // Terraform and Ansible would report an added tag as drift.
+          .has_exact_tags = ipam::rules_of(item.version).pool_tags_ignore_case};
 }
 
 // Returns the network for a range that begins at `first`, or records an error and returns nullptr.
@@ -118,7 +121,8 @@ void create_range(Item& item) {
       .reason = fields.reason.value_or(""),
       .tags = fields.tags.value_or(std::vector<std::string>()),
       .metadata = new_metadata(fields.metadata.value_or(ipam::MetadataPatch()), item.state,
-                               ipam::ObjectKind::reservation)});
+                               ipam::ObjectKind::reservation),
+      .has_exact_tags = fields.has_exact_tags});
 }
 
 void update_range(Item& item) {

@@ -330,7 +330,7 @@ class Submission {
   }
 
   api::Task<http::Response> run(api::Steps& steps, api::Write& write) {
-    if (!write.early_response) write.early_response = complete(steps.state(), write.command);
+    if (!write.early_response) write.early_response = complete(steps, write.command);
     const api::Decided* const decided = co_await api::propose(steps, write);
     http::Response response = render(steps.state(), decided->outcome);
     if (!decided->replayed || method_ == http::Method::delete_) co_return response;
@@ -348,17 +348,18 @@ class Submission {
 
  private:
   // Fills in the command, or returns the response that takes its place.
-  std::optional<http::Response> complete(const ipam::StateMachine& state, ipam::Command& command) {
+  std::optional<http::Response> complete(api::Steps& steps, ipam::Command& command) {
     std::vector<ipam::Operation> operations;
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       Form form(std::move(objects_[i].get_object()));
       if (method_ == http::Method::post) form.pass_over({"id"});
       const auto id = id_ ? id_ : form.number("id");
       if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
-      Item item{state, caller_, operations, std::move(form), id.value_or(0),
+      Item item{steps.state(), caller_, operations, std::move(form), id.value_or(0),
                 method_ == http::Method::patch};
       item.is_strict = display_.is_strict();
       item.is_in_array = is_array_;
+      item.version = steps.view().version;
       translate_(item);
       if (item.refusal) return item.refusal;
       owners_.resize(operations.size(), i);

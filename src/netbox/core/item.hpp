@@ -20,6 +20,7 @@ struct Item {
   std::optional<ipam::Revision> if_revision = {};
   bool is_strict = false;
   bool is_in_array = false;
+  ipam::CommandVersion version = ipam::command_version_latest;  // the active one
 
   void add(ipam::CommandBody body) { operations.push_back({std::move(body), {}}); }
   // Returns the network whose id is `id`. If there is none, it sets `refusal` and returns nullptr.

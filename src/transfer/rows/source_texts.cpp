@@ -85,10 +85,7 @@ std::string unknown_status_warning(std::string_view status) {
 }
 
 void recognize_dhcp_tag(ReservationRow& range) {
-  const auto says_pool = [](const std::string& tag) {
-    return base::equal_ignoring_case(tag, ipam::dhcp_pool_tag);
-  };
-  if (range.tags.size() < ipam::tags_max && std::ranges::any_of(range.tags, says_pool))
+  if (range.tags.size() < ipam::tags_max && std::ranges::any_of(range.tags, ipam::means_dhcp_pool))
     add_tag(range.tags, ipam::dhcp_pool_tag);
 }
 

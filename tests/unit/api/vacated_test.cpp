@@ -1,5 +1,6 @@
 // Tests the life of vacated addresses through the API. tests/unit/hosts tries all operations.
 #include "both_apis.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 
 using namespace api_test;
 
@@ -45,7 +46,34 @@ struct VacatedWorld : World {
     now += days * vacated_day_ms;
     expire_leases();
   }
+  void move(const std::string& ids) {
+    write(post("bulk", R"({"op":"allocation.move","network_id":"net-2","ids":[)" + ids + "]}"));
+  }
+  std::string exported(const std::string& format) {
+    return streamed(perform(get("export?format=" + format)));
+  }
+  // Returns the pools of the file for Kea, such as "2-9 11-200".
+  std::string kea_pools() {
+    const boost::json::value subnets = boost::json::parse(exported("kea"));
+    std::string pools;
+    for (const boost::json::value& pool : subnets.at(0).at("pools").as_array()) {
+      const std::string_view range = pool.at("pool").as_string();
+      pools +=
+          fmt::format("{}{}-{}", pools.empty() ? "" : " ", range.substr(7, range.find(' ') - 7),
+                      range.substr(range.rfind('.') + 1));
+    }
+    return pools;
+  }
   void undo() { write(post(fmt::format("revisions/{}/undo", revision().value()))); }
+};
+
+// It has the DHCP subnet net-1 with three hosts from 10.0.0.10 on, and the empty net-2.
+struct ServedWorld : VacatedWorld {
+  ServedWorld() : VacatedWorld(R"(,"tags":["dhcp"])") {
+    write(post("networks", R"({"cidr":"10.0.1.0/24"})"));
+    for (int host = 10; host <= 12; ++host)
+      allocate(fmt::format(R"(,"ip":"10.0.0.{0}","mac":"02:00:00:00:00:{0}")", host));
+  }
 };
 
 void check_has(const std::string& text, const std::string& part) {
@@ -128,7 +156,120 @@ TEST_CASE("a former pool address is refused by name, but taken by an import and 
   world.patch("networks/net-1", R"({"cidr":"10.0.0.0/25"})");
 }
 
-TEST_CASE("a pool ends what it covers, and its undo vacates the addresses again") {
+TEST_CASE("the DHCP exports keep a former gateway and a moved host's address out of the pools") {
+  ServedWorld world;
+  world.add_pool("10.0.0.1");
+  world.move(R"("alloc-1","alloc-3")");
+  world.patch("networks/net-1", R"({"gateway":"last"})");
+  CHECK(world.kea_pools() == "2-9 13-200");
+  CHECK(world.exported("dnsmasq").ends_with(
+      "id:ipam-10.0.0.1,10.0.0.1\nid:ipam-10.0.0.10,10.0.0.10\n"
+      "02:00:00:00:00:11,10.0.0.11\nid:ipam-10.0.0.12,10.0.0.12\n"));
+  check_has(world.exported("dhcpd"), "10.0.0.10: it is vacated inside a pool");
+  world.write(del("observations?within=10.0.0.12&vacated=true"));
+  CHECK(world.kea_pools() == "2-9 12-200");
+  world.pass_days(31);
+  CHECK(world.kea_pools() == "1-10 12-200");
+}
+
+TEST_CASE("no host loses its DHCP entry because its address is vacated") {
+  ServedWorld world;
+  world.add_pool();
+  const auto files = [&world] {
+    return std::array{world.exported("kea"), world.exported("dnsmasq"), world.exported("dhcpd")};
+  };
+  const auto before = files();
+  world.move(R"("alloc-1","alloc-2","alloc-3")");
+  world.undo();
+  CHECK(files() == before);
+
+  ServedWorld other;
+  other.add_pool();
+  other.move(R"("alloc-1","alloc-2","alloc-3")");
+  REQUIRE(other.allocate(R"(,"ip":"10.0.0.11","mac":"02:00:00:00:00:99","force":true)").status ==
+          201);
+  CHECK(other.kea_pools() == "2-9 13-200");
+  CHECK(other.exported("dnsmasq").ends_with(
+      "id:ipam-10.0.0.10,10.0.0.10\n02:00:00:00:00:99,10.0.0.11\nid:ipam-10.0.0.12,10.0.0.12\n"));
+}
+
+TEST_CASE("a new pool lacks a moved host's address, and says how to end that") {
+  ServedWorld world;
+  world.move(R"("alloc-1","alloc-2","alloc-3")");
+  REQUIRE(world.allocate(R"(,"ip":"10.0.0.12","mac":"02:00:00:00:00:99")").status == 201);
+  const std::string pool = R"({"start":"10.0.0.2","end":"10.0.0.200","tags":["dhcp"])";
+  for (const char* const end : {R"(,"dry_run":true})", "}"}) {
+    const std::string warning = world.write(post("networks/net-1/reservations", pool + end));
+    check_has(warning, "are kept out of the DHCP pool through 2024-02-14");
+    check_has(warning, "`ipam observation forget --vacated 10.0.0.10-10.0.0.11`");
+    check_has(warning, "VACATED_IN_POOL");
+  }
+  CHECK(world.kea_pools() == "2-9 13-200");
+  world.write(del("observations?within=10.0.0.10-10.0.0.11&vacated=true"));
+  CHECK(world.kea_pools() == "2-11 13-200");
+}
+
+TEST_CASE("a pool that leaves and returns does not end a moved host's mark") {
+  ServedWorld world;
+  world.add_pool();
+  world.move(R"("alloc-1")");
+  world.pass_days(10);
+  world.shrink_pool();
+  CHECK(world.last_day_of("10.0.0.10") == "2024-02-24");
+  world.undo();
+  CHECK(world.kea_pools() == "2-9 13-200");
+
+  world.shrink_pool();
+  world.move(R"("alloc-2")");
+  world.patch("networks/net-1/reservations/res-1", R"({"start":"10.0.0.2"})");
+  CHECK(world.kea_pools() == "2-9 13-200");
+}
+
+TEST_CASE("the tag DHCP in another letter case makes a pool, except in imports and NetBox's API") {
+  VacatedWorld world;
+  const auto tags_of = [&world](int id) {
+    return text_at(world.perform(get(fmt::format("networks/net-1/reservations/res-{}", id))),
+                   "tags");
+  };
+  check_has(world.write(post("networks/net-1/reservations",
+                             R"({"start":"10.0.0.2","end":"10.0.0.99","tags":["DHCP"]})")),
+            "ADDS_POOL_TAG");
+  CHECK(tags_of(1) == R"(["DHCP","dhcp"])");
+  check_has(world.patch("networks/net-1/reservations/res-1", R"({"tags":["DHCP"]})"),
+            "ADDS_POOL_TAG");
+  check_has(world.patch("networks/net-1/reservations/res-1", R"({"start":"10.0.0.50"})"),
+            "POOL_QUARANTINE");
+
+  world.write(post("/api/ipam/ip-ranges", R"({"start_address":"10.0.0.110/24",
+      "end_address":"10.0.0.119/24","tags":[{"name":"DHCP"}]})"));
+  world.write(
+      post("import?format=json", R"({"type":"reservation","ip":"10.0.0.120","tags":["DHCP"]})"));
+  CHECK(tags_of(2) == R"(["DHCP"])");
+  CHECK(tags_of(3) == R"(["DHCP"])");
+  world.write(post("networks", R"({"cidr":"10.0.1.0/24","like":"net-1"})"));
+  CHECK(parsed(world.perform(get("networks/net-2/reservations"))).at(1).at("tags") ==
+        boost::json::array{"DHCP"});
+
+  CHECK(world.patch("networks/net-1/reservations/res-2", R"({"tags":["DHCP","lab"]})").empty());
+  check_has(world.write(
+                post("bulk", R"({"op":"reservation.update","ids":["res-3"],"add_tags":["Dhcp"]})")),
+            "ADDS_POOL_TAG");
+  CHECK(tags_of(3) == R"(["DHCP","Dhcp","dhcp"])");
+  world.undo();
+  CHECK(tags_of(3) == R"(["DHCP"])");
+}
+
+TEST_CASE("the tag DHCP makes no pool and fails no request during a rolling upgrade") {
+  VacatedWorld world;
+  world.version = world.rules = 13;
+  CHECK(world.write(post("networks/net-1/reservations", R"({"start":"10.0.0.2","tags":["DHCP"]})"))
+            .empty());
+  world.write(post("/api/ipam/ip-ranges",
+                   R"({"start_address":"10.0.0.110/24","end_address":"10.0.0.119/24"})"));
+  CHECK_FALSE(ipam::is_dhcp_pool(*world.state.reservation(ipam::ReservationId(1))));
+}
+
+TEST_CASE("a pool ends the marks of former pools, and its undo vacates the addresses again") {
   VacatedWorld world;
   world.add_pool();
   world.shrink_pool();
@@ -214,7 +355,7 @@ TEST_CASE("vacated addresses follow their network to another VRF, and end with t
   CHECK(world.state.vacated_count() == 0);
 }
 
-TEST_CASE("beyond the limit, the vacated ranges that end first are dropped") {
+TEST_CASE("beyond the limit, the vacated ranges that end first are dropped with a warning") {
   VacatedWorld world;
   const ipam::Day today = ipam::day_of(world.now);
   for (std::size_t i = 0; i < ipam::vacated_ranges_max; ++i) {
@@ -222,7 +363,23 @@ TEST_CASE("beyond the limit, the vacated ranges that end first are dropped") {
     world.state.load_vacated(
         {ipam::vrf_default, address, address, ipam::VacatedBy::move, today + (i == 7 ? 1 : 2)});
   }
-  world.patch("networks/net-1", R"({"gateway":"last"})");
+  world.write(post("vrfs", R"({"name":"blue"})"));
+  world.write(post("networks", R"({"cidr":"10.0.0.0/24","gateway":"first","vrf":"blue"})"));
+  const http::Response token =
+      world.perform(post("tokens", R"({"name":"t","role":"editor","vrfs":["blue"]})"));
+  const api::Caller limited{"t", ipam::Role::editor, {ipam::VrfId(2)}, ipam::TokenId(1)};
+  REQUIRE(token.status == 201);
+  const std::string hidden = header_of(
+      world.perform(api::route(
+          request(http::Method::patch, "networks/net-2", R"({"gateway":null,"dry_run":true})"),
+          limited)),
+      "Warning");
+  check_has(hidden, "this write ends the protection of one early. Reserve");
+  for (const char* const edit : {R"({"gateway":"last","dry_run":true})", R"({"gateway":"last"})"}) {
+    const std::string warning = world.patch("networks/net-1", edit);
+    check_has(warning, "this write ends the protection of one early: ::7. Reserve");
+    check_has(warning, "VACATED_LIMIT");
+  }
   CHECK(world.state.vacated_count() == ipam::vacated_ranges_max);
   CHECK(world.last_day_of("::7") == "");
   CHECK(world.last_day_of("10.0.0.1") == "2024-02-14");

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/ascii.hpp"
 #include "base/text.hpp"
 #include "ipam/model/model.hpp"
 
@@ -31,6 +32,11 @@ enum class PoolExit : std::uint8_t {
   undo,
   with_undone_network,  // An undo removes the network.
 };
+
+// Returns true for the tag of a pool in any letter case.
+inline bool means_dhcp_pool(std::string_view tag) {
+  return base::equal_ignoring_case(tag, dhcp_pool_tag);
+}
 
 inline bool is_dhcp_pool(const Reservation& reservation) {
   return std::ranges::find(reservation.tags, dhcp_pool_tag) != reservation.tags.end();

@@ -138,9 +138,11 @@ struct CreateReservation {
   std::vector<std::string> tags = {};
   Metadata metadata = {};
   VrfReference vrf = vrf_default;  // used if network_id is 0
+  bool has_exact_tags = false;     // A tag such as DHCP does not add the tag of a pool.
 
   static void fields(auto& it, auto visit) {
     visit(it.network_id, it.vrf, it.first, it.last, it.reason, it.tags, it.metadata);
+    visit(base::since(14, it.has_exact_tags));
   }
   friend bool operator==(const CreateReservation&, const CreateReservation&) = default;
 };
@@ -159,11 +161,12 @@ struct UpdateReservation {
   std::optional<Address> last = {};
   NetworkId destination = {};  // If it is set, the reservation moves to this network.
   bool ignores_leases = false;  // Addresses that leave a pool do not wait for DHCP leases.
+  bool has_exact_tags = false;  // as in CreateReservation
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.network_id, it.reason, it.tags, it.metadata);
     visit(base::since(4, it.first), base::since(4, it.last), base::since(5, it.destination));
-    visit(base::since(12, it.ignores_leases));
+    visit(base::since(12, it.ignores_leases), base::since(14, it.has_exact_tags));
   }
   friend bool operator==(const UpdateReservation&, const UpdateReservation&) = default;
 };

@@ -1,6 +1,8 @@
 // What is withheld from next-free: made, changed, deleted.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
@@ -68,6 +70,32 @@ Error reservation_not_found(const AddressPlan& plan, ReservationId id, NetworkId
                       to_string(id))};
 }
 
+// Adds the tag of a pool if a person has written it in another letter case, because filters ignore
+// the case. A reservation that already had that spelling without being a pool stays as it is.
+std::optional<Error> complete_pool_tag(Decision& decision, Reservation& reservation,
+                                       const Reservation* before) {
+  if (!decision.rules.pool_tags_ignore_case || decision.is_importing || is_dhcp_pool(reservation))
+    return std::nullopt;
+  const auto asks_for_pool = [before](const std::string& tag) {
+    return means_dhcp_pool(tag) && (before == nullptr || is_dhcp_pool(*before) ||
+                                    !std::ranges::contains(before->tags, tag));
+  };
+  const auto spelling = std::ranges::find_if(reservation.tags, asks_for_pool);
+  if (spelling == reservation.tags.end()) return std::nullopt;
+  if (reservation.tags.size() >= tags_max)
+    return Error{ErrorCode::invalid_argument,
+                 fmt::format("a DHCP pool needs the tag {}, but a reservation can have only {} "
+                             "tags. Replace the tag {} with it",
+                             dhcp_pool_tag, tags_max, *spelling)};
+  decision.warn({fmt::format("The tag {} also gives {} the tag {}, which marks a DHCP pool. For a "
+                             "reservation that is no pool, use another tag.",
+                             *spelling, held_range(reservation.first, reservation.last),
+                             dhcp_pool_tag),
+                 "ADDS_POOL_TAG"});
+  reservation.tags.emplace_back(dhcp_pool_tag);
+  return std::nullopt;
+}
+
 PoolExit exit_of(const auto& command) {
   return command.ignores_leases ? PoolExit::forced : PoolExit::edit;
 }
@@ -89,6 +117,8 @@ Outcome Decision::decide(const CreateReservation& command) {
   if (auto error = check_range(*this, *state, command.first, command.last))
     return *std::move(error);
   Reservation reservation = record_from(command);
+  if (!command.has_exact_tags)
+    if (auto error = complete_pool_tag(*this, reservation, nullptr)) return *std::move(error);
   reservation.id = ReservationId(counters.next_reservation++);
   reservation.network_id = command.network_id;
   reservation.created_at = counters.now;
@@ -106,6 +136,8 @@ Outcome Decision::decide(const UpdateReservation& command) {
   if (before == nullptr) return reservation_not_found(plan, command.id, command.network_id);
   Reservation after = *before;
   if (auto error = apply_update(after, command)) return *std::move(error);
+  if (!command.has_exact_tags)
+    if (auto error = complete_pool_tag(*this, after, before)) return *std::move(error);
   if (command.destination) after.network_id = command.destination;
   if (plan.network(after.network_id) == nullptr) return network_not_found(after.network_id);
   const bool is_moved = after.network_id != before->network_id;

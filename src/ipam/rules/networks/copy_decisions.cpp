@@ -143,8 +143,13 @@ class ModelCopier {
       const bool is_resized = part.network.prefix.length != original.length;
       for (const Reservation& one : part.reservations)
         if (auto error =
-                decide_part(CreateReservation{id, one.first, one.last, one.reason, one.tags,
-                                              values_.of_reservation(one, is_resized)}))
+                decide_part(CreateReservation{.network_id = id,
+                                              .first = one.first,
+                                              .last = one.last,
+                                              .reason = one.reason,
+                                              .tags = one.tags,
+                                              .metadata = values_.of_reservation(one, is_resized),
+                                              .has_exact_tags = true}))
           return blamed_on_model(*std::move(error), "a reservation of " + to_string(original));
       // Only now can it tell whether a gateway still needs a reservation of its own.
       decision_.finish_operation();
