@@ -174,11 +174,12 @@ class Process {
     instance_options_.gate.sign_in.sessions = session_rules(options_);
     const std::string secret = new_secret();
     instance_options_.gate.sign_in.local_hash = base::sha256(secret);
-    instance_options_.on_auth_decided = [this, secret](bool is_required) {
-      if (is_required)
-        offer_local_token(secret);
-      else
+    instance_options_.on_auth_decided = [this](bool is_required) {
+      if (!is_required)
         describe_open_access();
+      else if (!options_.auth_required)
+        logger_.info("server", "authentication is required, because it was required on this data "
+                               "before (docs/run/security.md)");
     };
     auto instance = Instance::open(io_, logger_, instance_options_, std::move(*lock),
                                    std::move(events));
@@ -200,7 +201,7 @@ class Process {
     if (auto listening = http_->listen(options_.host, options_.port); !listening.ok())
       return listening;
     remember_peer_auth();
-    remove_local_token(options_.data_dir);  // of an earlier server
+    offer_local_token(secret);
     if (auto started = instance_->start(); !started.ok()) return started;
     warn_of_strangers();
     warn_of_unreadable_sign_in_files();
@@ -219,11 +220,9 @@ class Process {
   }
 
   void offer_local_token(const std::string& secret) {
-    if (!options_.auth_required)
-      logger_.info("server", "authentication is required, because it was required on this data "
-                             "before (docs/run/security.md)");
     if (auto written = write_local_token(options_.data_dir, secret); !written.ok())
-      logger_.warning("server", "{}. Without this file, ipam commands on this machine need --token",
+      logger_.warning("server", "{}. Without this file, ipam commands on this machine cannot "
+                                "authenticate as the server's owner",
                       written.error());
   }
 

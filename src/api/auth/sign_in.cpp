@@ -133,14 +133,20 @@ Identity Authentication::identify(const ipam::StateMachine& state,
     if (auto why = check_session_origin(rules_.sessions, request_)) return Forbidden{*why};
     return identify_owner(*token, state);
   }
-  if (rules_.local_hash && base::equal_in_constant_time(*rules_.local_hash, *secret_hash_))
-    return Caller{.actor = local_actor};
+  if (auto local = local_caller()) return *std::move(local);
   if (token == nullptr || token->is_session()) return Denial::unknown_token;
   if (clock.has_expired(*token)) return Denial::expired_token;
   if (token->owner) return identify_owner(*token, state);
   Caller caller{token->name, token->role, token->vrfs, token->id};
   if (ipam::needs_permissions(*token)) caller.take_permissions(state);
   return caller;
+}
+
+std::optional<Caller> Authentication::local_caller() const {
+  if (!rules_.local_hash || !secret_hash_ ||
+      !base::equal_in_constant_time(*rules_.local_hash, *secret_hash_))
+    return std::nullopt;
+  return Caller{.actor = local_actor};
 }
 
 Identity Authentication::identify_owner(const ipam::Token& token,

@@ -33,6 +33,8 @@ class Authentication {
   // Admits the caller while authentication is off. Writes from other websites are refused,
   // because a web page could otherwise attack any server that its visitor can reach.
   Identity anybody(Caller caller) const;
+  // Returns the caller who has presented the secret in the data directory, if there is one.
+  std::optional<Caller> local_caller() const;
   // Returns the key under which the request counts for rate limits. The key names the user or the
   // token, or the client's address if authentication is off. It is empty if the request is not
   // limited.

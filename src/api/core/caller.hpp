@@ -73,6 +73,7 @@ enum class Denial : std::uint8_t {
 struct Forbidden {
   std::string why;
   bool lacks_grant = false;  // A grant that this node has not yet applied could allow it.
+  std::string cause = {};    // See Refusal::cause.
 
   friend bool operator==(const Forbidden&, const Forbidden&) = default;
 };

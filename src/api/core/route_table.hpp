@@ -41,7 +41,7 @@ inline constexpr Access for_backups{ipam::Role::backup, false};
 inline constexpr Access for_admins{ipam::Role::admin, false};
 
 // The general features that a route has. They can be combined with `|`.
-enum class Trait : std::uint8_t {
+enum class Trait : std::uint16_t {
   none = 0,
   // The route reads replicated data and changes nothing. It accepts `consistency`.
   reads_data = 1U << 0U,
@@ -60,6 +60,9 @@ enum class Trait : std::uint8_t {
   // If peers must authenticate, the route gives a stranger no access to data. A server without
   // tokens then lets other machines use it, although they lack its role.
   guarded_by_peer_auth = 1U << 7U,
+  // The route changes tokens or grants. That outlives the time in which a server requires no
+  // tokens, so such a server demands the file local.token.
+  changes_access = 1U << 8U,
 
   // Every write to the address plan has these traits.
   plan_write = keyed | dry_run,

@@ -87,7 +87,11 @@ Action route_matched(const RouteMatch& found, const http::Request& request,
   if (const auto* const denial = std::get_if<Denial>(&identity))
     return {0, Answer{denied(*denial)}, found.route};
   if (const auto* const forbidden = std::get_if<Forbidden>(&identity))
-    return {0, Answer{problem(Problem::forbidden, forbidden->why)}, found.route};
+    return {
+        0,
+        Answer{problem(
+            {.problem = Problem::forbidden, .detail = forbidden->why, .cause = forbidden->cause})},
+        found.route};
   if (found.route == nullptr)
     return {0, Answer{request.path == "*" ? server_options() : response_without_route(request)}};
   return action_of(*found.route, request, std::get<Caller>(identity), found.id, found.inner_id,

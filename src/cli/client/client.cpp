@@ -230,6 +230,13 @@ base::Result<http::Response, CommandError> Client::exchange(
       request, take ? connection_.stream(request, wait, take) : connection_.perform(request));
   if (!response || (response->status >= 200 && response->status <= 299)) return response;
   const client::Problem problem = client::read_problem(*response);
+  if (problem.cause == "LOCAL_TOKEN_NEEDED" && !local_token_.empty() && token_ != local_token_) {
+    token_ = local_token_;
+    std::erase_if(request.headers, [](const http::Header& header) {
+      return header.name == "Authorization" || header.name == "X-Ipam-Message";
+    });
+    return exchange(std::move(request), take, wait);
+  }
   CommandError error = error_of(problem);
   const std::string& id = problem.holder;
   if (ipam::parse_allocation_id(id) && problem.reason != "HOSTNAME_IN_USE")

@@ -250,8 +250,7 @@ api::Identity Gate::identify(const Visit& visit) const {
   if (options_.sign_in.is_required)
     return authentication.identify(replica_.state_machine(), replica_.expiry_clock());
   if (authentication.is_open()) return authentication.anybody({});
-  api::Identity identity =
-      options_.open_access.identify(visit.request, authentication.match().route);
+  api::Identity identity = options_.open_access.identify(visit.request, authentication);
   auto* const caller = std::get_if<api::Caller>(&identity);
   return caller != nullptr ? authentication.anybody(std::move(*caller)) : std::move(identity);
 }

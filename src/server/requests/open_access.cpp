@@ -4,12 +4,15 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <string_view>
 
 #include "api/core/text.hpp"
 #include "base/ascii.hpp"
+#include "base/shell_quoting.hpp"
 #include "client/endpoint.hpp"
 #include "net/loopback.hpp"
+#include "server/datadir/local_token.hpp"
 
 namespace server {
 namespace {
@@ -52,6 +55,19 @@ std::string advice_to_strangers(bool is_node, bool authenticates_peers) {
       is_node ? "each node" : "the server", is_node ? " --cluster" : "");
 }
 
+// A proxy on the server's machine can make any request look local, so only the file counts. The
+// response names the data directory only to a request that looks local.
+api::Forbidden lacks_local_token(const std::string& directory) {
+  return {.why = fmt::format(
+              "this server requires no tokens, so changing tokens or grants needs the file {0} "
+              "from its data directory. Nothing was changed. Use the CLI on the server's machine, "
+              "as root or the server's user, with --db in place of --server, as in `ipam token "
+              "create root --role admin --db {1}`. Another client can send the contents of {0} as "
+              "its token",
+              local_token_name, directory),
+          .cause = "LOCAL_TOKEN_NEEDED"};
+}
+
 }  // namespace
 
 OpenAccess::OpenAccess(const ServerOptions& options)
@@ -62,7 +78,8 @@ OpenAccess::OpenAccess(const ServerOptions& options)
       is_node_(options.cluster.has_value()),
       authenticates_peers_(is_node_ && options.peer_auth_required),
       // The CLI on this machine connects to the name that the server listens on.
-      own_names_{base::lower_case(options.host)} {
+      own_names_{base::lower_case(options.host)},
+      data_dir_(std::filesystem::absolute(options.data_dir).lexically_normal()) {
   std::vector<std::string> origins = options.cors_origins;
   origins.push_back(options.public_origin);
   for (const std::string& origin : origins)
@@ -70,15 +87,23 @@ OpenAccess::OpenAccess(const ServerOptions& options)
       own_names_.push_back(base::lower_case(url->endpoint.host));
 }
 
-api::Identity OpenAccess::identify(const http::Request& request, const api::Route* route) const {
-  const auto why = was_chosen_ ? std::nullopt : why_not_local(request);
+api::Identity OpenAccess::identify(const http::Request& request,
+                                   const api::Authentication& authentication) const {
+  if (was_chosen_) return api::Caller();
+  const api::Route* const route = authentication.match().route;
+  const auto why = why_not_local(request);
+  if (route != nullptr && route->has(api::Trait::changes_access) &&
+      (!why || serves_other_machines_)) {
+    if (auto local = authentication.local_caller()) return *std::move(local);
+    return lacks_local_token(why ? "DIR" : base::shell_word(data_dir_));
+  }
   if (!why) return api::Caller();
   if (!serves_other_machines_)
     return api::Forbidden{fmt::format(
         "this server requires no tokens, so it serves only requests from its own machine, and this "
         "one {}. {}. --auth off would give everybody full access",
         *why, advice_to_strangers(is_node_, authenticates_peers_))};
-  // What an admin does, such as adding a token or a node, outlives the time without tokens.
+  // What an admin does, such as adding a node, outlives the time without tokens.
   const ipam::Role needed = route != nullptr ? route->access.role.value() : ipam::Role::viewer;
   if (ipam::includes(ipam::Role::editor, needed)) return api::Caller{.role = ipam::Role::editor};
   if (authenticates_peers_ && route->has(api::Trait::guarded_by_peer_auth)) return api::Caller();

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "api/core/route_table.hpp"
+#include "api/auth/sign_in.hpp"
 #include "server/config/options.hpp"
 
 namespace server {
@@ -17,8 +17,9 @@ class OpenAccess {
   explicit OpenAccess(const ServerOptions& options);
 
   bool serves_other_machines() const { return serves_other_machines_; }
-  // Returns a caller with the request's role, or the refusal. `route` may be null.
-  api::Identity identify(const http::Request& request, const api::Route* route) const;
+  // Returns a caller with the request's role, or the refusal.
+  api::Identity identify(const http::Request& request,
+                         const api::Authentication& authentication) const;
 
  private:
   std::optional<std::string> why_not_local(const http::Request& request) const;
@@ -28,6 +29,7 @@ class OpenAccess {
   bool is_node_ = false;
   bool authenticates_peers_ = false;
   std::vector<std::string> own_names_;
+  std::string data_dir_;  // an absolute path
 };
 
 }  // namespace server

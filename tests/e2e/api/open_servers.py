@@ -11,6 +11,7 @@ from harness import check, check_equal, check_has, free_port, test, wait_until
 from harness.machines import BRIDGE, address, ask, make_machines, start_guide_nodes
 from harness.programs import need
 from harness.proxies import private_nginx_folders
+from harness.servers import local_url, start_server
 
 OWN, OWN_V6 = address(254), 'fd77::fe'
 NGINX = '''events {}
@@ -103,7 +104,7 @@ def server_without_tokens_serves_only_whom_it_should(env):
                         *(['--json', json.dumps(body)] if body else []),
                         f'http://{host}:{80 if machine == "nginx" else port}{path}'])
         if done.stdout.endswith('403'):
-            check_has(done.stdout, '--auth required')
+            check(re.search('--auth required|local.token', done.stdout), done.stdout)
         return int(done.stdout[-3:])
 
     for name, (node, options, for_strangers) in SETTINGS.items():
@@ -118,7 +119,9 @@ def server_without_tokens_serves_only_whom_it_should(env):
         for client in (one for one in CLIENTS if listens_for(options, one[1])):
             allowed, number = ALL if client[3] else for_strangers, next(numbers)
             read, write = (403, 403) if allowed == NOTHING else (200, 201)
-            lasting = 201 if allowed == ALL else 403
+            lasting = 201 if for_strangers == ALL else 403
+            check_equal(send(client, '/api/v1/tokens'), 200 if allowed == ALL else 403,
+                        f'{name}: {client}')
             check_equal([send(client, '/api/v1/networks'), send(client, '/api/ipam/prefixes/'),
                          send(client, '/api/v1/vrfs', {'name': f'v{number}'}),
                          send(client, '/api/v1/tokens', {'name': f't{number}', 'role': 'admin'}),
@@ -207,6 +210,47 @@ def proxy_on_the_servers_machine_makes_no_client_local(env):
     for proxy in (f'http://{OWN}:{number}/api/v1' for number in range(81, 86)):
         wait_until(f'{proxy} is healthy', lambda url=proxy: status_of(f'{url}/health') == '200')
         check_equal(status_of(f'{proxy}/tokens'), '403', proxy)
+
+
+PLAIN_NGINX = '''events {}
+http {
+    server { listen 80; location / { proxy_pass http://127.0.0.1:%d; proxy_http_version 1.1; } }
+}
+'''
+
+
+@test()
+def only_the_local_token_changes_tokens_and_grants(env):
+    [other] = make_machines(env, 1)
+    server, client = start_server(env, '--db', 'our data')
+    start_nginx(env, [], PLAIN_NGINX % client.port)
+
+    def through_proxy(*words, expect):
+        return env.run([*other.inside(), './ipam', *words, '--server', f'http://{OWN}'],
+                       expect=expect)
+    wait_until('nginx forwards', lambda: through_proxy('stats', expect=None).returncode == 0)
+    refusal = through_proxy('token', 'create', 'visitor', '--role', 'admin', expect=1).stderr
+    secret = json.loads(env.run([*advised_command(refusal), '--output', 'json']).stdout)['secret']
+    env.ipam('grant', 'add', 'staff', '--role', 'viewer', '--db', 'our data', '--token', secret)
+
+    for method, path, body in (('POST', '/tokens', {'name': 'visitor', 'role': 'admin'}),
+                               ('POST', '/grants', {'group': '*', 'role': 'admin'}),
+                               ('DELETE', '/tokens/root', None),
+                               ('DELETE', '/grants/grant-1', None),
+                               ('DELETE', '/people/tokens?user=ann', None)):
+        for headers in ({}, {'Authorization': f'Bearer {secret}'}):
+            problem = client.request(method, path, body, headers).json()
+            check_equal((problem['status'], problem['cause']), (403, 'LOCAL_TOKEN_NEEDED'), path)
+
+    with open(env.path('our data/local.token'), encoding='ascii') as file:
+        env.ipam('grant', 'delete', 'grant-1', '--server', local_url(client.port), '--token',
+                 file.read().strip())
+    env.ipam('vrf', 'add', 'blue', '--db', 'our data')
+    users = {entry['action']: entry['user'] for entry in client.get('/audit').json()}
+    check_equal([users[action] for action in ('token_created', 'grant_deleted', 'vrf_created')],
+                ['cli', 'cli', 'system'], 'the users in the audit log')
+    server.stop()
+    env.ipam('token', 'revoke', 'root', '--db', 'our data')
 
 
 # The objects that the examples of the routes refer to.

@@ -224,7 +224,7 @@ Routes people_routes() {
        .pattern = "/people/tokens",
        .handler = revoke_tokens_of_person,
        .access = for_admins,
-       .traits = Trait::keyed,
+       .traits = Trait::keyed | Trait::changes_access,
        .parameters = {"user"},
        .group = "sign-in",
        .summary = "Revoke all sessions and personal tokens of a person",
