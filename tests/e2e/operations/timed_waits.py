@@ -11,6 +11,8 @@ from harness.programs import meson_setup, need
 from harness.servers import TlsServer, make_certificates
 
 MACRO = '-D_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1'
+# These libraries have only constants and replacements for functions of glibc.
+WITHOUT_THREADS = ('src/app/libcommit.a', 'src/app/libold_glibc.a')
 PROJECT = '''project('waiter', 'cpp')
 executable('waiter', 'waiter.cpp', dependencies: dependency('ipam-raft'))
 '''
@@ -45,7 +47,8 @@ def timed_waits_of_the_binary_use_the_monotonic_clock(env):
         raise Skip('the binary is not in its build directory')
     # The linker keeps one copy of each inline function, so one file without the macro can suffice.
     units = [unit for unit in json.loads(commands.read_bytes())
-             if unit['output'].startswith(('src/', 'raft/'))]
+             if unit['output'].startswith(('src/', 'raft/'))
+             and not unit['output'].startswith(WITHOUT_THREADS)]
     check(units, f'{commands} has no file of the binary')
     check_equal([unit['file'] for unit in units if MACRO not in unit['command']], [],
                 'files that are compiled without the macro')
