@@ -156,7 +156,8 @@ TEST_CASE("a body that exceeds a limit of the parser is told that limit") {
   for (const auto& [body, limit] : rows) {
     http::Request request;
     request.body = body;
-    const std::string refusal = read_json_body(request, body.size()).error().body;
+    const std::string refusal =
+        http::with_rendered_body(read_json_body(request, body.size()).error()).body;
     CAPTURE(refusal);
     CHECK(refusal.contains(limit));
     CHECK_FALSE(refusal.contains("not valid JSON"));
