@@ -30,6 +30,8 @@ add_project_arguments(standard, language: 'cpp')
 add_project_arguments(
   '-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS',
   '-DIPAM_VERSION="' + meson.project_version() + '"',
+  # A failed assertion names its file without the clone's path, which would also defeat ccache.
+  '-fmacro-prefix-map=' + meson.project_source_root() + '/=',
   '-Wno-cpp',  # Abseil includes <ciso646>, of which the standard library warns.
   cpp.get_supported_arguments('-Wnon-virtual-dtor', '-Wimplicit-fallthrough'),
   language: 'cpp')

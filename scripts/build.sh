@@ -78,10 +78,14 @@ if [ ${#warnings[@]} -gt 0 ] &&
 fi
 # The compiler touches gigabytes of fresh memory, which takes fewer page faults with huge pages.
 export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}
-# Or ccache would preprocess each source once more, and keep nothing that has the precompiled header.
-export CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
-# With relative paths in its keys, ccache also serves another clone of the same sources.
+# Or ccache would keep nothing that has the precompiled header.
+export CCACHE_SLOPPINESS=pch_defines,time_macros
+# These let ccache serve another clone of the same sources. Unless it knows that a compiler such as
+# `c++` is g++, it compares the times of the files in the precompiled header.
 export CCACHE_BASEDIR=$PWD
+if ! grep -q '^ command = .*clang' "$build/build.ninja"; then
+  export CCACHE_COMPILERTYPE=gcc
+fi
 ninja -C "$build" -j "$jobs" "${targets[@]}"
 
 # Both builds use one directory, because g++ looks for each profile beside its object file.
