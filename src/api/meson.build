@@ -169,6 +169,7 @@ api_sources = files(
   'import/known_subnets.cpp',
   'import/further_columns.cpp',
   'import/unusable_values.cpp',
+  'import/split_pools.cpp',
   'query/expansion.cpp',
 )
 api_lib = static_library('api', api_sources,

@@ -15,6 +15,7 @@
 #include "api/import/netbox_rows.hpp"
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
+#include "api/import/split_pools.hpp"
 #include "api/import/unusable_values.hpp"
 #include "api/query/first_outcome.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
@@ -38,6 +39,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   drop_known(file.plan, state, caller);
   drop_dynamic_names(file.plan, state, caller);
+  join_split_pools(file.plan, state, caller);
   add_missing_subnets(file.plan, {file.subnet_lengths, on_conflict}, state, caller);
   reserve_moved_ranges(file.plan, file.vrf, state, caller);
   refuse_strays(file.plan, state, caller);
