@@ -28,6 +28,7 @@
 #include "api/review/review.hpp"
 #include "api/routes/bulk_move.hpp"
 #include "api/routes/transactions.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 
 namespace api {
 namespace {
@@ -187,7 +188,14 @@ Task<> check_bulk_ids(Steps& steps, BulkChange& change) {
   }
 }
 
-std::vector<std::string> retagged(std::vector<std::string> tags, const BulkChange& change) {
+template <class Object>
+std::vector<std::string> retagged([[maybe_unused]] const Object& object,
+                                  std::vector<std::string> tags, const BulkChange& change) {
+  // Another spelling of the pool's tag would bring that tag back.
+  if constexpr (std::is_same_v<Object, ipam::Reservation>)
+    if (ipam::is_dhcp_pool(object) &&
+        std::ranges::contains(change.removed_tags, ipam::dhcp_pool_tag))
+      std::erase_if(tags, ipam::means_dhcp_pool);
   for (const std::string& tag : change.removed_tags) std::erase(tags, tag);
   for (const std::string& tag : change.added_tags)
     if (std::ranges::find(tags, tag) == tags.end()) tags.push_back(tag);
@@ -202,7 +210,7 @@ ipam::Operation bulk_operation(const BulkChange& change, const Object& object) {
     if constexpr (requires { command.id = object.id; }) command.id = object.id;
     if constexpr (requires { command.tags.has_value(); })
       if (!change.added_tags.empty() || !change.removed_tags.empty())
-        command.tags = retagged(command.tags.value_or(object.tags), change);
+        command.tags = retagged(object, command.tags.value_or(object.tags), change);
   };
   std::visit(complete, operation.body);
   return operation;

@@ -209,6 +209,21 @@ TEST_CASE("a new pool lacks a moved host's address, and says how to end that") {
   CHECK(world.kea_pools() == "2-11 13-200");
 }
 
+TEST_CASE("an import takes the parts of a pool in the file for Kea as that pool") {
+  ServedWorld world;
+  world.add_pool("10.0.0.1");
+  world.move(R"("alloc-1")");
+  const std::string file = R"({"Dhcp4":{"subnet4":)" + world.exported("kea") + "}}";
+  const auto import = [&] {
+    return parsed(world.perform(post("import?format=kea&on_conflict=update", file)));
+  };
+  CHECK(import().at("refused").as_array().empty());
+  CHECK(world.state.reservation_count() == 1);
+  CHECK(world.kea_pools() == "2-9 13-200");
+  world.write(del("observations?within=10.0.0.10&vacated=true"));
+  CHECK_FALSE(import().at("refused").as_array().empty());
+}
+
 TEST_CASE("a pool that leaves and returns does not end a moved host's mark") {
   ServedWorld world;
   world.add_pool();
@@ -257,6 +272,10 @@ TEST_CASE("the tag DHCP in another letter case makes a pool, except in imports a
   CHECK(tags_of(3) == R"(["DHCP","Dhcp","dhcp"])");
   world.undo();
   CHECK(tags_of(3) == R"(["DHCP"])");
+
+  world.write(
+      post("bulk", R"({"op":"reservation.update","ids":["res-1"],"remove_tags":["dhcp"]})"));
+  CHECK(tags_of(1) == "[]");
 }
 
 TEST_CASE("the tag DHCP makes no pool and fails no request during a rolling upgrade") {

@@ -88,7 +88,7 @@ std::optional<Error> complete_pool_tag(Decision& decision, Reservation& reservat
                              "tags. Replace the tag {} with it",
                              dhcp_pool_tag, tags_max, *spelling)};
   decision.warn({fmt::format("The tag {} also gives {} the tag {}, which marks a DHCP pool. For a "
-                             "reservation that is no pool, use another tag.",
+                             "reservation that is not a pool, use another tag.",
                              *spelling, held_range(reservation.first, reservation.last),
                              dhcp_pool_tag),
                  "ADDS_POOL_TAG"});
