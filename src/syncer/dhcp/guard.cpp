@@ -211,7 +211,9 @@ std::optional<std::string> check_takeover(transfer::ExportFormat format,
 std::string takeover_advice(transfer::ExportFormat format) {
   return with_force_advice(
       format == transfer::ExportFormat::kea
-          ? "Correct the address plan, or keep the settings in a --base file"
+          ? "Correct the address plan, or keep the settings in a --base file. If a pool no longer "
+            "offers an address, `ipam address show` says whether it is allocated, in quarantine "
+            "or vacated"
           : "Correct the address plan, or move these declarations to the server's own "
             "configuration and set dhcp.sync=off on their allocations");
 }

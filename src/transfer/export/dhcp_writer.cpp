@@ -321,10 +321,13 @@ void ExportWriter::check_next(std::string& out) {
   if (is_exposed)
     out += fmt::format("{}{}{}: it is {} inside a pool, so dhcpd could lease it to another "
                        "client{}. Change the range in dhcpd's configuration and the pool in ipam "
-                       "to exclude it.\n",
+                       "to exclude it{}.\n",
                        left_out_comment, is_declared ? "the exclusion of " : "", addresses,
                        state_in_pool(id),
-                       is_declared ? ", although its host is exported" : "");
+                       is_declared ? ", although its host is exported" : "",
+                       id == vacated_id ? ", or run `ipam observation forget --vacated` once no "
+                                          "device uses it"
+                                        : "");
 }
 
 // Writes the next part of a pool. Pools are split so that they exclude all addresses in use.

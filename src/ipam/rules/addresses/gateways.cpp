@@ -24,7 +24,8 @@ void warn_of_covered_gateway(Decision& decision, const Address& gateway, const R
   if (is_dhcp_pool(cover) && home.gateway() != gateway) {
     decision.warn(
         fmt::format("The gateway {} lies in a DHCP pool of a network that does not have this "
-                    "gateway, so a DHCP client may lease it unless it is allocated to the router.",
+                    "gateway, so a DHCP client may lease it unless it is allocated to the router "
+                    "or still vacated.",
                     to_string(gateway)));
     return;
   }
