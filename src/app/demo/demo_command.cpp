@@ -67,6 +67,7 @@ cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, 
   options.host = "127.0.0.1";
   options.port = port;
   options.data_dir = directory;
+  options.is_data_temporary = true;
   options.log_level = base::LogLevel::warning;
   const int exit_code = serve(options, [&io](const std::string& url) {
     // The commands need no sudo, which would drop the variable.

@@ -67,7 +67,7 @@ std::string sudo_prefix(const Environment& environment) {
 std::string Hints::command(std::string_view words) const {
   if (is_help_hint(words)) return fmt::format("{} {}", program, words);
   const bool serves_target = words == "server" && selector.starts_with(" --db");
-  if (is_hint_of(hints_without_target, words) && !serves_target)
+  if ((is_hint_of(hints_without_target, words) && !serves_target) || words.contains(" --db "))
     return fmt::format("{}{} {}", sudo, program, words);
   const bool needs_vrf =
       !vrf.empty() && is_hint_of(hints_with_vrf, words) && !hint_implies_vrf(words);

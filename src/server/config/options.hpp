@@ -42,6 +42,7 @@ struct ServerOptions {
   std::uint16_t port = 8080;  // 0: any that is free
   // The directory that holds raft.db and state.db.
   std::string data_dir = "ipam-data";
+  bool is_data_temporary = false;  // `ipam demo` deletes its data when it ends.
   // Cluster mode exactly where this is set.
   std::optional<ClusterConfig> cluster;
   std::string raft_listen;  // empty: as raft_addr says

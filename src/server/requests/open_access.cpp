@@ -55,16 +55,24 @@ std::string advice_to_strangers(bool is_node, bool authenticates_peers) {
       is_node ? "each node" : "the server", is_node ? " --cluster" : "");
 }
 
+// REQUIRES: the route changes tokens or grants.
+std::string_view command_for(const api::Route& route) {
+  const bool creates = route.method == http::Method::post;
+  if (route.pattern.starts_with("/grants"))
+    return creates ? "grant add GROUP --role ROLE" : "grant delete ID";
+  if (route.pattern.starts_with("/people")) return "token revoke --user NAME";
+  return creates ? "token create root --role admin" : "token revoke NAME";
+}
+
 // A proxy on the server's machine can make any request look local, so only the file counts. The
 // response names the data directory only to a request that looks local.
-api::Forbidden lacks_local_token(const std::string& directory) {
+api::Forbidden lacks_local_token(const api::Route& route, const std::string& directory) {
   return {.why = fmt::format(
               "this server requires no tokens, so changing tokens or grants needs the file {0} "
-              "from its data directory. Nothing was changed. Use the CLI on the server's machine, "
-              "as root or the server's user, with --db in place of --server, as in `ipam token "
-              "create root --role admin --db {1}`. Another client can send the contents of {0} as "
-              "its token",
-              local_token_name, directory),
+              "from its data directory. Nothing was changed. Use the CLI with --db on the server's "
+              "machine, as root or the server's user, as in `ipam {1} --db {2}`. Another client "
+              "can send the contents of {0} as its token",
+              local_token_name, command_for(route), directory),
           .cause = "LOCAL_TOKEN_NEEDED"};
 }
 
@@ -75,6 +83,7 @@ OpenAccess::OpenAccess(const ServerOptions& options)
       serves_other_machines_(
           was_chosen_ || was_told_to_listen_beyond_loopback(options) ||
           (options.cluster && !net::is_loopback(host_in(options.cluster->raft_addr)))),
+      keeps_tokens_(!options.is_data_temporary),
       is_node_(options.cluster.has_value()),
       authenticates_peers_(is_node_ && options.peer_auth_required),
       // The CLI on this machine connects to the name that the server listens on.
@@ -92,10 +101,10 @@ api::Identity OpenAccess::identify(const http::Request& request,
   if (was_chosen_) return api::Caller();
   const api::Route* const route = authentication.match().route;
   const auto why = why_not_local(request);
-  if (route != nullptr && route->has(api::Trait::changes_access) &&
+  if (keeps_tokens_ && route != nullptr && route->has(api::Trait::changes_access) &&
       (!why || serves_other_machines_)) {
     if (auto local = authentication.local_caller()) return *std::move(local);
-    return lacks_local_token(why ? "DIR" : base::shell_word(data_dir_));
+    return lacks_local_token(*route, why ? "DIR" : base::shell_word(data_dir_));
   }
   if (!why) return api::Caller();
   if (!serves_other_machines_)

@@ -26,6 +26,7 @@ class OpenAccess {
 
   bool was_chosen_ = false;  // by --auth off
   bool serves_other_machines_ = false;
+  bool keeps_tokens_ = true;  // They would still work once tokens are required.
   bool is_node_ = false;
   bool authenticates_peers_ = false;
   std::vector<std::string> own_names_;

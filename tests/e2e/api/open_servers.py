@@ -231,7 +231,8 @@ def only_the_local_token_changes_tokens_and_grants(env):
     wait_until('nginx forwards', lambda: through_proxy('stats', expect=None).returncode == 0)
     refusal = through_proxy('token', 'create', 'visitor', '--role', 'admin', expect=1).stderr
     secret = json.loads(env.run([*advised_command(refusal), '--output', 'json']).stdout)['secret']
-    env.ipam('grant', 'add', 'staff', '--role', 'viewer', '--db', 'our data', '--token', secret)
+    refusal = through_proxy('grant', 'add', 'staff', '--role', 'viewer', expect=1).stderr
+    env.run([*advised_command(refusal.replace('ROLE', 'viewer')), '--token', secret])
 
     for method, path, body in (('POST', '/tokens', {'name': 'visitor', 'role': 'admin'}),
                                ('POST', '/grants', {'group': '*', 'role': 'admin'}),
