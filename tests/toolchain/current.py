@@ -20,7 +20,7 @@ from harness.programs import install_from_conda_forge  # noqa: E402
 
 BUILD = os.path.join(ROOT, 'build-current')
 PACKAGES = ('gxx=16.2.0', 'fmt=12.2.0', 'asio=1.36.0', 'libboost-headers=1.91.0',
-            'libsqlite=3.54.1', 'openssl=4.0.1', 'actionlint=1.7.12')
+            'libsqlite=3.54.1', 'openssl=4.0.1', 'libabseil=20260526.0', 'actionlint=1.7.12')
 PREFIX = os.path.join(BUILD, hashlib.sha256(repr(PACKAGES).encode()).hexdigest()[:12])
 FLAGS = ['-std=c++23', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-subobject-linkage',
          '-DIPAM_VERSION="0"', '-DFMT_HEADER_ONLY', '-DASIO_STANDALONE', '-DASIO_NO_DEPRECATED',
