@@ -8,6 +8,7 @@
 
 #include "api/import/import_rows.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/imports/export_stamp.hpp"
 #include "transfer/rows/range_set.hpp"
 
 namespace api {
@@ -40,7 +41,7 @@ bool is_excluded_from_leases(const ipam::StateMachine& state, const ipam::Networ
 const ipam::Reservation* pool_around(const transfer::Row& row, const ipam::StateMachine& state,
                                      const Caller& caller) {
   const auto* const part = std::get_if<transfer::ReservationRow>(&row.object);
-  if (part == nullptr || !part->revision.empty() ||
+  if (part == nullptr || ipam::parse_export_stamp(part->revision) ||
       !std::ranges::contains(part->tags, ipam::dhcp_pool_tag))
     return nullptr;
   const ipam::Vrf* const vrf = state.vrf(import_vrf_of(part->vrf));
