@@ -340,7 +340,9 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   print_target_note(io, *target, login, use);
   aim_hints(hints, *target, *arguments, environment);
   Client client(*target->connection, target->name, token->empty() ? target->token : *token);
-  if (target->login_use == LoginUse::none) client.set_local_token(target->token);
+  if (!target->data_dir.empty())
+    client.find_local_token_with(
+        [&] { return hooks.local_token_of(target->data_dir).value_or(""); });
   if (target->login_use == LoginUse::urls_and_credentials) client.set_url_source("your login");
   client.name_options_of(*arguments);
   if (arguments->has("stale")) client.read_stale();

@@ -46,12 +46,17 @@ TargetResult connect_in_context(const Hooks& hooks, const net::ClientTls& tls,
   return target_of(hooks, std::move(nodes), std::move(name));
 }
 
+void use_local_token(const Hooks& hooks, const std::string& data_dir, Target& target) {
+  target.data_dir = data_dir;
+  target.token = hooks.local_token_of(data_dir).value_or("");
+}
+
 // A server of this machine: it knows whoever can read its local token, and we know its certificate,
 // which need not name the loopback address.
 TargetResult client_of(const Hooks& hooks, net::ClientTls tls, const RunningServer& server) {
   tls.fingerprint = server.fingerprint;
   auto target = connect_to(hooks, tls, "server", server.url);
-  if (target) target->token = hooks.local_token_of(server.data_dir).value_or("");
+  if (target) use_local_token(hooks, server.data_dir, *target);
   return target;
 }
 
@@ -103,7 +108,7 @@ TargetResult standalone(const Hooks& hooks, const net::ClientTls& tls,
     Nodes nodes;
     nodes.push_back({data_dir, std::move(*embedded)});
     Target target = target_of(hooks, std::move(nodes), data_dir);
-    target.token = hooks.local_token_of(data_dir).value_or("");
+    use_local_token(hooks, data_dir, target);
     return target;
   }
   if (const auto running = hooks.server_of(data_dir)) return client_of(hooks, tls, *running);

@@ -24,6 +24,7 @@ struct Target {
   std::string reason = {};  // What chose this target, such as "--server".
   LoginUse login_use = LoginUse::none;
   std::string selector = {};  // The options that choose it again. A default target has none.
+  std::string data_dir = {};  // It is set if the target was found through its data directory.
 };
 
 // The command line goes before the environment, and within each a server before a file before a

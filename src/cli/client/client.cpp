@@ -230,8 +230,8 @@ base::Result<http::Response, CommandError> Client::exchange(
       request, take ? connection_.stream(request, wait, take) : connection_.perform(request));
   if (!response || (response->status >= 200 && response->status <= 299)) return response;
   const client::Problem problem = client::read_problem(*response);
-  if (problem.cause == "LOCAL_TOKEN_NEEDED" && !local_token_.empty() && token_ != local_token_) {
-    token_ = local_token_;
+  if (problem.cause == "LOCAL_TOKEN_NEEDED" && local_token_) {
+    token_ = std::exchange(local_token_, nullptr)();
     std::erase_if(request.headers, [](const http::Header& header) {
       return header.name == "Authorization" || header.name == "X-Ipam-Message";
     });

@@ -80,9 +80,9 @@ class Client {
   void name_options_of(const Arguments& arguments) { arguments_ = &arguments; }
   // Lets errors name the origin of the URL, if that is not --server.
   void set_url_source(std::string source) { url_source_ = std::move(source); }
-  // Takes the contents of local.token. If the user has given another token, this one is sent only
-  // to a server that requires no tokens and demands this one.
-  void set_local_token(std::string token) { local_token_ = std::move(token); }
+  // `read` returns the contents of local.token, or an empty string. The client calls it if a server
+  // without tokens demands that file, which it may have written since the command began.
+  void find_local_token_with(std::function<std::string()> read) { local_token_ = std::move(read); }
   // Adds consistency=stale to all later requests whose route accepts it.
   void read_stale() { is_stale_ = true; }
   // Adds this message to all later writes.
@@ -136,7 +136,7 @@ class Client {
   client::Connection& connection_;
   const std::string server_;
   std::string token_;
-  std::string local_token_;
+  std::function<std::string()> local_token_;
   const Arguments* arguments_ = nullptr;
   std::string url_source_ = "--server";
   std::string message_;

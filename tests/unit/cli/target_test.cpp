@@ -43,6 +43,19 @@ TEST_CASE("where a server holds the directory the command is its client") {
   CHECK(target_of(world, {"--db", "other"}) == "embedded other");
 }
 
+TEST_CASE("a server that demands its local token gets it once, in place of another token") {
+  World world;
+  world.servers["ipam-data"] = "http://127.0.0.1:8080";
+  world.local_tokens["ipam-data"] = "local";
+  world.repeats_last_answer = true;
+  world.answer(403, R"({"reason":"FORBIDDEN","detail":"no","cause":"LOCAL_TOKEN_NEEDED"})",
+               "application/problem+json");
+  CHECK(world.run({"token", "revoke", "ci", "--token", "mine"}) == 1);
+  REQUIRE(world.raw_requests.size() == 2);
+  CHECK(*world.raw_requests[0].header("Authorization") == "Bearer mine");
+  CHECK(*world.raw_requests[1].header("Authorization") == "Bearer local");
+}
+
 TEST_CASE("a server that holds the directory is sent its local token, where none is given") {
   World world;
   world.servers["ipam-data"] = "http://127.0.0.1:8080";
