@@ -54,7 +54,7 @@ def message_is_an_option_of_every_command_that_writes(env: Any) -> None:
         file.write('ip\n' + ''.join(f'10.0.{1 + i // 200}.{1 + i % 200}\n' for i in range(10_001)))
     with open(env.path('change.json'), 'w', encoding='ascii') as file:
         json.dump({'operations': [{'op': 'vrf.create', 'name': 'red'}]}, file)
-    client = start_server(env)[1]
+    client = start_server(env, '--auth', 'off')[1]
     commands = ['network add 10.0.0.0/16', 'allocate -c 10.0.0.0/16', 'release 10.0.0.1',
                 'transaction apply change.json', 'vlan add 7', 'undo {}', 'import hosts.csv',
                 'observation forget 10.0.0.0/16', 'token create ci --role viewer']

@@ -44,7 +44,7 @@ def unlike_the_document(document, operation, answer):
 @test(120)
 def random_requests_find_no_500(env):
     """Every answer is one that the document describes, with the fields that it names."""
-    _, client = start_server(env)
+    _, client = start_server(env, '--auth', 'off')
     document = client.get('/openapi.json').json()
     requests = Requests(document, env.seed)
     statuses = {}

@@ -106,7 +106,7 @@ def secured_data_is_withheld_from_early_clients_of_a_new_member(env):
         watch.request('GET', '/api/v1/watch?consistency=stale')
         events = watch.getresponse()
         check_equal(events.status, 200, 'status of the watch')
-        write.request('POST', '/api/v1/tokens', json.dumps(ADMIN),
+        write.request('POST', '/api/v1/vrfs', json.dumps({'name': 'early'}),
                       {'Content-Type': 'application/json'})
         read.request('GET', '/api/v1/networks?consistency=stale', None,
                      {'X-Ipam-Min-Revision': '1'})

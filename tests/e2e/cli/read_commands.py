@@ -45,7 +45,7 @@ def every_read_works_with_stale_and_advises_it_without_a_quorum(env):
     cluster = Cluster(env).form().start()
     survivor = cluster.follower()
     server = ['--server', f'http://127.0.0.1:{survivor.http_port}']
-    fill(env, *server)
+    fill(env, '--db', survivor.directory)
     survivor.get('/tokens')  # This waits until the node has applied every write.
     everyone = ','.join(f'http://127.0.0.1:{node.http_port}' for node in cluster.nodes)
     for node in cluster.nodes:

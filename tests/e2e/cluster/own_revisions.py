@@ -132,7 +132,7 @@ class Walk:
 
 @test()
 def own_revisions_are_returned_by_every_write_route(env):
-    _, client = start_server(env)
+    _, client = start_server(env, '--auth', 'off')
     walk = Walk(client.port)
     for method, pattern in write_routes(client):
         for path, body in walk.requests(method, pattern):

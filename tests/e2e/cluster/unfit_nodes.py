@@ -1,4 +1,5 @@
 """Tests how a node treats its clients while it is cut off, damaged or installing a snapshot."""
+import json
 import os
 import urllib.request
 
@@ -59,11 +60,12 @@ def unfit_node_finds_its_damage_and_leaves_the_backup_to_another(env):
 def unfit_node_keeps_tokens_and_grants_while_it_installs_a_snapshot(env):
     cluster = start_with_slow_syncs(env)
     leader, node = cluster.leader(), cluster.follower()
-    secret = leader.post('/tokens', {'name': 'monitor', 'role': 'admin'}).json()['secret']
+    secret = json.loads(env.ipam('token', 'create', 'monitor', '--role', 'admin', '--db',
+                                 leader.directory, '--output', 'json').stdout)['secret']
     leader.post('/vrfs', {'name': 'lab'})
     leader.post('/networks', {'cidr': '10.0.0.0/16', 'metadata': {'site': 'Oslo'}})
     for group, *scope in (['site', '--site', 'Oslo'], ['lab', '--vrf', 'lab']):
-        env.ipam('grant', 'add', group, '--role', 'editor', *scope, '--server', url_of(leader))
+        env.ipam('grant', 'add', group, '--role', 'editor', *scope, '--db', leader.directory)
     node.get('/grants')
     node.process.stop()
     operation = {'op': 'allocation.create', 'network_id': 'net-1', 'description': 'd' * 900}

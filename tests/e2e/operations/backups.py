@@ -104,6 +104,7 @@ def backup_and_restore_work_through_pipes(env):
 
 @test()
 def restore_skips_the_ids_and_revisions_of_lost_writes(env):
+    env.variables['IPAM_AUTH'] = 'off'  # The test creates tokens over HTTP.
     server, client = start_server(env)
     kept = create_one_of_each(client, 1)
     backup = ipam_json(env, 'backup', 'night.db')
@@ -168,6 +169,7 @@ def nodes_restored_from_one_backup_get_the_same_gap(env):
 
 @test()
 def forced_recovery_skips_the_ids_and_revisions_of_lost_writes(env):
+    env.variables['IPAM_AUTH'] = 'off'  # The test creates tokens over HTTP.
     cluster = Cluster(env).form().start()
     survivor, leader = cluster.follower(), cluster.leader()
     create_one_of_each(survivor, 1)

@@ -128,7 +128,7 @@ def api_examples(env):
     refused = []
     for number, command in enumerate(commands):
         server = env.start('server', ['./ipam', 'server', '--db', f'data{number}',
-                                      '--host', '127.0.0.1'])
+                                      '--host', '127.0.0.1', '--auth', 'off'])
         wait_healthy(8080, server)
         prepare(env)
         status = answered(env, command)

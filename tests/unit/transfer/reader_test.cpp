@@ -92,7 +92,8 @@ TEST_CASE("what a json must not be") {
   CHECK(errors_of(Format::json, "[1]") == "1: the row is not a JSON object\n");
   CHECK(
       errors_of(Format::json, "[{\"cidr\":\"10.0.0.0/8\"}").starts_with("0: the file ends inside"));
-  CHECK(errors_of(Format::json, "{\"x\":" + std::string(100, '[')).starts_with("1: invalid JSON"));
+  CHECK(errors_of(Format::json, "{\"x\":" + std::string(100, '['))
+            .starts_with("1: the JSON exceeds a limit"));
   CHECK(errors_of(Format::json, "{\"type\":\"host\"}") ==
         "1: an allocation needs an address in the column ip\n");
   CHECK(
