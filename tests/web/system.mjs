@@ -1,15 +1,15 @@
-// A server without tokens creates its first token, and refuses requests that are not local.
+// A server without tokens refuses to create one here, and refuses requests that are not local.
 import {api, flow} from './browser.mjs';
-import {checkEqual, dialog, enter, press, submit} from './steps.mjs';
+import {checkEqual, dialog, enter, press} from './steps.mjs';
 
-await flow('task: create a token', async (page) => {
+await flow('a new token is refused with the command that creates it', async (page) => {
   await page.getByText('Authentication is off').waitFor();
   await page.locator('#bar').getByText('No sign-in').waitFor();
   await press(page, 'New token');
   await enter(dialog(page), {Name: 'monitoring'});
   await press(dialog(page), 'Create');
-  await submit(page, 'Done');
-  checkEqual((await api('tokens')).map(({name, role}) => [name, role]), [['monitoring', 'viewer']]);
+  await dialog(page).getByText(/needs the file local.token.*ipam token create .* --db \//).waitFor();
+  checkEqual(await api('tokens'), []);
 }, {hash: '#/vrf/default/system'});
 
 await flow('a request that is not local shows why it was refused', async (page, noise) => {

@@ -159,7 +159,7 @@ export async function readWho() {
   fill(who, name || null);
   fill(openBadge, !name && 'No sign-in');
   openBadge.title = caller.role === 'admin' ?
-    'Authentication is off, so you need no token' :
+    'Authentication is off, so you have full access to the data and the cluster' :
     'Authentication is off, so you can edit. Only its own machine can administer this server';
   account.ariaLabel = `Account ${name}`.trim();
   who.title = caller.grants?.length > 0 ? 'The System screen lists your grants' :
