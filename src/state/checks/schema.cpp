@@ -10,6 +10,7 @@
 #include <span>
 #include <utility>
 
+#include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "state/checks/row_scan.hpp"
 #include "state/tables/rows.hpp"
@@ -69,6 +70,12 @@ std::vector<Table> list_tables(sqlite::Connection& connection) {
   return tables;
 }
 
+// Most migrations only add tables. Asking this first spares a new file the schemas of all formats.
+bool may_redefine_tables(const Migration& migration) {
+  const std::string sql = base::lower_case(migration.sql);
+  return sql.contains("alter") || sql.contains("drop");
+}
+
 }  // namespace
 
 std::string schema_text(sqlite::Connection& connection) {
@@ -80,8 +87,8 @@ std::string schema_text(sqlite::Connection& connection) {
   return text;
 }
 
-// Running the migrations takes milliseconds, and every migration, copy and verification needs the
-// result. It depends only on their SQL, so a process computes it once for each format.
+// Running the migrations takes milliseconds, and every copy and verification needs the result.
+// It depends only on their SQL, so a process computes it once for each format.
 Schema expected_schema(Migrations applied) {
   static std::mutex mutex;
   static std::map<std::string, Schema> known;
@@ -98,7 +105,7 @@ Schema expected_schema(Migrations applied) {
 void run_last_migration(sqlite::Connection& connection, Migrations migrations) {
   // A rewritten row gets a new checksum, which would hide earlier damage. Therefore every table
   // that the migration changes or drops is verified first.
-  if (!migrations.back().keeps_checksums) {
+  if (!migrations.back().keeps_checksums && may_redefine_tables(migrations.back())) {
     const std::vector<Table> after = expected_schema(migrations).tables;
     std::vector<Table> changed = expected_schema(migrations.first(migrations.size() - 1)).tables;
     std::erase_if(changed, [&](const Table& one) { return std::ranges::count(after, one) > 0; });
