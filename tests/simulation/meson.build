@@ -4,7 +4,7 @@ simulation_lib = static_library('simulation', 'cluster.cpp', 'disk.cpp', 'faults
   'scenario_expectations.cpp', 'scenario_steps.cpp', 'scenario_words.cpp', 'simulation.cpp',
   'trace.cpp', 'workload.cpp',
   dependencies: [busy, base], cpp_args: not_fuzzed)
-simulator = declare_dependency(link_with: simulation_lib, dependencies: base,
+simulator = declare_dependency(link_with: simulation_lib, dependencies: [base, allocator],
   include_directories: include_directories('.'))
 
 test('simulation', executable('test_simulation', 'simulation_test.cpp',

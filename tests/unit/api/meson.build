@@ -16,7 +16,7 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_te
   'write_routes_test.cpp',
   'dhcp_export_test.cpp', 'dhcp_settings_test.cpp', 'observations_test.cpp',
   'observation_search_test.cpp', 'expansion_test.cpp',
-  dependencies: [usual_api, unit, api_harness]), timeout: 120, priority: 1)
+  dependencies: [quick_api, unit, api_harness]), timeout: 120, priority: 1)
 
 # These tests use NetBox's routes as well.
 test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_test.cpp',
@@ -25,7 +25,7 @@ test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_
   'named_vlans_test.cpp', 'derived_values_test.cpp', 'outdated_rows_test.cpp',
   'tables_test.cpp', 'filter_table_test.cpp', 'field_filters_test.cpp', 'text_index_test.cpp',
   'change_times_test.cpp', 'protections_test.cpp', 'evidence_test.cpp', 'vacated_test.cpp',
-  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120, priority: 1)
+  dependencies: [quick_api, unit, api_harness, netbox]), timeout: 120, priority: 1)
 
 test('step_work', executable('test_step_work', 'step_work_test.cpp',
-  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120)
+  dependencies: [quick_api, unit, api_harness, netbox]), timeout: 120)

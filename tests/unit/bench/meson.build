@@ -3,4 +3,4 @@ test('bench', executable('test_bench', 'load_test.cpp',
   '../../../tools/bench/workloads.cpp', '../../../tools/bench/pgbench_log.cpp',
   '../../../tools/bench/random_keys.cpp',
   include_directories: include_directories('../../../tools'),
-  dependencies: [usual, unit, http, asio, fmt]))
+  dependencies: [quick, unit, http, asio, fmt]))

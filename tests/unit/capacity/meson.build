@@ -1,3 +1,3 @@
 test('capacity', executable('test_capacity', 'capacity_test.cpp', 'fullest_test.cpp',
   'usage_index_test.cpp',
-  dependencies: [usual_api, unit, api_harness, netbox, state]), timeout: 120)
+  dependencies: [quick_api, unit, api_harness, netbox, state]), timeout: 120)

@@ -6,4 +6,4 @@ test('cli', executable('test_cli', 'arguments_test.cpp', 'backup_test.cpp', 'com
   'vlan_commands_test.cpp',
   'where_option_test.cpp',
   'import_includes_test.cpp', 'retries_test.cpp', 'long_list_test.cpp', 'login_test.cpp',
-  dependencies: [usual, unit, cli, http, net, threads]))
+  dependencies: [quick, unit, cli, http, net, threads]))

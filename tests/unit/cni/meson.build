@@ -1,2 +1,2 @@
 test('cni', executable('test_cni', 'call_test.cpp', 'plan_client_test.cpp',
-  dependencies: [usual, unit, cni]))
+  dependencies: [quick, unit, cni]))

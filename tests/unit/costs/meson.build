@@ -3,4 +3,4 @@ test('costs', executable('test_costs', 'decision_costs_test.cpp', 'netbox_pages_
   'screen_costs_test.cpp',
   'past_hosts_test.cpp',
   'history_formats_test.cpp',
-  dependencies: [usual_api, unit, api_harness, netbox, state]), timeout: 120)
+  dependencies: [quick_api, unit, api_harness, netbox, state]), timeout: 120)

@@ -4,4 +4,4 @@ test('grants', executable('test_grants', 'grant_failures_test.cpp', 'grant_route
   'request_intent_test.cpp', 'copy_rules_test.cpp', 'copied_plans_test.cpp',
   'team_boundaries_test.cpp', 'team_names_test.cpp', 'write_permissions_test.cpp',
   'new_secrets_test.cpp',
-  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120, priority: 1)
+  dependencies: [quick_api, unit, api_harness, netbox]), timeout: 120, priority: 1)

@@ -1,2 +1,2 @@
 test('history', executable('test_history', 'history_feed_test.cpp', 'write_message_test.cpp',
-  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120)
+  dependencies: [quick_api, unit, api_harness, netbox]), timeout: 120)

@@ -1,1 +1,1 @@
-test('ldap', executable('test_ldap', 'accounts_test.cpp', dependencies: [usual, unit, ldap]))
+test('ldap', executable('test_ldap', 'accounts_test.cpp', dependencies: [quick, unit, ldap]))

@@ -1,2 +1,2 @@
 test('metrics', executable('test_metrics', 'text_format_test.cpp',
-  dependencies: [usual, unit, metrics]))
+  dependencies: [quick, unit, metrics]))

@@ -1,3 +1,3 @@
 test('raft core', executable('test_raft_core', 'configuration_test.cpp', 'core_test.cpp', 'log_test.cpp',
   'members_test.cpp', 'membership_test.cpp', 'progress_test.cpp', 'read_index_test.cpp',
-  dependencies: [usual, unit, raft_core]))
+  dependencies: [quick, unit, raft_core]))

@@ -3,4 +3,4 @@ test('raft node', executable('test_raft_node', 'commit_watch_test.cpp', 'driver_
   'histories_test.cpp', 'member_clocks_test.cpp', 'node_test.cpp', 'replicated_clock_test.cpp',
   'slow_link_test.cpp', 'snapshot_transfer_test.cpp', 'storage_watch_test.cpp', 'time_test.cpp',
   'history_pairs_test.cpp', 'reverted_memory_test.cpp', 'log_bytes_test.cpp',
-  dependencies: [usual, unit, raft_node]))
+  dependencies: [quick, unit, raft_node]))

@@ -7,4 +7,4 @@ test('server', executable('test_server', 'backup_performer_test.cpp', 'cluster_c
   'oidc_settings_test.cpp', 'provider_calls_test.cpp', 'invitation_test.cpp',
   'store_waits_test.cpp', 'unmade_database_test.cpp', 'cluster_judge_test.cpp',
   'directory_round_test.cpp',
-  dependencies: [usual_api, unit, api_harness, app]), timeout: 120)
+  dependencies: [quick_api, unit, api_harness, app]), timeout: 120)

@@ -4,4 +4,4 @@ test('state', executable('test_state', 'backup_test.cpp', 'cover_key_test.cpp', 
   'verification_test.cpp', 'versions_test.cpp', 'object_versions_test.cpp',
   'observation_rows_test.cpp',
   'key_rows_test.cpp', 'audit_tables_test.cpp', 'clock_jumps_test.cpp',
-  dependencies: [usual_api, unit, state]), timeout: 300, priority: 1)
+  dependencies: [quick_api, unit, state]), timeout: 300, priority: 1)

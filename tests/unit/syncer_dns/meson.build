@@ -1,3 +1,3 @@
 test('syncer_dns', executable('test_syncer_dns', 'convergence_test.cpp', 'decision_test.cpp',
   'ownership_test.cpp', 'parser_test.cpp', 'response_test.cpp', 'active_directory_test.cpp',
-  dependencies: [usual, unit, syncer_dns]))
+  dependencies: [quick, unit, syncer_dns]))

@@ -14,4 +14,4 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'field_cells_test.cpp',
   'secret_headings_test.cpp',
   'headings_test.cpp',
-  dependencies: [usual, unit, transfer]))
+  dependencies: [quick, unit, transfer]))
