@@ -1,6 +1,6 @@
 // Decides whether a long random test runs in full or only for a tenth of its rounds. It runs a
 // tenth under a sanitizer, which is ten times slower and checks only memory and thread use. It also
-// runs a tenth if IPAM_TEST_SHORT is set, as scripts/test.sh does without options.
+// runs a tenth if IPAM_TEST_SHORT is set, as scripts/test.sh does by default and with --ci.
 #pragma once
 
 #include <cstdlib>

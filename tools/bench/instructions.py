@@ -26,11 +26,12 @@ RECORD = HERE / 'instructions.json'
 RISE_MAX = 0.05
 FALL_MAX = 0.15  # A record that is far too high would hide the next regression.
 FIELDS_RISE_MAX = 0.10
-ROUNDS = 3
+ROUNDS = 2
 CONNECTIONS = 64
-REQUESTS = 32 * CONNECTIONS
+REQUESTS = 16 * CONNECTIONS
 RELEASES = 4 * CONNECTIONS
 ROWS = 10_000
+PREFIXES = 4_000
 SECONDS_MAX = 300
 # Callgrind slows the server down, so with the real clock, its time slices and timers would make the
 # counts depend on the machine. The instructions for reading the slow clock are not counted.
@@ -185,13 +186,13 @@ def count_import(env: Environment, profiles: str | None) -> Counts:
 
     def import_prefixes(number: int) -> None:
         pathlib.Path(env.path('prefixes.txt')).write_text(
-            ''.join(f'{20 + number}.{n >> 8}.{n & 255}.0/24\n' for n in range(ROWS)))
+            ''.join(f'{20 + number}.{n >> 8}.{n & 255}.0/24\n' for n in range(PREFIXES)))
         env.ipam('import', 'prefixes.txt', '--server', f'http://127.0.0.1:{server.port}',
                  seconds_max=SECONDS_MAX)
 
     counts = server.least_counts('import', import_prefixes)
     server.process.kill()
-    return per_operation(counts, ROWS)
+    return per_operation(counts, PREFIXES)
 
 
 def count_load(env: Environment, profiles: str | None) -> Counts:

@@ -181,11 +181,12 @@ def under_attack(env, victims, attackers):
 
     def needs_more_pairs():
         """A slow server, such as a sanitized one, takes fewer connections in each pair."""
-        return median() < wanted() or not is_large_enough(env, flood)
+        return env.timed and median() < wanted() or not is_large_enough(env, flood)
 
-    pairs_min, flood = 12 if env.full else 3, 0
+    # Only --timed enforces the throughput, so other runs end when the flood is large enough.
+    pairs_min, flood = 12 if env.full else 3 if env.timed else 1, 0
     victims.per_second(1)
-    while len(pairs) < pairs_min or needs_more_pairs() and len(pairs) < 3 * pairs_min:
+    while len(pairs) < pairs_min or needs_more_pairs() and len(pairs) < 3 * max(pairs_min, 3):
         quiet = victims.per_second(WINDOW_SECONDS)
         attackers.say('on')
         victims.per_second(2)  # each slow reader is sent what fits into the buffers between

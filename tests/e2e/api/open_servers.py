@@ -97,15 +97,20 @@ def server_without_tokens_serves_only_whom_it_should(env):
     wait_until('nginx listens', lambda: env.run(
         ['curl', '-s', f'http://{address(2)}/'], expect=None).returncode == 0)
 
-    def send(client, path, body=None):
+    def send(client, *requests):
+        """One curl sends each path with its body, if any. Returns the status codes."""
         machine, host, header, _ = client
-        done = env.run([*(other.inside() if machine == 'other' else []), 'curl', '-sg', '-w',
-                        '%{http_code}', *(['-H', header] if header else []),
-                        *(['--json', json.dumps(body)] if body else []),
-                        f'http://{host}:{80 if machine == "nginx" else port}{path}'])
-        if done.stdout.endswith('403'):
-            check(re.search('--auth required|local.token', done.stdout), done.stdout)
-        return int(done.stdout[-3:])
+        options = [['--next', '-sg', '-w', '\x1f%{http_code}\x1e',
+                    *(['-H', header] if header else []),
+                    *(['--json', json.dumps(body)] if body else []),
+                    f'http://{host}:{80 if machine == "nginx" else port}{path}']
+                   for path, body in requests]
+        done = env.run([*(other.inside() if machine == 'other' else []), 'curl',
+                        *list(itertools.chain(*options))[1:]])
+        answers = [answer.split('\x1f') for answer in done.stdout.split('\x1e')[:-1]]
+        for text, status in answers:
+            check(status != '403' or re.search('--auth required|local.token', text), text)
+        return [int(status) for _, status in answers]
 
     for name, (node, options, for_strangers) in SETTINGS.items():
         directory = env.path(f'data-{next(numbers)}')
@@ -120,15 +125,14 @@ def server_without_tokens_serves_only_whom_it_should(env):
             allowed, number = ALL if client[3] else for_strangers, next(numbers)
             read, write = (403, 403) if allowed == NOTHING else (200, 201)
             lasting = 201 if for_strangers == ALL else 403
-            check_equal(send(client, '/api/v1/tokens'), 200 if allowed == ALL else 403,
-                        f'{name}: {client}')
-            check_equal([send(client, '/api/v1/networks'), send(client, '/api/ipam/prefixes/'),
-                         send(client, '/api/v1/vrfs', {'name': f'v{number}'}),
-                         send(client, '/api/v1/tokens', {'name': f't{number}', 'role': 'admin'}),
-                         send(client, '/api/v1/grants', {'group': f'g{number}', 'role': 'admin'}),
-                         *(send(client, path) for path in PUBLIC)],
-                        [read, read, write, lasting, lasting, *(200 for _ in PUBLIC)],
-                        f'{name}: {client}')
+            check_equal(send(client, ('/api/v1/tokens', None), ('/api/v1/networks', None),
+                             ('/api/ipam/prefixes/', None),
+                             ('/api/v1/vrfs', {'name': f'v{number}'}),
+                             ('/api/v1/tokens', {'name': f't{number}', 'role': 'admin'}),
+                             ('/api/v1/grants', {'group': f'g{number}', 'role': 'admin'}),
+                             *((path, None) for path in PUBLIC)),
+                        [200 if allowed == ALL else 403, read, read, write, lasting, lasting,
+                         *(200 for _ in PUBLIC)], f'{name}: {client}')
         check_equal(server.stop(), 0, 'exit code')
         check_equal('this server is open' in server.log(), for_strangers != NOTHING,
                     f'{name}: the warning at startup')

@@ -55,6 +55,15 @@ SHORT = (
     'smuggled_requests_are_not_answered', 'clients_disconnect_in_the_middle_of_requests',
     'runner_keeps_tests_apart_and_passes_over_none')
 
+# Each of these tests runs only with --all, because the quicker tests beside it cover its behavior.
+LONG = {
+    'netbox_playbook_creates_a_site_once_in_strict_mode': (
+        'netbox_playbook_creates_a_site_once',
+        'netbox_pynetbox_creates_a_site_once_in_strict_mode'),
+    'netbox_playbook_changes_nothing_the_second_time_in_strict_mode': (
+        'netbox_playbook_changes_nothing_the_second_time', 'netbox_serves_pynetbox_in_strict_mode'),
+}
+
 # These tests of CI cannot run under AddressSanitizer, for the given reasons.
 NOT_SANITIZED = {
     'nothing_is_left_of_a_wait_for_a_revision_that_never_comes':
@@ -97,15 +106,17 @@ def is_seeded(test: Test) -> bool:
     return uses(test, 'seed') or 'env.seed' in inspect.getsource(module)
 
 
-def runs_in_ci(test: Test) -> bool:
-    return test.alone or SELECTIONS['ci'](test)
+def is_ordinary(test: Test) -> bool:
+    return any(SELECTIONS[name](test) for name in ('ci', 'alone', 'long'))
 
 
 SELECTIONS: dict[str, Callable[[Test], bool]] = {
-    # Together, the first eight selections contain every test.
+    # Together, the first nine selections contain every test.
     'ci': lambda test: not any(SELECTIONS[name](test) for name in (
-        'alone', 'released', 'benchmarks', 'compiling', 'active-directory', 'year', 'soak')),
+        'alone', 'long', 'released', 'benchmarks', 'compiling', 'active-directory', 'year',
+        'soak')),
     'alone': lambda test: test.alone,
+    'long': lambda test: test.name in LONG,
     'released': lambda test: uses(test, 'released_program'),
     'benchmarks': lambda test: uses(test, 'BENCH'),
     'compiling': lambda test: test.name == 'counter_is_a_project_of_its_own',
@@ -113,16 +124,20 @@ SELECTIONS: dict[str, Callable[[Test], bool]] = {
     'active-directory': lambda test: uses(test, 'DomainController') and not uses(test, 'Soak'),
     'soak': lambda test: uses(test, 'Soak'),
     'short': lambda test: test.name in SHORT,
-    'sanitized': lambda test: runs_in_ci(test) and test.name not in NOT_SANITIZED,
+    'sanitized': lambda test: is_ordinary(test) and test.name not in NOT_SANITIZED,
     'package': lambda test: test.name in (*SHORT, 'debian_package', 'binary_needs_only_glibc_2_34',
                                           'crash_of_a_packaged_server_yields_a_backtrace'),
-    'seeded': lambda test: is_seeded(test) and runs_in_ci(test),
+    'seeded': lambda test: is_seeded(test) and is_ordinary(test),
     'timed': lambda test: uses(test, 'check_time'),
     'sized': lambda test: uses(test, 'full') and not SELECTIONS['released'](test),
 }
 
 
 def select(tests: list[Test], selection: str) -> list[Test]:
-    if unknown := {*SHORT, *NOT_SANITIZED} - {test.name for test in tests}:
+    if unknown := {*SHORT, *LONG, *NOT_SANITIZED} - {test.name for test in tests}:
         raise LookupError(f'selections.py names tests that do not exist: {sorted(unknown)}')
+    covering = {name for names in LONG.values() for name in names}
+    if missing := covering - {test.name for test in tests
+                              if test.name in covering and SELECTIONS['ci'](test)}:
+        raise LookupError(f'LONG relies on tests that CI does not run: {sorted(missing)}')
     return list(filter(SELECTIONS[selection], tests))

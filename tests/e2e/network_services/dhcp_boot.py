@@ -72,10 +72,14 @@ def declarations(wanted: Collection[int]) -> str:
 
 
 def boot_all(site: Site) -> dict[int, Lease]:
-    """Returns the lease of each host. The hosts with odd numbers are in the class."""
+    """Returns the leases of the first two hosts and the last one of each block, or with --full of
+    all hosts. The hosts with odd numbers are in the class."""
+    chosen = NUMBERS if site.env.full else sorted(
+        {number for _, _, numbers, *_ in BLOCKS for number in (*numbers[:2], numbers[-1])})
+
     def boot(client: int) -> dict[int, Lease]:
         leases = {}
-        for number in NUMBERS[client::CLIENT_COUNT]:
+        for number in chosen[client::CLIENT_COUNT]:
             site.ip(f'-n boot{client} link set eth0 address {mac(number)}')
             command = f'{DHCP_CLIENT} -q -V {"efi" if number % 2 else "bios"}'
             lines = site.env.run(on(f'boot{client}', command)).stdout.splitlines()

@@ -113,7 +113,7 @@ def a_snapshot_needs_little_more_memory_than_a_start(env):
     cluster.wait_healthy()
     leader, away = cluster.leader(), cluster.follower()
     network = leader.post('/networks', {'cidr': '10.9.0.0/16'}).json()['id']
-    for batch in range(28):
+    for batch in range(28 if env.full else 18):
         operation = {'op': 'allocation.create', 'network_id': network,
                      'comments': f'{batch}' + 'x' * 15000}
         leader.post('/transactions', {'operations': [operation] * 300}, expect=200)

@@ -479,7 +479,7 @@ class Random(unittest.TestCase):
         return partition, linearizability.search(partition.calls, model.EMPTY)
 
     def test_histories_of_a_server_that_works_are_accepted(self):
-        for seed in range(300):
+        for seed in range(30 if os.environ.get('IPAM_TEST_SHORT') else 300):
             recorded = random_history(random.Random(seed), 120)
             report = recorded.report()
             self.assertEqual(report.violations, [], f'seed {seed}')

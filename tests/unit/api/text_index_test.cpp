@@ -10,6 +10,7 @@
 #include "api/query/search_terms.hpp"
 #include "base/unicode.hpp"
 #include "both_apis.hpp"
+#include "tests/unit/rounds.hpp"
 
 using namespace api_test;
 
@@ -250,13 +251,14 @@ TEST_CASE("text index: lists and searches agree with a plain scan while hosts ch
   for_each_seed(1, [](std::uint64_t seed) {
     SearchedPlan plan(seed);
     REQUIRE(plan.world().state.allocation_count() > 2200);
-    for (int round = 1; round <= 45; ++round) {
+    const int rounds = unit::is_short ? 12 : 45;
+    for (int round = 1; round <= rounds; ++round) {
       for (int i = 0; i < 4; ++i) plan.check_filter();
       plan.check_search();
       if (round % 3 == 0) plan.check_mentions();
       if (round % 3 == 1) plan.check_netbox();
       for (int i = 0; i < 40; ++i) plan.change();
-      if (round == 30 || round == 38) plan.restore();
+      if (round == rounds * 2 / 3 || round == rounds * 5 / 6 + 1) plan.restore();
     }
   });
 }

@@ -93,6 +93,26 @@ void run_mixed(Report& report, std::uint64_t seed) {
   });
 }
 
+// The search can take a minute, so it begins with the seeds that it reported last time. A new
+// operation changes their meaning, and the test then reports the new ones.
+void check_pairs_find(ipam::CommandVersion version, const std::set<std::string>& wanted,
+                      const std::vector<std::uint64_t>& known_seeds) {
+  Sequences pairs(2, version);
+  const auto found_count = [&] {
+    return std::ranges::count_if(
+        wanted, [&](const std::string& rule) { return pairs.report.rules.contains(rule); });
+  };
+  for (const std::uint64_t seed : known_seeds) pairs.run(seed);
+  for (std::uint64_t seed = 1; seed <= pairs.seed_count(); ++seed) {
+    const auto before = found_count();
+    if (before == std::ssize(wanted)) break;
+    pairs.run(seed);
+    if (found_count() > before) MESSAGE("add ", seed, " to the known seeds");
+  }
+  CHECK_MESSAGE(found_count() == std::ssize(wanted),
+                fmt::format("found: {}", fmt::join(pairs.report.rules, ", ")));
+}
+
 }  // namespace
 
 TEST_CASE("pairs of operations free only what they declare") {
@@ -145,23 +165,16 @@ TEST_CASE("an export may bring back the hosts that a restore lost") {
 
 // Command version 4 keeps these faults, so that old Raft logs replay unchanged.
 TEST_CASE("the pairs find the faults of command version 4") {
-  const std::set<std::string> wanted = {"gateway freed", "quarantine period shortened",
-                                        "observation forgotten", "lease shortened"};
-  Sequences pairs(2, 4);
-  const auto has_found_all = [&] { return std::ranges::includes(pairs.report.rules, wanted); };
-  for (std::uint64_t seed = 1; seed <= pairs.seed_count() && !has_found_all(); ++seed)
-    pairs.run(seed);
-  CHECK_MESSAGE(has_found_all(), fmt::format("found: {}", fmt::join(pairs.report.rules, ", ")));
+  check_pairs_find(
+      4,
+      {"gateway freed", "quarantine period shortened", "observation forgotten", "lease shortened"},
+      {2, 9, 882});
 }
 
 // Command version 12 vacates nothing, so it stands for a server without that function.
 TEST_CASE("the pairs find the addresses that command version 12 does not vacate") {
-  const std::set<std::string> wanted = {"former gateway not vacated",
-                                        "former pool address not vacated",
-                                        "moved host's address not vacated"};
-  Sequences pairs(2, 12);
-  const auto has_found_all = [&] { return std::ranges::includes(pairs.report.rules, wanted); };
-  for (std::uint64_t seed = 1; seed <= pairs.seed_count() && !has_found_all(); ++seed)
-    pairs.run(seed);
-  CHECK_MESSAGE(has_found_all(), fmt::format("found: {}", fmt::join(pairs.report.rules, ", ")));
+  check_pairs_find(12,
+                   {"former gateway not vacated", "former pool address not vacated",
+                    "moved host's address not vacated"},
+                   {1});
 }
