@@ -25,8 +25,13 @@ let flowCount = 0;
 /** Holds the run of a flow for the code that the flow calls. `secret` is a limited user's token. */
 const runs = new AsyncLocalStorage();
 
-/** Whether the calling flow is being repeated by a user who is limited to one VRF. */
-export const isLimited = () => Boolean(runs.getStore()?.secret);
+/** Whether the calling flow is being repeated by a user who is limited to one VRF. A flow that asks
+ * is always repeated. */
+export function isLimited() {
+  const run = runs.getStore();
+  run.dependsOnUser = true;
+  return Boolean(run.secret);
+}
 
 // A flow can also write without the browser.
 const plainFetch = fetch;
@@ -71,6 +76,10 @@ export function spawnNode({command: [program, ...options], variables, log}) {
   closeSync(output);
   return child;
 }
+
+/** Returns every third case, beginning at `first`, or with --full all of them. */
+export const sampleOf = (cases, first = 0) =>
+  cases.filter((_, i) => servers.isFull || i % 3 === first % 3);
 
 export function check(condition, text) {
   if (!condition) throw new Error(text);
@@ -158,9 +167,19 @@ export async function signInBy(name) {
   sharedPages.clear();
 }
 
+/** Returns the route of a request and the names of its parameters, without any values. */
+function kindOfRead(address) {
+  const {pathname, searchParams} = new URL(address);
+  const route = pathname.replace(/^.*\/api\/v1/, '').replace(/[^/]*[\d:][^/]*/g, '*');
+  return `${route}?${[...new Set(searchParams.keys())].sort()}`;
+}
+
 /** Records what the pages of a browser context do. Returns a function that ends the recording. */
 function record(context, run) {
-  const onRequest = (request) => (run.hasWritten ||= request.method() !== 'GET');
+  const onRequest = (request) => {
+    run.hasWritten ||= request.method() !== 'GET';
+    if (request.url().includes('/api/v1/')) run.reads.add(kindOfRead(request.url()));
+  };
   const onResponse = (response) => {
     const path = response.url().replace(/^.*\/api\/v1|\?.*/g, '');
     if (response.status() >= 400 && response.status() < 500)
@@ -208,6 +227,8 @@ async function attempt(name, act, run, {hash = '', start = url, isAlone = false,
 
 /** The promise of a token for each server and VRF. */
 const limitedTokens = new Map();
+/** The kinds of reads of the flows that a limited user has repeated. */
+const repeatedReads = new Set();
 
 /**
  * Repeats a flow as a user who is limited to the flow's VRF. The server may refuse only what it
@@ -217,6 +238,8 @@ async function repeatLimited(name, act, first, options) {
   if (!way.token)
     return recordFailure(name, new Error('The flow only reads, so a limited user must run it ' +
       'too. Put its part on a server with tokens, or give the reason in `notLimited`.'));
+  if (!servers.isFull && !first.dependsOnUser && first.reads.isSubsetOf(repeatedReads)) return;
+  for (const read of first.reads) repeatedReads.add(read);
   const vrf = /#\/vrf\/([^/? ]+)/.exec(`${options.hash ?? ''} ${first.lastUrl}`)?.[1] ?? 'default';
   const key = `${way.api} ${vrf}`;
   if (!limitedTokens.has(key))
@@ -226,13 +249,13 @@ async function repeatLimited(name, act, first, options) {
   const usual = way;
   if (way.user) ({url} = way = servers.ways.token);
   await attempt(`${name}, limited to one VRF`, act,
-      {secret, refusals: new Set(), allowedRefusals: first.refusals}, options);
+      {secret, reads: new Set(), refusals: new Set(), allowedRefusals: first.refusals}, options);
   ({url} = way = usual);
 }
 
 /**
  * Runs a flow. If it only reads and does not choose its own user with `storageState`, a user who is
- * limited to one VRF then repeats it.
+ * limited to one VRF then repeats it, unless such a user has already sent all its kinds of reads.
  * @param {string} name
  * @param {(page: import('playwright-core').Page, noise: string[]) => Promise<void>} act
  * @param {{hash?: string, start?: string, isAlone?: boolean, waitUntil?: string,
@@ -244,7 +267,8 @@ async function repeatLimited(name, act, first, options) {
 export async function flow(name, act, {allowsRefusals = true, notLimited, ...options} = {}) {
   if (!name.includes(servers.flow ?? '')) return;
   ++flowCount;
-  const run = {secret: '', refusals: new Set(), allowedRefusals: allowsRefusals ? null : new Set()};
+  const run = {secret: '', reads: new Set(), refusals: new Set(),
+    allowedRefusals: allowsRefusals ? null : new Set()};
   const isGood = await attempt(name, act, run, options);
   if (isGood && servers.repeatsLimited && !run.hasWritten && !options.storageState && !notLimited)
     await repeatLimited(name, act, run, options);

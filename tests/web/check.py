@@ -206,6 +206,9 @@ def create_parser():
     parser.add_argument('--sign-in', choices=('none', 'token', 'proxy'),
                         help='authentication method for all parts (default: set by each part)')
     parser.add_argument('--no-lint', action='store_true', help='skip TypeScript and ESLint')
+    parser.add_argument('--full', action='store_true',
+                        help='try every case of long tables, and let a limited user repeat every '
+                             'flow that only reads')
     parser.add_argument('--timed', action='store_true',
                         help='also check time limits, which needs an idle machine')
     parser.add_argument('--delay', type=int, default=0, metavar='MS',
@@ -247,6 +250,7 @@ def main():
         servers = {'ways': start_servers(run, parts),
                    'parts': parts, 'sources': os.path.join(ROOT, 'web'),
                    'repeatsLimited': arguments.sign_in != 'none',
+                   'isFull': arguments.full,
                    'isTimed': arguments.timed, 'delayMs': arguments.delay,
                    'picture': os.path.join(ROOT, 'docs/page.png'),
                    'overviewPicture': os.path.join(ROOT, 'docs/overview.png'),

@@ -1,7 +1,7 @@
 // Custom fields in forms, tables, the address panel and the System screen. The values come from the
 // table that the tests of the API and the CLI also use.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, heading, live, servers, until} from './browser.mjs';
+import {api, check, flow, heading, live, sampleOf, servers, until} from './browser.mjs';
 import {checkAccessible, checkEqual, checkFitsPhone, dialog, enter, exported, listedIn, pane, pick,
   press, submit, untilEqual} from './steps.mjs';
 
@@ -81,7 +81,7 @@ await flow('a table marks the values that the server finds invalid, and sorts by
 await flow('a form stores or refuses each value of the table', async (page, noise) => {
   const {id} = await api('vlans', {vid: 8});
   await goTo(page, `vlans/${id}`);
-  for (const {key, given, stored} of table.values) {
+  for (const {key, given, stored} of sampleOf(table.values)) {
     if (await dialog(page).count() === 0) {
       await api(`vlans/${id}`, {metadata: {[key]: null}}, 'PATCH');
       await press(page.getByRole('complementary'), 'Edit');

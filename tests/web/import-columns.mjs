@@ -1,6 +1,6 @@
 // The menus of an import's columns, and what its preview says before anything is stored.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, servers as options} from './browser.mjs';
+import {api, check, flow, sampleOf, servers as options} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, discard, press, submit, untilEqual,
   upload} from './steps.mjs';
 
@@ -62,8 +62,8 @@ await flow('a choice in any menu changes no other column', async (page) => {
     checkEqual(Object.keys(before), table.split('\n')[0].split(','));
     const fields = new Set(['ip', 'cidr', 'ignore',
       ...Object.values(before).filter((one) => !/^metadata\.(?!site)/.test(one))]);
-    for (const header of Object.keys(before))
-      for (const field of [...fields].filter((one) => one !== before[header])) {
+    for (const [i, header] of Object.keys(before).entries())
+      for (const field of sampleOf([...fields], i).filter((one) => one !== before[header])) {
         await choose(page, header, field);
         const after = await fieldsOf(page);
         const leaving = ['ip', 'ignore'].includes(field) ? undefined :

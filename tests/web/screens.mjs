@@ -2,7 +2,7 @@
 // finds no accessibility problem, nothing is wider than a phone, and the files stay within their
 // size limits.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, newPage, servers, until, url} from './browser.mjs';
+import {api, check, flow, isLimited, newPage, servers, until, url} from './browser.mjs';
 import {checkFitsPhone, violationsIn} from './steps.mjs';
 
 const filesMax = 30;
@@ -62,7 +62,8 @@ async function look(page, name, [path, sign]) {
   await until(`${name} shows the text as it is`, () => page.getByText(evil).count());
   check(!(await page.title()).includes('evil'), `${name}: a text became markup`);
   // The top bar and the network list are the same on all screens, so axe checks them on only two.
-  await runAxe(page, name, name === 'start' || name === 'network' ? 'body' : '#network, aside');
+  if (!isLimited() || servers.isFull)
+    await runAxe(page, name, name === 'start' || name === 'network' ? 'body' : '#network, aside');
   await checkFitsPhone(page).catch(({message}) => check(false, `width of ${name}: ${message}`));
 }
 
