@@ -41,11 +41,16 @@ def sanitized_build(name: str, arguments: str) -> Check:
                  in_background=True)
 
 
+def web_ui(name: str, options: str, build: Check) -> Check:
+    """The browser and Node.js need more than one core, and their flows have deadlines."""
+    return Check(name, f'python3 tests/web/check.py {options}'.rstrip(), (SET_UP, build),
+                 cores=CORES, seconds_max=100 * 60)
+
+
 def client_checks(prefix: str, folder: str, build: Check) -> list[Check]:
     """These checks use the server through a browser or through libraries from npm."""
     return [Check(prefix + name, f'python3 tests/{script} {folder}/{BINARY}', (SET_UP, build))
-            for name, script in (('web UI', 'web/check.py --binary'),
-                                 ('openapi validator', 'openapi/validate.py'),
+            for name, script in (('openapi validator', 'openapi/validate.py'),
                                  ('generated clients', 'openapi/clients.py'),
                                  ('webhook receiver', 'notifications/kills.py'),
                                  ('single sign-on', 'web/single_sign_on.py --binary'),
@@ -112,9 +117,10 @@ MAIN_UNIT_TESTS = {
 }
 
 SET_UP = Check('set-up', 'scripts/setup.sh ci', cores=0)
-BUILD = build('build', 'build all')
+SERVER_BUILD = build('build the server', f'build {BINARY} && scripts/build.sh')
+# The tests of the server leave some processor time idle, in which the other tests are compiled.
+BUILD = Check('build', 'scripts/build.sh build all', (SERVER_BUILD,), in_background=True)
 SHORT_BUILD = build('build the tests', f'build {BINARY} {" ".join(MAIN_UNIT_TESTS.values())}')
-SERVER_BUILD = build('build the server', '')
 BENCH_BUILD = build('build the benchmarks', f'build {BINARY} tools/bench')
 HASH_BUILD = build('build trace_hash', 'build tools/trace_hash')
 OPTIMIZED_BUILD = build('build optimized', '--optimized build-optimized')
@@ -138,10 +144,10 @@ def recording(name: str) -> str:
     return f': >{LOGS}/{name}.record && IPAM_TEST_RECORD=$PWD/{LOGS}/{name}.record'
 
 
-UNIT = unit_tests('unit', 'build', BUILD, recording('unit'))
-END_TO_END = end_to_end('e2e', '--selection ci', SET_UP, BUILD, variables=recording('e2e'))
-ALONE = end_to_end('e2e alone', '--selection alone', SET_UP, BUILD, variables=recording('alone'),
-                   is_alone=True)
+UNIT = unit_tests('unit', 'build', BUILD, f'{recording("unit")} IPAM_TEST_SHORT=1')
+END_TO_END = end_to_end('e2e', '--selection ci', SET_UP, SERVER_BUILD, variables=recording('e2e'))
+ALONE = end_to_end('e2e alone', '--selection alone', SET_UP, SERVER_BUILD,
+                   variables=recording('alone'), is_alone=True)
 
 CI = [
     Check('style', 'python3 tests/style/test_style.py', cores=0),
@@ -156,16 +162,17 @@ CI = [
     Check('planting of mutants', 'python3 tests/mutants/test_plant.py', cores=0),
     Check('format', 'python3 tests/style/test_format.py', (SET_UP,), cores=0),
     Check('script linters', 'python3 tests/style/lint.py --scripts', (SET_UP,), cores=0),
-    BUILD,
     SERVER_BUILD,
-    UNIT,
+    BUILD,
     END_TO_END,
-    *client_checks('', 'build', BUILD),
-    Check('browser failures', 'python3 tests/web/test_failures.py', (SET_UP, BUILD)),
+    web_ui('web UI', '', SERVER_BUILD),
     Check('instruction counts', f'python3 tools/bench/instructions.py build/{BINARY} --check',
-          (SET_UP, BUILD)),
-    Check('kubernetes types', 'python3 tests/kubernetes/validate.py', (SET_UP, BUILD)),
-    Check('history checker', 'python3 tests/e2e/torture/test_checker.py'),
+          (SET_UP, SERVER_BUILD)),
+    *client_checks('', 'build', SERVER_BUILD),
+    Check('browser failures', 'python3 tests/web/test_failures.py', (SET_UP, SERVER_BUILD)),
+    Check('kubernetes types', 'python3 tests/kubernetes/validate.py', (SET_UP, SERVER_BUILD)),
+    Check('history checker', 'IPAM_TEST_SHORT=1 python3 tests/e2e/torture/test_checker.py'),
+    UNIT,
     Check('clang-tidy', f'{HUGE_PAGES} python3 tests/style/lint.py --c++', (SET_UP,),
           in_background=True),
     search('ci', BUILD),
@@ -183,9 +190,14 @@ GUARD = f'build/tools/bench guard --ipam build/{BINARY}'
 
 PARTS = {
     'ci': CI,
+    'long': [unit_tests('full unit', 'build', BUILD),
+             Check('full history checker', 'python3 tests/e2e/torture/test_checker.py'),
+             end_to_end('long e2e', '--selection long', SET_UP, SERVER_BUILD),
+             web_ui('full web UI', '--full --no-lint', SERVER_BUILD)],
     'asan': [end_to_end('asan e2e',
                         f'--selection sanitized --slower 5 --binary build-asan/{BINARY}',
                         ASAN_SERVER_BUILD, jobs=2 * CORES, seconds_max=100 * 60),
+             web_ui('asan web UI', f'--full --binary build-asan/{BINARY}', ASAN_SERVER_BUILD),
              *client_checks('asan ', 'build-asan', ASAN_SERVER_BUILD),
              unit_tests('asan unit', 'build-asan', ASAN_BUILD, slower=15),
              trace_hashes('core', minutes=5, seeds=10),
@@ -199,7 +211,7 @@ PARTS = {
     'fuzz': [fuzzer(name) for name in FUZZERS],
     'seeds': [unit_tests('fresh unit', 'build', BUILD, f'IPAM_TEST_SEED={FRESH_SEED}'),
               end_to_end('fresh e2e', f'--selection seeded --seed {FRESH_SEED}', SET_UP, BUILD),
-              # The unit tests run the seeds below these.
+              # The part `long` runs the seeds below these.
               simulator('simulate core', 'simulate --seeds 301-500 --coverage'),
               simulator('simulate nodes', 'simulate --level node --seeds 21-80 --coverage'),
               simulator('fresh core', f'simulate --seeds {FRESH_SEED}-{FRESH_SEED + 1999}'),
