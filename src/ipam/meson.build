@@ -15,6 +15,7 @@ ipam_sources = files(
   'model/model.cpp', 'model/released_text.cpp',
   'model/imports/export_stamp.cpp', 'rules/imports/outdated_rows.cpp',
   'rules/imports/netbox_numbering.cpp', 'rules/imports/divided_lans.cpp',
+  'rules/networks/nesting.cpp',
   'model/plan_object.cpp', 'model/timestamp.cpp', 'model/catalog/vlan.cpp', 'pinned_view.cpp',
   'rules/access/allocator_limits.cpp', 'rules/access/covered_networks.cpp',
   'rules/access/footprint.cpp', 'rules/access/grant_check.cpp', 'rules/access/grant_decisions.cpp',

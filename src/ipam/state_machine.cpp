@@ -200,7 +200,7 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   if (auto error = check_limits(command, version)) return std::move(*error);
   AddressPlan& plan = implementation_->plan;
   Counters& counters = implementation_->counters;
-  const auto before = warnings != nullptr ? note_before_write(*this, command) : nullptr;
+  const auto before = warnings != nullptr ? note_before_write(*this, command, version) : nullptr;
   plan.set_revision(revision);
   const Counters counters_before = counters;
   const auto mark = plan.journal().begin();

@@ -13,6 +13,7 @@
 #include "ipam/index/access/permissions.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/release_warnings.hpp"
 #include "ipam/rules/addresses/vacated_texts.hpp"
 
@@ -38,6 +39,7 @@ struct BeforeWrite {
   Counters counters = {};   // Objects with these or higher ids are new.
   bool is_limited = false;  // The caller cannot read all VRFs.
   bool is_bulk = false;
+  bool is_nesting_decided = false;  // The decision's warning then replaces check_enclosure().
   std::map<AllocationId, MacNumber> edited_hosts = {};
   std::set<std::tuple<NetworkId, Address, MacNumber, std::string>> released_hosts = {};
   std::map<std::pair<NetworkId, MacNumber>, AllocationId> released_macs = {};
@@ -288,7 +290,7 @@ class WriteReview {
         check_covered_hosts(*range);
     for (const auto& [id, earlier] : before_.networks)
       if (const Network* const network = state_.network(id)) {
-        check_enclosure(*network, earlier.prefix);
+        if (!before_.is_nesting_decided) check_enclosure(*network, earlier.prefix);
         check_vlan(*network, earlier);
         if (network->gateway() != earlier.gateway) check_new_gateway(*network);
       }
@@ -631,11 +633,13 @@ class WriteReview {
 }  // namespace
 
 std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
-                                                     const Command& command) {
+                                                     const Command& command,
+                                                     CommandVersion version) {
   if (!std::visit([](const auto& body) { return may_cause_warning(body); }, command.body))
     return nullptr;
   const auto before = std::make_shared<BeforeWrite>();
   before->counters = state.counters();
+  before->is_nesting_decided = rules_of(version).nesting_is_decided;
   if (const auto* const transaction = std::get_if<Transaction>(&command.body))
     note_operations(state, *transaction, *before);
   else

@@ -16,7 +16,8 @@ struct BeforeWrite;
 // Notes the objects that the command is about to change. Returns nullptr if the command cannot
 // cause a warning. That includes undo and imports, which have their own review.
 std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
-                                                     const Command& command);
+                                                     const Command& command,
+                                                     CommandVersion version);
 
 // Adds the warnings of a successful command that is no replay. `state` is as the command left it.
 void add_write_warnings(const BeforeWrite& before, const StateMachine& state,

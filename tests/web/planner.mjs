@@ -97,14 +97,14 @@ await flow('Apply names the hosts and the subnets that a new one would take', as
   await button(page, 'Split 10.4.8.0/24').click();
   await page.getByLabel('Create 10.4.8.128/25').check();
   await button(page, 'Apply …').click();
-  await dialog(page).getByText('1 host of 10.4.8.0/24 will pass to 10.4.8.128/25, which has no ' +
-    'gateway.').waitFor();
+  await dialog(page).getByText('10.4.8.128/25 lies inside the LAN 10.4.8.0/24, and takes over ' +
+    '1 host from it. It has no gateway.').waitFor();
   await api('networks', {cidr: '10.4.8.192/26', description: 'Theirs'});
   await api('allocations', {network_id: lan.id, ip: '10.4.8.131'});
   await press(dialog(page), 'Apply');
   await alert.getByText('(Theirs) now overlaps the new').waitFor();
   await press(dialog(page), 'Apply');
-  await alert.getByText('2 hosts of').waitFor();
+  await alert.getByText('takes over 2 hosts').waitFor();
   await submit(page, 'Apply anyway');
 
   await api(`networks/${lan.id}/reservations`, {start: '10.4.8.2', end: '10.4.8.100'});

@@ -143,6 +143,34 @@ export async function reviewedWrite(method, path, body, once) {
   return write(method, path, body, once);
 }
 
+/** Returns whether the server has refused a nesting that `force` allows. @param {unknown} error */
+export const isContradiction = (error) => error instanceof Refusal &&
+  error.reason === 'NETWORK_IN_THE_WAY' && Boolean(error.problem.can_force);
+
+/**
+ * Performs a write that adds or resizes networks. A contradiction with another network is a
+ * question, and only its confirmation adds `force`.
+ * @param {string} method @param {string} path @param {Record<string, any>} body @param {Once} once
+ * @param {(reason?: string) => boolean} isAsked chooses the warnings that are questions too
+ */
+export async function nestingWrite(method, path, body, once, isAsked = () => true) {
+  const isForced = once.accepted.has('nesting');
+  const sent = !isForced ? body : !body.operations ? {...body, force: true} :
+    {operations: body.operations.map((/** @type {{op: string}} */ one) =>
+      (one.op === 'network.create' ? {...one, force: true} : one))};
+  if (!once.isRepeat) {
+    const {warnings, warningReasons: reasons} = await dryRunWarnings(method, path, sent, once.etag);
+    // The question about the contradiction has said what these warnings say.
+    const asked = [...warnings.keys()].filter((i) =>
+      isAsked(reasons[i]) && !(isForced && reasons[i]?.startsWith('NESTED_')));
+    once.review({warnings: asked.map((i) => warnings[i]),
+      warningReasons: asked.map((i) => reasons[i])});
+  }
+  return write(method, path, sent, once).catch((error) => {
+    throw isContradiction(error) ? new Objection('nesting', `${error.problem.summary}.`) : error;
+  });
+}
+
 /**
  * Returns the dry run of an undo, and the body that its confirmed request needs.
  * @param {string} path

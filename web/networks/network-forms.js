@@ -5,7 +5,7 @@ import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{Objection, ask, reviewedWrite}, {cidrList, resizePreview},
+const [{Objection, ask, isContradiction, nestingWrite}, {cidrList, resizePreview},
   {placementOf, staysInVlan, vlanField, vlanTitle, withVlan},
   {copyPreview, copyRequest, modelValues}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field'),
@@ -19,6 +19,8 @@ const parentsMax = 200; // the number of suggested parent networks
 
 /** The attributes of a network that the forms show as plain text. */
 const attributes = [textField('comments', 'Comments', {type: 'lines'})];
+
+const isNesting = (/** @type {string | undefined} */ reason) => reason === 'NESTED_NETWORK';
 
 const groupField = () => ({...labelField('vlan_group'), hint: 'The default is the site.'});
 
@@ -172,11 +174,24 @@ async function newFields(vrf, within, model) {
 }
 
 /**
+ * Marks the values that the user has emptied, so that the subnets do not copy their parent's.
+ * @param {import('../forms/vlan-field.js').Body} body
+ * @param {Values} values
+ * @param {Api.Network} [parent]
+ */
+function withoutInheritance(body, values, parent) {
+  for (const key of Object.keys(inheritedFrom(parent)))
+    if (values[`metadata.${key}`] === '') body.metadata = {[key]: '', ...body.metadata};
+  return body;
+}
+
+/**
  * Returns the request that creates the network with the form's CIDR.
  * @param {Values} values
+ * @param {Api.Network} [parent]
  * @param {Api.Network} [within]
  */
-function cidrRequest(values, within) {
+function cidrRequest(values, parent, within) {
   const {cidr, gateway} = values;
   const [prefix, outer] = [parsePrefix(cidr), within && parsePrefix(within.cidr)];
   if (/^\d+$/.test(cidr)) throw invalid(`A size begins with a slash. Enter /${cidr} or a CIDR.`);
@@ -184,9 +199,10 @@ function cidrRequest(values, within) {
     parsePrefix(`${formatAddress(prefix)}/${outer.length}`);
   if (prefix && within && (!around || formatPrefix(around) !== within.cidr))
     throw invalid(`${cidr} is not inside ${within.cidr}. Enter a part of it, or a size.`);
-  return {path: 'networks', cidr, body: bodyOf(
+  const body = bodyOf(
       {...values, parent: '', count: '', gateway: fullAddress(gateway.toLowerCase(), cidr)},
-      'network')};
+      'network');
+  return {path: 'networks', cidr, body: withoutInheritance(body, values, parent)};
 }
 
 /**
@@ -201,10 +217,8 @@ function sizeRequest(values, parent) {
     gateway: values.gateway?.toLowerCase() ?? ''}, 'network');
   for (const name of ['cidr', 'vrf', 'parent', 'status', ...attributes.map((one) => one.name)])
     delete body[name];
-  // An empty string prevents the subnets from copying the value of their parent.
-  for (const key of Object.keys(inheritedFrom(parent)))
-    if (values[`metadata.${key}`] === '') body.metadata = {[key]: '', ...body.metadata};
-  return {path: `networks/${parent.id}/subnets`, cidr: parent.cidr, body};
+  return {path: `networks/${parent.id}/subnets`, cidr: parent.cidr,
+    body: withoutInheritance(body, values, parent)};
 }
 
 /**
@@ -220,6 +234,17 @@ async function explainLackOfRoom(error, parent) {
       `${parent.cidr}, first clear its gateway and end the vacated state of that address.`;
   return (await screenOf('addresses/address-forms')).offerToEndVacated(error, parent);
 }
+
+/**
+ * Returns the dry run of new networks. A contradiction does not stop it, because the form's button
+ * asks about that.
+ * @param {string} path @param {object} body
+ */
+const trialOf = (path, body) =>
+  write('POST', path, {...body, dry_run: true}, {key: ''}).catch((error) => {
+    if (!isContradiction(error)) throw error;
+    return write('POST', path, {...body, dry_run: true, force: true}, {key: ''});
+  });
 
 /** @param {Api.Network[]} made */
 const createdText = (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
@@ -275,18 +300,18 @@ export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = fals
       required || inheritedFields().some(({key}) => name === `metadata.${key}`));
     const {path, body} =
       sizeRequest(Object.fromEntries(needed.map(({name}) => [name, values[name]])), parent);
-    const {data: made} = await write('POST', path, {...body, dry_run: true}, {key: ''})
-        .catch((error) => explainLackOfRoom(error, parent));
+    const {data: made} =
+      await trialOf(path, body).catch((error) => explainLackOfRoom(error, parent));
     return make('p', {}, `This creates ${counted(made.length, 'subnet')}: `, cidrList(made));
   };
   const title = within ? `Add subnets to ${within.cidr}` : 'New network';
   return ask(title, 'Create', fields, async (values, once) => {
     const parent = await findParent(values);
     const request =
-      hasCidr(values) ? cidrRequest({vrf, ...values}, within) : sizeRequest(values, parent);
+      hasCidr(values) ? cidrRequest({vrf, ...values}, parent, within) : sizeRequest(values, parent);
     const body = await withVlan(request.body);
     await confirmSharedVlan(request.cidr, body, once);
-    const {data} = await write('POST', request.path, body, once)
+    const {data} = await nestingWrite('POST', request.path, body, once, isNesting)
         .catch((error) => explainLackOfRoom(error, parent));
     return [data].flat();
   }, {subtitle: within && networkName(within), derive, preview, isPreviewBinding: true,
@@ -320,10 +345,11 @@ export async function copyNetwork(model) {
   const send = async (values, once) => {
     const parent = await findParent(values);
     const request = copyRequest(model, initial, values,
-        (own) => (hasCidr(own) ? cidrRequest({vrf, ...own}) : sizeRequest(own, parent)));
+        (own) => (hasCidr(own) ? cidrRequest({vrf, ...own}, parent) : sizeRequest(own, parent)));
     const body = await withVlan(request.body);
     if (once) await confirmSharedVlan(request.cidr, body, once);
-    return write('POST', request.path, once ? body : {...body, dry_run: true}, once ?? {key: ''})
+    return (once ? nestingWrite('POST', request.path, body, once, isNesting) :
+      trialOf(request.path, body))
         .catch((error) => explainLackOfRoom(error, parent));
   };
   return ask(`New network like ${model.cidr}`, 'Create', fields,
@@ -356,7 +382,7 @@ export async function editNetwork(version) {
     const body = await withVlan(patchOf(values, version.data, fields), version.data);
     body.gateway &&= fullAddress(body.gateway.toLowerCase(), body.cidr ?? version.data.cidr);
     await confirmSharedVlan(version.data.cidr, body, once, version.data);
-    return (await reviewedWrite('PATCH', path, body, once)).data;
+    return (await nestingWrite('PATCH', path, body, once)).data;
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`,
     preview: ({cidr, gateway, vrf}) =>
       (cidr && gateway === undefined && !vrf ? resizePreview(version.data, cidr) : null)});

@@ -7,7 +7,7 @@ import {inheritedFields} from '../core/custom-fields.js';
 import {counted, fill, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 
-const {ask, dryRunWarnings, warningLines} = await screenOf('forms/dialogs');
+const {ask, isContradiction, nestingWrite, warningLines} = await screenOf('forms/dialogs');
 const {bodyOf, inheritedFrom, withCustomFields} = await screenOf('forms/fields');
 const [{changeNotice, editCheck, titleOf}, {gatewayWarning}] =
   await Promise.all([screenOf('forms/changed'), screenOf('networks/resize')]);
@@ -137,17 +137,6 @@ function draw(element, network, networks, blocks, actions) {
 }
 
 /**
- * Describes the hosts that new subnets take over from their parent.
- * @param {Api.Network} parent
- * @param {any} results of the operations
- * @returns {string[]}
- */
-const passingHosts = (parent, results = []) => results.flatMap(
-    (/** @type {Api.Network} */ {cidr, gateway, moved_allocations: count}) => (count ?
-      `${counted(Number(count), 'host')} of ${parent.cidr} will pass to ${cidr}` +
-        `${parent.gateway && !gateway ? ', which has no gateway' : ''}.` : []));
-
-/**
  * Returns a function that throws if somebody has created a network where a draft adds one. The next
  * call accepts that network.
  * @param {Api.Network} parent
@@ -186,25 +175,26 @@ async function confirm(network, networks, drafts) {
   };
   const warningsOf = async (values = {}) => {
     const {data, warnings, warningReasons} =
-      await write('POST', 'transactions', {...requestOf(values), dry_run: true}, {key: ''});
+      await write('POST', 'transactions', {...requestOf(values), dry_run: true}, {key: ''})
+          .catch((error) => {
+            if (!isContradiction(error)) throw error;
+            return {data: [], warnings: [], warningReasons: {}}; // Apply asks about it.
+          });
     // Only the result of a split is a list.
     return [...data.filter(Array.isArray).map(gatewayWarning),
-      ...warningLines(passingHosts(network, data)), ...warningLines(warnings, warningReasons)];
+      ...warningLines(warnings, warningReasons)];
   };
   const check = editCheck('networks', networks.filter((one) => drafts.some(({kind, prefix}) =>
     ['split', 'merged'].includes(kind) && contains(prefix, prefixOf(one)))));
   const checkNewcomers = newcomerCheck(network, networks, created);
   /** @type {Parameters<typeof ask>[3]} */
   const apply = async (values, once) => {
-    if (created.length > 0 && !once.isRepeat) {
-      await checkNewcomers();
-      const {data} = await dryRunWarnings('POST', 'transactions', requestOf(values));
-      once.review({warnings: passingHosts(network, data), warningReasons: {}});
-    }
+    if (created.length > 0 && !once.isRepeat) await checkNewcomers();
     const revisions = new Map((await check(once)).map(({id, revision}) => [id, revision]));
     const operations = requestOf(values).operations.map(
         (one) => ('id' in one ? {...one, if_revision: revisions.get(String(one.id))} : one));
-    return (await write('POST', 'transactions', {operations}, once)).data;
+    return (await nestingWrite('POST', 'transactions', {operations}, once,
+        (reason) => reason === 'NESTED_NETWORK')).data;
   };
   // The dry run has to wait for the required values.
   const needsValues = fields.length > 0 &&

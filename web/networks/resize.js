@@ -5,8 +5,9 @@ import {screenOf, write} from '../core/api.js';
 import {counted, make, networkName} from '../core/elements.js';
 import {prefixOfNetwork} from './network-columns.js';
 
-const [{ask, reviewedWrite, warningLines}, {invalid}, {ifUnchanged}] = await Promise.all(
-    [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
+const [{ask, isContradiction, nestingWrite, warningLines}, {invalid}, {ifUnchanged}] =
+  await Promise.all(
+      [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
 
 const listedMax = 6;
 
@@ -31,7 +32,11 @@ export async function resizePreview(network, cidr) {
   const after = parsePrefix(cidr);
   if (!after || cidr === network.cidr) return null;
   const {warnings} =
-    await write('PATCH', `networks/${network.id}`, {cidr, dry_run: true}, {key: ''});
+    await write('PATCH', `networks/${network.id}`, {cidr, dry_run: true}, {key: ''})
+        .catch((error) => {
+          if (!isContradiction(error)) throw error;
+          return {warnings: [error.problem.summary.replace(/^.*? because (.*)/, '$1.')]};
+        });
   return make('div', {},
       make('p', {}, 'The network becomes ', mono(formatPrefix(after)), ', from ',
           mono(formatAddress(after)), ' to ', mono(formatAddress(lastOf(after))), '.',
@@ -69,7 +74,7 @@ export function resize(network) {
   return ask(`Resize ${network.cidr}`, 'Resize',
       [lengthField('A smaller number enlarges the network. Its hosts keep their addresses.')],
       async ({length}, once) => (await guarded(once,
-          (options) => reviewedWrite('PATCH', path, {cidr: cidrOf(length)}, options))).data,
+          (options) => nestingWrite('PATCH', path, {cidr: cidrOf(length)}, options))).data,
       {...proposing(network, -1), said: ({cidr}) => `Resized ${network.cidr} to ${cidr}.`,
         preview: ({length}) => (length ? resizePreview(network, cidrOf(length)) : null)});
 }

@@ -1,6 +1,6 @@
-// Gives a new network the quarantine period of its parent, unless the request states one. The node
-// that receives the request decides this, so it needs no rule in the log. Imports and copies of a
-// model have their own values. This code does no I/O.
+// Gives a new network the quarantine period of its parent, unless the request states one. It runs
+// only while command version 13 is active, because later versions have this rule in the decision.
+// Imports and copies of a model have their own values. This code does no I/O.
 #pragma once
 
 #include "ipam/state_machine.hpp"

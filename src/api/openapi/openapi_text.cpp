@@ -38,6 +38,8 @@ constexpr FieldText fields[] = {
      "Allocate the address in ip even if it is quarantined, reserved, the network or broadcast "
      "address, or in a network that is not active. For a reservation, let the addresses that "
      "leave a DHCP pool wait only for the network's own quarantine period", "false"},
+    {"Network force", flag_schema,
+     "Nest the network with one that is in use and has another gateway, VLAN or tenant", "false"},
     {"undo force", flag_schema,
      "Undo the import of a DNS zone, although a running synchronizer then deletes the records of "
      "its hosts", "false"},

@@ -88,6 +88,7 @@ boost::json::object attributes_of(const Arguments& arguments, bool edits) {
   if (const auto text = arguments.get("tags")) body["tags"] = json_list(*text);
   if (arguments.has("pool")) body["pool"] = true;
   if (arguments.has("no-pool")) body["pool"] = false;
+  if (arguments.has("force")) body["force"] = true;
   if (const auto text = arguments.get("comments")) body["comments"] = *text;
   for (const char* name : {"status", "gateway", "strategy"})
     if (const auto text = arguments.get(name)) {
@@ -104,8 +105,14 @@ boost::json::object attributes_of(const Arguments& arguments, bool edits) {
   return body;
 }
 
+OptionSpec nesting_option() {
+  return {"force", 0, "",
+          "nest the network with one that is in use and has another gateway, VLAN or tenant"};
+}
+
 std::vector<OptionSpec> with_vrf_and_model(std::vector<OptionSpec> options) {
   options.push_back(like_option());
+  options.push_back(nesting_option());
   options.push_back({"vrf", 0, "VRF",
                      "VRF to add the network to (default: the VRF named 'default')"});
   return options;
@@ -360,6 +367,8 @@ std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
   options.push_back({"no-pool", 0, "",
                      "stop allocating the network and broadcast addresses; this reverses --pool"});
   options.push_back({"cidr", 0, "CIDR", "resize the network to this CIDR"});
+  options.push_back(nesting_option());
+  options.back().needs = "cidr";
   options.push_back({"vrf", 0, "VRF", "move the network and everything in it to this VRF"});
   options.push_back({"from-vrf", 0, "VRF",
                      "current VRF of the network; needed only if the same CIDR exists in several "
@@ -491,6 +500,7 @@ std::vector<Command> network_commands() {
           "prefix length of the new subnets, which an argument such as /29 also gives (default: "
           "that of --like)"},
          like_option(),
+         nesting_option(),
          parent,
          {"count", 'k', "N", "number of subnets to create (default 1)"},
          {"strategy", 0, "first|best",

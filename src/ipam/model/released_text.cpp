@@ -181,6 +181,7 @@ ErrorFacts facts_of(const Error& error) {
     case ErrorCode::address_in_quarantine:
     case ErrorCode::address_reserved:
     case ErrorCode::network_not_active:
+    case ErrorCode::network_in_the_way:
       facts.can_force = detail.ends_with("set force: true");
       if (facts.can_force) facts.summary = detail.substr(0, detail.rfind("; "));
       break;

@@ -205,6 +205,9 @@ struct Rules {
   // In version 13, a pool ends or replaces the mark of a former gateway or a moved host.
   bool pools_spare_vacated_devices = version >= 14;
   bool pool_tags_ignore_case = version >= 14;
+  // See rules/networks/nesting.hpp. With version 13, the API refuses some nestings and merges after
+  // a preview, and gives a new subnet its parent's quarantine period.
+  bool nesting_is_decided = version >= 14;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

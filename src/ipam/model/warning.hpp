@@ -18,7 +18,8 @@ struct Warning {
   friend bool operator==(const Warning&, const Warning&) = default;
 };
 
-// The native API refuses a write that would get a warning with one of these reasons.
+inline constexpr std::string_view nested_network_reason = "NESTED_NETWORK";
+// While command version 13 is active, the native API refuses a write that would get one of these.
 inline constexpr std::string_view nested_tenant_reason = "NESTED_TENANT";
 inline constexpr std::string_view merged_status_reason = "MERGED_STATUS";
 

@@ -12,6 +12,7 @@
 #include "base/ascii.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/released_text.hpp"
+#include "ipam/model/versions.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
 #include "netbox/core/page.hpp"
@@ -74,8 +75,15 @@ ipam::UpdateNetwork read_prefix_fields(Item& item, const ipam::Network& before) 
   return fields;
 }
 
+// NetBox lets any prefixes nest, and gives a prefix only the values that the client has sent.
+ipam::Nesting nesting_of_prefixes(const Item& item) {
+  return ipam::rules_of(item.version).nesting_is_decided ? ipam::Nesting::recorded
+                                                         : ipam::Nesting::checked;
+}
+
 void create_prefix(Item& item) {
   ipam::CreateNetwork command;
+  command.nesting = nesting_of_prefixes(item);
   command.prefix = read_prefix(item).value_or(ipam::Prefix());
   command.vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
   const ipam::UpdateNetwork fields = read_prefix_fields(item, {});
@@ -95,6 +103,7 @@ void update_prefix(Item& item) {
   const ipam::Network* const network = item.network();
   if (network == nullptr) return;
   ipam::UpdateNetwork command = read_prefix_fields(item, *network);
+  command.nesting = nesting_of_prefixes(item);
   if (const auto prefix = read_prefix(item); prefix != network->prefix) command.prefix = prefix;
   if (const auto vrf = item.form.vrf(item.state, item.caller); vrf && *vrf != network->vrf)
     command.vrf = *vrf;
@@ -136,6 +145,7 @@ void take_prefix(Item& item) {
       fields.metadata->entries.try_emplace(std::string(key));
   ipam::CarveNetworks carve;
   carve.parent = parent->id;
+  carve.nesting = nesting_of_prefixes(item);
   carve.prefix_length = static_cast<std::uint8_t>(*length);
   carve.description = fields.description.value_or("");
   if (fields.tags) carve.tags = *fields.tags;

@@ -393,7 +393,7 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
   std::shared_ptr<const ipam::BeforeWrite> before;
   if (entry.id.origin == origin_) {
     advice = ipam::release_warnings(state_machine_, logged->command.body);
-    before = ipam::note_before_write(state_machine_, logged->command);
+    before = ipam::note_before_write(state_machine_, logged->command, logged->version);
   }
   ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
                                                entry.timestamp_ms, logged->command, logged->version,

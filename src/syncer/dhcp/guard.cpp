@@ -145,7 +145,8 @@ std::optional<std::string> check_subnets(std::string_view present, std::string_v
       if (networks->contains(child))
         return with_force_advice(fmt::format(
             "the subnet {0} would replace {1} and every other subnet inside it, so their clients "
-            "would get its mask and router. Remove the tag from {0}",
+            "would get its mask and router. If {0} was enlarged by mistake, undo that. Otherwise, "
+            "remove the tag from {0}",
             ipam::to_string(parent), ipam::to_string(child)));
   }
   for (const auto& [parent, child] : changes.unrouted) {

@@ -42,7 +42,8 @@ void set_revision(Object& object, std::string_view revision) {
 }
 
 void mark_as_from_other_ipam(Row& row) {
-  row.hints.is_from_other_ipam = std::holds_alternative<AllocationRow>(row.object);
+  row.hints.is_from_other_ipam = std::holds_alternative<AllocationRow>(row.object) ||
+                                 std::holds_alternative<NetworkRow>(row.object);
 }
 
 std::string netbox_id_text(const ipam::NetboxId& id) {

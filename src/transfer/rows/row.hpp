@@ -158,7 +158,7 @@ struct Row {
   friend bool operator==(const Row&, const Row&) = default;
 };
 
-// Sets RowHints::is_from_other_ipam if the row is a host.
+// Sets RowHints::is_from_other_ipam if the row is a host or a network.
 void mark_as_from_other_ipam(Row& row);
 
 // Returns the row's blank columns for which its cell `metadata` has a value.

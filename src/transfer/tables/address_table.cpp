@@ -436,7 +436,8 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   add_netbox_id(header_.cells, fields);
   if (has_unknown_revisions(setting_.dialect, header_.cells))
     fields.push_back(unknown_revision_field());
-  if (filled_field(fields, "ip") && lists_hosts_of_other_ipam(setting_.dialect, header_.cells))
+  if ((filled_field(fields, "ip") || filled_field(fields, "cidr")) &&
+      lists_hosts_of_other_ipam(setting_.dialect, header_.cells))
     fields.push_back(hints_field({.is_from_other_ipam = true}));
   // In a list of hosts, a value that is a network prefix is imported as a network.
   if (Field* const ip = filled_field(fields, "ip");

@@ -141,7 +141,7 @@ def tenants_cannot_intrude_on_a_network_that_is_in_use(env: Environment) -> None
         check_equal(client.get('/networks').json(), before, 'the networks')
         undo(client, warned(Client(client.port, root='/api/ipam').post(
             '/prefixes/', {'prefix': f'{block}.0/24', 'tenant': {'name': 'A'}}), 'of tenant B'))
-        undo(client, quiet(client.post('/networks', network(f'{block}.24/29', 'B'))))
+        undo(client, client.post('/networks', network(f'{block}.24/29', 'B')))
         # The error advises a container.
         quiet(patch(client, f'/networks/{own}', cidr=f'{block}.0/27', status='container'))
         warned(patch(client, f'/networks/{block}.0/27', status='active'), 'of tenant B')
@@ -162,13 +162,13 @@ def a_nested_tenant_cannot_grow_over_hosts_but_can_split_and_merge(env: Environm
         halves = f'10.{number}.0.0/25 10.{number}.0.128/25'
         ipam_line(env, f'network split {own} -p 25')
         ipam_line(env, f'network merge {halves}')
-    # A split does not hide a new network, and a merge adds no addresses to the tenant's.
+    # A split does not hide a new network. A merge inside another tenant's network only warns.
     client.post('/transactions', {'operations': [
         {'op': 'network.create', **network('10.0.8.0/24', 'A')},
         {'op': 'network.split', 'id': '$0.id', 'prefix_length': 25}]}, 409)
     other = client.post('/networks', network('10.0.1.0/24')).json()['id']
-    client.post('/networks/merge', {'ids': [client.get('/networks/10.0.0.0/24').json()['id'],
-                                            other]}, 409)
+    warned(client.post('/networks/merge', {'ids': [client.get('/networks/10.0.0.0/24').json()['id'],
+                                                   other]}), '10.0.0.0/23 of tenant A lies inside')
 
 
 @test()
@@ -186,7 +186,8 @@ def hosts_lose_their_site_or_tenant_only_with_a_warning(env: Environment) -> Non
     for command, labels in (('move 10.0.1.0/24 --to 10.0.0.0/16 --yes', both),
                             ('move 10.0.1.0/24 --to 10.1.0.0/24 --yes', ()),
                             ('move 10.0.1.0/24 --to 10.2.0.0/24 --yes', ('tenant A',)),
-                            ('network add 10.0.1.0/26 --site Leeds', ('tenant A',)),
+                            ('network add 10.0.1.0/26 --site Leeds', ()),
+                            ("network add 10.0.1.0/26 --tenant ''", ('tenant A',)),
                             ('network add 10.0.1.0/26 --site Leeds --tenant A', ()),
                             ('network add 10.0.1.128/26', ()),
                             ('network delete 10.0.2.0/24 --keep-allocations', both),
@@ -196,9 +197,10 @@ def hosts_lose_their_site_or_tenant_only_with_a_warning(env: Environment) -> Non
             check_equal(tuple(re.findall('These hosts lose the (.*?),', printed)), labels, printed)
             check('(owns)' not in printed and printed.count('(inherits)') == len(labels), printed)
         ipam_line(env, f'undo {client.get("/history?limit=1").json()[0]["revision"]}')
-    create = {'op': 'network.create', **network('10.0.1.0/26')}
+    create = {'op': 'network.create', 'cidr': '10.0.1.0/26', 'metadata': {'tenant': ''}}
     repair = {'op': 'network.update', 'id': '$0.id', 'metadata': {'tenant': 'A'}}
-    quiet(client.post('/transactions', {'operations': [create, repair]}, 200))
+    # The last warning would be that of a lost tenant.
+    warned(client.post('/transactions', {'operations': [create, repair]}, 200), 'takes over 2')
 
 
 @test()

@@ -150,6 +150,7 @@ class Response:
         self.status = status
         self.headers = headers  # names in lower case
         self.body = body
+        self.warning_reasons = ''  # It joins all such headers, whereas `headers` has the last.
 
     def json(self):
         return json.loads(self.body)
@@ -218,6 +219,7 @@ class Client:
             answer = self.connection.getresponse()
             response = Response(answer.status, {name.lower(): value for name, value
                                                 in answer.getheaders()}, answer.read())
+            response.warning_reasons = answer.getheader('X-Ipam-Warning-Reason', '')
         except (OSError, http.client.HTTPException) as error:
             self.close()
             raise Broken(repr(error)) from error

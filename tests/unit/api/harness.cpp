@@ -83,7 +83,7 @@ std::optional<api::Decided> World::propose(const ipam::Command& command, bool is
   if (!bytes) return std::nullopt;
   const auto decoded = ipam::decode_command(*bytes);
   if (!decoded || !(decoded->command == command)) throw std::runtime_error("codec lost a command");
-  const auto before = ipam::note_before_write(state, command);
+  const auto before = ipam::note_before_write(state, command, decoded->version);
   ipam::Applied applied = apply(decoded->command);
   if (before && !applied.replayed && !std::holds_alternative<ipam::Error>(applied.outcome))
     ipam::add_write_warnings(*before, state, applied.outcome, applied.changes, applied.warnings);

@@ -402,6 +402,18 @@ TEST_CASE("the position of an edited gateway begins with version 9") {
   CHECK(decode_command(*encode(command, 9)) == VersionedCommand{command, 9});
 }
 
+TEST_CASE("the nesting of a network begins with version 14") {
+  CreateNetwork create{*parse_prefix("10.0.0.0/24"), {}, {}};
+  create.nesting = Nesting::forced;
+  CarveNetworks carve;
+  carve.nesting = Nesting::forced;
+  const UpdateNetwork update{.id = {}, .nesting = Nesting::recorded};
+  for (const Command& command : {Command{"", create}, Command{"", carve}, Command{"", update}}) {
+    CHECK_FALSE(encode(command, 13));
+    CHECK(decode_command(*encode(command, 14)) == VersionedCommand{command, 14});
+  }
+}
+
 TEST_CASE("the model of a network begins with version 10") {
   CarveNetworks carve;
   carve.like = NetworkModel{.id = NetworkId(300), .has_own_gateway = true, .has_own_pool = true};

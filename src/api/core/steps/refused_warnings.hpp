@@ -1,6 +1,6 @@
-// The native API refuses a few writes of which the state machine only warns, because imports, undo
-// and the NetBox API must still be able to make them. A preview finds those warnings, so the rule
-// stays outside the log. If two such writes race, the later one only gets the warning.
+// While command version 13 is active, the native API refuses a few writes of which the state
+// machine only warns. A preview finds those warnings. If two such writes race, the later one only
+// gets the warning. Later versions refuse in the decision (ipam/rules/networks/nesting.hpp).
 #pragma once
 
 #include <optional>

@@ -15,6 +15,7 @@
 #include "api/core/steps/written_entries.hpp"
 #include "api/core/warnings.hpp"
 #include "base/text.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace api {
@@ -175,8 +176,9 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
     write.command.message.clear();
     write.early_response = std::move(refusal);
   }
-  inherit_periods(write.command.body, steps.state());
-  if (write.needs_preview && !write.early_response) {
+  const bool predicts_nesting = !ipam::rules_of(steps.view().version).nesting_is_decided;
+  if (predicts_nesting) inherit_periods(write.command.body, steps.state());
+  if (predicts_nesting && write.needs_preview && !write.early_response) {
     co_await WriteSteps::preview(steps, write.command);
     write.early_response = refusal_for(WriteSteps::take_preview(steps).warnings);
   }

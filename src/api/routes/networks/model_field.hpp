@@ -10,4 +10,9 @@ namespace api {
 // sees the networks that earlier operations of a transaction have created.
 base::Boxed<ipam::NetworkModel> read_model_field(Fields& fields);
 
+// Reads the field `force`.
+inline ipam::Nesting read_nesting(Fields& fields) {
+  return fields.boolean("force").value_or(false) ? ipam::Nesting::forced : ipam::Nesting::checked;
+}
+
 }  // namespace api

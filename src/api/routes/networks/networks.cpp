@@ -161,6 +161,7 @@ Body create_network(const Call& call) {
   command.vlan = read_vlan_link(fields, extras.metadata);
   command.extras = std::move(extras);
   command.like = read_model_field(fields);
+  command.nesting = read_nesting(fields);
   if (const auto vrf = fields.unchecked_text("vrf")) command.vrf = parse_vrf(*vrf);
   if (cidr.empty()) fields.complain(Problem::invalid_field, "cidr is required");
   if (!prefix) fields.complain(Problem::invalid_cidr, prefix.error());
@@ -224,6 +225,7 @@ Body update_network(const Call& call) {
   if (fields.given("pool")) command.is_pool = fields.boolean("pool").value_or(false);
   if (fields.given("comments"))
     command.comments = fields.text("comments", ipam::comments_bytes_max);
+  command.nesting = read_nesting(fields);
   if (fields.problem()) return Answer{*fields.problem()};
   Write write = refusing_harm({{.body = std::move(command)}, render_updated_network});
   return warning_of_similar_metadata(fields, keeping_vlan_name(fields, std::move(write)));
@@ -275,7 +277,7 @@ Routes network_routes() {
        .traits = Trait::plan_write,
        .body = {required("cidr"), "description", "tags", "vrf", "status", "strategy", "gateway",
                 "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments",
-                "like"},
+                "like", "force"},
        .operation = {"network.create"},
        .group = "networks",
        .summary = "Create a network",
@@ -301,7 +303,8 @@ Routes network_routes() {
        .access = for_editors,
        .traits = Trait::plan_write | Trait::if_match,
        .body = {"cidr", in_example("description"), "tags", "vrf", "status", "strategy", "gateway",
-                "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments"},
+                "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments",
+                "force"},
        .operation = {"network.update", "net-1"},
        .group = "networks",
        .summary = "Update a network (JSON merge patch)",

@@ -94,6 +94,7 @@ Body carve_networks(const Call& call) {
   command.vlan = read_vlan_link(fields, command.metadata);
   command.gateway = read_gateway_field(fields, /*accepts_address=*/false).position;
   command.reuses = fields.boolean("reuse").value_or(false);
+  command.nesting = read_nesting(fields);
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix_length = static_cast<std::uint8_t>(length.value_or(0));
   return warning_of_similar_metadata(
@@ -121,7 +122,7 @@ Routes subnet_routes() {
        .access = for_editors,
        .traits = Trait::plan_write,
        .body = {in_example("prefix_length"), "count", "strategy", "description", "tags",
-                "metadata", "vlan", "gateway", "where", "reuse", "like"},
+                "metadata", "vlan", "gateway", "where", "reuse", "like", "force"},
        .operation = {"network.carve", "net-1"},
        .group = "networks",
        .summary = "Create subnets in the free space of a network",
@@ -136,7 +137,7 @@ Routes subnet_routes() {
        .access = for_editors,
        .traits = Trait::plan_write,
        .body = {in_example("prefix_length"), "count", "strategy", "description", "tags",
-                "metadata", "vlan", "gateway", required("where"), "reuse", "like"},
+                "metadata", "vlan", "gateway", required("where"), "reuse", "like", "force"},
        .group = "networks",
        .summary = "Create subnets in the first network that matches a filter and has room",
        .status = 201,

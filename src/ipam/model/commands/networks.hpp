@@ -15,6 +15,15 @@ inline Address gateway_at(GatewayPosition position, const Prefix& prefix) {
   return position == GatewayPosition::first ? usable.first : usable.last;
 }
 
+// How a command treats the networks with which it nests (rules/networks/nesting.hpp). Values are
+// written to the log: never reuse one.
+enum class Nesting : std::uint8_t {
+  checked = 0,
+  forced = 1,    // A contradiction is no error.
+  recorded = 2,  // It repeats a hierarchy from elsewhere, so it also inherits no site or tenant.
+};
+constexpr bool is_valid(Nesting nesting) { return nesting <= Nesting::recorded; }
+
 // The network that a new one copies (rules/networks/copy_decisions.hpp).
 struct NetworkModel {
   NetworkId id = {};
@@ -48,12 +57,14 @@ struct CreateNetwork {
   base::Boxed<NetworkExtras> extras = {};
   VlanId vlan = {};  // links the metadata to this VLAN
   base::Boxed<NetworkModel> like = {};
-  bool states_quarantine = false;  // Even a period of 0 replaces that of the hosts it takes over.
+  bool states_quarantine = false;  // Even a period of 0 then replaces the parent's.
+  Nesting nesting = Nesting::checked;
 
   // The codec writes the VRF and the extras, if there are any, before these fields.
   static void fields(auto& it, auto visit) {
     visit(it.prefix, it.description, it.tags, it.quarantine_seconds, base::since(3, it.vlan));
     visit(base::since(10, it.like), base::since(13, it.states_quarantine));
+    visit(base::since(14, it.nesting));
   }
   friend bool operator==(const CreateNetwork&, const CreateNetwork&) = default;
 };
@@ -86,12 +97,14 @@ struct UpdateNetwork {
   std::optional<std::string> comments = {};
   VlanId vlan = {};  // links the patched metadata to this VLAN
   std::optional<GatewayPosition> gateway_position = {};  // It takes the place of `gateway`.
+  Nesting nesting = Nesting::checked;                    // of a network that grows
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.description, it.tags, StatusAndPrefix{it.status, it.prefix}, it.strategy,
           it.gateway, it.quarantine_seconds, it.threshold_percent, it.metadata);
     visit(base::since(2, it.vrf), base::since(2, it.is_pool), base::since(2, it.comments));
     visit(base::since(3, it.vlan), base::since(9, it.gateway_position));
+    visit(base::since(14, it.nesting));
   }
   friend bool operator==(const UpdateNetwork&, const UpdateNetwork&) = default;
 };
@@ -137,11 +150,13 @@ struct CarveNetworks {
   base::Boxed<NetworkSelector> where = {};  // chooses the parent, whose id is then 0
   bool reuses = false;  // returns the subnets that have the description and length, if any do
   base::Boxed<NetworkModel> like = {};  // With it, a prefix_length of 0 means the model's.
+  Nesting nesting = Nesting::checked;
 
   static void fields(auto& it, auto visit) {
     visit(it.parent, it.prefix_length, it.count, it.strategy, it.description, it.tags);
     visit(base::since(3, it.metadata), base::since(3, it.vlan), base::since(3, it.gateway),
           base::since(3, it.where), base::since(6, it.reuses), base::since(10, it.like));
+    visit(base::since(14, it.nesting));
   }
   friend bool operator==(const CarveNetworks&, const CarveNetworks&) = default;
 };

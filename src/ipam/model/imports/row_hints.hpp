@@ -67,7 +67,8 @@ struct RowHints {
   // The row comes from a spreadsheet, where its site, tenant and VLAN may describe its network.
   bool follows_network = false;
   bool is_further_address = false;  // The VLAN in the row belongs to another of its addresses.
-  // The host comes from NetBox or phpIPAM, which know who holds an address. The API passes it on.
+  // The host or network comes from NetBox or phpIPAM, which are trusted with holders and nestings.
+  // The API passes this hint on.
   bool is_from_other_ipam = false;
   bool is_from_zone = false;  // The host has records in DNS. The API passes this hint on.
 

@@ -1,5 +1,5 @@
-// Warns of the networks that an import creates inside an existing LAN. A row with a revision or a
-// NetBox ID is exempt, because it copies a hierarchy that exists elsewhere. This code does no I/O.
+// Warns of the networks that an import creates inside an existing LAN, or around a LAN that they
+// contradict (rules/networks/nesting.hpp). This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,10 @@
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
+
+// Returns true if the row has a revision, or comes from NetBox or phpIPAM. It copies a hierarchy
+// that exists elsewhere, so it gets no warning and inherits no site or tenant.
+bool repeats_hierarchy(const Rules& rules, const RowTerms& terms);
 
 class DividedLans {
  public:
@@ -18,14 +22,15 @@ class DividedLans {
   void warn(ImportReport& report) const;
 
  private:
-  struct Division {
+  struct NestedRow {
     std::uint32_t row = 0;
-    Prefix subnet;
+    Prefix prefix;
     NetworkId lan;
   };
 
   const AddressPlan& plan_;
-  std::vector<Division> divisions_;
+  std::vector<NestedRow> divisions_;
+  std::vector<NestedRow> enclosures_;
 };
 
 }  // namespace ipam

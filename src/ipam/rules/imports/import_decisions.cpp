@@ -22,6 +22,7 @@
 #include "ipam/rules/imports/row_review.hpp"
 #include "ipam/rules/imports/shared_pools.hpp"
 #include "ipam/rules/limits.hpp"
+#include "ipam/rules/networks/nesting.hpp"
 
 namespace ipam {
 
@@ -69,13 +70,7 @@ CreateNetwork without_shorter_period(const AddressPlan& plan, CreateNetwork row)
   const NetworkState* const parent =
       vrf != nullptr ? plan.parent_of(vrf->vrf.id, row.prefix) : nullptr;
   if (parent == nullptr || parent->network.quarantine_seconds <= row.quarantine_seconds) return row;
-  const U128 last = row.prefix.last().value;
-  const Reservation* pool = parent->first_reservation_in(row.prefix.base.value, last);
-  while (pool != nullptr && !is_dhcp_pool(*pool))
-    pool = pool->last.value < last ? parent->first_reservation_in(pool->last.value + 1, last)
-                                   : nullptr;
-  if (pool != nullptr || parent->first_allocation_in(row.prefix.base.value, last))
-    row.quarantine_seconds = 0;
+  if (has_hosts_or_pools_in(*parent, row.prefix)) row.quarantine_seconds = 0;
   return row;
 }
 
@@ -97,12 +92,38 @@ bool is_new_subnet(const Decision& decision, const RowTerms& terms) {
   return original != nullptr && export_stamp_of(original->network).is_same_object(*terms.stamp);
 }
 
+// Returns the row with the marks that keep it from inheriting a site or a tenant, if it needs any.
+std::optional<CreateNetwork> without_inherited_labels(const Decision& decision,
+                                                      const CreateNetwork& row,
+                                                      const RowTerms& terms) {
+  if (!decision.rules.nesting_is_decided) return std::nullopt;
+  const VrfState* const vrf = decision.plan.vrf(row.vrf);
+  const NetworkState* const parent =
+      vrf != nullptr ? decision.plan.parent_of(vrf->vrf.id, row.prefix) : nullptr;
+  if (parent == nullptr || !has_hosts_or_pools_in(*parent, row.prefix)) return std::nullopt;
+  CreateNetwork marked = row;
+  if (repeats_hierarchy(decision.rules, terms)) {
+    marked.nesting = Nesting::recorded;
+    return marked;
+  }
+  NetworkExtras extras = row.extras.value_or_default();
+  for (const std::string_view key : {site_key, tenant_key})
+    if (find_value(metadata_of(parent->network), key) != nullptr &&
+        (has_field(terms.resets, "metadata") ||
+         has_field(terms.resets, "metadata." + std::string(key))))
+      extras.metadata.emplace(key, "");
+  marked.extras.set(std::move(extras));
+  return marked;
+}
+
 Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms, RowAge age) {
   if (auto error = check_limits(body, decision.version)) return *std::move(error);
   if (std::holds_alternative<CreateNetwork>(body)) {
-    const auto completed =
-        is_new_subnet(decision, terms) ? with_values_of_parent(decision, body, terms)
-                                       : std::nullopt;
+    auto completed = is_new_subnet(decision, terms) ? with_values_of_parent(decision, body, terms)
+                                                    : std::nullopt;
+    if (auto marked = without_inherited_labels(
+            decision, std::get<CreateNetwork>(completed ? *completed : body), terms))
+      completed = *std::move(marked);
     const CommandBody& row = completed ? *completed : body;
     const auto& network = std::get<CreateNetwork>(row);
     if (network.quarantine_seconds == 0 || age == RowAge::stated) return decision.decide_any(row);

@@ -166,7 +166,17 @@ class ModelCopier {
     if (!(is_outermost && like_.has_own_vlan) && find_value(extras.metadata, vlan_key) == nullptr)
       values_.add_vlan(part.network, extras.metadata);
     command.extras.set(std::move(extras));
+    command.states_quarantine = true;
+    // The parts nest as they do in the model, so they are neither refused nor warned of.
+    if (!is_outermost) command.nesting = Nesting::recorded;
+    std::vector<Warning>& warnings = decision_.notes.warnings;
+    const auto earlier_warnings = std::ssize(warnings);
     if (auto error = decide_part(std::move(command))) return base::fail(*std::move(error));
+    if (!is_outermost)
+      warnings.erase(std::ranges::remove(warnings.begin() + earlier_warnings, warnings.end(),
+                                         nested_network_reason, &Warning::reason)
+                         .begin(),
+                     warnings.end());
     return &decision_.plan.network(vrf, prefix)->network;
   }
 
@@ -267,6 +277,7 @@ Outcome carve_like(Decision& decision, CarveNetworks request) {
   for (const Prefix& block : chosen->blocks) {
     if (request.gateway) extras.gateway = gateway_at(*request.gateway, block);
     requests.push_back({block, request.description, request.tags, 0, vrf, extras, request.vlan});
+    requests.back().nesting = request.nesting;
   }
   return ModelCopier(decision, like, model).copy_all(requests, vrf);
 }

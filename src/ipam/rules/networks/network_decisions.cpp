@@ -17,6 +17,7 @@
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/holdings.hpp"
+#include "ipam/rules/networks/nesting.hpp"
 #include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/records/change_times.hpp"
 
@@ -291,18 +292,25 @@ Outcome Decision::decide(const CreateNetwork& command) {
     if (auto error = check_gateway(prefix, command.extras->gateway)) return *std::move(error);
   if (const NetworkState* existing = plan.network(vrf->vrf.id, prefix))
     return network_exists(existing->network);
+  const NetworkState* const parent = plan.parent_of(vrf->vrf.id, prefix);
   Network network = network_of(command, vrf->vrf.id);
+  const bool states_period = command.quarantine_seconds > 0 || command.states_quarantine;
+  if (parent != nullptr && rules.nesting_is_decided) {
+    if (!states_period && !is_importing)
+      network.quarantine_seconds = parent->network.quarantine_seconds;
+    if (command.nesting != Nesting::recorded) inherit_labels_of_hosts(*parent, network);
+  }
   if (command.vlan) {
     NetworkExtras extras = network.extras.value_or_default();
     if (auto error = link_to_vlan(*this, network.vrf, command.vlan, extras.metadata))
       return *std::move(error);
     network.extras.set(std::move(extras));
   }
-  const NetworkState* const parent = plan.parent_of(vrf->vrf.id, prefix);
   if (auto error = check_parent(*this, parent, prefix)) return *std::move(error);
+  if (auto error = check_nesting(*this, network, nullptr, command.nesting))
+    return *std::move(error);
   Holdings holdings = take_from_parent(*this, parent, prefix);
-  network.quarantine_seconds = quarantine_period_for(
-      *this, holdings, network, command.quarantine_seconds > 0 || command.states_quarantine);
+  network.quarantine_seconds = quarantine_period_for(*this, holdings, network, states_period);
   const Network& added = create(std::move(network));
   const std::uint64_t moved = take_in(*this, std::move(holdings), added);
   note_threshold(*plan.network(added.id), false);
@@ -357,6 +365,9 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   const bool is_resized = network.prefix != before;
   if (is_resized)
     if (auto error = check_resize(*this, *state, network.prefix)) return *std::move(error);
+  if (is_resized && network.prefix.contains(before))
+    if (auto error = check_nesting(*this, network, state, command.nesting))
+      return *std::move(error);
   const VrfId vrf_before = state->network.vrf;
   const bool is_moved = network.vrf != vrf_before;
   if (is_moved)
@@ -501,6 +512,10 @@ Outcome Decision::decide(const CarveNetworks& command) {
     Network subnet = network_of({block, command.description, command.tags}, parent.vrf);
     subnet.extras.set(extras);
     if (rules.subnets_inherit_quarantine) subnet.quarantine_seconds = parent.quarantine_seconds;
+    // The blocks are empty and alike, so the first one stands for all.
+    if (made.empty())
+      if (auto error = check_nesting(*this, subnet, nullptr, command.nesting))
+        return *std::move(error);
     const Network& added = create(std::move(subnet));
     made.push_back({added, plan.context(added)});
   }

@@ -225,24 +225,36 @@ base::Result<Network, Error> merged(const std::vector<const NetworkState*>& stat
 }
 
 // Most hosts only inherit their tenant, so they would pass to the other one.
-void warn_of_merged_tenant(Decision& decision, const NetworkState& part, const Network& whole) {
+std::optional<std::string> lost_tenant(const NetworkState& part, const Network& whole) {
   const std::string_view tenant = tenant_in(metadata_of(part.network));
-  if (!tenant.empty() && tenant != tenant_in(metadata_of(whole)) && !part.allocations.empty())
-    decision.warn({fmt::format("{} has hosts of tenant {:.100}, which the merged network does not "
-                               "get. Give all networks one tenant before you merge them.",
-                               name_of(part.network), tenant),
-                   nested_tenant_reason});
+  if (tenant.empty() || tenant == tenant_in(metadata_of(whole)) || part.allocations.empty())
+    return std::nullopt;
+  return fmt::format("{} has hosts of tenant {:.100}, which the merged network does not get. Give "
+                     "all networks one tenant before you merge them",
+                     name_of(part.network), tenant);
+}
+
+std::optional<std::string> lost_status(const Network& part, const Network& whole) {
+  if (part.status() == whole.status()) return std::nullopt;
+  return fmt::format("{} has the status {}, but the merged network gets {}. Give all networks one "
+                     "status before you merge them",
+                     name_of(part), to_string(part.status()), to_string(whole.status()));
+}
+
+std::optional<Error> check_merged_values(const NetworkState& part, const Network& whole) {
+  if (const auto loss = lost_tenant(part, whole))
+    return Error{ErrorCode::network_in_the_way, "nothing was changed, because " + *loss};
+  if (const auto loss = lost_status(part.network, whole))
+    return not_mergeable("nothing was merged, because " + *loss);
+  return std::nullopt;
 }
 
 // Names the values of `part` that the merged network does not have.
 void warn_of_dropped_values(Decision& decision, const Network& part, const Network& whole) {
   const NetworkExtras old = part.extras.value_or_default();
   const NetworkExtras now = whole.extras.value_or_default();
-  if (old.status != now.status)
-    decision.warn({fmt::format("{} has the status {}, but the merged network gets {}. Give all "
-                               "networks one status before you merge them.",
-                               name_of(part), to_string(old.status), to_string(now.status)),
-                   merged_status_reason});
+  if (const auto loss = lost_status(part, whole))
+    decision.warn({*loss + ".", merged_status_reason});
   ChangedFields dropped;
   dropped.add(!part.description.empty() && part.description != whole.description, "description");
   dropped.add(old.strategy != now.strategy, "strategy");
@@ -422,6 +434,9 @@ Outcome Decision::decide(const MergeNetworks& command) {
     return Error{ErrorCode::too_many_reservations,
                  fmt::format("together they have {} reservations, {} are the most", reservations,
                              reservations_max)};
+  if (rules.nesting_is_decided)
+    for (const NetworkState* state : states)
+      if (auto error = check_merged_values(*state, *network)) return *std::move(error);
 
   Holdings holdings;
   std::string names;
@@ -430,7 +445,7 @@ Outcome Decision::decide(const MergeNetworks& command) {
     if (names.size() < description_bytes_max)
       names += (names.empty() ? "" : ", ") + name_of(state->network);
     note_former_gateway(*this, state->network);
-    warn_of_merged_tenant(*this, *state, *network);
+    if (const auto loss = lost_tenant(*state, *network)) warn({*loss + ".", nested_tenant_reason});
     take_out(plan, *state, holdings);
     remove(parts.emplace_back(state->network));
   }

@@ -226,10 +226,15 @@ std::string_view requested_tenant(const Decision& decision, const Allocate& comm
                                                               : std::string_view();
 }
 
+std::string_view effective_tenant(const AddressPlan& plan, const Network& network) {
+  const Network* const held = tenant_network_at(*plan.vrf(network.vrf), network.prefix);
+  return held != nullptr ? tenant_in(metadata_of(*held)) : std::string_view();
+}
+
 bool has_other_tenant(const AddressPlan& plan, const Network& network, std::string_view tenant) {
   if (tenant.empty()) return false;
-  const Network* const held = tenant_network_at(*plan.vrf(network.vrf), network.prefix);
-  return held != nullptr && tenant_in(metadata_of(*held)) != tenant;
+  const std::string_view held = effective_tenant(plan, network);
+  return !held.empty() && held != tenant;
 }
 
 }  // namespace ipam

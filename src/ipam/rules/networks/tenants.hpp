@@ -1,6 +1,6 @@
-// Warns if a command gives the addresses of one tenant to another. No decision fails, because
-// resellers nest their customers, but the API refuses the warning with nested_tenant_reason. This
-// code does no I/O.
+// Warns if a command gives the addresses of one tenant to another. Resellers nest their customers,
+// so only nesting.hpp refuses some overlaps. While command version 13 is active, the API refuses
+// the warning with nested_tenant_reason instead. This code does no I/O.
 #pragma once
 
 #include <span>
@@ -26,6 +26,9 @@ void warn_of_overlapping_tenants(Decision& decision, Outcome& outcome);
 // Returns the tenant whose networks a filter may choose for the allocation, besides those without a
 // tenant. An empty string allows all networks.
 std::string_view requested_tenant(const Decision& decision, const Allocate& command);
+
+// Returns the network's own tenant or the one that it inherits, or an empty string.
+std::string_view effective_tenant(const AddressPlan& plan, const Network& network);
 
 // Returns true if the network has another tenant than `tenant`, or inherits one.
 bool has_other_tenant(const AddressPlan& plan, const Network& network, std::string_view tenant);
