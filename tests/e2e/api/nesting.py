@@ -114,9 +114,25 @@ def nesting_refusals_give_advice_that_works(env: Environment) -> None:
               'takes over 2 hosts', 'The host 10.1.30.127 has its broadcast address.')
     ipam_line(env, 'network add 10.1.31.0/24 --gateway first')
     growth = 'network edit 10.1.31.0/24 --cidr 10.1.30.0/23'
-    check_has(' '.join(env.ipam(*growth.split(), expect=1).stderr.split()), 'ipam network merge')
-    ipam_line(env, 'network merge 10.1.31.0/24 10.1.30.0/24 --dry-run')
+    check_has(' '.join(env.ipam(*growth.split(), expect=1).stderr.split()), 'merge net-3 net-1',
+              'also set the status container')
+    ipam_line(env, 'network merge net-3 net-1 --dry-run')
+    ipam_line(env, f'{growth} --status container --dry-run')
+    refusal = env.ipam(*growth.replace('30.0/23', '28.0/22').split(), expect=1).stderr
+    check('merge' not in refusal, refusal)
     ipam_line(env, f'{growth} --force')
+
+
+@test()
+def a_container_separates_tenants_in_any_order(env: Environment) -> None:
+    client = start_server(env)[1]
+    for number, order in enumerate(itertools.permutations(range(3))):
+        networks = [{'cidr': f'10.{number}.0.0/16', 'metadata': {'tenant': 'A'}},
+                    {'cidr': f'10.{number}.0.0/20', 'status': 'container'},
+                    {'cidr': f'10.{number}.1.0/24', 'metadata': {'tenant': 'B'}, 'gateway': 'last'}]
+        client.post('/networks', networks[order[0]])
+        client.post('/networks', networks[order[1]], 409 if order[:2] == (2, 0) else 201)
+        client.post('/networks', networks[order[2]])
 
 
 @test()

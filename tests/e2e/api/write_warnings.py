@@ -127,7 +127,7 @@ WARNINGS = {
     ('GATEWAY_ADDRESS', 'is the address of the host 10.0.1.10'): [
         edit_network(2, gateway='10.0.1.10'), Write(cli='network edit net-2 --gateway 10.0.1.10'),
         Write(cli='network add 10.0.1.8/29 --gateway 10.0.1.10')],
-    ('NESTED_NETWORK', '10.0.0.0/23 makes 10.0.1.0/24 its subnet.'): [
+    ('NESTED_NETWORK', '10.0.0.0/23 makes 10.0.1.0/24 its subnet, although it has hosts.'): [
         edit_network(1, cidr='10.0.0.0/23'), netbox('PATCH', 'prefixes/1', prefix='10.0.0.0/23'),
         Write(cli='network edit net-1 --cidr 10.0.0.0/23')],
     ('LEAVES_VLAN', '10.0.0.0/24 leaves VLAN 60 in Leeds (voice) for a new VLAN 60 in York'): [

@@ -80,14 +80,23 @@ Contradiction contradiction_of(const OuterSide& outer, const Network& inner) {
 // Returns the first network inside `outer` that contradicts it and that `counts` accepts.
 const NetworkState* contradicted_inside(const AddressPlan& plan, const OuterSide& outer,
                                         const auto& counts) {
-  const NetworkState* found = nullptr;
   if (!outer.is_lan && outer.tenant.empty()) return nullptr;
-  plan.vrf(outer.network.vrf)
-      ->tree.visit_within(outer.network.prefix, [&](const NetworkState& inner) {
-        if (counts(inner) && contradiction_of(outer, inner.network) && is_live_network(inner))
-          found = &inner;
-        return found == nullptr;
-      });
+  const NetworkState* found = nullptr;
+  // A container's space is meant for others, so the outer tenant does not reach into it.
+  const OuterSide without_tenant{outer.network, outer.is_lan};
+  const Network* container = nullptr;
+  const auto visit = [&](const NetworkState& inner) {
+    if (container != nullptr && !container->prefix.contains(inner.network.prefix))
+      container = nullptr;
+    if (container == nullptr && inner.network.status() == NetworkStatus::container)
+      container = &inner.network;
+    if (counts(inner) &&
+        contradiction_of(container != nullptr ? without_tenant : outer, inner.network) &&
+        is_live_network(inner))
+      found = &inner;
+    return found == nullptr;
+  };
+  plan.vrf(outer.network.vrf)->tree.visit_within(outer.network.prefix, visit);
   return found;
 }
 
@@ -100,9 +109,11 @@ std::string with_differences(const Network& network, std::string_view tenant,
     values.push_back(gateway ? "gateway " + to_string(*gateway) : "no gateway");
   if (const std::string vid = vid_text_of(network); contradiction.in_vid)
     values.push_back(vid.empty() ? "no VLAN" : fmt::format("VLAN {:.20}", vid));
-  return to_string(network.prefix) +
-         (contradiction.in_tenant ? fmt::format(" of tenant {:.100}", tenant) : "") +
-         (values.empty() ? "" : fmt::format(" ({})", fmt::join(values, ", ")));
+  std::string text = to_string(network.prefix);
+  if (contradiction.in_tenant)
+    text += fmt::format("{} of tenant {:.100}",
+                        tenant_in(metadata_of(network)).empty() ? " in a network" : "", tenant);
+  return values.empty() ? text : fmt::format("{} ({})", text, fmt::join(values, ", "));
 }
 
 // Compares one changed network with its parent, and with the networks that it newly covers.
@@ -125,8 +136,7 @@ class NestingCheck {
   std::optional<Error> refusal() {
     if (parent_ != nullptr && (before_ == nullptr || takes_over()) && is_live_network(*parent_)) {
       const OuterSide outer = outer_side_of(plan_, parent_->network, parent_);
-      if (contradiction_of(outer, network_))
-        return refused(outer, network_, !has_hosts_or_pools(*parent_));
+      if (contradiction_of(outer, network_)) return refused(outer, network_, *parent_);
     }
     const NetworkState* const inner =
         contradicted_inside(plan_, as_outer_, [this](const NetworkState& one) {
@@ -134,8 +144,7 @@ class NestingCheck {
           return is_newly_covered(one.network);
         });
     if (inner == nullptr) return std::nullopt;
-    return refused(as_outer_, inner->network,
-                   !takes_over() && (before_ == nullptr || !has_hosts_or_pools(*before_)));
+    return refused(as_outer_, inner->network, *inner);
   }
 
   // Returns an empty string if the nesting is ordinary.
@@ -173,26 +182,49 @@ class NestingCheck {
     return fmt::format("{}", fmt::join(parts, " and "));
   }
 
-  // released_text.cpp recognizes the last advice.
-  Error refused(const OuterSide& outer, const Network& inner, bool may_be_container) const {
+  // `other` is the existing one of the two. released_text.cpp recognizes the last advice.
+  Error refused(const OuterSide& outer, const Network& inner, const NetworkState& other) const {
     const Contradiction contradiction = contradiction_of(outer, inner);
     const std::string outer_text = with_differences(outer.network, outer.tenant, contradiction);
     const std::string inner_text =
         with_differences(inner, tenant_in(metadata_of(inner)), contradiction);
-    const bool is_inside = &inner == &network_;
+    const bool is_inside = &other == parent_;
+    std::string_view use = has_hosts_or_pools(other) ? "has a DHCP pool" : "is a LAN";
+    if (!other.allocations.empty()) use = "has hosts";
     std::string text =
-        fmt::format("nothing was changed, because {} would {} {}, which is in use",
+        fmt::format("nothing was changed, because {} would {} {}, which {}",
                     is_inside ? inner_text : outer_text, is_inside ? "lie inside" : "cover",
-                    is_inside ? outer_text : inner_text);
+                    is_inside ? outer_text : inner_text, use);
     if (takes_over())
       text += fmt::format(", and take over {} from {}", passing_contents(),
                           is_inside ? "it" : to_string(parent_->network.prefix));
-    text += ". Correct the CIDR";
-    if (may_be_container)
-      text += fmt::format(", or give {} the status container", to_string(outer.network.prefix));
-    if (before_ != nullptr && !is_inside)
-      text += ", or join the networks with `ipam network merge`";
-    return {ErrorCode::network_in_the_way, text + "; to nest them anyway, set force: true"};
+    std::string_view value = contradiction.in_gateway ? "gateway" : "VLAN";
+    if (contradiction.in_tenant) value = "tenant";
+    return {ErrorCode::network_in_the_way,
+            fmt::format("{}. Correct the CIDR or the {}{}; to nest them anyway, set force: true",
+                        text, value, further_advice(other))};
+  }
+
+  std::string further_advice(const NetworkState& other) const {
+    if (&other == parent_)
+      return has_hosts_or_pools(other) ? ""
+                                       : fmt::format(", or give {} the status container",
+                                                     to_string(other.network.prefix));
+    std::string advice;
+    if (!takes_over() && (before_ == nullptr || !has_hosts_or_pools(*before_)))
+      advice = ", or also set the status container";
+    if (before_ != nullptr && can_be_merged(before_->network, other.network))
+      advice += fmt::format(", or join the two with `ipam network merge {} {}`",
+                            to_string(before_->network.id), to_string(other.network.id));
+    return advice;
+  }
+
+  bool can_be_merged(const Network& grown, const Network& covered) const {
+    const int half = network_.prefix.length + 1;
+    const std::string_view tenant = tenant_in(metadata_of(covered));
+    return grown.prefix.length == half && covered.prefix.length == half &&
+           grown.status() == covered.status() &&
+           (tenant.empty() || tenant == tenant_in(metadata_of(grown)));
   }
 
   // A block may cover other networks, but a LAN or a network with hosts rarely should.
@@ -208,10 +240,10 @@ class NestingCheck {
         names.push_back(to_string(one.network.prefix));
     });
     if (count == 0) return "";
-    return fmt::format(
-        "makes {}{} its subnet{}", fmt::join(names, ", "),
-        count > names.size() ? fmt::format(" and {} more", count - names.size()) : "",
-        count == 1 ? "" : "s");
+    const std::size_t more = count - names.size();
+    return fmt::format("makes {}{} its subnet{}, although it {}", fmt::join(names, ", "),
+                       more > 0 ? fmt::format(" and {} more", more) : "", count == 1 ? "" : "s",
+                       has_hosts ? "has hosts" : "is a LAN");
   }
 
   std::string missing_gateway() const {
