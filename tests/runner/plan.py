@@ -42,9 +42,8 @@ def sanitized_build(name: str, arguments: str) -> Check:
 
 
 def web_ui(name: str, options: str, build: Check) -> Check:
-    """The browser and Node.js need more than one core, and their flows have deadlines."""
     return Check(name, f'python3 tests/web/check.py {options}'.rstrip(), (SET_UP, build),
-                 cores=CORES, seconds_max=100 * 60)
+                 seconds_max=100 * 60)
 
 
 def client_checks(prefix: str, folder: str, build: Check) -> list[Check]:
@@ -144,7 +143,9 @@ def recording(name: str) -> str:
     return f': >{LOGS}/{name}.record && IPAM_TEST_RECORD=$PWD/{LOGS}/{name}.record'
 
 
-UNIT = unit_tests('unit', 'build', BUILD, f'{recording("unit")} IPAM_TEST_SHORT=1')
+UNIT = dataclasses.replace(
+    unit_tests('unit', 'build', BUILD, f'{recording("unit")} IPAM_TEST_SHORT=1'),
+    in_background=True)
 END_TO_END = end_to_end('e2e', '--selection ci', SET_UP, SERVER_BUILD, variables=recording('e2e'))
 ALONE = end_to_end('e2e alone', '--selection alone', SET_UP, SERVER_BUILD,
                    variables=recording('alone'), is_alone=True)
