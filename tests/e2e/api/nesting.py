@@ -77,8 +77,8 @@ def nesting_is_refused_only_if_it_contradicts_a_network_in_use(env: Environment)
         block = next(blocks)
         add(client, f'{block}.128/25', other, 1, f'{block}.200')
         if own in STATED:
-            check_write(client, ('POST', '/networks', {'cidr': f'{block}.0/24', **values_of(own, 0)},
-                                 {'op': 'network.create'}),
+            outer = {'cidr': f'{block}.0/24', **values_of(own, 0)}
+            check_write(client, ('POST', '/networks', outer, {'op': 'network.create'}),
                         in_use and contradict(own, other), is_lan(own), f'around, {what}')
             is_refused = in_use and contradict(other, own)
             inner = values_of(own, 0)
@@ -112,13 +112,15 @@ def nesting_refusals_give_advice_that_works(env: Environment) -> None:
     check('take over 2 hosts' in refusal and 'container' not in refusal, refusal)
     check_has(' '.join(ipam_line(env, f'{typo} --force').stderr.split()),
               'takes over 2 hosts', 'The host 10.1.30.127 has its broadcast address.')
-    ipam_line(env, 'network add 10.1.31.0/24 --gateway first')
-    growth = 'network edit 10.1.31.0/24 --cidr 10.1.30.0/23'
-    check_has(' '.join(env.ipam(*growth.split(), expect=1).stderr.split()), 'merge net-3 net-1',
+    for third in (34, 35):
+        ipam_line(env, f'network add 10.1.{third}.0/24 --gateway first')
+    growth = 'network edit 10.1.34.0/24 --cidr 10.1.34.0/23'
+    merge = 'network merge 10.1.34.0/24 net-4'
+    check_has(' '.join(env.ipam(*growth.split(), expect=1).stderr.split()), merge,
               'also set the status container')
-    ipam_line(env, 'network merge net-3 net-1 --dry-run')
+    ipam_line(env, f'{merge} --dry-run')
     ipam_line(env, f'{growth} --status container --dry-run')
-    refusal = env.ipam(*growth.replace('30.0/23', '28.0/22').split(), expect=1).stderr
+    refusal = env.ipam(*growth.replace('34.0/23', '32.0/22').split(), expect=1).stderr
     check('merge' not in refusal, refusal)
     ipam_line(env, f'{growth} --force')
 
@@ -181,8 +183,8 @@ def imports_warn_of_a_row_that_covers_a_lan(env: Environment) -> None:
     check(done.returncode != 0, done.stdout)
     done = ipam_line(env, 'import plan.csv')
     text = ' '.join((done.stdout + done.stderr).split())
-    check_equal([text.count('covers the LAN'), text.count('10.0.0.0/23 covers the LAN 10.0.1.0/24')],
-                [1, 1], text)
+    check_has(text, '10.0.0.0/23 covers the LAN 10.0.1.0/24')
+    check_equal(text.count('covers the LAN'), 1, text)
 
 
 @test()

@@ -32,6 +32,7 @@ class OfficeBuilder {
         body["metadata"].as_object()["tenant"] = "Acme";
     }
     const bool exists = is_model_ || !is_skipped;
+    body["force"] = true;  // The generated LANs contradict each other.
     if (exists) succeed(world_, post("networks", json::serialize(body)));
     // The first quarter has the gateway, so subnets and reservations use the other three.
     for (unsigned quarter = 1; quarter < 4; ++quarter) {

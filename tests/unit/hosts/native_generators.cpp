@@ -72,6 +72,7 @@ Parts create_network(Draw& draw) {
   if (draw.chance(75)) body["quarantine_seconds"] = draw.seconds();
   add_settings(draw, body, prefix);
   add_links(draw, body);
+  if (draw.chance(60)) body["force"] = true;
   maybe_model(draw, body);
   maybe_dry_run(draw, body);
   return {body};
@@ -107,6 +108,7 @@ Parts update_network(Draw& draw) {
   const ipam::Network& network = draw.network("id");
   json::object body = draw.chance(50) ? network_changes(draw, network.prefix) : json::object();
   if (draw.chance(45)) body["cidr"] = to_string(draw.resized(network.prefix));
+  if (body.contains("cidr") && draw.chance(60)) body["force"] = true;
   if (draw.wants("vrf", 30)) body["vrf"] = draw.vrf("vrf").name;
   draw.may_end(replaced_by(body), network.id);
   return at_network(draw, network, body);

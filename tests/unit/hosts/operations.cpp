@@ -397,7 +397,7 @@ Operation network(const std::string& cidr, const std::string& more = "") {
   return {fmt::format(R"(POST networks {{"cidr":"{}"{}}})", cidr, more)};
 }
 Operation routed(const std::string& cidr, int router) {
-  return network(cidr, fmt::format(R"(,"gateway":"~{}")", router));
+  return network(cidr, fmt::format(R"(,"gateway":"~{}","force":true)", router));
 }
 Operation new_host(int address, const std::string& more = "") {
   return {fmt::format(R"-(POST allocations {{"network_id":"@net({0})","ip":"~{0}"{1}}})-", address,

@@ -260,7 +260,7 @@ class ReshapeSteps {
     Prefix prefix{some_address(place.prefix), width - static_cast<int>(random_.below(10))};
     prefix.base.value &= prefix.mask();
     if (random_.chance(5)) prefix = any_prefix;
-    UpdateNetwork update{.id = id};
+    UpdateNetwork update{.id = id, .nesting = Nesting::forced};
     update.prefix = prefix;
     std::optional<Address> gateway;
     if (naive_.gateways.contains(id)) gateway = naive_.gateways.at(id);

@@ -210,8 +210,9 @@ class Comparison {
     if (random_.chance(30)) extras.gateway = some_address(place.prefix);
     if (random_.chance(30)) extras.threshold_percent = 40;
     extras.is_pool = random_.chance(20);
-    const Outcome outcome =
-        apply(CreateNetwork{place.prefix, "", {}, seconds, place.vrf, extras});
+    CreateNetwork create{place.prefix, "", {}, seconds, place.vrf, extras};
+    create.nesting = Nesting::forced;
+    const Outcome outcome = apply(create);
     if (naive_.vrfs.count(place.vrf) == 0) {
       REQUIRE(error_of(outcome) == ErrorCode::vrf_not_found);
     } else if (exists) {
@@ -224,7 +225,7 @@ class Comparison {
       const NetworkView& made = std::get<NetworkView>(outcome);
       REQUIRE(made.moved_allocations == naive_.take_over(made.id, place, Revision(revision_)));
       moved_ += made.moved_allocations;
-      naive_.wait_ms[made.id] = seconds == 0 && made.moved_allocations > 0
+      naive_.wait_ms[made.id] = seconds == 0 && naive_.parent_of(place)
                                     ? naive_.wait_ms.at(*naive_.parent_of(place))
                                     : TimeMs{1000} * seconds;
       naive_.networks[made.id] = place;
