@@ -16,6 +16,7 @@ transfer_sources = files(
   'rows/row_values.cpp',
   'rows/secret_headings.cpp',
   'rows/secret_values.cpp',
+  'rows/written_passwords.cpp',
   'rows/skipped_addresses.cpp',
   'rows/source_texts.cpp',
   'rows/tag_lists.cpp',

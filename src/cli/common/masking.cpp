@@ -4,6 +4,7 @@
 
 #include "api/core/token_secret.hpp"
 #include "base/character_set.hpp"
+#include "base/url_password.hpp"
 
 namespace cli {
 namespace {
@@ -20,18 +21,6 @@ void mask_invitations(std::string& text) {
   }
 }
 
-// Returns the password in a text that begins with "user:password@host", or an empty view. People
-// do not escape their passwords, so one ends only at the last "@".
-std::string_view password_in(std::string_view url) {
-  const std::size_t colon = url.find_first_of(":/[ ");
-  const std::size_t end = url.rfind('@');
-  if (end == url.npos || colon >= end || url[colon] != ':') return {};
-  const std::string_view password = url.substr(colon + 1, end - colon - 1);
-  const std::size_t digits = password.find_first_not_of("0123456789");
-  const bool is_port_and_path = digits != password.npos && password[digits] == '/';
-  return is_port_and_path ? std::string_view() : password;
-}
-
 // Errors quote an argument in single quotes. Only there can a URL have spaces or lack its scheme.
 void mask_url_passwords(std::string& text) {
   constexpr std::string_view scheme_end = "://";
@@ -44,7 +33,7 @@ void mask_url_passwords(std::string& text) {
     std::string_view url = std::string_view(text).substr(at);
     url = url.substr(
         0, std::min({url.find(is_quoted ? "' " : " "), url.find('\n'), url.find(scheme_end)}));
-    const std::string_view password = password_in(url);
+    const std::string_view password = base::password_in_url(url);
     // A URL without a scheme needs a port, unlike "owner:bob@example.com".
     if (password.empty() || (opens_quote && url.rfind(':') < url.rfind('@'))) continue;
     text.replace(at + url.find(':') + 1, password.size(), masked_part);

@@ -60,6 +60,13 @@ constexpr std::string_view secret_phrases =
     "codigo de acceso|código de acesso|codice di accesso|kod dostępu|код доступа|kata laluan|"
     "mat khau|κωδικόσ πρόσβασησ|κωδικοσ προσβασησ|كلمة المرور|كلمة السر|رمز عبور";
 
+// People write secrets and settings below a heading that ends with one of these.
+constexpr std::string_view possibly_secret_endings =
+    "enable|snmp|laps|wpa|wep|bitlocker|otp|pre shared|preshared|wifi code|wi fi code|wlan code|"
+    "wireless code|comm string|comm strings|rw string|ro string|r/w string|r/o string|otp seed|"
+    "mfa seed|fa seed";
+constexpr std::string_view login_endings = "login|logins|logon|log in|zugang|anmeldung";
+
 // Next to "SNMP", these words name a community string or a passphrase of SNMPv3.
 constexpr std::string_view snmp_access_words =
     "ro rw r/o r/w read write readonly readwrite get set string strings comm auth authentication "
@@ -211,9 +218,25 @@ bool names_a_secret(const HeadingWords& words) {
 }
 
 // "Enable mode" and "Switch SNMP" count, but not "Enable DHCP" or "SNMP traps".
-bool ends_with_possible_secret(const HeadingWords& words) {
+bool has_listed_ending(const HeadingWords& words, std::string_view endings) {
   const std::size_t size = words.size() - (words.size() > 1 && words.back() == "mode" ? 1 : 0);
-  return size > 0 && (words[size - 1] == "enable" || words[size - 1] == "snmp");
+  std::string text;
+  for (std::size_t i = size - std::min<std::size_t>(size, 3); i < size; ++i)
+    text.append(" ").append(words[i]);
+  while (!endings.empty())
+    if (const std::string_view ending = base::take_until(endings, '|');
+        text.ends_with(ending) && text[text.size() - ending.size() - 1] == ' ')
+      return true;
+  return false;
+}
+
+// Accepts "admin / hunter2", but no date and no URL.
+bool is_name_with_secret(std::string_view value) {
+  const std::size_t slash = value.find('/');
+  if (slash == value.npos) return false;
+  const std::string_view name = base::trim(value.substr(0, slash));
+  return !name.empty() && is_heading_letter(static_cast<unsigned char>(name.front())) &&
+         name.find_first_of(": ") == name.npos && !base::trim(value.substr(slash + 1)).empty();
 }
 
 // Accepts "v2c", "3" and "SNMPv3".
@@ -239,8 +262,12 @@ Secrecy secrecy_of_heading(std::string_view heading) {
   const HeadingWords label =
       label_end != heading.npos ? words_in_heading(heading.substr(0, label_end)) : HeadingWords();
   if (label.size() == 1 && sense_of_word(label.front()) == WordSense::key) return Secrecy::certain;
-  const bool is_possible = ends_with_possible_secret(words) || ends_with_possible_secret(label);
-  return is_possible && !has_listed_word(words, setting_words) ? Secrecy::possible : Secrecy::none;
+  const auto ends_with = [&](std::string_view endings) {
+    return has_listed_ending(words, endings) || has_listed_ending(label, endings);
+  };
+  if (ends_with(possibly_secret_endings) && !has_listed_word(words, setting_words))
+    return Secrecy::possible;
+  return ends_with(login_endings) ? Secrecy::in_pairs : Secrecy::none;
 }
 
 Secrecy secrecy_in_group(std::string_view group, std::string_view heading) {
@@ -260,22 +287,32 @@ bool names_only_secrets(std::string_view heading) {
                                    (words.size() <= 3 && has_secret_phrase(words)));
 }
 
+bool is_password_label(std::string_view word) {
+  // Most colons are those of MAC and IPv6 addresses.
+  if (word.find_first_not_of("abcdefABCDEF") == word.npos) return false;
+  const WordSense sense = sense_in_heading(folded_heading(word));
+  return sense == WordSense::secret || sense == WordSense::usually_secret;
+}
+
 ValueKind kind_of_value(std::string_view value) {
   constexpr std::size_t setting_bytes_max = 40;
   if (value.empty()) return ValueKind::empty;
-  if (value.size() > setting_bytes_max) return ValueKind::other;
+  const ValueKind unusual = is_name_with_secret(value) ? ValueKind::pair : ValueKind::other;
+  if (value.size() > setting_bytes_max) return unusual;
   if (says_nothing(value)) return ValueKind::setting;
   const auto is_setting = [](std::string_view word) {
     return is_snmp_version(word) || read_truth_value(word).has_value() ||
            is_listed_word(
                word,
+               "encrypted unencrypted decrypted encrypting protected unprotected suspended managed "
+               "unmanaged installed configured deployed pending personal enterprise psk aes "
                "0 on off enabled disabled active inactive not tbd ? ??? да нет так ні "
                "tak nie ano ne da nu nej nei igen nem kyllä ei evet hayir 是 否 有 无 無 "
                "はい いいえ 예 아니요 ✓ ✔ ✗ ✘ ✅ ❌");
   };
   const std::string folded = folded_heading(value);
   return std::ranges::all_of(base::split(folded, " ,/+&()"), is_setting) ? ValueKind::setting
-                                                                         : ValueKind::other;
+                                                                         : unusual;
 }
 
 }  // namespace transfer

@@ -292,7 +292,12 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
     return base::fail(fmt::format("{} to {} is not a valid address range",
                                   ipam::to_string(first.address),
                                   ipam::to_string(last.address)));
-  return Range{first.address, last.address};
+  // A range of networks, such as "10.6.0.0/24 - 10.6.3.0/24", includes all of the last one.
+  const auto is_network = [](const auto& end) {
+    return end.has_network && end.address == end.network.base;
+  };
+  return Range{first.address,
+               is_network(first) && is_network(last) ? last.network.last() : last.address};
 }
 
 std::optional<std::string> read_mac(std::string_view text) {

@@ -10,6 +10,7 @@
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/rows/written_passwords.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/incomplete_exports.hpp"
 #include "transfer/tables/table_words.hpp"
@@ -205,7 +206,7 @@ void AddressTable::report(const TableSample& sample, Findings& findings) {
 
 void AddressTable::read_held_rows(Findings& findings) {
   waiting_bytes_ = 0;
-  for (const CsvRecord& row : std::exchange(sample_, {}))
+  for (CsvRecord& row : std::exchange(sample_, {}))
     if (!findings.is_over()) read(row, findings);
 }
 
@@ -262,7 +263,7 @@ void AddressTable::read_title(Findings& findings) {
   interpreter_.set_networks(networks.empty() ? setting_.networks : std::move(networks));
 }
 
-void AddressTable::read(const CsvRecord& row, Findings& findings) {
+void AddressTable::read(CsvRecord& row, Findings& findings) {
   if (!row.error.empty()) return findings.refuse(row.line, row.error);
   if (!is_skipped_) find_late_secrets(row, findings);
   if (findings.omits(row.line)) {
@@ -279,6 +280,7 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
     note_skipped_row(row, findings);
     return findings.ignore("row of a table without addresses");
   }
+  cut_passwords_in(row, findings);
   if (setting_.dialect == TableDialect::kea) return hold_lease(row, findings);
   if (skips_heading(row, findings) || skips_unused(row, findings)) return;
   read_fields(row, findings);
@@ -297,6 +299,21 @@ void AddressTable::find_late_secrets(const CsvRecord& row, Findings& findings) {
     use.is_left_out = column.is_left_out;
     note_late_secret(header_.line, i, use, findings);
     if (use.is_left_out) unannounced_secrets_.emplace(i, std::move(use));
+  }
+}
+
+// An export must arrive as it was. A secret column is either left out or stored by choice.
+void AddressTable::cut_passwords_in(CsvRecord& row, Findings& findings) const {
+  if (setting_.dialect == TableDialect::ipam_export ||
+      setting_.dialect == TableDialect::ipam_web_table)
+    return;
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    const bool is_known = i < columns_.size();
+    if ((is_known && columns_[i].is_secret) || !cut_passwords(row.cells[i])) continue;
+    warn_of_cut_password(
+        row.line,
+        fmt::format("the column {:?}", is_known ? columns_[i].header : column_header({}, i)),
+        findings);
   }
 }
 
@@ -345,6 +362,11 @@ bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const 
                             "addresses are free, remove their rows");
     return false;
   }
+  if (use == RowUse::free)
+    if (const std::string_view address = free_rows_.address_with_name(row); !address.empty())
+      findings.warn(row.line, fmt::format("{:.50} has a name or a MAC address, but is left free, "
+                                          "because its status says so: if it is in use, change "
+                                          "the status", address));
   if (use == RowUse::empty)
     findings.warn(row.line, "the table lists consecutive addresses, so rows that have only an "
                             "address are left free: if such an address is in use, enter a "
@@ -368,7 +390,7 @@ std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& r
     if (i < columns_.size() && columns_[i].is_left_out) continue;
     if (i >= columns_.size() && setting_.is_embedded) {
       // A secret heading in the last column may span this one too.
-      if (!columns_.empty() && columns_.back().secrecy != Secrecy::none)
+      if (!columns_.empty() && columns_.back().secrecy >= Secrecy::possible)
         findings.ignore("value without a column name");
       else
         fields.push_back({"", value, column_header({}, i)});

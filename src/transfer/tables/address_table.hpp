@@ -51,7 +51,8 @@ class AddressTable {
   bool has_other_subject() const;
   void read_title(Findings& findings);
   void read_held_rows(Findings& findings);
-  void read(const CsvRecord& row, Findings& findings);
+  void read(CsvRecord& row, Findings& findings);
+  void cut_passwords_in(CsvRecord& row, Findings& findings) const;
   void find_late_secrets(const CsvRecord& row, Findings& findings);
   bool skips_heading(const CsvRecord& row, Findings& findings);
   bool skips_unused(const CsvRecord& row, Findings& findings) const;

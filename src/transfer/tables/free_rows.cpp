@@ -193,6 +193,11 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
   return evidence;
 }
 
+std::string_view FreeRows::address_with_name(const CsvRecord& row) const {
+  const Evidence evidence = evidence_of(row);
+  return evidence.has_name ? evidence.address : std::string_view();
+}
+
 RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& networks) const {
   const Evidence evidence = evidence_of(row);
   if (evidence.is_stated || evidence.address.empty()) return RowUse::used;

@@ -71,7 +71,7 @@ RowMentions::RowMentions(const TableColumns& columns) {
 RowMentions::Role RowMentions::role_of(const TableColumn& column) {
   if (is_address_field(column.field) || is_one_of(column.field, {"gateway", "mask", "mac"}))
     return Role::value;
-  if (column.secrecy != Secrecy::none || is_secret_heading(column.header) ||
+  if (column.secrecy >= Secrecy::possible || column.is_secret || is_secret_heading(column.header) ||
       !bound_field_of(column.header).empty())
     return Role::unchecked;
   for (const std::string_view word : base::split(column.header, " _"))

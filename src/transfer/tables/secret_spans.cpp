@@ -24,7 +24,7 @@ std::vector<SecretSpan> secret_spans_in(const CsvRecord& row, std::size_t column
   for (std::size_t i = 0; i < std::min(row.cells.size(), column_count); ++i) {
     std::string_view text = row.cells[i];
     if (text.starts_with(key_prefix)) text.remove_prefix(key_prefix.size());
-    if (!is_secret_heading(text)) continue;
+    if (secrecy_of_heading(text) == Secrecy::none) continue;
     const auto merge = std::ranges::find(row.merges, i, &CsvRecord::Merge::first);
     const bool is_merged = merge != row.merges.end();
     const std::size_t limit = is_merged ? std::min(merge->end, column_count) : column_count;

@@ -1,5 +1,7 @@
 #include "transfer/tables/site_table.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -9,6 +11,7 @@
 #include "transfer/rows/secret_headings.hpp"
 #include "transfer/rows/secret_values.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/rows/written_passwords.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/formula_escaping.hpp"
@@ -115,6 +118,9 @@ void SiteTable::take(const CsvRecord& row, bool is_implied, Findings& findings) 
       findings.count_column_name(row.line, columns_[i].header.size());
       fields.push_back(
           {columns_[i].field, std::string(without_text_mark(row.cells[i])), columns_[i].header});
+      if (!columns_[i].is_secret && cut_passwords(fields.back().value))
+        warn_of_cut_password(row.line, fmt::format("the column {:?}", columns_[i].header),
+                             findings);
     }
   }
   add_object(std::move(fields), row.line, findings);

@@ -388,6 +388,18 @@ bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& f
   return false;
 }
 
+// Without the end of a lease, a status such as "Expired" may concern a contract or a warranty.
+void warn_of_expired_host(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
+  const Field* const ip = filled_field(fields, "ip");
+  if (ip == nullptr || filled_field(fields, "expires_at") != nullptr ||
+      !(filled_field(fields, "hostname") || filled_field(fields, "name") ||
+        filled_field(fields, "mac")))
+    return;
+  findings.warn(line, fmt::format("{:.50} has a name or a MAC address, but is left free, because "
+                                  "its status says that its lease has ended: if it is in use, "
+                                  "change the status", ip->value));
+}
+
 bool has_metadata_key(const Object& object, const std::string& key) {
   const auto has_key = [&key](const auto& row) {
     if constexpr (requires { row.metadata; })
@@ -552,8 +564,10 @@ void RowInterpreter::add(std::vector<Field> fields, std::optional<ipam::RowHints
 }
 
 void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
-  if (has_lease_ended(fields, line, findings))
+  if (has_lease_ended(fields, line, findings)) {
+    if (sheet_hints_) warn_of_expired_host(fields, line, findings);
     return findings.ignore(std::string(ended_lease_kind));
+  }
   mark_range_in_network(fields);
   take_range_as_subnet(fields);
   const std::vector<ReservationRow> pools = take_pools(fields, line, findings);

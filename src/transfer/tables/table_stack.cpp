@@ -1,5 +1,7 @@
 #include "transfer/tables/table_stack.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -7,6 +9,7 @@
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/table_words.hpp"
+#include "transfer/text/spreadsheet_values.hpp"
 
 namespace transfer {
 namespace {
@@ -40,6 +43,8 @@ CsvRecord joined_header(const CsvRecord& upper, CsvRecord lower) {
 
 TableStack::GridRow TableStack::classify(CsvRecord record, const ReadOptions& options) {
   GridRow row{.record = std::move(record)};
+  // A failed formula begins with "#", like a comment.
+  if (is_formula_error(grid_cell(row.record, 0))) row.record.cells.front().clear();
   const std::vector<std::string>& cells = row.record.cells;
   CellKind first_kind = CellKind::empty;
   for (std::size_t i = 0; i < cells.size(); ++i) {
@@ -93,6 +98,11 @@ void TableStack::take_first(Findings& findings) {
                                       row.record.cells[0].starts_with("# "));
   if (row.shape == Shape::blank || is_repeated || is_comment) {
     if (is_repeated && row.filled > 0) findings.ledger().mark(row.record.line, RowState::heading);
+    if (is_comment && row.address != SIZE_MAX && row.address > 0)
+      findings.warn(row.record.line,
+                    fmt::format("the row with {:.50} is not imported, because it begins with "
+                                "\"#\", like a comment: if it is in use, remove that sign",
+                                row.record.cells[row.address]));
     if (!is_comment) follows_gap_ = row.shape == Shape::blank;
   } else if (!row.record.error.empty() && !table_) {
     findings.refuse(row.record.line, row.record.error);

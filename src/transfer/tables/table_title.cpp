@@ -8,6 +8,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/rows/written_passwords.hpp"
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/mentioned_addresses.hpp"
 #include "transfer/tables/table_words.hpp"
@@ -287,8 +288,11 @@ bool names_network(std::string_view text) {
   });
 }
 
-std::vector<ipam::Prefix> add_title(const std::vector<TitleLine>& lines,
-                                    const TitleContext& context, Findings& findings) {
+std::vector<ipam::Prefix> add_title(std::vector<TitleLine> lines, const TitleContext& context,
+                                    Findings& findings) {
+  for (TitleLine& title : lines)
+    if (cut_passwords(title.text) && context.creates_networks)
+      warn_of_cut_password(title.line, "a title", findings);
   TitleParser parser(context, findings);
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::string_view next = i + 1 < lines.size() ? lines[i + 1].text : std::string_view();

@@ -45,7 +45,7 @@ struct TitleContext {
 // Adds the networks that the title names to `findings`, and returns them. They are added as implied
 // rows, so an existing network is not a conflict. Lines without usable content are counted as
 // ignored. Addresses in the title that are not imported cause a warning.
-std::vector<ipam::Prefix> add_title(const std::vector<TitleLine>& lines,
-                                    const TitleContext& context, Findings& findings);
+std::vector<ipam::Prefix> add_title(std::vector<TitleLine> lines, const TitleContext& context,
+                                    Findings& findings);
 
 }  // namespace transfer

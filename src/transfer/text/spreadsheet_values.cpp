@@ -139,6 +139,16 @@ std::optional<bool> read_truth_value(std::string_view text) {
   return std::nullopt;
 }
 
+bool is_formula_error(std::string_view text) {
+  constexpr auto errors = std::to_array<std::string_view>(
+      {"#N/A",     "#REF!",     "#VALUE!", "#DIV/0!",  "#NAME?",   "#NULL!",  "#NUM!",
+       "#SPILL!",  "#CALC!",    "#FIELD!", "#ERROR!",  "#NV",      "#BEZUG!", "#WERT!",
+       "#ZAHL!",   "#VALEUR!",  "#NOM?",   "#NOMBRE!", "#N/D",     "#¡REF!",  "#¡VALOR!",
+       "#VALOR!",  "#¿NOMBRE?", "#NOME?",  "#RIF!",    "#VALORE!", "#N/B",    "#VERW!",
+       "#WAARDE!", "#NAAM?",    "#Н/Д",    "#ССЫЛКА!", "#ЗНАЧ!",   "#ИМЯ?"});
+  return text.starts_with('#') && std::ranges::contains(errors, text);
+}
+
 bool may_be_converted(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of('\''), text.size()));
   if (const auto whole = text.substr(text.starts_with('-') ? 1 : 0); has_only_digits(whole))

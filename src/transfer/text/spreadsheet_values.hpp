@@ -25,6 +25,8 @@ CellMeanings date_meanings(std::string_view text);
 // The meanings are whole numbers, except that "2.125" keeps its American meaning.
 CellMeanings integer_meanings(std::string_view text);
 std::optional<bool> read_truth_value(std::string_view text);
+// Returns true for what a spreadsheet shows in place of a formula's result, such as #N/A or #REF!.
+bool is_formula_error(std::string_view text);
 
 // Returns whether a spreadsheet program may change the text when it opens and saves a CSV file, as
 // it does with 00742, 3/4 and true. Leading apostrophes are skipped.

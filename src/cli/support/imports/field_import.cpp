@@ -77,7 +77,7 @@ void FieldImport::leave_out_secrets() {
       return column.is_secret && column.header == source.name;
     };
     using enum transfer::ValueKind;
-    const bool has_secrets = transfer::kind_of_value(source.field.default_value) == other ||
+    const bool has_secrets = transfer::kind_of_value(source.field.default_value) >= other ||
                              std::ranges::any_of(findings_.columns(), is_secret_column);
     auto key = transfer::key_unless_secret(source.name, source.field.key, findings_,
                                            has_secrets ? other : setting);
