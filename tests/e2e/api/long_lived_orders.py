@@ -22,7 +22,7 @@ def orders_spare_lans_and_say_so(env):
     undo(client, warned(order(client, 'A', 26), '10.0.1.0/24 was chosen, which may be a LAN'))
     patch(client, '/networks/10.0.1.0/24', status='container')
     quiet(order(client, 'A', 26))
-    quiet(client.post('/networks/net-1/subnets', {'prefix_length': 26}))
+    warned(client.post('/networks/net-1/subnets', {'prefix_length': 26}), 'inside the LAN')
 
 
 @test()

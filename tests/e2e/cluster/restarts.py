@@ -86,6 +86,9 @@ def answers_outlive_restarts_and_are_those_of_all_nodes(env):
     with cluster.nodes[1].connected() as client:
         for method, path, body, headers, answer in made.replies:
             again = client.request(method, path, body, headers)
+            if b'LOCAL_TOKEN_NEEDED' in answer[1]:  # Each node names its own data directory.
+                check_equal(again.json().get('cause'), 'LOCAL_TOKEN_NEEDED', f'{method} {path}')
+                continue
             check_equal(essence(again), answer, f'--seed {env.seed}: {method} {path} again')
             if again.status < 300 or again.status == 409:  # others may not have reached the state
                 check_equal(again.headers.get('idempotent-replayed'), 'true', f'{method} {path}')

@@ -293,22 +293,19 @@ const Network* contradicted_lan_in(const AddressPlan& plan, const Network& netwo
   return found != nullptr ? &found->network : nullptr;
 }
 
-void inherit_labels_of_hosts(const NetworkState& parent, Network& subnet) {
+void inherit_labels_of_hosts(const NetworkState& parent, const Prefix& subnet, Metadata& metadata) {
   // The warning LOSES_LABEL covers a subnet whose metadata has no room.
-  const bool inherits = metadata_of(subnet).size() + 2 <= metadata_entries_max &&
-                        has_hosts_or_pools_in(parent, subnet.prefix);
-  for (const std::string_view key : {site_key, tenant_key}) {
-    const std::string* const offered = find_value(metadata_of(parent.network), key);
-    const std::string* const own = find_value(metadata_of(subnet), key);
-    if (offered == nullptr || (own != nullptr ? !own->empty() : !inherits)) continue;
-    NetworkExtras extras = subnet.extras.value_or_default();
-    // An empty value asks for none, and a client cannot know whether hosts will pass.
-    if (own != nullptr)
-      extras.metadata.erase(std::string(key));
-    else
-      extras.metadata.emplace(key, *offered);
-    subnet.extras.set(std::move(extras));
-  }
+  if (metadata.size() + 2 > metadata_entries_max || !has_hosts_or_pools_in(parent, subnet)) return;
+  for (const std::string_view key : {site_key, tenant_key})
+    if (const std::string* const value = find_value(metadata_of(parent.network), key))
+      metadata.emplace(key, *value);
+}
+
+void drop_declined_labels(const Network& parent, Metadata& metadata) {
+  for (const std::string_view key : {site_key, tenant_key})
+    if (const std::string* const own = find_value(metadata, key);
+        own != nullptr && own->empty() && find_value(metadata_of(parent), key) != nullptr)
+      metadata.erase(std::string(key));
 }
 
 bool has_hosts_or_pools_in(const NetworkState& parent, const Prefix& prefix) {

@@ -22,7 +22,10 @@ std::optional<Error> check_nesting(Decision& decision, const Network& network,
 const Network* contradicted_lan_in(const AddressPlan& plan, const Network& network);
 
 // Gives a new subnet the site and the tenant of the hosts and pools that it takes over.
-void inherit_labels_of_hosts(const NetworkState& parent, Network& subnet);
+void inherit_labels_of_hosts(const NetworkState& parent, const Prefix& subnet, Metadata& metadata);
+// Removes the empty values by which a request declines them. Call it after linking the VLAN, whose
+// site such a request does not want either.
+void drop_declined_labels(const Network& parent, Metadata& metadata);
 
 // Returns true if a subnet with this prefix would take over hosts or DHCP pools.
 bool has_hosts_or_pools_in(const NetworkState& parent, const Prefix& prefix);

@@ -295,15 +295,17 @@ Outcome Decision::decide(const CreateNetwork& command) {
   const NetworkState* const parent = plan.parent_of(vrf->vrf.id, prefix);
   Network network = network_of(command, vrf->vrf.id);
   const bool states_period = command.quarantine_seconds > 0 || command.states_quarantine;
-  if (parent != nullptr && rules.nesting_is_decided) {
-    if (!states_period && !is_importing)
-      network.quarantine_seconds = parent->network.quarantine_seconds;
-    if (command.nesting != Nesting::recorded) inherit_labels_of_hosts(*parent, network);
-  }
-  if (command.vlan) {
+  const bool inherits = parent != nullptr && rules.nesting_is_decided;
+  if (inherits && !states_period && !is_importing)
+    network.quarantine_seconds = parent->network.quarantine_seconds;
+  const bool inherits_labels =
+      inherits && command.nesting != Nesting::recorded && parent->network.extras;
+  if (inherits_labels || command.vlan) {
     NetworkExtras extras = network.extras.value_or_default();
+    if (inherits_labels) inherit_labels_of_hosts(*parent, prefix, extras.metadata);
     if (auto error = link_to_vlan(*this, network.vrf, command.vlan, extras.metadata))
       return *std::move(error);
+    if (inherits_labels) drop_declined_labels(parent->network, extras.metadata);
     network.extras.set(std::move(extras));
   }
   if (auto error = check_parent(*this, parent, prefix)) return *std::move(error);
