@@ -187,6 +187,7 @@ const isImmutable = 'Its target cannot be edited.';
 const exempt = {
   'core/api.js write': isHelper,
   'forms/dialogs.js reviewedWrite': isHelper,
+  'forms/dialogs.js nestingWrite': isHelper,
   'forms/changed.js deletion': isHelper,
   'forms/dialogs.js announce': isUndo,
   'forms/dialogs.js confirmUndo': isUndo,
@@ -217,7 +218,8 @@ function writers() {
   const files = readdirSync(servers.sources, {recursive: true});
   for (const file of files.filter((one) => one.endsWith('.js') && !one.includes('node_modules'))) {
     const text = readFileSync(`${servers.sources}/${file}`, 'utf8');
-    for (const {0: call, index} of text.matchAll(/\b(write|reviewedWrite|deletion)\(/g)) {
+    for (const {0: call, index} of
+      text.matchAll(/\b(write|(?:reviewed|nesting)Write|deletion)\(/g)) {
       const given = argumentsAt(text, index + call.length - 1);
       if (given.includes('dry_run: true') && !given.includes('once')) continue;
       const declarations = text.slice(0, index + call.length)

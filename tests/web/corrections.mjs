@@ -126,7 +126,7 @@ await flow('a network is enlarged downwards and split after a preview', async (p
   await dialog(page).getByText('becomes 10.91.2.0/23, from 10.91.2.0 to 10.91.3.255. ' +
     'Its hosts need the netmask 255.255.254.0.').waitFor();
   await page.keyboard.type('22'); // This replaces the proposal.
-  await dialog(page).getByText(`to 10.91.0.0/22 makes ${office}`).waitFor();
+  await dialog(page).getByText(`10.91.0.0/22 makes ${office}`).waitFor();
   await checkAccessible(page, 'dialog');
   await enter(dialog(page), {'New prefix length': '33'});
   await dialog(page).getByText('33 is not a prefix length').waitFor();

@@ -40,7 +40,10 @@ for (const [vrf, width, height] of [['laptop', 1280, 650], ['phone', 375, 667]])
     await api('allocations', {vrf, cidr: '10.76.0.0/16', ip: '10.76.60.1', hostname: 'db-01'});
     await press(pane(page), 'Add subnet');
     await inView(page, 'This creates 1 subnet');
-    await submit(page, 'Create', {'CIDR or size': '10.76.60.0/24'});
+    await enter(dialog(page), {'CIDR or size': '10.76.60.0/24'});
+    await press(dialog(page), 'Create');
+    await inView(page, 'takes over 1 host');
+    await submit(page, 'Create anyway');
     checkEqual(await gatewayOf('10.76.60.0/24'), null);
   }, at('net/10.76.0.0/16'));
 

@@ -47,7 +47,8 @@ await flow('the question about a reserved address includes the warnings', async 
   checkEqual(await toast(page, 'Allocated'), 'Allocated 10.61.0.120.');
 }, {hash: `#/vrf/${vrf}/net/${cidr}`});
 
-await api('networks', {vrf, cidr: '10.61.1.0/24', vlan: 1961, metadata: {site: 'Selby'}});
+const neighbor =
+  await api('networks', {vrf, cidr: '10.61.1.0/24', vlan: 1961, metadata: {site: 'Selby'}});
 
 await flow('a form does not repeat its hint that the network leaves its VLAN', async (page) => {
   await press(pane(page), 'Edit');
@@ -57,6 +58,7 @@ await flow('a form does not repeat its hint that the network leaves its VLAN', a
   checkEqual(await toast(page, 'Saved'), 'Saved 10.61.1.0/24.');
 }, {hash: `#/vrf/${vrf}/net/10.61.1.0/24`});
 
+await api(`networks/${neighbor.id}`, {vlan: null}, 'PATCH'); // A VLAN would contradict the LAN.
 await flow('a toast does not repeat the warning of a preview', async (page) => {
   await pick(pane(page), 'Resize');
   await dialog(page).getByText('makes 10.61.1.0/24 its subnet').waitFor();
