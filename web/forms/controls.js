@@ -1,9 +1,12 @@
 // The inputs of a form. Each control holds one string, so a form can compare, merge and restore its
 // values without knowing how they are edited.
-import {Refusal, newKey} from '../core/api.js';
+import {Refusal} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 
 export const typingPauseMs = 150; // the pause after which previews and outcomes are updated
+
+let idCount = 0;
+const newId = () => `control-${++idCount}`;
 
 /**
  * @typedef {Record<string, string>} Values
@@ -93,7 +96,7 @@ const plainText = {autocomplete: 'off', spellcheck: 'false'};
  * @param {() => Promise<Suggestions>} suggest
  */
 function suggestionsFor(input, suggest) {
-  const list = make('datalist', {id: newKey()});
+  const list = make('datalist', {id: newId()});
   input.setAttribute('list', list.id);
   let runs = 0;
   const update = async () => {
@@ -109,7 +112,7 @@ function suggestionsFor(input, suggest) {
 /** @param {Field} field @param {() => Values} values */
 function singleInput({name, label, type, required, options, optionName = String, isMono, suggest,
   rows = 2}, values) {
-  const common = {id: newKey(), name, required, class: isMono && 'mono'};
+  const common = {id: newId(), name, required, class: isMono && 'mono'};
   const option = (/** @type {string} */ value) => make('option', {value}, optionName(value));
   const input = options ? make('select', common, ...options.map(option)) :
     type === 'lines' ? make('textarea', {...common, ...plainText, rows}) :
@@ -201,7 +204,7 @@ function pairInputs({label, suggestPair = async () => []}) {
  * @param {Choose} choose
  */
 function liveOutcome({inputs, describe}, choose) {
-  const element = make('div', {class: 'hint lookup', id: newKey(), 'aria-live': 'polite'});
+  const element = make('div', {class: 'hint lookup', id: newId(), 'aria-live': 'polite'});
   let asked = '{}';
   let runs = 0;
   const update = async (/** @type {Values} */ changes) => {
@@ -233,7 +236,7 @@ export function controlOf(field, text, values = () => ({})) {
   const {type, hint, isHalf, isShown, required, isExempt} = field;
   const {input, parts, get, set} = type === 'pairs' ? pairInputs(field) :
     type === 'checks' ? checkInputs(field) : singleInput(field, values);
-  const note = make('p', {class: 'hint', id: newKey()});
+  const note = make('p', {class: 'hint', id: newId()});
   const outcome = field.outcome && liveOutcome(field.outcome, (chosen) => {
     set(chosen);
     input.focus();
