@@ -169,6 +169,9 @@ api_sources = files(
   'import/known_subnets.cpp',
   'import/further_columns.cpp',
   'import/unusable_values.cpp',
+  'import/earlier_readings.cpp',
+  'import/named_vlans.cpp',
+  'import/unapplied_values.cpp',
   'import/split_pools.cpp',
   'query/expansion.cpp',
 )

@@ -32,6 +32,7 @@ cli_sources = files(
   'support/backup_series.cpp', 'support/imports/import_source.cpp',
   'support/imports/netbox_download.cpp', 'support/imports/field_import.cpp',
   'support/imports/source_comparison.cpp', 'support/imports/earlier_rows.cpp',
+  'support/imports/import_options.cpp',
   'login_commands.cpp', 'saved_login.cpp', 'support/secret_input.cpp', 'common/hints.cpp',
   'common/masking.cpp',
   'view.cpp', 'piped/columns.cpp', 'piped/records.cpp', 'piped/cluster_status.cpp',

@@ -43,6 +43,7 @@ ipam_sources = files(
   'undo/edited_fields.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
   'undo/undo_ranges.cpp', 'undo/undo_references.cpp', 'estimated_records.cpp',
   'rules/addresses/reuse.cpp', 'rules/imports/cells.cpp', 'rules/imports/row_review.cpp',
+  'rules/imports/mistyped_rows.cpp',
   'rules/imports/rival_holders.cpp', 'model/imports/row_hints.cpp',
   'model/catalog/field_values.cpp', 'rules/fields/definitions.cpp',
   'rules/fields/written_values.cpp', 'model/addresses/sighting_rules.cpp',

@@ -50,6 +50,34 @@ await flow('task: import both address columns of a list of servers', async (page
       ['10.81.0.5 web', '10.81.0.6 db', '10.81.1.5 web', '10.81.1.6 db']);
 }, await inNewVrf('servers'));
 
+/** Returns the texts of the dialog's buttons that have the color of the main action. */
+const highlighted = (page) => dialog(page).locator('button.first:enabled').evaluateAll((all) =>
+  all.filter((one) => getComputedStyle(one).color === 'rgb(255, 255, 255)')
+      .map((one) => one.textContent));
+
+await flow('task: import hosts with their masks, gateway and DNS server', async (page) => {
+  await open(page, 'pcs.csv', 'IP,Mask,Hostname,GW,DNS\n' +
+    '10.81.0.5,255.255.0.0,a,,10.81.0.2\n10.82.0.5,255.255.254.0,b,10.82.0.1,\n' +
+    '10.82.0.6,255.255.254.0,c,10.82.0.1,\n');
+  checkEqual(await highlighted(page), ['Reserve for other devices']);
+  await press(page, 'Reserve for other devices');
+  await shown(page, 'the subnets that the rows name');
+  checkEqual(await highlighted(page), ['Add the missing subnets']);
+  checkEqual(await menu(page, 'GW').locator(':checked').textContent(), 'gateway, if missing');
+  await press(page, 'Add the missing subnets');
+  await shown(page, 'are added as their rows name them');
+  await settled(page);
+  checkEqual(await highlighted(page), ['Import']);
+  await submit(page, 'Import');
+  checkEqual((await api('addresses/10.81.0.2?vrf=pcs')).status, 'reserved');
+
+  await open(page, 'pcs.csv', 'IP,Hostname,Owner\n10.81.0.5,a,Sales\n');
+  await press(page, 'Update the existing records');
+  await shown(page, '1 allocation will be updated');
+  await submit(page, 'Import');
+  checkEqual((await api('addresses/10.81.0.5?vrf=pcs')).allocation.owner, 'Sales');
+}, await inNewVrf('pcs'));
+
 // Each table has columns whose fields depend on the other columns.
 const dependentTables = [servers,
   'Box,Bits,Burned in,Description,Notes\n10.81.2.5,255.255.255.0,02:00:00:00:00:01,Till,Old\n',
@@ -161,15 +189,13 @@ await flow('a named host comes first among hundreds of unused rows', async (page
   await page.getByLabel('Include row 182').and(page.locator(':focus')).waitFor();
 }, await inNewVrf('free'));
 
-await flow('a table shows only its own offers, and every warning is counted', async (page) => {
+await flow('the offers of all tables are shown, and every warning is counted', async (page) => {
   await open(page, 'lab.md', '| IP | Device |\n|---|---|\n| 10.81.0.1 | Till |\n' +
     '| 10.81.0.2 | Scale |\n\n| Where | Purpose |\n|---|---|\n' +
     '| 10.81.8.0/24 | Guests |\n| 10.81.9.0/24 | Staff |\n');
   const offers = () => page.getByRole('button', {name: 'as the name'}).allTextContents();
-  checkEqual(await offers(), ['Use "Device" as the name']);
+  checkEqual(await offers(), ['Use "Device" as the name', 'Use "Purpose" as the name']);
   await shown(page, 'Example: "Till" for 10.81.0.1');
-  await page.getByRole('tab', {name: 'Table 2'}).click();
-  checkEqual(await offers(), ['Use "Purpose" as the name']);
   await press(page, '1 warning');
   await page.getByRole('list', {name: 'Warnings'}).getByText('was read as cidr').waitFor();
 }, await inNewVrf('offers'));

@@ -44,20 +44,6 @@ export function siteRemedy(preview, mapping = '') {
       () => preview.columns.choose(header, field), 'link');
 }
 
-/**
- * Returns the offers of names that concern a table. They wait until the subnets are settled.
- * @param {Preview} preview
- * @param {Advice[]} advice
- * @param {import('./sheet-rows.js').Table} table
- */
-export function nameOffers(preview, advice, {columns}) {
-  if (advice.some(({parameter}) => parameter === 'create_subnets')) return [];
-  // The names in cells such as "10 (Office)" are offered under the heading vlan_name.
-  const headers = columns.flatMap(({header, field}) => [header, field === 'vlan' && 'vlan_name']);
-  return advice.filter(({parameter, value}) => parameter === 'column' &&
-    headers.includes(mappingOf(value)[0])).map((one) => nameOffer(preview, one));
-}
-
 /** @param {{ip: string, vrf: string}} host */
 export const earlierHostLink = ({ip, vrf}) =>
   Object.assign(addressLink(ip, vrf), {className: '', textContent: `Open ${ip}`});
@@ -67,16 +53,17 @@ export const earlierHostLink = ({ip, vrf}) =>
  * @param {Preview} preview
  * @param {import('./sheet-rows.js').Warning} error
  */
-export function columnQuestion(preview, {column = ''}) {
+export function columnQuestion(preview, {column = '', remedy: proposed}) {
   const hasHosts = preview.known.columns?.some(({field}) => field === 'ip');
   const answers = Object.entries({...(hasHosts && {ip: 'Allocate to the hosts'}),
-    gateway: 'Treat as gateways', metadata: 'Store as text', ignore: 'Ignore'});
+    reserve: 'Reserve for other devices', gateway: 'Treat as gateways',
+    metadata: 'Store as text', ignore: 'Ignore'});
   return make('div', {class: 'notice toolbar next-step', role: 'group',
     'aria-label': `Addresses in ${column}`},
   make('p', {role: 'alert'}, make('b', {}, `The column "${column}" has free addresses.`),
       ' If you store them as text or ignore them, other hosts can get them.'),
-  ...answers.map(([field, text]) =>
-    remedy(preview, text, () => preview.columns.add(column, field))));
+  ...answers.map(([field, text]) => remedy(preview, text, () => preview.columns.add(column, field),
+      field === 'reserve' && proposed?.values.at(-1)?.endsWith('=reserve') ? 'do first' : 'do')));
 }
 
 /**
@@ -97,8 +84,29 @@ export function warningRemedy(preview, {column, remedy: proposed, earlier_host: 
       () => preview.columns.choose(header, field), 'link');
 }
 
+/**
+ * Returns for each host in the file's tables whether its row gives the size of its subnet.
+ * @param {Preview} preview
+ */
+const ownLengthsOf = ({known: {tables = []}}) => tables.flatMap(({columns, rows}) => {
+  const cellsOf = (/** @type {string[]} */ cells, /** @type {string[]} */ ...fields) =>
+    cells.filter((cell, at) => cell && fields.includes(columns[at]?.field));
+  return rows.filter(({state, cells}) => state !== 'heading' && cellsOf(cells, 'ip').length > 0)
+      .map(({cells}) => cellsOf(cells, 'ip').every((ip, at) => ip.includes('/') ||
+        (at === 0 && cellsOf(cells, 'mask', 'cidr').length > 0)));
+});
+
+/** @param {Preview} preview */
+function hasOnlyOwnLengths(preview) {
+  const own = ownLengthsOf(preview);
+  return own.length > 0 && own.every(Boolean);
+}
+
 /** @param {Preview} preview @param {Advice} advice */
 function subnetOffer(preview, {count, value}) {
+  const isDecided = hasOnlyOwnLengths(preview);
+  const readyCount = preview.report.rows?.filter(
+      ({outcome}) => ['create', 'update'].includes(outcome)).length ?? 0;
   const menus = value.split(',').map(Number).map((proposed) => {
     const isIpv4 = proposed <= ipv4Bits;
     return make('select', {'aria-label': `Length of the IPv${isIpv4 ? 4 : 6} subnets`},
@@ -107,10 +115,11 @@ function subnetOffer(preview, {count, value}) {
   });
   return make('div', {class: 'notice toolbar next-step'},
       make('p', {}, make('b', {}, `No subnet exists yet for ${counted(count, 'row')}.`),
+          isDecided ? ' The import can add the subnets that the rows name.' :
           ' The import can add the subnets with this prefix length:'),
-      ...menus, remedy(preview, 'Add the missing subnets',
+      ...(isDecided ? [] : menus), remedy(preview, 'Add the missing subnets',
           () => (preview.options.subnets = menus.map((menu) => menu.value).join()),
-          preview.isReady ? 'do' : 'do first'));
+          preview.isReady && readyCount >= count ? 'do' : 'do first'));
 }
 
 /**
@@ -150,17 +159,36 @@ export function leaseNotice(vrf, rows, format = '') {
 export function selectionRemedy(preview, {rows = [], tables, advice = []}) {
   const {omissions} = preview;
   if (tables && advice.some(({parameter}) => parameter === 'omit'))
-    return remedy(preview, 'Leave out the rows with errors',
-        () => omissions.set(rows.filter(({position}) => position), true));
+    return make('span', {}, remedy(preview, 'Leave out the rows with errors',
+        () => omissions.set(rows.filter(({position}) => position), true)),
+    ' Their addresses then stay free.');
   return omissions.values().length > 0 && remedy(preview, 'Include all rows', omissions.clear);
+}
+
+/** Offers to apply the rows that are skipped because they differ. @param {Preview} preview */
+function updateOffer(preview) {
+  const count = preview.report.rows?.filter(({outcome}) => outcome === 'conflict').length ?? 0;
+  return count > 0 && offer(`The file has other values for ${counted(count, 'existing record')}.`,
+      remedy(preview, 'Update the existing records', () => preview.chooseUpdate(),
+          preview.isReady ? 'do' : 'do first'));
+}
+
+/** @param {Preview} preview */
+function subnetsText(preview) {
+  if (hasOnlyOwnLengths(preview)) return 'Missing subnets are added as their rows name them.';
+  const exception = ownLengthsOf(preview).some(Boolean) ? ', unless their rows have a mask' : '';
+  const sizes = preview.options.subnets.replace(',', ' and /');
+  return `Missing subnets are added as /${sizes}${exception}.`;
 }
 
 /** @param {Preview} preview @param {Advice[]} advice */
 export function offersOf(preview, advice) {
-  const {subnets} = preview.options;
-  return [...advice.map((one) => (one.parameter === 'clear_empty' ? clearingOffer(preview, one) :
-    one.parameter === 'create_subnets' && subnetOffer(preview, one))),
-  subnets && make('p', {class: 'line'},
-      `Missing subnets are added as /${subnets.replace(',', ' and /')}.`,
+  // The offers of names wait until the subnets are settled.
+  const lacksSubnets = advice.some(({parameter}) => parameter === 'create_subnets');
+  const offers = {clear_empty: clearingOffer, create_subnets: subnetOffer,
+    ...(!lacksSubnets && {column: nameOffer})};
+  return [...advice.map((one) =>
+    offers[/** @type {keyof offers} */ (one.parameter)]?.(preview, one)), updateOffer(preview),
+  preview.options.subnets && make('p', {class: 'line'}, subnetsText(preview),
       remedy(preview, 'Change', () => (preview.options.subnets = ''), 'link'))];
 }

@@ -20,9 +20,10 @@ const namedKeys = ['site', 'tenant', 'role', 'vlan_name', 'vlan_group'].map(
     (key) => `metadata.${key}`);
 const builtInFields = ['cidr', 'mask', 'gateway', 'ip', 'end_ip', 'range', 'start', 'end',
   'dhcp_range', 'dhcp_start', 'dhcp_end', 'hostname', 'name', 'mac', 'description', 'comments',
-  'owner', 'reason', 'tags', 'status', 'expires_at', 'vrf', 'vlan', ...namedKeys, 'ignore'];
+  'owner', 'reason', 'tags', 'status', 'expires_at', 'vrf', 'vlan', ...namedKeys, 'reserve',
+  'ignore'];
 const sampledRowsMax = 200;
-const fieldsWithManyColumns = ['ip', 'dhcp_range', 'ignore'];
+const fieldsWithManyColumns = ['ip', 'dhcp_range', 'reserve', 'ignore'];
 const fieldsPerFamily = ['cidr', 'mask', 'gateway', 'range', 'start'];
 
 const isIpv6Cell = (text = '') => /^\/?(48|56|64)$/.test(text) ||
@@ -175,7 +176,8 @@ export class Columns {
         this.#fieldOf(column), (value) => {
           this.choose(header, value);
           this.changed();
-        }, `column ${at}`, nameOf);
+        }, `column ${at}`, (field) =>
+          (column.sets_gateway && field === column.field ? 'gateway, if missing' : nameOf(field)));
     const notes = this.#notesOf(column);
     if (notes.length > 0)
       element.lastElementChild?.setAttribute('aria-describedby', `column-notes-${at}`);

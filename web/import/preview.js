@@ -3,7 +3,7 @@
 import {Refusal, screenOf, withQuery, write} from '../core/api.js';
 import {counted, fill, icon, make, sentence} from '../core/elements.js';
 
-const [{columnQuestion, leaseNotice, markWaitingRows, nameOffers, offersOf, selectionRemedy},
+const [{columnQuestion, leaseNotice, markWaitingRows, offersOf, selectionRemedy},
   {Columns}, {keepingFocus, menu}, {Omissions}, {listOf, placeOf},
   {maskSecrets}, {joinRows}, {Sheets},
   {filtersOf, limitsLine, newRecordsLine, warningList}, {groupList}] =
@@ -119,12 +119,16 @@ export class Preview {
         this.conflictMenu, this.clearsLabel, format, encoding, this.status), this.result);
   }
 
-  /** Only an update can clear values, so this selects that mode too. */
-  clearEmptiedCells() {
+  chooseUpdate() {
     const select = /** @type {HTMLSelectElement} */ (this.conflictMenu.querySelector('select'));
     this.options.conflict = select.value = 'update';
-    this.options.clears = this.clearsBox.checked = true;
     this.clearsLabel.hidden = false;
+  }
+
+  /** Only an update can clear values, so this selects that mode too. */
+  clearEmptiedCells() {
+    this.chooseUpdate();
+    this.options.clears = this.clearsBox.checked = true;
   }
 
   /** @param {import('../core/api.js').Query} more */
@@ -287,10 +291,6 @@ export class Preview {
     this.showReport();
   }
 
-  /** Returns what concerns only this table. @param {import('./sheet-rows.js').Table} table */
-  notesOn = (table) =>
-    [this.columns.guessNotice(table), ...nameOffers(this, this.report.advice ?? [], table)];
-
   /** Asks for the encoding in place of the server's advice. @param {Row} error */
   encodingNotice({position}) {
     const {encoding} = this.options;
@@ -349,7 +349,7 @@ export class Preview {
     const menus =
       table.columns.flatMap(({header}, at) => (header ? [this.columns.menuOf(table, at)] : []));
     const listed = rows.filter(({outcome}) => !this.filter || outcome === this.filter);
-    return [...this.notesOn(table), menus.length > 0 &&
+    return [this.columns.guessNotice(table), menus.length > 0 &&
       make('div', {class: 'toolbar', role: 'group', 'aria-label': 'Columns'}, ...menus),
     listed.length > 0 && listOf(listed, this.lines)];
   }

@@ -164,7 +164,7 @@ export class Sheets {
           others.length > 0 && this.tabOf(this.sheets.length, 'Other records', []));
       this.tabs.hidden = list !== null || (this.tabCount() === 1 && !sheet?.table.source);
       this.panel.setAttribute('aria-label', list ? 'Skipped rows' : sheet?.name ?? 'Other records');
-      fill(this.notes, ...(sheet ? this.preview.notesOn(sheet.table) : []));
+      fill(this.notes, sheet && this.preview.columns.guessNotice(sheet.table));
       fill(this.panel, sheet ? this.gridOf(sheet) : list ??
         listOf(others.filter(({outcome}) => !filter || outcome === filter), []));
       fill(this.foot, ...(sheet ? this.footOf(sheet) : []));

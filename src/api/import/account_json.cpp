@@ -84,6 +84,7 @@ void write_import_columns(JsonWriter& json, const std::vector<transfer::ColumnUs
     json.text("header", column.header);
     json.text("field", column.field);
     if (column.is_guessed) json.boolean("guessed", true);
+    if (column.sets_gateway) json.boolean("sets_gateway", true);
     if (column.is_secret) json.boolean("secret", true);
     if (const auto keys = transfer::secret_keys_of(column); !keys.empty())
       write_import_strings(json, "secret_keys", keys);

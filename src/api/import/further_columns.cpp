@@ -21,13 +21,14 @@ transfer::ReadError unmapped_column_error(const transfer::Row& row,
       is_host ? "map it to ip for the hosts' own addresses,"
               : "give each address a row of its own, or map the column";
   return {.position = row.position,
-          .text = fmt::format("the column {:?} has free addresses, such as {}: {} to gateway for "
-                              "routers, or to metadata or ignore to leave them free",
+          .text = fmt::format("the column {:?} has free addresses, such as {}: {} to reserve for "
+                              "other devices, to gateway for routers, or to metadata or ignore to "
+                              "leave them free",
                               cell.heading, ipam::to_string(cell.address), first_choice),
           .source = row.source,
           .reason = std::string(transfer::unmapped_column_reason),
           .column = cell.heading,
-          .concern = is_host ? transfer::ColumnConcern::addresses : transfer::ColumnConcern::none};
+          .concern = transfer::ColumnConcern::addresses};
 }
 
 }  // namespace
@@ -42,12 +43,7 @@ std::vector<transfer::ReadError> find_unmapped_columns(ImportPlan& plan,
   KnownSubnets known(state, caller);
   known.add_networks_of(plan.rows);
   ListedAddresses listed(plan.rows);
-  std::set<std::pair<std::string, ipam::Address>> gateways;  // that hosts give to their networks
-  for (const transfer::Row& row : plan.rows) {
-    const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
-    if (host != nullptr && row.hints.network_gateway)
-      gateways.emplace(vrf_name_or_default(host->vrf), *row.hints.network_gateway);
-  }
+  const auto gateways = gateways_from_hosts(plan.rows);
   const auto is_free = [&](const std::string& vrf, const ipam::Address& address) {
     const auto subnet = known.around(vrf, address);
     return subnet && !subnet->is_container() && subnet->is_usable(address) &&

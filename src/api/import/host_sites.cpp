@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "api/import/import_rows.hpp"
 #include "api/import/known_subnets.hpp"
+#include "api/import/unapplied_values.hpp"
 #include "ipam/model/catalog/network_values.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
@@ -26,12 +26,23 @@ ipam::Metadata* metadata_of_member(transfer::Row& row) {
 // The metadata that all hosts of a new subnet have.
 class SharedValues {
  public:
-  void add(const transfer::Row& row, ipam::Metadata values, bool names_subnet) {
-    if (!row.hints.follows_network) values.clear();
-    if (row.hints.derives(ipam::site_key)) values.erase(std::string(ipam::site_key));
-    narrow(of_all_, values);
-    if (!row.hints.is_further_address) narrow(of_first_addresses_, values);
+  void add(const transfer::Row& row, const ipam::Metadata& values, bool names_subnet) {
+    narrow(of_all_, row, values);
+    if (!row.hints.is_further_address) narrow(of_first_addresses_, row, values);
     is_named_ = is_named_ || names_subnet;
+    if (first_row_ == nullptr) first_row_ = &row;
+  }
+
+  // A host may have another site than its network, unless its row also describes that network.
+  // REQUIRES: add() has been called.
+  void compare_with(const ipam::Network& existing, ImportPlan& plan) const {
+    transfer::NetworkRow wanted;
+    give_to(wanted.metadata);
+    if (!is_named_) wanted.metadata.erase(std::string(ipam::site_key));
+    std::erase_if(wanted.metadata, [&existing](const auto& entry) {
+      return ipam::find_value(ipam::metadata_of(existing), entry.first) == nullptr;
+    });
+    warn_of_unapplied_values(plan, *first_row_, wanted, existing);
   }
 
   // REQUIRES: add() has been called.
@@ -56,14 +67,17 @@ class SharedValues {
   }
 
  private:
-  static void narrow(std::optional<ipam::Metadata>& shared, const ipam::Metadata& values) {
+  static void narrow(std::optional<ipam::Metadata>& shared, const transfer::Row& row,
+                     const ipam::Metadata& values) {
     if (!shared) shared = values;
-    std::erase_if(*shared, [&values](const auto& entry) {
+    std::erase_if(*shared, [&](const auto& entry) {
       const auto other = values.find(entry.first);
-      return other == values.end() || other->second != entry.second;
+      return !row.hints.follows_network || other == values.end() || other->second != entry.second ||
+             (entry.first == ipam::site_key && row.hints.derives(ipam::site_key));
     });
   }
 
+  const transfer::Row* first_row_ = nullptr;
   std::optional<ipam::Metadata> of_all_;
   std::optional<ipam::Metadata> of_first_addresses_;
   bool is_named_ = false;
@@ -107,8 +121,7 @@ class NetworkValues {
 
  private:
   const ipam::Vrf* readable_vrf(const std::string& name) const {
-    const ipam::Vrf* const vrf = state_.vrf(import_vrf_of(name));
-    return vrf != nullptr && caller_.may_see(vrf->id) ? vrf : nullptr;
+    return visible_vrf(state_, caller_, name);
   }
 
   void add(const transfer::Row& row, const transfer::NetworkRow& network,
@@ -155,16 +168,18 @@ void describe_new_subnets(ImportPlan& plan, const ipam::StateMachine& state, con
   KnownSubnets known(state, caller);
   known.add_networks_of(plan.rows);
   std::map<transfer::NetworkRow*, SharedValues> subnets;
+  std::map<ipam::NetworkId, SharedValues> existing;
   for (transfer::Row& row : plan.rows) {
     const auto place = addresses_of_row(row.object);
     // The pools and routers that a reader adds have no cells.
     if (!place || (std::holds_alternative<transfer::ReservationRow>(row.object) && !follows(row)))
       continue;
     const auto subnet = known.around(place->vrf, place->address);
-    if (subnet && subnet->stored == nullptr && subnet->row->is_implied)
-      subnets[subnet->row].add(row, *metadata_of_member(row),
-                               place->length_min == subnet->prefix.length);
+    if (!subnet || (subnet->row != nullptr && !subnet->row->is_implied)) continue;
+    (subnet->stored != nullptr ? existing[subnet->stored->id] : subnets[subnet->row])
+        .add(row, *metadata_of_member(row), place->length_min == subnet->prefix.length);
   }
+  for (const auto& [id, values] : existing) values.compare_with(*state.network(id), plan);
   for (const auto& [subnet, values] : subnets) values.give_to(subnet->metadata);
 }
 

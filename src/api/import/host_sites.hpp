@@ -8,7 +8,8 @@
 namespace api {
 
 // Gives each subnet that has no row in the file the site and the VLAN that all its hosts have. It
-// also gets their tenant, unless its size is only a guess.
+// also gets their tenant, unless its size is only a guess. If the subnet exists with other such
+// values, this only warns.
 // REQUIRES: `plan` has the rows of all networks that the import creates.
 void describe_new_subnets(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 

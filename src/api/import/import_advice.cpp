@@ -36,8 +36,8 @@ constexpr std::array name_ranks = {NameRank::device, NameRank::distinct, NameRan
 
 // `texts` is the number of different texts in the sample of the column's values.
 NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t rows, bool has_hosts) {
-  if (texts == 0) return NameRank::none;
   const std::string word = transfer::squeezed(key.substr(0, key.find('/')));
+  if (texts == 0 || !transfer::heads_names(word, has_hosts)) return NameRank::none;
   if (has_hosts && transfer::is_one_of(word, {"device", "devicename", "host", "router", "vm"}) &&
       texts > 1)
     return NameRank::device;
@@ -50,8 +50,7 @@ NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t row
 
 // Returns whether the key has a purpose that another mapping would end, or must not be displayed.
 bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
-  return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group"}) ||
-         key.substr(0, key.find('/')).ends_with("interface") || transfer::is_secret_heading(key) ||
+  return transfer::is_secret_heading(key) ||
          (options.custom_fields &&
           std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0);
 }
@@ -88,11 +87,13 @@ std::vector<transfer::ColumnUse> name_candidates(const transfer::Findings& findi
 
 std::string ImportAdvice::detail() const {
   if (parameter == for_bad_rows)
-    return fmt::format("{} row{} the import", count, count == 1 ? " blocks" : "s block");
+    return fmt::format("{} row{} the import, and an omitted row leaves its addresses free", count,
+                       count == 1 ? " blocks" : "s block");
   if (parameter == for_emptied_cells)
     return fmt::format("{} emptied cell{} ignored", count, count == 1 ? " is" : "s are");
   if (parameter == for_new_column)
-    return fmt::format("the file gives no name to {} {}{}: enter the names in a new column {:?}",
+    return fmt::format("the file gives no name to {} {}{}: enter the names in a new column {:?}, "
+                       "or give that heading to the column that has them",
                        count,
                        value == "Name"     ? "host"
                        : value == "Reason" ? "range"

@@ -11,6 +11,8 @@
 #include "api/core/text.hpp"
 #include "api/core/token_secret.hpp"
 #include "api/import/import_rows.hpp"
+#include "api/import/known_subnets.hpp"
+#include "api/import/unapplied_values.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
@@ -39,13 +41,6 @@ std::string vrf_named_by(const transfer::Object& object) {
         else return std::string();
       },
       object);
-}
-
-// Returns the VRF with this name, or nullptr if it does not exist or the caller may not see it.
-const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& caller,
-                             const std::string& name) {
-  const ipam::Vrf* const vrf = state.vrf(import_vrf_of(name));
-  return vrf != nullptr && caller.may_see(vrf->id) ? vrf : nullptr;
 }
 
 std::string vrf_suffix(const std::string& vrf) { return vrf.empty() ? "" : " in " + vrf; }
@@ -411,21 +406,6 @@ void reserve_routers(ImportPlan& plan, Routers routers) {
   }
 }
 
-// A dnsmasq range only implies its network, so an existing one does not get the tag `dhcp`. The
-// DHCP export would then silently lack its hosts.
-void warn_if_unserved(ImportPlan& plan, const transfer::Row& row, const ipam::Network& existing) {
-  const auto is_served = [](const auto& network) {
-    return std::ranges::find(network.tags, ipam::dhcp_pool_tag) != network.tags.end();
-  };
-  if (!is_served(std::get<NetworkRow>(row.object)) || is_served(existing)) return;
-  plan.warnings.push_back(
-      {row.position,
-       fmt::format("{} already exists without the tag dhcp. Add the tag before you synchronize "
-                   "its hosts to a DHCP server",
-                   ipam::to_string(existing.prefix)),
-       row.source});
-}
-
 }  // namespace
 
 ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail) {
@@ -557,14 +537,18 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
     // The reader made up this network only to hold its first address.
     if (row.hints.derives("cidr"))
       return state.network_of(network->prefix.base, vrf->id) != nullptr;
-    if (state.network(network->prefix, vrf->id) == nullptr) return false;
+    const ipam::Network* const existing = state.network(network->prefix, vrf->id);
+    if (existing == nullptr) return false;
     plan.implied.emplace(network->vrf, network->prefix);
-    warn_if_unserved(plan, row, *state.network(network->prefix, vrf->id));
+    NetworkRow unapplied = *network;
     const std::optional<ipam::Address>& router = network->gateway;
-    if (router && network->prefix.contains(*router) &&
-        state.network(network->prefix, vrf->id)->gateway() != router &&
-        !state.allocation_of(*router, vrf->id) && state.reservation_of(*router, vrf->id) == nullptr)
+    if (router && network->prefix.contains(*router) && existing->gateway() != router &&
+        !state.allocation_of(*router, vrf->id) &&
+        state.reservation_of(*router, vrf->id) == nullptr) {
       routers.emplace(std::pair(network->vrf, *router), row);
+      unapplied.gateway.reset();  // It has its own warning.
+    }
+    warn_of_unapplied_values(plan, row, unapplied, *existing);
     return true;
   });
   reserve_routers(plan, std::move(routers));
@@ -603,6 +587,7 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
   };
   if (std::ranges::none_of(plan.rows, names_network)) return;
   std::set<std::pair<std::string, std::string>> made;
+  std::set<ipam::NetworkId> narrower;
   for (const transfer::Row& row : plan.rows)
     if (const auto* network = std::get_if<NetworkRow>(&row.object))
       made.emplace(network->vrf, ipam::to_string(network->prefix));
@@ -617,7 +602,13 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
     // split since the file was written.
     const ipam::Network* const network =
         vrf ? state.network_of(allocation->first, vrf->id) : nullptr;
-    if (network != nullptr && network->prefix.length >= allocation->network.length) return false;
+    if (network != nullptr && network->prefix.length >= allocation->network.length) {
+      if (network->prefix != allocation->network && allocation->revision.empty() &&
+          state.network(allocation->network, vrf->id) == nullptr &&
+          narrower.insert(network->id).second)
+        warn_of_unapplied_length(plan, row, allocation->network, *network);
+      return false;
+    }
     plan.refused.push_back(refused_row(
         row, Problem::network_not_found,
          fmt::format("network not found: {}. The row for address {} refers to this network. Create "

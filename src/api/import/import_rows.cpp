@@ -191,6 +191,7 @@ ipam::RowTerms import_terms_of(const transfer::Row& row) {
   // The API applies the reader's other hints.
   ipam::RowHints hints{.derived = row.hints.derived, .is_from_zone = row.hints.is_from_zone};
   hints.is_from_other_ipam = row.hints.is_from_other_ipam;
+  hints.is_in_batch = row.hints.is_in_batch;
   hints.network_gateway = row.hints.network_gateway;
   if (vlan != nullptr && vlan->is_name_inherited) hints.derived.emplace_back("name");
   ipam::add_hints(terms, hints);

@@ -6,12 +6,14 @@
 #include "api/core/handlers.hpp"
 #include "api/core/steps/write.hpp"
 #include "api/import/doubled_hosts.hpp"
+#include "api/import/earlier_readings.hpp"
 #include "api/import/field_columns.hpp"
 #include "api/import/further_columns.hpp"
 #include "api/import/host_sites.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/import/missing_subnets.hpp"
 #include "api/import/moved_ranges.hpp"
+#include "api/import/named_vlans.hpp"
 #include "api/import/netbox_rows.hpp"
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
@@ -30,6 +32,7 @@ constexpr std::size_t large_import_rows_min = 2000;
 std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
                                              const Caller& caller, ipam::Command& command) {
   const ipam::OnConflict on_conflict = file.on_conflict;
+  const bool updates = on_conflict == ipam::OnConflict::update;
   if (!file.vrf.empty() && !apply_default_vrf(file.plan, file.vrf, state, caller))
     return vrf_not_found(parse_vrf(file.vrf));
   withhold_rows_with_secrets(file.plan, state);
@@ -37,6 +40,9 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   withhold_netbox_ids(file.plan, caller);
   withhold_catalog_rows(file.plan, caller, on_conflict);
   settle_implied_catalog_rows(file.plan, state, on_conflict);
+  link_named_vlans(file.plan, state, caller, updates);
+  if (on_conflict != ipam::OnConflict::fail)
+    follow_earlier_readings(file.plan, state, caller, updates);
   drop_known(file.plan, state, caller);
   drop_dynamic_names(file.plan, state, caller);
   join_split_pools(file.plan, state, caller);
@@ -53,7 +59,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   apply_stated_statuses(file.plan, state, caller);
   describe_new_subnets(file.plan, state, caller);
   drop_values_of_networks(file.plan, state, caller, on_conflict);
-  if (on_conflict == ipam::OnConflict::update) withhold_unusable_values(file.plan, state, caller);
+  withhold_unusable_values(file.plan, state, caller, updates, file.is_strict);
   add_missing_vrfs(file.plan, state, caller);
   if (const auto errors = find_unmapped_columns(file.plan, state, caller); !errors.empty())
     return problem_with_file(Problem::invalid_argument, errors, file);
@@ -62,7 +68,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
                    fmt::format("the import has more than {} rows. Each VRF or subnet that it must "
                                "create counts as one additional row. Split the file",
                                ipam::operations_max));
-  if (on_conflict == ipam::OnConflict::update && file.is_dry_run) {
+  if (updates && file.is_dry_run) {
     keep_existing_values(file.plan, state, caller);
     keep_existing_tags(file.plan, state, caller);
   }

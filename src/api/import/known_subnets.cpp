@@ -21,6 +21,23 @@ std::string vrf_name_or_default(const std::string& vrf) {
   return vrf.empty() ? std::string(ipam::vrf_default_name) : vrf;
 }
 
+const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& caller,
+                             const std::string& name) {
+  const ipam::Vrf* const vrf = state.vrf(import_vrf_of(name));
+  return vrf != nullptr && caller.may_see(vrf->id) ? vrf : nullptr;
+}
+
+std::set<std::pair<std::string, ipam::Address>> gateways_from_hosts(
+    const std::vector<transfer::Row>& rows) {
+  std::set<std::pair<std::string, ipam::Address>> gateways;
+  for (const transfer::Row& row : rows) {
+    const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
+    if (host != nullptr && row.hints.network_gateway)
+      gateways.emplace(vrf_name_or_default(host->vrf), *row.hints.network_gateway);
+  }
+  return gateways;
+}
+
 bool may_edit_network(const ipam::StateMachine& state, const Caller& caller,
                       const ipam::Network& network) {
   const ipam::Role role =
@@ -119,8 +136,7 @@ bool KnownSubnets::encloses_objects(const std::string& vrf_name, const ipam::Pre
 }
 
 const ipam::Vrf* KnownSubnets::visible(const std::string& name) const {
-  const ipam::Vrf* const vrf = state_.vrf(import_vrf_of(name));
-  return vrf != nullptr && caller_.may_see(vrf->id) ? vrf : nullptr;
+  return visible_vrf(state_, caller_, name);
 }
 
 bool ListedAddresses::has(const std::string& vrf, const ipam::Address& address) {

@@ -25,6 +25,13 @@ struct RowAddresses {
 std::optional<RowAddresses> addresses_of_row(const transfer::Object& object);
 
 std::string vrf_name_or_default(const std::string& vrf);
+// Returns the VRF with this name, or nullptr if it does not exist or the caller may not see it.
+const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& caller,
+                             const std::string& name);
+
+// Returns the gateways that the rows of hosts give to existing networks, with the VRF's name.
+std::set<std::pair<std::string, ipam::Address>> gateways_from_hosts(
+    const std::vector<transfer::Row>& rows);
 
 bool may_edit_network(const ipam::StateMachine& state, const Caller& caller,
                       const ipam::Network& network);

@@ -272,8 +272,7 @@ bool should_reserve(const transfer::Row& row, const KnownSubnets& known, ImportP
   const auto& range = std::get<transfer::ReservationRow>(row.object);
   const auto subnet = known.around(range.vrf, range.first);
   if (!subnet || subnet->is_container() || !subnet->is_usable(range.first) ||
-      (subnet->stored != nullptr && subnet->stored->gateway() == range.first) ||
-      known.is_protected(range.vrf, range.first))
+      subnet->has_gateway(range.first) || known.is_protected(range.vrf, range.first))
     return false;
   if (subnet->stored == nullptr || known.may_edit(*subnet->stored)) return true;
   plan.warnings.push_back(
@@ -301,8 +300,13 @@ void add_missing_subnets(ImportPlan& plan, const SubnetOptions& options,
   if (optional.empty()) return;
   KnownSubnets known(state, caller);
   known.add_networks_of(plan.rows);
-  std::erase_if(optional,
-                [&](const transfer::Row& row) { return !should_reserve(row, known, plan); });
+  ListedAddresses listed(plan.rows);
+  auto settled = gateways_from_hosts(plan.rows);
+  std::erase_if(optional, [&](const transfer::Row& row) {
+    const auto& range = std::get<transfer::ReservationRow>(row.object);
+    return !settled.emplace(vrf_name_or_default(range.vrf), range.first).second ||
+           listed.has(range.vrf, range.first) || !should_reserve(row, known, plan);
+  });
   std::ranges::move(optional, std::back_inserter(plan.rows));
 }
 

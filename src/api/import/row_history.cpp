@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/import/earlier_readings.hpp"
 #include "base/ascii.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/mac.hpp"
@@ -169,7 +170,11 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
     const ipam::Cells open = cells_to_follow(steps.state().catalog(), *now, body, given);
     if (open.empty()) continue;
     const ipam::PlanObject& held = *now;
-    const ipam::Cells found = co_await own_cells_among(steps, held, open, own);
+    ipam::Cells found = co_await own_cells_among(steps, held, open, own);
+    // Whoever wrote a password, removing it replaces no holder.
+    for (const auto& [name, value] : open)
+      if (!given.seen && only_cuts_passwords(value, ipam::cell_in(ipam::cells_of_row(body), name)))
+        found.emplace(name, value);
     command.terms.resize(command.rows.size());
     ipam::RowTerms& terms = command.terms[row];
     bool has_revert = false;

@@ -11,9 +11,13 @@
 namespace api {
 
 void withhold_unusable_values(ImportPlan& plan, const ipam::StateMachine& state,
-                              const Caller& caller) {
+                              const Caller& caller, bool updates, bool is_strict) {
   using transfer::dhcp::SettingScope;
+  if (!updates && !is_strict) return;
   for (transfer::Row& row : plan.rows) {
+    // What a program has written must arrive, such as the hardware address of an InfiniBand host.
+    const bool is_from_program = !transfer::revision_in(row.object).empty() || row.netbox_id ||
+                                 row.hints.is_permanent || row.hints.is_lease();
     // `find` returns the metadata of the row's existing object in a VRF.
     const auto check = [&](auto& object, SettingScope scope, const auto& place, const auto& find) {
       std::erase_if(object.metadata, [&](const auto& entry) {
@@ -22,11 +26,19 @@ void withhold_unusable_values(ImportPlan& plan, const ipam::StateMachine& state,
             entry.second.empty() ? "" : metadata_defect(key, entry.second, scope);
         if (defect.empty()) return false;
         const ipam::Vrf* const vrf = state.vrf(import_vrf_of(object.vrf));
-        if (vrf == nullptr || !caller.may_see(vrf->id)) return false;
-        const ipam::Metadata stored = find(vrf->id);
+        const ipam::Metadata stored =
+            vrf != nullptr && caller.may_see(vrf->id) ? find(vrf->id) : ipam::Metadata();
         const std::string* const old = ipam::find_value(stored, key);
-        if (old == nullptr || old->empty() || !metadata_defect(key, *old, scope).empty())
+        if (!updates || old == nullptr || old->empty() ||
+            !metadata_defect(key, *old, scope).empty()) {
+          if (is_strict && !is_from_program && (old == nullptr || *old != entry.second))
+            plan.warnings.push_back(
+                {row.position,
+                 fmt::format("metadata.{} of {} cannot be {:?}, because {}", key,
+                             ipam::to_string(place), entry.second, defect),
+                 row.source, "VALUE_INVALID"});
           return false;
+        }
         plan.warnings.push_back(
             {row.position,
              fmt::format("metadata.{} of {} stays {:?} and does not become {:?}, because {}", key,

@@ -309,6 +309,8 @@ const SchemaText schemas[] = {
     {"ImportColumn", R"({"type":"object","required":["header","field"],"properties":{
 "header":{"type":"string"},"field":{"type":"string"},
 "guessed":{"description":"True if the field was chosen by the column's values","type":"boolean"},
+"sets_gateway":{"description":"True if it also gives a host's network a gateway, if that has none",
+"type":"boolean"},
 "secret":{"description":"True if the heading suggests secrets","type":"boolean"},
 "secret_keys":{"description":"The names of its values in a dry run's rows and changes",
 "type":"array","items":{"type":"string"}},

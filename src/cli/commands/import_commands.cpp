@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/json/serialize.hpp>
 #include <chrono>
 #include <deque>
 #include <functional>
@@ -22,6 +23,7 @@
 #include "cli/support/imports/earlier_rows.hpp"
 #include "cli/support/imports/field_import.hpp"
 #include "cli/support/imports/import_includes.hpp"
+#include "cli/support/imports/import_options.hpp"
 #include "cli/support/imports/import_output.hpp"
 #include "cli/support/imports/import_progress.hpp"
 #include "cli/support/imports/import_secrets.hpp"
@@ -67,6 +69,20 @@ const SourceProgram* source_program_of(const Arguments& arguments) {
   for (const SourceProgram& program : source_programs)
     if (arguments.has(program.option)) return &program;
   return nullptr;
+}
+
+// Gives the first host RowHints::is_in_batch. Unlike a parameter, an older server ignores a hint.
+std::string marked_as_batch(std::string body) {
+  const std::size_t host = body.find(R"({"type":"allocation")");
+  if (host == std::string::npos) return body;
+  const std::size_t size = body.find('\n', host) - host;
+  boost::json::value row = client::parse_or_null(std::string_view(body).substr(host, size));
+  if (!row.is_object()) return body;
+  boost::json::value& hints = row.get_object()["derived"];
+  if (!hints.is_array()) hints.emplace_array();
+  for (const std::string& hint : ipam::encode_hints({.is_in_batch = true}))
+    hints.get_array().emplace_back(hint);
+  return body.replace(host, size, boost::json::serialize(row));
 }
 
 class Importer {
@@ -290,16 +306,13 @@ class Importer {
       totals_.ignored.push_back({{"kind", ignored.kind}, {"count", ignored.count}});
     const std::uint64_t progress_step = is_file_ ? progress_rows : source_progress_rows;
     is_whole_ = spool_.is_in_memory();
-    const std::size_t rows_max = is_whole_ || is_dry_run_ ? whole_rows_max : piece_rows_max;
-    std::size_t bytes_max = is_whole_ || is_dry_run_ ? whole_bytes_max : piece_bytes_max;
+    const std::size_t rows_max = is_whole_ ? whole_rows_max : piece_rows_max;
+    std::size_t bytes_max = is_whole_ ? whole_bytes_max : piece_bytes_max;
     while (has_unsent(0)) {
-      if (is_dry_run_ && totals_.rows > 0)
-        return base::fail(failed(fmt::format(
-            "a dry run can check only the first {} rows, because later rows may depend on objects "
-            "that a dry run does not create{}",
-            totals_.rows, so_far())));
-      if (is_strict_ && !is_whole_ && !std::exchange(is_checked_, true))
+      if ((is_strict_ || is_dry_run_) && !is_whole_ && !std::exchange(is_checked_, true)) {
         if (auto checked = check_batches(); !checked) return checked;
+        if (is_dry_run_) break;
+      }
       const std::string body = next_piece(rows_max, bytes_max);
       progress_.show_step(is_dry_run_ ? "Checking" : "Importing", totals_.rows, spool_.count());
       auto answer = post(body, on_conflict_, is_dry_run_);
@@ -353,6 +366,11 @@ class Importer {
       if (answer && answer->status == 409 && on_conflict_ == "fail" && is_of_an_earlier_run(body))
         answer = post(body, "skip", true);
       if (!answer || answer->status != 200) return take_answer(std::move(answer), body);
+      if (is_dry_run_) {
+        answer->body = earlier.without_reported(answer->body, batch.size() - (end - begin));
+        if (auto taken = take_answer(std::move(answer), body); !taken) return taken;
+        totals_.rows = end;
+      }
       begin = end;
     }
     return base::Ok{};
@@ -446,7 +464,8 @@ class Importer {
     if (const auto lengths = context_.arguments.get("create-subnets"))
       query.emplace_back("create_subnets", *lengths);
     return context_.client.perform(client::with_body(
-        client::api_request(http::Method::post, "/import", query), "application/x-ndjson", body));
+        client::api_request(http::Method::post, "/import", query), "application/x-ndjson",
+        !is_whole_ && on_conflict == "update" ? marked_as_batch(body) : body));
   }
 
   boost::json::value masked_report(const http::Response& response) const {
@@ -638,51 +657,6 @@ class Importer {
   ImportTotals totals_;
 };
 
-CommandResult check_source_options(const Arguments& arguments) {
-  const SourceProgram* const program = source_program_of(arguments);
-  if (program == nullptr) {
-    for (const char* option : {"source-secret-file", "source-ca-file", "custom-fields"})
-      if (arguments.has(option))
-        return base::fail(
-            usage(fmt::format("--{} requires --from-netbox or --from-phpipam", option)));
-    return base::Ok{};
-  }
-  for (const std::string option : {"from-phpipam", "format", "encoding", "omit", "clear-empty"})
-    if (option != program->option && arguments.has(option))
-      return base::fail(
-          usage(fmt::format("--{} cannot be combined with --{}", option, program->option)));
-  const auto url = parse_source_url(*arguments.get(program->option));
-  if (!url) return base::fail(usage(fmt::format("--{} {}", program->option, url.error())));
-  return base::Ok{};
-}
-
-CommandResult check_import(const Arguments& arguments) {
-  if (auto checked = check_source_options(arguments); !checked) return checked;
-  const std::string format = arguments.get("format").value_or("auto");
-  if (!transfer::parse_format(format))
-    return base::fail(usage(
-        fmt::format("--format must be {}, not '{}'", transfer::format_names(), format)));
-  if (const auto encoding = arguments.get("encoding");
-      encoding && !transfer::find_encoding(*encoding))
-    return base::fail(usage(
-        fmt::format("--encoding must be {}, not '{}'", transfer::encoding_advice, *encoding)));
-  for (const std::string& text : arguments.all("column"))
-    if (const auto column = transfer::parse_column_use(text); !column)
-      return base::fail(usage("--column " + column.error()));
-  if (const auto omitted = transfer::OmittedRows::parse(arguments.all("omit")); !omitted)
-    return base::fail(usage("--omit " + omitted.error()));
-  if (const auto text = arguments.get("create-subnets"); text && !api::parse_subnet_lengths(*text))
-    return base::fail(usage(
-        fmt::format("--create-subnets must be {}, not '{}'", api::subnet_lengths_syntax, *text)));
-  const std::string on_conflict = import_conflict_mode(arguments);
-  if (on_conflict != "fail" && on_conflict != "skip" && on_conflict != "update")
-    return base::fail(
-        usage("--on-conflict must be fail, skip or update, not '" + on_conflict + "'"));
-  if (arguments.has("clear-empty") && on_conflict != "update")
-    return base::fail(usage("--clear-empty needs --on-conflict update"));
-  return base::Ok{};
-}
-
 CommandResult report_import(Context& context, const Importer& importer, const CommandResult& done) {
   const ImportTotals& totals = importer.totals();
   const auto advise = [&] { print_import_advice(context, totals, importer.reader()); };
@@ -726,73 +700,7 @@ CommandResult import_file_or_source(Context& context) {
 }  // namespace
 
 std::vector<Command> import_commands() {
-  return {
-      {{"import",
-        "Import data from a file, NetBox or phpIPAM. This includes networks, allocations and "
-        "VLANs.",
-        {{"FILE", "file to import, or - for standard input"}},
-        {{.name = "from-netbox",
-          .value_name = "URL",
-          .help = "read a running NetBox instead of a file",
-          .replaces_positionals = true},
-         {.name = "from-phpipam",
-          .value_name = "URL",
-          .help = "read a running phpIPAM instead of a file; the URL ends with /api/APP",
-          .replaces_positionals = true},
-         {"source-secret-file", 0, "FILE",
-          "file that contains the token, app code or password for NetBox or phpIPAM. Without it, "
-          "the secret is the value of IPAM_SOURCE_SECRET"},
-         {.name = "source-user",
-          .value_name = "NAME",
-          .help = "phpIPAM user whose password is the secret",
-          .needs = "from-phpipam"},
-         {"source-ca-file", 0, "FILE",
-          "CA certificate (PEM) to trust for NetBox or phpIPAM, instead of the system's CAs"},
-         {"custom-fields", 0, "",
-          "import the definitions of custom fields from NetBox or phpIPAM even if ipam already "
-          "has networks"},
-         {"format", 'f', "FORMAT",
-          "format of the file, which ipam detects by default: " + transfer::format_names(),
-          transfer::format_choices()},
-         {"encoding", 0, "NAME",
-          "encoding of a file that is not UTF-8, such as windows-1252; any encoding that iconv "
-          "supports is accepted"},
-         {.name = "column",
-          .value_name = "HEADER=FIELD",
-          .help = "import the file's column HEADER into the ipam field FIELD, such as "
-                  "Notes=description. Use HEADER=ignore to skip a column. A secret column or "
-                  "custom field, such as Password, is left out unless you map it",
-          .repeats = true},
-         {.name = "omit",
-          .value_name = "ROWS",
-          .help = "leave out rows of a table (3,7-9,20-), rows of a sheet (Hosts:3) or a whole "
-                  "sheet (Hosts:)",
-          .repeats = true},
-         {"create-subnets", 0, "LENGTH",
-          "create subnets of this prefix length for addresses that have no network, such as 24 for "
-          "IPv4, 64 for IPv6, or 24,64"},
-         {"vrf", 0, "VRF",
-          "VRF (name or id) for the imported rows that do not name a VRF"},
-         {"on-conflict", 0, "WHAT",
-          "what to do if an object already exists: fail (default for a file), skip the row, or "
-          "update the object (default for a running system)",
-          {"fail", "skip", "update"}},
-         {"clear-empty", 0, "",
-          "erase an existing value if the file has an empty value for that field; use with "
-          "--on-conflict update"},
-         {"strict", 0, "",
-          "import nothing and fail if a row is refused, an edit is invalid or not applied, an "
-          "address is left unprotected, a holder is replaced or a secret column is not mapped"},
-         {"dry-run", 0, "",
-          "show what would be imported without changing anything. A dry run checks at most 10,000 "
-          "rows, and then fails if the file has more"}},
-        {"ipam import networks.csv", "ipam import --dry-run --on-conflict update networks.csv",
-         "ipam import --vrf lab --column 'Notes=description' addresses.xlsx",
-         "ipam import --from-netbox https://netbox.example.com --source-secret-file token.txt",
-         "gunzip -c prefixes.txt.gz | ipam import -f prefixes --on-conflict skip -"}},
-       check_import,
-       import_file_or_source},
-  };
+  return {{import_spec(), check_import, import_file_or_source}};
 }
 
 }  // namespace cli

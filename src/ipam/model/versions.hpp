@@ -208,6 +208,7 @@ struct Rules {
   // See rules/networks/nesting.hpp. With version 13, the API refuses some nestings and merges after
   // a preview, and gives a new subnet its parent's quarantine period.
   bool nesting_is_decided = version >= 14;
+  bool imports_refuse_taken_hostnames = version >= 14;  // See rules/imports/mistyped_rows.hpp.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -226,6 +226,8 @@ void Findings::note_column(ColumnUse use) {
   known->is_guessed = known->is_guessed || use.is_guessed;
   known->is_tentative = known->is_tentative || use.is_tentative;
   known->may_list_hosts = known->may_list_hosts && use.may_list_hosts;
+  known->names_other_devices = known->names_other_devices || use.names_other_devices;
+  known->sets_gateway = known->sets_gateway || use.sets_gateway;
   known->is_secret = known->is_secret || use.is_secret;
   known->is_left_out = known->is_left_out || use.is_left_out;
 }

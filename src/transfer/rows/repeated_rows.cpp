@@ -259,6 +259,11 @@ struct RepeatedRows::KeyOf {
 
 std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_table,
                                                         Findings& findings) {
+  // The server drops such a reservation if another row has its address.
+  if (row.hints.optional_address) {
+    hold(std::move(row));
+    return std::nullopt;
+  }
   const bool is_implied = is_implied_object(row.object);
   // The hint saves the search if the file is sorted.
   const auto entry = first_rows_.try_emplace(

@@ -25,6 +25,8 @@ struct ColumnUse {
   bool is_guessed = false;      // The field was chosen by the column's values.
   bool is_tentative = false;    // A mapping of another column could take the field away.
   bool may_list_hosts = false;  // The sampled values suit the field `ip`.
+  bool names_other_devices = false;  // Its addresses, if it has any, suit the field `reserve`.
+  bool sets_gateway = false;  // It becomes metadata, and the gateway of a network that has none.
   bool is_secret = false;
   bool is_left_out = false;  // The column is secret, and nobody has chosen a field for it.
 

@@ -213,6 +213,8 @@ base::Result<Prefix, std::string> read_network(std::string_view text, std::strin
   const std::string plain_mask = plain(mask);
   if (with_plain_dashes(text).find('-') != std::string::npos)
     if (const auto range = read_range(text)) {
+      if (std::ranges::count(plain_text, '/') > 1)
+        return base::fail(shown(text) + " is a range of networks: give each network a row");
       if (const auto block = block_of(*range)) return *block;
       return base::fail(shown(text) + " is not a network: no mask covers exactly these addresses");
     }

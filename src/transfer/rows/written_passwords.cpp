@@ -12,7 +12,6 @@
 namespace transfer {
 namespace {
 
-constexpr std::string_view cut_password = "***";
 constexpr std::string_view cell_spaces = " \t\r\n";
 // This bounds the work for each colon. No label is longer.
 constexpr std::size_t password_label_bytes_max = 40;

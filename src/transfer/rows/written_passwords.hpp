@@ -10,6 +10,8 @@
 
 namespace transfer {
 
+inline constexpr std::string_view cut_password = "***";
+
 // Replaces each such password with asterisks. Returns true if there was one.
 bool cut_passwords(std::string& text);
 

@@ -12,6 +12,7 @@
 #include "transfer/rows/values.hpp"
 #include "transfer/rows/written_passwords.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/further_addresses.hpp"
 #include "transfer/tables/incomplete_exports.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/limits.hpp"
@@ -124,6 +125,7 @@ bool AddressTable::finish(Findings& findings) {
   read_held_rows(findings);
   for (const auto& [address, row] : leases_)
     if (!findings.is_over()) read_fields(row, findings);
+  reserved_.finish(findings);
   return !is_skipped_;
 }
 
@@ -172,6 +174,7 @@ void AddressTable::start(Findings& findings) {
   for (std::size_t i = 0; i < columns_.size(); ++i)
     if (mentions_.is_text(i) && becomes_metadata_unasked(columns_[i], findings.options()))
       further_columns_.push_back(i);
+  interpreter_.set_columns_without_mac(columns_without_mac(columns_, sample, findings));
   free_rows_ = FreeRows(columns_, sample_);
   FieldCells& cells = interpreter_.field_cells();
   cells = FieldCells(columns_, setting_.dialect, findings.options());
@@ -478,6 +481,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
     if (is_filled) report_if_left_out(secret.second, findings);
     return is_filled;
   });
+  reserved_.note(row, columns_, findings);
   interpreter_.add(std::move(fields), sheet_hints_of(row), row.line, findings);
 }
 

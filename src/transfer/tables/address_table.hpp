@@ -9,6 +9,7 @@
 #include "transfer/tables/earlier_tables.hpp"
 #include "transfer/tables/free_rows.hpp"
 #include "transfer/tables/mentioned_addresses.hpp"
+#include "transfer/tables/reserved_columns.hpp"
 #include "transfer/tables/table_dialects.hpp"
 #include "transfer/tables/table_row.hpp"
 #include "transfer/tables/table_title.hpp"
@@ -80,6 +81,7 @@ class AddressTable {
   DialectRows dialect_rows_;
   FreeRows free_rows_;
   RowMentions mentions_;
+  ReservedColumns reserved_;
   RowInterpreter interpreter_;
   // The latest row for each address in a Kea lease file. Kea appends a row for each change of a
   // lease, so only the last row counts.

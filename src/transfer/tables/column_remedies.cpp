@@ -29,6 +29,15 @@ std::optional<ColumnRemedy> ColumnRemedies::remedy_for(const ReadError& warning)
   if (warning.concern == ColumnConcern::secret)
     return ColumnRemedy{"To store it where all readers can see it", {name + "=metadata"}};
   const bool is_guess = warning.concern == ColumnConcern::guess;
+  const auto is_named = [&name](const ColumnUse& one) { return is_same_heading(one.header, name); };
+  const auto is_shared = [&](const ColumnUse& one) {
+    return is_named(one) && one.names_other_devices;
+  };
+  const bool is_gateway = table_field_of(name) == "gateway";
+  // Unlike `ip`, these two fields leave the guesses on.
+  if (!is_guess && std::ranges::any_of(columns_, is_shared))
+    return is_gateway ? ColumnRemedy{"To map it to gateway", {name + "=gateway"}}
+                      : ColumnRemedy{"To reserve its addresses", {name + "=reserve"}};
   if (is_guess && ambiguous_.size() + tentative_.size() < 2) return std::nullopt;
   if (!ambiguous_.empty())
     return ColumnRemedy{
@@ -40,10 +49,9 @@ std::optional<ColumnRemedy> ColumnRemedies::remedy_for(const ReadError& warning)
                                : "To keep the other columns if you map it to ip"};
   for (const ColumnUse& column : tentative_)
     remedy.values.push_back(on_one_line(column.header) + "=" + column.field);
-  const auto is_named = [&name](const ColumnUse& one) { return is_same_heading(one.header, name); };
   const auto fits = [&](const ColumnUse& one) { return one.may_list_hosts || !is_named(one); };
   if (!is_guess && std::ranges::any_of(columns_, is_named) && std::ranges::all_of(columns_, fits)) {
-    const std::string field = table_field_of(name) == "gateway" ? "gateway" : "ip";
+    const std::string field = is_gateway ? "gateway" : "ip";
     remedy.detail = "To map it to " + field;
     remedy.values.push_back(name + "=" + field);
   }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/secret_headings.hpp"
@@ -53,6 +54,18 @@ bool names_other_subnet(const Mention& mention, std::string_view label, const Ob
   return subnet && (own == nullptr || !subnet->contains(own->prefix));
 }
 
+// Returns whether the address is public and far from the row's host, as a public resolver is.
+bool is_outside_site(const ipam::Address& address, const Object& object) {
+  constexpr int site_length = 16;
+  const auto* const host = std::get_if<AllocationRow>(&object);
+  if (host != nullptr && prefix_around(host->first, site_length).contains(address)) return false;
+  constexpr auto private_blocks = std::to_array<std::string_view>(
+      {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"});
+  return std::ranges::none_of(private_blocks, [&address](std::string_view block) {
+    return ipam::parse_prefix(block)->contains(address);
+  });
+}
+
 }  // namespace
 
 void note_skipped_row(const CsvRecord& row, Findings& findings) {
@@ -92,7 +105,8 @@ bool StrayAddresses::is_imported(const ipam::Address& address) const {
 
 void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_t line,
                            Findings& findings) {
-  if (is_secret_heading(cell.label) || says_broadcast(cell.label)) return;
+  if (is_secret_heading(cell.label) || says_broadcast(cell.label) || mentions_version(cell.label))
+    return;
   const std::optional<ipam::Prefix> network = network_of_object(object);
   const bool may_warn = cell.name != shown_field && !std::holds_alternative<NetworkRow>(object);
   const std::string place = fmt::format("the column {:?}", cell.label);
@@ -118,15 +132,18 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
     const auto address = ipam::parse_address(mention.first);
     const auto* const host = std::get_if<AllocationRow>(&object);
     if (host != nullptr && address == host->first && mention.last.empty()) continue;
+    if (address && mentions_service(cell.label) && is_outside_site(*address, object)) continue;
     if ((address && is_imported(*address)) || !warned_.insert(cell.label).second) continue;
     const bool can_be_mapped = address && mention.last.empty() && host != nullptr;
     constexpr std::string_view mappings =
         ", or map the column to ip (for a host's own addresses, where the first column gets the "
-        "DNS name) or gateway. If each row is a range, map its two columns to start and end";
+        "DNS name), reserve or gateway. If each row is a range, map its two columns to start and "
+        "end";
     findings.warn_about_column(
         line,
-        fmt::format("the {} in {}, such as {}, are stored only as text, so they can still be "
-                    "allocated: if they are in use, give each one a row of its own{}",
+        fmt::format("the {} in {}, such as {}, are stored only as text, which protects none of "
+                    "them: if they are in use and not yet in ipam, give each one a row of its "
+                    "own{}",
                     is_subnet ? "subnets" : "addresses", place, text,
                     can_be_mapped ? mappings : ""),
         cell.label, can_be_mapped ? ColumnConcern::addresses : ColumnConcern::none);

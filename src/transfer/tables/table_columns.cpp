@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 
 #include "base/text.hpp"
@@ -29,7 +30,7 @@ constexpr auto correctable_fields = std::to_array<std::string_view>(
      "start", "end", "hostname", "name", "mac", "description", "comments", "owner", "reason",
      "tags", "status", "expires_at", "vrf", "rd", "site", "tenant", "role", "vlan", "vid", "type",
      "strategy", "pool", "quarantine_seconds", "threshold_percent", "implied", "revision",
-     "metadata", "ignore"});
+     "reserve", "metadata", "ignore"});
 
 std::string_view sampled_cell(const CsvRecord& row, std::size_t column) {
   return column < row.cells.size() ? std::string_view(row.cells[column]) : std::string_view();
@@ -210,7 +211,7 @@ class ColumnJudge {
       const std::string_view field = table_field_of(name);
       const bool is_metadata = name.starts_with(metadata_column_prefix);
       columns_.push_back({header, header, is_metadata ? name : std::string(field), is_metadata});
-      contents_.emplace_back(sample_.rows, i);
+      columns_.back().is_ipv6 = contents_.emplace_back(sample_.rows, i).is_ipv6;
     }
     name_dialect_columns(sample_.dialect, columns_);
     for (TableColumn& column : columns_) {
@@ -219,6 +220,9 @@ class ColumnJudge {
       const bool is_json = column.field == "metadata";
       column.field = use->field == "ignore" ? std::string(shown_field) : use->field;
       if (use->field == "metadata" && !is_json) column.field += "." + metadata_key(column.header);
+      column.reserves = use->field == "reserve";
+      if (column.reserves)
+        column.field = std::string(metadata_column_prefix) + metadata_key(column.header);
       column.is_fixed = true;
       if (is_one_of(use->field, {ipam::site_key, ipam::tenant_key, ipam::role_key}))
         read_under_heading(column, use->field);
@@ -380,15 +384,11 @@ class ColumnJudge {
 
   std::size_t first_unknown(std::initializer_list<CellKind> kinds) const {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
-      const std::string name = squeezed(columns_[i].header);
-      const auto is_in_name = [&name](std::string_view word) {
-        return name.find(word) != name.npos;
-      };
-      constexpr auto services = std::to_array<std::string_view>(
-          {"dns", "ntp", "broadcast", "hop", "version", "firmware"});
+      const std::string& header = columns_[i].header;
       if (columns_[i].field.empty() && !columns_[i].is_fixed && contents_[i].is_mostly(kinds) &&
-          sample_.inherited[i].secrecy == Secrecy::none &&
-          std::ranges::none_of(services, is_in_name))
+          sample_.inherited[i].secrecy == Secrecy::none && !mentions_service(header) &&
+          !mentions_version(header) && !squeezed(header).contains("broadcast") &&
+          !squeezed(header).contains("hop"))
         return i;
     }
     return SIZE_MAX;
@@ -493,6 +493,24 @@ bool may_list_hosts(const TableColumns& columns, const TableSample& sample, std:
   return true;
 }
 
+// Returns whether an address of the column also occurs in another row, there or as its host.
+bool has_shared_address(const TableColumns& columns, const TableSample& sample,
+                        std::size_t column) {
+  std::map<std::string_view, const CsvRecord*> seen;
+  for (const CsvRecord& row : sample.rows)
+    if (const std::string_view cell = sampled_cell(row, column);
+        is_address_kind(kind_of_cell(cell)) && !seen.emplace(cell, &row).second)
+      return true;
+  for (std::size_t i = 0; i < columns.size() && !seen.empty(); ++i) {
+    if (columns[i].field != "ip") continue;
+    for (const CsvRecord& row : sample.rows)
+      if (const auto other = seen.find(sampled_cell(row, i));
+          other != seen.end() && other->second != &row)
+        return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findings& findings) {
@@ -542,7 +560,11 @@ std::vector<ColumnUse> report_columns(const TableColumns& columns, const TableSa
     if (is_one_of(field, {"", "setting"}) || (fits_no_row && !has_types))
       field = std::string(metadata_column_prefix) + metadata_key(columns[i].label);
     ColumnUse& use = uses.back();
-    use.field = std::move(field);
+    use.field = columns[i].reserves ? "reserve" : std::move(field);
+    const bool is_text = use.field.starts_with(metadata_column_prefix);
+    use.sets_gateway = is_text && columns[i].field == "gateway";
+    use.names_other_devices = is_text && (!has_hosts || mentions_service(use.header) ||
+                                          has_shared_address(columns, sample, i));
     use.is_guessed = columns[i].is_guessed;
     // A mapped `ip` column displaces one whose heading is only a hint, such as "Mgmt IP".
     use.is_tentative = use.is_guessed ||

@@ -37,6 +37,8 @@ struct TableColumn {
   bool is_left_out = false;
   // What its headings say. The column may still wait for a value that makes it secret.
   Secrecy secrecy = Secrecy::none;
+  bool is_ipv6 = false;
+  bool reserves = false;  // The user has mapped it to `reserve`, and its cells become metadata.
 };
 using TableColumns = std::vector<TableColumn>;
 

@@ -10,6 +10,7 @@
 #include "transfer/rows/row_values.hpp"
 #include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/tables/lease_cells.hpp"
 #include "transfer/tables/table_row.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/formula_escaping.hpp"

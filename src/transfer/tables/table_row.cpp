@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "base/text.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
@@ -15,6 +14,8 @@
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/further_addresses.hpp"
+#include "transfer/tables/lease_cells.hpp"
 #include "transfer/tables/table_columns.hpp"
 #include "transfer/tables/table_words.hpp"
 
@@ -67,6 +68,33 @@ void split_cell(Field& field, std::vector<Field>& more) {
   more.insert(more.end(), parts.begin() + 1, parts.end());
 }
 
+// Rewrites "10.0.0.2, 10.0.0.3, VIP 10.0.0.1" as a list that begins with the routers' shared
+// address, which is the gateway. A cell with any other word stays as it is.
+void put_virtual_router_first(std::string& cell) {
+  constexpr std::string_view separators = ",;/\n";
+  if (cell.ends_with(')') || ipam::parse_address(cell)) return;
+  const std::vector<Mention> mentions = mentions_in(cell);
+  std::optional<std::size_t> shared;
+  for (std::size_t i = 0; i <= mentions.size() && !mentions.empty(); ++i) {
+    const std::size_t begin = i == 0 ? 0 : mentions[i - 1].end;
+    const std::size_t end = i < mentions.size() ? mentions[i].begin : cell.size();
+    const std::string_view gap = std::string_view(cell).substr(begin, end - begin);
+    const std::string_view label = base::trim(gap, " ,;/\n:=()");
+    if (label.empty()) continue;
+    if (shared || !says_virtual_router(label)) return;
+    const bool ends_item = gap.find_first_of(separators, gap.find(label)) != gap.npos;
+    shared = i > 0 && (ends_item || i == mentions.size()) ? i - 1 : i;
+  }
+  if (!shared) return;
+  const auto text_of = [&](std::size_t i) {
+    return cell.substr(mentions[i].begin, mentions[i].end - mentions[i].begin);
+  };
+  std::string list = text_of(*shared);
+  for (std::size_t i = 0; i < mentions.size(); ++i)
+    if (i != *shared) list += ", " + text_of(i);
+  cell = std::move(list);
+}
+
 // Reads "VLAN 10", "10 (Office)" and "Office (10)".
 void split_vlan_cell(Field& field, std::vector<Field>& more) {
   std::string_view number = field.value;
@@ -89,6 +117,7 @@ void split_cells(std::vector<Field>& fields) {
     if (field.name == "vlan") split_vlan_cell(field, more);
     if (!is_address_field(field.name) && !is_one_of(field.name, {"gateway", "mask", "end"}))
       continue;
+    if (field.name == "gateway") put_virtual_router_first(field.value);
     split_cell(field, more);
     if (!ipam::parse_address(field.value) && !says_nothing(field.value) &&
         says_no_address(field.value))
@@ -123,20 +152,6 @@ bool has_both_families(const std::vector<Field>& fields) {
       has_ipv4 = true;
   }
   return has_ipv4 && has_ipv6;
-}
-
-// Removes the address fields that differ from the row's first address, and returns them.
-std::vector<Field> take_further_addresses(std::vector<Field>& fields) {
-  std::vector<Field> further;
-  std::set<std::string> seen;
-  std::erase_if(fields, [&](const Field& field) {
-    if (field.name != "ip" || says_nothing(field.value)) return false;
-    const std::string address = word_of(field.value.substr(0, field.value.find('/')));
-    if (!seen.insert(address).second || seen.size() == 1) return false;
-    further.push_back(field);
-    return true;
-  });
-  return further;
 }
 
 // Checks whether a column called Type states the type of the row. Such a column often holds the
@@ -353,53 +368,6 @@ void check_gateway_word(std::vector<Field>& fields, std::uint64_t line, Findings
   gateway->name.clear();
 }
 
-// Returns whether the row is a lease that has ended, and converts the expiry time to RFC 3339. Rows
-// of ipam's own exports are left unchanged.
-bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
-  const Field* const type = filled_field(fields, "type");
-  if (type != nullptr && type->value == "allocation") return false;
-  const Field* const status = filled_field(fields, "status");
-  if (status != nullptr && filled_field(fields, "ip") != nullptr &&
-      is_one_of(word_of(status->value), {"expired", "released", "abgelaufen"}))
-    return true;
-  Field* const end = filled_field(fields, "expires_at");
-  if (end == nullptr) return false;
-  auto time = ipam::parse_rfc3339(base::trim(end->value));
-  const bool is_local = !time;
-  // A date that is not in RFC 3339 format is used as the expiry time only if the column name refers
-  // to a lease. Other expiry dates may concern a warranty or a certificate.
-  if (is_local && !squeezed(end->label).starts_with("lease") && end->label != "expire") {
-    if (is_one_of(word_of(end->value), {"never", "infinite"})) end->name.clear();
-    return false;
-  }
-  if (is_local) time = latest_time_of(end->value);
-  if (!time) {
-    if (end->value.find_first_of("0123456789") != std::string::npos)
-      findings.warn(line, fmt::format("the column {:?} has a time that could not be read, so the "
-                                      "lease is imported without an end", end->label));
-    end->name.clear();
-    return false;
-  }
-  if (const auto now = findings.options().now; now && *time <= *now) return true;
-  if (is_local)
-    findings.warn(line, fmt::format("the times in the column {:?} have no time zone, so each lease "
-                                    "ends at the latest time that its value can mean", end->label));
-  end->value = ipam::to_rfc3339(*time);
-  return false;
-}
-
-// Without the end of a lease, a status such as "Expired" may concern a contract or a warranty.
-void warn_of_expired_host(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
-  const Field* const ip = filled_field(fields, "ip");
-  if (ip == nullptr || filled_field(fields, "expires_at") != nullptr ||
-      !(filled_field(fields, "hostname") || filled_field(fields, "name") ||
-        filled_field(fields, "mac")))
-    return;
-  findings.warn(line, fmt::format("{:.50} has a name or a MAC address, but is left free, because "
-                                  "its status says that its lease has ended: if it is in use, "
-                                  "change the status", ip->value));
-}
-
 bool has_metadata_key(const Object& object, const std::string& key) {
   const auto has_key = [&key](const auto& row) {
     if constexpr (requires { row.metadata; })
@@ -408,12 +376,6 @@ bool has_metadata_key(const Object& object, const std::string& key) {
       return false;
   };
   return std::visit(has_key, object);
-}
-
-bool is_mapped_to(std::string_view name, const Field& cell, const Findings& findings) {
-  return std::ranges::any_of(findings.options().columns, [&](const ColumnUse& use) {
-    return use.field == name && is_same_heading(use.header, cell.label);
-  });
 }
 
 // A column that the user chose as the name of networks is displayed, and still names their VLANs.
@@ -532,6 +494,12 @@ Field* filled_field(std::vector<Field>& fields, std::string_view name) {
   return nullptr;
 }
 
+bool is_mapped_to(std::string_view name, const Field& cell, const Findings& findings) {
+  return std::ranges::any_of(findings.options().columns, [&](const ColumnUse& use) {
+    return use.field == name && is_same_heading(use.header, cell.label);
+  });
+}
+
 std::optional<ipam::Prefix> network_of_row(std::vector<Field>& fields) {
   const Field* const mask = filled_field(fields, "mask");
   for (const Field& field : fields)
@@ -587,12 +555,18 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
   if (!further.empty())
     for (const Field& field : fields)
       if (!is_one_of(field.name, {"ip", "end_ip", "cidr", "mask"})) shared.push_back(field);
+  if (withhold_mac(fields, columns_without_mac_) &&
+      std::ranges::all_of(further, [this](const Field& address) {
+        return columns_without_mac_.contains(address.label);
+      }))
+    findings.ignore("MAC address beside an empty address cell");
   if (sheet_hints_) sheet_hints_->is_further_address = false;
   add_plain(std::move(fields), line, findings);
   if (sheet_hints_) sheet_hints_->is_further_address = true;
   for (const Field& address : further) {
     std::vector<Field> copy = shared;
     copy.push_back(address);
+    withhold_mac(copy, columns_without_mac_);
     add_plain(std::move(copy), line, findings);
   }
   for (const ReservationRow& pool : pools)

@@ -4,8 +4,10 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "transfer/rows/fields.hpp"
@@ -15,11 +17,10 @@
 
 namespace transfer {
 
-// The value of Ignored::kind for a lease that has ended.
-inline constexpr std::string_view ended_lease_kind = "lease that has ended";
-
 // Returns the first field of this name that has a value, or nullptr.
 Field* filled_field(std::vector<Field>& fields, std::string_view name);
+// Returns whether the user has mapped the cell's column to the field `name`.
+bool is_mapped_to(std::string_view name, const Field& cell, const Findings& findings);
 // Returns the network that the fields `cidr` and `mask` name.
 std::optional<ipam::Prefix> network_of_row(std::vector<Field>& fields);
 
@@ -36,6 +37,9 @@ class RowInterpreter {
   const std::vector<ipam::Prefix>& networks() const { return networks_; }
   // Records hosts that the table lists, so that other columns may mention them without a warning.
   void expect_hosts(const std::vector<ipam::Address>& hosts);
+  void set_columns_without_mac(std::set<std::string> labels) {
+    columns_without_mac_ = std::move(labels);
+  }
   const StrayAddresses& strays() const { return strays_; }
   FieldCells& field_cells() { return field_cells_; }
   const FieldCells& field_cells() const { return field_cells_; }
@@ -55,6 +59,7 @@ class RowInterpreter {
 
   std::optional<ipam::RowHints> sheet_hints_;  // of the current row
   std::vector<ipam::Prefix> networks_;
+  std::set<std::string> columns_without_mac_;
   StrayAddresses strays_;
   FieldCells field_cells_;
   KnownRanges* ranges_;

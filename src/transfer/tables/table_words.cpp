@@ -136,6 +136,37 @@ bool says_broadcast(std::string_view text) {
                          "difusión широковещательный 广播 广播地址 ブロードキャスト");
 }
 
+bool says_virtual_router(std::string_view text) {
+  return is_in_word_list(bare_word(text), "vip virtual virtualip hsrp hsrpvip vrrp vrrpvip glbp "
+                                          "carp");
+}
+
+bool mentions_service(std::string_view column) {
+  const std::string name = squeezed(column);
+  return name.contains("dns") || name.contains("ntp") || name.contains("nameserver") ||
+         name.contains("timeserver") || name.contains("resolver");
+}
+
+bool mentions_version(std::string_view column) {
+  const std::string name = squeezed(column);
+  return name.contains("version") || name.contains("firmware");
+}
+
+bool heads_names(std::string_view column, bool has_hosts) {
+  std::string name = bare_word(column);
+  if (name.ends_with("name")) name.resize(name.size() - std::string_view("name").size());
+  return is_in_word_list(name, "display friendly short item label title alias purpose use usage "
+                               "function bezeichnung zweck verwendung funktion nom nombre nome "
+                               "naam nazwa имя название 名称 名前 이름") ||
+         is_in_word_list(name, has_hosts
+                                   ? "device host vm virtualmachine machine server computer pc "
+                                     "system node asset equipment appliance instance router "
+                                     "printer camera gerät geräte rechner équipement appareil "
+                                     "equipo dispositivo"
+                                   : "vlan network subnet net netz lan segment scope range pool "
+                                     "device department");
+}
+
 std::string_view network_status_named(std::string_view text) {
   constexpr std::pair<std::string_view, std::string_view> statuses[] = {
       {"active", "active allocated assigned inuse used live online up enabled production deployed "

@@ -37,4 +37,13 @@ std::string_view table_field_of(std::string_view column);
 // Returns whether the label of a range, such as "Excluded range", says that DHCP does not lease it.
 bool says_excluded(std::string_view label);
 
+// Returns whether the text is a label such as "VIP" for the address that several routers share.
+bool says_virtual_router(std::string_view text);
+// Returns whether a heading refers to DNS or NTP.
+bool mentions_service(std::string_view column);
+// Returns whether a heading refers to a version, whose values can look like addresses.
+bool mentions_version(std::string_view column);
+// Returns whether a heading means the name of a host, or else that of a network or a range.
+bool heads_names(std::string_view column, bool has_hosts);
+
 }  // namespace transfer

@@ -95,7 +95,7 @@ def a_named_host_with_a_free_status_is_reported(env: Environment) -> None:
 @test()
 def a_range_of_networks_includes_all_of_the_last_one(env: Environment) -> None:
     env.ipam('network', 'add', '10.6.0.0/16')
-    imported(env, 'Range,Description\n10.6.1.0/24 - 10.6.3.0/24,Lab\n'
+    imported(env, 'Range,Description\n10.6.0.0/24 - 10.6.3.0/24,Lab\n'
              '10.6.8.1/22 - 10.6.9.0/22,Test\n')
     check_equal([one['end'] for one in ipam_json(env, 'reservation', 'list', 'net-1')],
                 ['10.6.3.255', '10.6.9.0'], 'the last addresses')

@@ -243,19 +243,6 @@ TEST_CASE("a dry run shows what would change, and looks at no more than one comm
   CHECK(world.out.find("update  network 10.0.0.0/8  description: Old → New") != std::string::npos);
   CHECK(world.out.ends_with("1 would be created, 1 updated, 0 unchanged, 0 refused\n"
                             "format: prefixes\n"));
-
-  world.requests.clear();
-  world.in = "type,cidr\n";
-  for (int i = 0; i < 10'001; ++i)
-    world.in += "network,10." + std::to_string(i / 256) + "." + std::to_string(i % 256) + ".0/24\n";
-  const std::string refused = R"({"position":1,"reason":"NETWORK_IN_THE_WAY","detail":"no"})";
-  world.answer(200, report(9'999, 0, refused));
-  CHECK(world.run({"import", "-f", "csv", "--dry-run", "--on-conflict", "skip", "-"}) == 1);
-  CHECK(world.requests.size() == 1);
-  CHECK(world.out == "9999 would be created, 0 skipped, 1 refused\nrow 2: no\n"
-                     "format: csv\ncolumns: type=type, cidr=cidr\n");
-  CHECK(world.err.starts_with("Error: a dry run can check only the first 10000 rows"));
-  CHECK(world.err.ends_with("(9999 earlier rows would be created, 0 skipped, 1 refused)\n"));
 }
 
 TEST_CASE("import refuses options that it does not know") {

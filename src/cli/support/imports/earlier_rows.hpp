@@ -22,6 +22,9 @@ class EarlierRows {
   // Remembers a line of the spool. Adds its index to `batch`, with those of the earlier rows for
   // its VRF, for the networks around it, and for its first address.
   void add(std::size_t index, std::string_view json, std::set<std::size_t>& batch);
+  // Returns the report of a batch's dry run without what earlier batches have reported. These are
+  // its first `repeated_count` rows, and the objects that the server adds to each batch.
+  std::string without_reported(const std::string& report, std::size_t repeated_count);
 
  private:
   struct OfVrf {
@@ -33,6 +36,7 @@ class EarlierRows {
 
   std::string vrf_;
   std::map<std::string, OfVrf> vrfs_;
+  std::set<std::string> created_;  // the titles of the objects in earlier reports
 };
 
 }  // namespace cli

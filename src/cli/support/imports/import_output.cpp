@@ -475,15 +475,13 @@ std::optional<std::string> report_unmapped_columns(Context& context, ImportTotal
                                                    const boost::json::object& problem) {
   const transfer::Findings& findings = reader.findings();
   const transfer::ColumnRemedies remedies(findings.columns());
-  const bool has_hosts =
-      std::ranges::count(findings.columns(), "ip", &transfer::ColumnUse::field) > 0;
   std::string out;
   for (const boost::json::value& one : client::elements_of(client::member(problem, "errors"))) {
     if (client::view_of(client::member(one, "reason")) != transfer::unmapped_column_reason)
       continue;
     transfer::ReadError error{.text = text_of(one.get_object(), "detail"),
-                              .column = text_of(one.get_object(), "column")};
-    if (has_hosts) error.concern = transfer::ColumnConcern::addresses;
+                              .column = text_of(one.get_object(), "column"),
+                              .concern = transfer::ColumnConcern::addresses};
     append_column_options(error, remedies);
     out += context.hints.in_message(import_message(error));
     totals.unmapped_columns.insert(std::move(error.column));
@@ -537,7 +535,8 @@ void print_import_advice(Context& context, const ImportTotals& totals,
   for (const api::ImportAdvice& one : api::omission_advice(totals.bad_rows))
     options += " --omit " + base::shell_quoted(one.value);
   if (!options.empty())
-    context.io.print_notes("To import only the other rows, add" + printable(options) + "\n");
+    context.io.print_notes("To import only the other rows, add" + printable(options) +
+                           "\nThe addresses in the omitted rows then stay free for other hosts.\n");
 }
 
 CommandResult print_import_report(Context& context, const ImportTotals& totals,

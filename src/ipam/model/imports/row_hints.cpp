@@ -24,6 +24,7 @@ constexpr std::array hint_flags{
     HintFlag{"further_address", &RowHints::is_further_address},
     HintFlag{"zone", &RowHints::is_from_zone},
     HintFlag{"other_ipam", &RowHints::is_from_other_ipam},
+    HintFlag{"batch", &RowHints::is_in_batch},
     HintFlag{"quarantine_seconds=0", &RowHints::states_no_quarantine},
     HintFlag{"revision=reused", &RowHints::is_revision_reused},
     HintFlag{"holder=imported", &RowHints::is_holder_imported},
@@ -110,6 +111,10 @@ void RowHints::merge(const RowHints& later) {
 }
 
 RowHints lease_hints() { return {.derived = {"hostname", "name", "metadata.mac", "expires_at"}}; }
+
+RowHints server_hints(const Address& address) {
+  return {.derived = {"reason", "tags", "metadata"}, .optional_address = address};
+}
 
 std::vector<std::string> encode_hints(const RowHints& hints) {
   std::vector<std::string> strings = hints.derived;

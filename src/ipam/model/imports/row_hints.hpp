@@ -71,6 +71,8 @@ struct RowHints {
   // The API passes this hint on.
   bool is_from_other_ipam = false;
   bool is_from_zone = false;  // The host has records in DNS. The API passes this hint on.
+  // The request has only a part of its file. One row says so, and the API passes this hint on.
+  bool is_in_batch = false;
 
   // The API gives these hints to the state machine.
   bool states_no_quarantine = false;  // The row's quarantine period of 0 is no empty cell.
@@ -92,6 +94,8 @@ struct RowHints {
 
 // Returns the hints of a DHCP lease.
 RowHints lease_hints();
+// Returns the hints of the reservation for a server that a file only mentions.
+RowHints server_hints(const Address& address);
 
 std::vector<std::string> encode_hints(const RowHints& hints);
 // An unknown string counts as the name of a field and has no effect, because newer clients rely on

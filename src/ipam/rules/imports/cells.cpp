@@ -144,6 +144,14 @@ bool is_same_holder(const CellDifference& cell) {
   return parse_mac(cell.held).value_or(cell.held) == parse_mac(cell.wanted).value_or(cell.wanted);
 }
 
+bool differs_only_by_domain(const CellDifference& cell) {
+  const auto is_short_for = [](const std::string& name, const std::string& full) {
+    return base::equal_ignoring_case(name, full.substr(0, full.find('.')));
+  };
+  return cell.name == "hostname" &&
+         (is_short_for(cell.held, cell.wanted) || is_short_for(cell.wanted, cell.held));
+}
+
 bool replaces_holder(const CellDifference& cell) {
   if (cell.held.empty()) return false;
   return cell.name == "owner" ||

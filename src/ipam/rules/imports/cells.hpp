@@ -33,6 +33,9 @@ std::vector<CellDifference> differing_cells(const PlanObject& held, const Comman
 bool is_respelled(const Catalog& catalog, ObjectKind kind, const CellDifference& cell);
 // Returns true if the two values are the same name or the same MAC address.
 bool is_same_holder(const CellDifference& cell);
+// Returns true if one hostname is the first label of the other. A DHCP server usually has a host's
+// short name, and the DNS zone its full name.
+bool differs_only_by_domain(const CellDifference& cell);
 // Returns true if the cell overwrites a hostname, a MAC address or an owner.
 bool replaces_holder(const CellDifference& cell);
 

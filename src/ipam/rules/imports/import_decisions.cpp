@@ -15,6 +15,7 @@
 #include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/divided_lans.hpp"
+#include "ipam/rules/imports/mistyped_rows.hpp"
 #include "ipam/rules/imports/netbox_numbering.hpp"
 #include "ipam/rules/imports/new_records.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
@@ -517,6 +518,7 @@ struct RowImport {
   const Import& command;
   ImportReport& report;
   SharedPools& pools;
+  MistypedRows& mistyped;
   std::size_t row;
   const RowTerms& terms;
   RowAge age;
@@ -602,9 +604,8 @@ struct RowImport {
       before = decision.plan.allocation(host->id).unpacked();
     else if (decision.rules.imports_have_one_rule)
       before = object_of_row(decision, body, terms);
-    if (std::holds_alternative<UpdateAllocation>(change) &&
-        decision.rules.imports_respect_hosts_and_lans)
-      if (auto error = check_same_host(std::get<Allocation>(*before), body, terms)) return error;
+    if (std::holds_alternative<UpdateAllocation>(change))
+      if (auto error = mistyped.check(std::get<Allocation>(*before), body, terms)) return error;
     Outcome outcome = guard.update(std::move(change));
     if (auto* const error = std::get_if<Error>(&outcome)) {
       guard.withdraw_warnings();
@@ -662,8 +663,9 @@ struct RowImport {
 
 // Decides a row together with the rules of custom fields, which never refuse it.
 std::optional<Error> import_row(Decision& decision, const Import& command, ImportReport& report,
-                                SharedPools& pools, std::size_t row, const RowTerms& terms,
-                                RowAge age, const std::vector<std::string>& comparison) {
+                                SharedPools& pools, MistypedRows& mistyped, std::size_t row,
+                                const RowTerms& terms, RowAge age,
+                                const std::vector<std::string>& comparison) {
   const CommandBody& body = command.rows[row].body;
   const Catalog& catalog = decision.plan.catalog();
   if (std::holds_alternative<CreateCustomField>(body)) {
@@ -672,7 +674,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   }
   if ((catalog.custom_fields().empty() && terms.rivals.empty()) ||
       !decision.rules.has_custom_fields || check_limits(body, decision.version))
-    return RowImport{decision, command, report, pools, row, terms, age, comparison}.run();
+    return RowImport{decision, command, report, pools, mistyped, row, terms, age, comparison}.run();
   std::optional<PlanObject> held = object_of_row(decision, body, terms);
   std::optional<CommandBody> normal = normalized_row(catalog, body, held);
   std::vector<RowWarning> kept;
@@ -681,7 +683,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
     if (auto settled = settled_row(decision, normal ? *normal : body, terms, held, row, kept))
       normal = std::move(settled);
   const std::uint64_t created = report.created;
-  RowImport one{decision, command, report, pools, row, terms, age, comparison,
+  RowImport one{decision, command, report, pools, mistyped, row, terms, age, comparison,
                 normal ? *normal : body};
   if (auto error = one.run()) return error;
   if (age != RowAge::gone) report.warnings.insert(report.warnings.end(), kept.begin(), kept.end());
@@ -731,6 +733,7 @@ Outcome Decision::decide(const Import& command) {
   Attempt attempt(*this);
   NetboxNumbering numbering(*this, command);
   SharedPools pools(*this);
+  MistypedRows mistyped(*this, command);
   std::vector<std::size_t> order = numbering.order();
   if (rules.imports_spare_pools) postpone_hosts_of_former_pools(*this, command, order);
   for (const std::size_t row : order) {
@@ -749,8 +752,8 @@ Outcome Decision::decide(const Import& command) {
     const RowTerms& terms = of_copy ? *of_copy : given;
     const std::size_t first_warning = report.warnings.size();
     is_row_from_zone = rules.audit_marks_zone_imports && hints_of(terms).is_from_zone;
-    std::optional<Error> error =
-        import_row(*this, command, report, pools, row, terms, ages[row], comparisons[row]);
+    std::optional<Error> error = import_row(*this, command, report, pools, mistyped, row, terms,
+                                            ages[row], comparisons[row]);
     add_missing_warnings(report, first_warning, row, comparisons[row]);
     if (!error) continue;
     error->operation = static_cast<std::uint32_t>(row);

@@ -6,7 +6,6 @@
 #include <array>
 #include <span>
 
-#include "base/ascii.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
@@ -63,15 +62,6 @@ bool is_own_cell(const RowTerms& terms, const CellDifference& cell) {
   return own != terms.own.end() && own->second == cell.held;
 }
 
-// A DHCP server usually has a host's short name, and the DNS zone its full name.
-bool differs_only_by_domain(const CellDifference& cell) {
-  const auto is_short_for = [](const std::string& name, const std::string& full) {
-    return base::equal_ignoring_case(name, full.substr(0, full.find('.')));
-  };
-  return cell.name == "hostname" &&
-         (is_short_for(cell.held, cell.wanted) || is_short_for(cell.wanted, cell.held));
-}
-
 std::string loss_text(const CommandBody& row, const CellDifference& cell) {
   const std::string name = cell.name == "metadata.mac" ? "MAC address" : cell.name;
   if (cell.held == cell.wanted)
@@ -120,30 +110,6 @@ std::vector<RowLoss> losses_to_row(const Catalog& catalog, const PlanObject& hel
     if (concern != RowConcern::none) losses.push_back({cell, concern});
   }
   return losses;
-}
-
-std::optional<Error> check_same_host(const Allocation& held, const CommandBody& row,
-                                     const RowTerms& terms) {
-  if (held.expires_at || held.hostname.empty() || terms.stamp || terms.netbox_id)
-    return std::nullopt;
-  const RowHints hints = hints_of(terms);
-  if (hints.is_lease() || hints.is_from_other_ipam) return std::nullopt;
-  const std::vector<CellDifference> cells = differing_cells(held, row, terms);
-  const auto contradicts = [&cells](std::string_view name) {
-    const auto has_value = [](const std::string& text) {
-      return !text.empty() && text != empty_entry_cell;
-    };
-    return std::ranges::any_of(cells, [&](const CellDifference& cell) {
-      return cell.name == name && has_value(cell.held) && has_value(cell.wanted) &&
-             !is_same_holder(cell) && !differs_only_by_domain(cell);
-    });
-  };
-  if (!contradicts("hostname") || !contradicts("metadata.mac")) return std::nullopt;
-  return Error{ErrorCode::address_in_use,
-               fmt::format("{} stays with the host {}, because the row has another hostname and "
-                           "another MAC address: correct the row's address or, if that host was "
-                           "replaced, release the address first",
-                           held_range(held.first, held.last), shown_cell(held.hostname))};
 }
 
 void RowReview::updated(const PlanObject& after) const {

@@ -3,7 +3,6 @@
 // replaced that the row does not identify. It applies from command version 7 on, and does no I/O.
 #pragma once
 
-#include <optional>
 #include <vector>
 
 #include "ipam/rules/imports/cells.hpp"
@@ -18,11 +17,6 @@ struct RowLoss {
 };
 std::vector<RowLoss> losses_to_row(const Catalog& catalog, const PlanObject& held,
                                    const CommandBody& row, const RowTerms& terms);
-
-// Refuses a row that would give a permanent allocation another hostname and another MAC address,
-// unless its source knows who holds the address.
-std::optional<Error> check_same_host(const Allocation& held, const CommandBody& row,
-                                     const RowTerms& terms);
 
 struct RowReview {
   const Catalog& catalog;
