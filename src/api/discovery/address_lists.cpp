@@ -14,6 +14,7 @@
 #include "api/filter/sparse_hosts.hpp"
 #include "api/filter/vrf_counts.hpp"
 #include "api/query/address_walk.hpp"
+#include "api/query/first_hosts.hpp"
 
 namespace api {
 namespace {
@@ -145,17 +146,25 @@ class AllocatedAddresses final : public NarrowedWalk {
       const bool is_due = may_visit();
       const bool is_match = is_due && filter().admits(one, &network);
       if (is_match) hosts_.note_match(wants_texts());
-      if (!is_due || (is_match && !add({network.vrf, one.first}, text_of(plan, network, one))))
-        rest = one.first;
+      if (!is_due || (is_match && !add_host(plan, network, one))) rest = one.first;
       return !rest && one.last < range.last;
     });
     return rest;
   }
 
+  bool add_host(const ipam::PinnedView& plan, const ipam::Network& network,
+                const ipam::Allocation& host) {
+    if (first_hosts() == nullptr)
+      return add({network.vrf, host.first}, wants_texts() ? text_of(plan, network, host) : "");
+    const FirstHosts::Place place{network.vrf.value(), host.first.family, host.first.value};
+    if (std::string* const row = first_hosts()->offer(host, place))
+      *row = text_of(plan, network, host);
+    return true;
+  }
+
   std::string text_of(const ipam::PinnedView& plan, const ipam::Network& network,
                       const ipam::Allocation& allocation) {
     std::string text;
-    if (!wants_texts()) return text;
     JsonWriter json(text);
     json.begin_object();
     write_allocation_fields(json, allocation);
@@ -251,7 +260,7 @@ Routes address_list_routes() {
                 .handler = list_allocated_addresses,
                 .access = for_viewers,
                 .traits = Trait::reads_data,
-                .parameters = {"from", "to", "limit", "cursor", "count"},
+                .parameters = {"from", "to", "limit", "cursor", "count", "sort"},
                 .group = "allocations",
                 .summary = "List the active allocations of all networks, sorted by VRF and address",
                 .returns = "[]AllocatedAddress",

@@ -61,7 +61,8 @@ std::optional<transfer::ReservationRow> split_off_last_network(auto& row, const 
       row.last <= held->last)
     return std::nullopt;
   const auto host_bits = row.last.value - held->last.value;
-  if ((host_bits & (host_bits + 1)) != 0 || ((held->first.value | held->last.value) & host_bits) != 0)
+  if ((host_bits & (host_bits + 1)) != 0 ||
+      ((held->first.value | held->last.value) & host_bits) != 0)
     return std::nullopt;
   transfer::ReservationRow rest{row.vrf, {row.last.family, held->last.value + 1}, row.last, {}};
   if constexpr (requires { row.reason; })

@@ -42,8 +42,7 @@ NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t row
       texts > 1)
     return NameRank::device;
   if (2 * texts > std::min(rows, sampled_names_max)) return NameRank::distinct;
-  if (transfer::is_one_of(word, {"device", "purpose", "use", "usage", "function", "department",
-                                 "vlanname"}))
+  if (transfer::is_one_of(word, {"device", "purpose", "use", "usage", "function", "vlanname"}))
     return NameRank::purpose;
   return texts > 1 ? NameRank::repeated : NameRank::none;
 }

@@ -75,7 +75,8 @@ void link_named_vlans(ImportPlan& plan, const ipam::StateMachine& state, const C
     const auto held = vrf && host ? state.allocation_of(host->first, vrf->id) : std::nullopt;
     const std::string* const old =
         ipam::find_value(held ? ipam::metadata_of(*held) : around, ipam::vlan_key);
-    // An export must arrive as it was, and a row that cannot update must not differ from its object.
+    // An export must arrive as it was, and a row that cannot update must not differ from its
+    // object.
     const bool is_exported = !transfer::revision_in(row.object).empty() || row.netbox_id;
     if ((is_exported && stored == nullptr) ||
         (old != nullptr && *old == *name && (is_exported || !updates || host != nullptr)))

@@ -32,11 +32,10 @@ void withhold_unusable_values(ImportPlan& plan, const ipam::StateMachine& state,
         if (!updates || old == nullptr || old->empty() ||
             !metadata_defect(key, *old, scope).empty()) {
           if (is_strict && !is_from_program && (old == nullptr || *old != entry.second))
-            plan.warnings.push_back(
-                {row.position,
-                 fmt::format("metadata.{} of {} cannot be {:?}, because {}", key,
-                             ipam::to_string(place), entry.second, defect),
-                 row.source, "VALUE_INVALID"});
+            plan.warnings.push_back({row.position,
+                                     fmt::format("metadata.{} of {} cannot be {:?}, because {}",
+                                                 key, ipam::to_string(place), entry.second, defect),
+                                     row.source, "VALUE_INVALID"});
           return false;
         }
         plan.warnings.push_back(

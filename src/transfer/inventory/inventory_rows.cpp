@@ -206,8 +206,7 @@ bool Inventory::reserve_if_free(std::uint64_t line, const ipam::Address& at,
   }
   (void)written_.add({at, at});
   (void)taken_.add({at, at});
-  findings_.add(line, ReservationRow{{}, at, at, std::string(reason)}, {},
-                ipam::server_hints(at));
+  findings_.add(line, ReservationRow{{}, at, at, std::string(reason)}, {}, ipam::server_hints(at));
   const bool is_ipv4 = at.family == ipam::Family::ipv4;
   return network != nullptr ||
          has_neighbor(at, is_ipv4 ? assumed_ipv4_length_min : assumed_ipv6_length_min);

@@ -22,9 +22,9 @@ struct ColumnUse {
   std::string header;
   // The field name as --column accepts it, such as "ip", "metadata.rack" or "ignore".
   std::string field;
-  bool is_guessed = false;      // The field was chosen by the column's values.
-  bool is_tentative = false;    // A mapping of another column could take the field away.
-  bool may_list_hosts = false;  // The sampled values suit the field `ip`.
+  bool is_guessed = false;           // The field was chosen by the column's values.
+  bool is_tentative = false;         // A mapping of another column could take the field away.
+  bool may_list_hosts = false;       // The sampled values suit the field `ip`.
   bool names_other_devices = false;  // Its addresses, if it has any, suit the field `reserve`.
   bool sets_gateway = false;  // It becomes metadata, and the gateway of a network that has none.
   bool is_secret = false;

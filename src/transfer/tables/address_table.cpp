@@ -366,7 +366,7 @@ bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const 
     return false;
   }
   if (use == RowUse::free)
-    if (const std::string_view address = free_rows_.address_with_name(row); !address.empty())
+    for (const std::string_view address : free_rows_.addresses_with_name(row))
       findings.warn(row.line, fmt::format("{:.50} has a name or a MAC address, but is left free, "
                                           "because its status says so: if it is in use, change "
                                           "the status", address));

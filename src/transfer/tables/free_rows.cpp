@@ -193,9 +193,13 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
   return evidence;
 }
 
-std::string_view FreeRows::address_with_name(const CsvRecord& row) const {
-  const Evidence evidence = evidence_of(row);
-  return evidence.has_name ? evidence.address : std::string_view();
+std::vector<std::string_view> FreeRows::addresses_with_name(const CsvRecord& row) const {
+  std::vector<std::string_view> addresses;
+  if (!evidence_of(row).has_name) return addresses;
+  for (std::size_t i = 0; i < std::min(row.cells.size(), columns_.size()); ++i)
+    if (columns_[i].role == Role::address && !says_nothing(row.cells[i]))
+      addresses.push_back(row.cells[i]);
+  return addresses;
 }
 
 RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& networks) const {

@@ -25,8 +25,8 @@ class FreeRows {
 
   // Decides whether the row's address is in use. `networks` are the networks in the table's title.
   RowUse use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& networks) const;
-  // Returns the row's address cell if the row has a name or a MAC address, or else an empty view.
-  std::string_view address_with_name(const CsvRecord& row) const;
+  // Returns the row's address cells if the row has a name or a MAC address, or else nothing.
+  std::vector<std::string_view> addresses_with_name(const CsvRecord& row) const;
 
  private:
   enum class Role : std::uint8_t {

@@ -68,15 +68,16 @@ bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& f
 }
 
 void warn_of_expired_host(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
-  const Field* const ip = filled_field(fields, "ip");
-  if (ip == nullptr || filled_field(fields, "expires_at") != nullptr ||
+  if (filled_field(fields, "expires_at") != nullptr ||
       !(filled_field(fields, "hostname") || filled_field(fields, "name") ||
         filled_field(fields, "mac")))
     return;
-  findings.warn(line, fmt::format("{:.50} has a name or a MAC address, but is left free, because "
-                                  "its status says that its lease has ended: if it is in use, "
-                                  "change the status",
-                                  ip->value));
+  for (const Field& field : fields)
+    if (field.name == "ip" && !says_nothing(field.value))
+      findings.warn(line, fmt::format("{:.50} has a name or a MAC address, but is left free, "
+                                      "because its status says that its lease has ended: if it is "
+                                      "in use, change the status",
+                                      field.value));
 }
 
 }  // namespace transfer

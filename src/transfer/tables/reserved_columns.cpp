@@ -31,11 +31,11 @@ void ReservedColumns::note(const CsvRecord& row, const TableColumns& columns, Fi
           !(host->has_network && host->address == host->network.base))
         cells_.try_emplace({vrf_in_row(row, columns), host->address}, row.line, columns[i].header);
       else
-        findings.warn(row.line, fmt::format("{:.100} in the column {:?} is not reserved, because "
-                                            "it is not one complete address",
-                                            row.cells[i].substr(mention.begin,
-                                                                mention.end - mention.begin),
-                                            columns[i].header));
+        findings.warn(row.line,
+                      fmt::format("{:.100} in the column {:?} is not reserved, because "
+                                  "it is not one complete address",
+                                  row.cells[i].substr(mention.begin, mention.end - mention.begin),
+                                  columns[i].header));
     }
   }
 }

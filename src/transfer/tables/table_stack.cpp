@@ -39,6 +39,19 @@ CsvRecord joined_header(const CsvRecord& upper, CsvRecord lower) {
   return lower;
 }
 
+// The first cell of a comment is its text.
+void warn_of_commented_addresses(const CsvRecord& row, Findings& findings) {
+  std::string addresses;
+  for (std::size_t i = 1; i < row.cells.size(); ++i)
+    if (is_address_kind(kind_of_cell(row.cells[i])))
+      addresses += fmt::format("{}{:.50}", addresses.empty() ? "" : ", ", row.cells[i]);
+  if (!addresses.empty())
+    findings.warn(row.line, fmt::format("the row with {:.300} is not imported, because it begins "
+                                        "with \"#\", like a comment: if it is in use, remove that "
+                                        "sign",
+                                        addresses));
+}
+
 }  // namespace
 
 TableStack::GridRow TableStack::classify(CsvRecord record, const ReadOptions& options) {
@@ -98,11 +111,7 @@ void TableStack::take_first(Findings& findings) {
                                       row.record.cells[0].starts_with("# "));
   if (row.shape == Shape::blank || is_repeated || is_comment) {
     if (is_repeated && row.filled > 0) findings.ledger().mark(row.record.line, RowState::heading);
-    if (is_comment && row.address != SIZE_MAX && row.address > 0)
-      findings.warn(row.record.line,
-                    fmt::format("the row with {:.50} is not imported, because it begins with "
-                                "\"#\", like a comment: if it is in use, remove that sign",
-                                row.record.cells[row.address]));
+    if (is_comment) warn_of_commented_addresses(row.record, findings);
     if (!is_comment) follows_gap_ = row.shape == Shape::blank;
   } else if (!row.record.error.empty() && !table_) {
     findings.refuse(row.record.line, row.record.error);

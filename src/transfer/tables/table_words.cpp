@@ -154,17 +154,21 @@ bool mentions_version(std::string_view column) {
 
 bool heads_names(std::string_view column, bool has_hosts) {
   std::string name = bare_word(column);
-  if (name.ends_with("name")) name.resize(name.size() - std::string_view("name").size());
+  if (name.ends_with("name")) {
+    name.resize(name.size() - std::string_view("name").size());
+    // Without "name", these can mean the device to which a host is connected.
+    if (has_hosts && is_in_word_list(name, "switch firewall ap accesspoint")) return true;
+  }
   return is_in_word_list(name, "display friendly short item label title alias purpose use usage "
                                "function bezeichnung zweck verwendung funktion nom nombre nome "
                                "naam nazwa имя название 名称 名前 이름") ||
          is_in_word_list(name, has_hosts
                                    ? "device host vm virtualmachine machine server computer pc "
                                      "system node asset equipment appliance instance router "
-                                     "printer camera gerät geräte rechner équipement appareil "
+                                     "printer camera box gerät geräte rechner équipement appareil "
                                      "equipo dispositivo"
                                    : "vlan network subnet net netz lan segment scope range pool "
-                                     "device department");
+                                     "device");
 }
 
 std::string_view network_status_named(std::string_view text) {

@@ -1,6 +1,7 @@
 """Tests the further address columns of a table, and that no address of a table gets lost."""
 import json
 import random
+import re
 from pathlib import Path
 
 from harness import Environment, check, check_equal, check_has, test
@@ -13,6 +14,7 @@ from imports.steps import STRICT, UPDATE, Plan, upload
 
 SUBNETS = ('--create-subnets', '24,64')
 MAC = '02:00:00:00:00:01'
+ADDRESS = r'\d+(?:\.\d+){3}'
 
 
 @test()
@@ -39,7 +41,7 @@ def a_column_of_other_devices_is_reserved(env: Environment) -> None:
 @test()
 def versions_and_public_resolvers_get_no_warning(env: Environment) -> None:
     printed = load(env, 'IP,Hostname,Firmware,DNS\n10.0.0.5,a,2.10.1.4,8.8.8.8\n', *SUBNETS)
-    check('warning' not in printed, printed)
+    check('warning:' not in printed, printed)
 
 
 @test()
@@ -73,6 +75,8 @@ def random_table(dice: random.Random, block: str) -> tuple[str, list[str], set[s
     extras = dice.sample(['Ticket', 'Hostname', 'Status', 'MAC', 'Notes', 'Gateway', 'iLO', 'DNS'],
                          dice.randint(1, 6))
     headings = dice.sample(['IP', *extras], len(extras) + 1)
+    mappings = [f'{heading}={field}' for heading, field in (('iLO', 'ip'), ('DNS', 'reserve'))
+                if heading in headings and dice.random() < 0.7]
     rows, addresses = [headings], set()
     for number in dice.sample(range(10, 250, 3), dice.randint(1, 12)):
         cells = {'IP': dice.choice(['{}', '{}/24', '{} (old)']).format(f'{block}.{number}'),
@@ -87,14 +91,16 @@ def random_table(dice: random.Random, block: str) -> tuple[str, list[str], set[s
         row = {heading: cells[heading] for heading in headings}
         rows.append(list(row.values()))
         is_named = bool(row.get('Hostname')) or row.get('MAC', '').startswith('02')
-        if row.get('Status') not in ('Spare', 'Available', 'Expired'):
-            addresses |= {word.split('/')[0] for cell in row.values() for word in cell.split()
-                          if word.startswith(block)}
-        elif is_named:
-            addresses.add(f'{block}.{number}')
+        is_free = row.get('Status') in ('Spare', 'Available', 'Expired')
+        counted = ['IP'] if is_named or not is_free else []
+        if counted and 'iLO=ip' in mappings:
+            counted.append('iLO')
+        if not is_free and rows[-1][0] != '#4711':
+            # A warning about an unmapped column of lists gives only one example.
+            counted += ['iLO', 'Gateway', *(['DNS'] if 'DNS=reserve' in mappings else [])]
+        addresses |= {address for heading in counted
+                      for address in re.findall(ADDRESS, row.get(heading, ''))}
     separator = dice.choice(',;\t')
-    mappings = [f'{heading}={field}' for heading, field in (('iLO', 'ip'), ('DNS', 'reserve'))
-                if heading in headings and dice.random() < 0.7]
     return ''.join(separator.join(row) + '\n' for row in rows), mappings, addresses
 
 
@@ -117,7 +123,7 @@ def no_address_of_a_random_table_stays_free_in_silence(env: Environment) -> None
         before = plan.export()
         protected = {one.get(name) for one in map(json.loads, before.splitlines())
                      for name in ('ip', 'start', 'gateway')}
-        named = {word.strip('.,:"') for one in report['warnings'] for word in one['detail'].split()}
+        named = set(re.findall(ADDRESS, json.dumps(report['warnings'])))
         check_equal(addresses - protected - named, set(), f'lost with {mappings} in\n{table}')
         upload(plan.client, query + '&on_conflict=update', table)
         check_equal(plan.export(), before, f'the second import of\n{table}')

@@ -32,7 +32,7 @@ def a_row_does_not_take_the_hostname_of_a_neighbor(env: Environment) -> None:
     for rows in ('10.1.0.5,printer,\n10.1.0.15,db-prod,', '10.1.0.5,printer,0200.0000.0005',
                  '10.1.0.5,laptop,', '10.1.0.5,elsewhere,'):
         check_has(load(env, f'IP,Hostname,MAC\n{rows}\n', *UPDATE, '--dry-run'), '0 refused')
-    ipam_line(env, hints_in(printed, 'allocation edit')[0])
+    ipam_line(env, hints_in(printed, 'allocation edit')[0].removeprefix('ipam '))
     check_equal(hosts(env)['10.1.0.5']['hostname'].lower(), 'printer', 'the new hostname')
 
 
@@ -69,7 +69,7 @@ def values_that_an_implied_subnet_does_not_get_come_with_a_command(env: Environm
                              (masked.format('/23', 30), masked.format('/23', 40))):
         check('not applied' not in load(env, first, *options) + load(env, first, *options), first)
         hint, = hints_in(load(env, corrected, *options), 'network edit')
-        ipam_line(env, hint)
+        ipam_line(env, hint.removeprefix('ipam '))
         check('not applied' not in load(env, corrected, *options), corrected)
     check_equal({cidr: one['metadata']['vlan'] for cidr, one in networks(env).items()},
                 {'10.1.0.0/24': '20', '10.2.0.0/23': '40'}, 'the VLANs')

@@ -41,7 +41,7 @@ class Document:
 def document_names_subnets_by_a_shared_purpose(env: Environment) -> None:
     document = Document(env, table(
         'Subnet,Parent interface,Purpose', '10.1.0.0/24,eth0,Tills', '10.2.0.0/24,eth1,Tills',
-    ) + table('Subnet,Department,Room', '10.3.0.0/24,Art,Attic', '10.4.0.0/24,Art,Cellar'))
+    ) + table('Subnet,Department,Label', '10.3.0.0/24,Art,Attic', '10.4.0.0/24,Art,Cellar'))
     document.add_advised_options()
     check_equal(document.imported('network', 'description'),
                 ['Tills', 'Tills', 'Attic', 'Cellar'], 'the names')
@@ -116,11 +116,12 @@ def document_names_hosts_beside_a_table_of_settings(env: Environment) -> None:
 
 
 @test()
-def document_names_subnets_by_any_text_that_varies(env: Environment) -> None:
+def document_names_subnets_by_a_column_that_gets_the_advised_heading(env: Environment) -> None:
     kinds = ['Inside', 'Outside'] * 3
     document = Document(env, table(
         'Subnet,Side', *(f'10.1.{i}.0/24,{kind}' for i, kind in enumerate(kinds))))
-    document.add_advised_options()
+    heading, = document.remedies('a new column "(.*)", or give that heading')
+    document.text = document.text.replace('Side', heading)
     check_equal(document.imported('network', 'description'), kinds, 'the names')
 
 
@@ -136,7 +137,7 @@ def document_keeps_the_recorded_reason_of_a_named_range(env: Environment) -> Non
 @test()
 def document_advice_spares_a_heading_that_has_subnets_elsewhere(env: Environment) -> None:
     document = Document(env, table('Name,Network,Gateway', 'a,10.1.0.0/24,10.1.0.1') +
-                        table('Network,Address,Details', 'Office,10.0.0.9,Printer'))
+                        table('Network,Address,Device', 'Office,10.0.0.9,Printer'))
     document.add_advised_options()
     check_equal(document.imported('network', 'gateway'), ['10.1.0.1'], 'the gateways')
 
@@ -155,6 +156,8 @@ def document_names_the_subnets_of_a_matrix(env: Environment) -> None:
     document.text = table(','.join(columns), '10.2.0.0/24,Mill')
     document.text += table('VLAN,Subnet', '7 Tills,10.1.0.0/24')
     document.add_advised_options()
+    document.load('--on-conflict=fail', 0)  # A strict import accepts only a stored invalid VLAN.
+    document.options += ['--on-conflict', 'update']
     check_equal(document.imported('network', 'description'), ['7 Tills'], 'the names')
     check('Mill' in env.ipam('network', 'list').stdout, 'a name is not displayed')
 
@@ -171,6 +174,6 @@ def document_keeps_its_passwords_out_of_the_plan(env: Environment) -> None:
 @test()
 def document_advice_prefers_a_column_of_the_nameless_table(env: Environment) -> None:
     document = Document(env, table('Name,Subnet,Rack', 'a,10.1.0.0/24,r1', 'b,10.2.0.0/24,r2') +
-                        table('Zone,Subnet,Rack', 'Tills,10.3.0.0/24,r3'))
+                        table('Segment,Subnet,Rack', 'Tills,10.3.0.0/24,r3'))
     document.add_advised_options()
     check_equal(document.imported('network', 'description'), ['Tills'], 'the descriptions')

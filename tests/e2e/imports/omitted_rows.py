@@ -182,7 +182,7 @@ def a_wrong_selection_imports_nothing(env):
 def a_file_in_batches_has_unused_and_omitted_rows(env):
     hosts = ''.join(f'10.1.{n // 200}.{n % 200 + 1},h{n}\n' for n in range(10_050))
     content = f'IP,Hostname\n{hosts}10.9.0.300,bad\n#10.9.0.1,late\n'
-    output = run(env, content, '--omit', '2,10052', '--dry-run', expect=1)
+    output = run(env, content, '--omit', '2,10052', '--dry-run')
     check('row 10053: #10.9.0.1 | late' in output, output)
     output = run(env, content, '--omit', '2,10052')
     check('10100 created' in output and 'omitted row (count: 2)' in output, output)

@@ -169,7 +169,7 @@ def repeated_warnings_are_counted_and_reservations_announced(env):
     exported = plan.export()
     revision = plan.client.get('/networks/net-1/reservations').json()[0]['revision']
     undone = plan.run('undo', str(revision))
-    check_equal(undone.count('left a DHCP pool'), 1, 'the number of warnings')
+    check_equal(undone.count(' a DHCP pool, and'), 1, 'the number of warnings')
     check_has(plan.load(exported, *UPDATE), '5 more such warnings')
 
 

@@ -54,8 +54,10 @@ std::string EarlierRows::without_reported(const std::string& report, std::size_t
     return (position >= 1 && position <= repeated_count) ||
            (is_new && created_.contains(text(entry, "object")));
   };
-  const std::map<std::string, std::string_view> counts = {
-      {"create", "created"}, {"update", "updated"}, {"unchanged", "unchanged"}, {"skip", "skipped"}};
+  const std::map<std::string, std::string_view> counts = {{"create", "created"},
+                                                          {"update", "updated"},
+                                                          {"unchanged", "unchanged"},
+                                                          {"skip", "skipped"}};
   for (const boost::json::value& row : client::elements_of(client::member(value, "rows"))) {
     const auto name = counts.find(text(row, "outcome"));
     if (name == counts.end() || !is_reported(row)) continue;

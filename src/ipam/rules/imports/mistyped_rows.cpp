@@ -44,13 +44,14 @@ std::optional<Error> MistypedRows::check(const Allocation& held, const CommandBo
   const std::vector<CellDifference> cells = differing_cells(held, row, terms);
   const CellDifference* const hostname = contradiction_in(cells, "hostname");
   if (hostname == nullptr) return std::nullopt;
-  const std::string stays = fmt::format("{} stays with the host {}",
-                                        held_range(held.first, held.last), shown_cell(held.hostname));
+  const std::string stays = fmt::format(
+      "{} stays with the host {}", held_range(held.first, held.last), shown_cell(held.hostname));
   if (contradiction_in(cells, "metadata.mac") != nullptr)
     return Error{ErrorCode::address_in_use,
-                 stays + ", because the row has another hostname and another MAC address: correct "
-                         "the row's address or, if that host was replaced, release the address "
-                         "first"};
+                 stays +
+                     ", because the row has another hostname and another MAC address: correct "
+                     "the row's address or, if that host was replaced, release the address "
+                     "first"};
   if (!decision_.rules.imports_refuse_taken_hostnames || has_mac_of(held, row)) return std::nullopt;
   const auto other = unlisted_host_named(held.network_id, hostname->wanted);
   if (!other) return std::nullopt;
