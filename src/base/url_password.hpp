@@ -13,8 +13,10 @@ inline std::string_view password_in_url(std::string_view url) {
   if (end == url.npos || colon >= end || url[colon] != ':') return {};
   const std::string_view password = url.substr(colon + 1, end - colon - 1);
   const std::size_t digits = password.find_first_not_of("0123456789");
-  const bool is_port_and_path = digits != password.npos && password[digits] == '/';
-  return is_port_and_path ? std::string_view() : password;
+  const bool is_port = digits != password.npos &&
+                       (password[digits] == '/' ||
+                        (digits > 0 && password[digits] == '?' && password.contains('=')));
+  return is_port ? std::string_view() : password;
 }
 
 }  // namespace base

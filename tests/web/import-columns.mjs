@@ -58,9 +58,10 @@ const highlighted = (page) => dialog(page).locator('button.first:enabled').evalu
 await flow('task: import hosts with their masks, gateway and DNS server', async (page) => {
   await open(page, 'pcs.csv', 'IP,Mask,Hostname,GW,DNS\n' +
     '10.81.0.5,255.255.0.0,a,,10.81.0.2\n10.82.0.5,255.255.254.0,b,10.82.0.1,\n' +
-    '10.82.0.6,255.255.254.0,c,10.82.0.1,\n');
+    '10.82.0.6,255.255.254.0,c,10.82.0.1,\n10.82.0.7,255.255.254.0,d,10.82.0.1,\n');
   checkEqual(await highlighted(page), ['Reserve for other devices']);
   await press(page, 'Reserve for other devices');
+  await page.getByRole('group', {name: 'Addresses in DNS'}).waitFor({state: 'detached'});
   await shown(page, 'the subnets that the rows name');
   checkEqual(await highlighted(page), ['Add the missing subnets']);
   checkEqual(await menu(page, 'GW').locator(':checked').textContent(), 'gateway, if missing');

@@ -188,7 +188,8 @@ export function offersOf(preview, advice) {
   const offers = {clear_empty: clearingOffer, create_subnets: subnetOffer,
     ...(!lacksSubnets && {column: nameOffer})};
   return [...advice.map((one) =>
-    offers[/** @type {keyof offers} */ (one.parameter)]?.(preview, one)), updateOffer(preview),
+    offers[/** @type {keyof typeof offers} */ (one.parameter)]?.(preview, one)),
+  updateOffer(preview),
   preview.options.subnets && make('p', {class: 'line'}, subnetsText(preview),
       remedy(preview, 'Change', () => (preview.options.subnets = ''), 'link'))];
 }

@@ -335,6 +335,8 @@ export class Preview {
         filters.length > Number(isOnlyWaiting) && make('div', {class: 'toolbar'}, ...filters),
         newRecordsLine(this, report), warningList(this, otherWarnings), limitsLine(report),
         ...(hasSheets ? [] : this.plainList(rows))));
+    for (const later of [...this.result.querySelectorAll('.do.first')].slice(1))
+      later.classList.remove('first');
     if (!hasSheets) return this.sheets.element.remove();
     if (!this.sheets.element.parentNode) this.element.append(this.sheets.element);
     const list = this.filter === 'unused' && groups?.length ?

@@ -10,6 +10,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/imports/cells.hpp"
 #include "transfer/rows/written_passwords.hpp"
+#include "transfer/tables/further_addresses.hpp"
 
 namespace api {
 namespace {
@@ -47,6 +48,18 @@ void drop_cut_texts(auto& row, const auto& stored) {
     return entry.second.contains(transfer::cut_password) &&
            is_cut("metadata." + entry.first, entry.second);
   });
+}
+
+// A host's cell "VIP 10.0.0.1" may be stored with its label, which the reader now takes off.
+void drop_labeled_gateway(auto& row, const auto& stored) {
+  const std::string* const wanted = ipam::find_value(row.metadata, "gateway");
+  const std::optional<ipam::PlanObject> held = wanted != nullptr ? stored() : std::nullopt;
+  if (!held) return;
+  const std::string text = ipam::cell_in(ipam::cells_of(*held), "metadata.gateway");
+  std::string list = text;
+  transfer::put_virtual_router_first(list);
+  if (list != text && (list == *wanted || list.starts_with(*wanted + ",")))
+    row.metadata.erase("gateway");
 }
 
 // Shortens the row to its stored object, and returns the rest, if that is one whole network.
@@ -98,6 +111,7 @@ void follow_earlier_readings(ImportPlan& plan, const ipam::StateMachine& state,
                              .source = row.source,
                              .hints = {.derived = {"reason", "tags", "metadata"}}});
         }
+        drop_labeled_gateway(object, stored);
         if (!updates) drop_cut_texts(object, stored);
       }
     };

@@ -591,6 +591,10 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
   for (const transfer::Row& row : plan.rows)
     if (const auto* network = std::get_if<NetworkRow>(&row.object))
       made.emplace(network->vrf, ipam::to_string(network->prefix));
+  // A row that has the network's own length shows that the other rows ask for no new size.
+  std::set<ipam::Prefix> confirmed;
+  for (const transfer::Row& row : plan.rows)
+    if (names_network(row)) confirmed.insert(std::get<AllocationRow>(row.object).network);
   std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!names_network(row)) return false;
     const auto* allocation = &std::get<AllocationRow>(row.object);
@@ -603,7 +607,7 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
     const ipam::Network* const network =
         vrf ? state.network_of(allocation->first, vrf->id) : nullptr;
     if (network != nullptr && network->prefix.length >= allocation->network.length) {
-      if (network->prefix != allocation->network && allocation->revision.empty() &&
+      if (!confirmed.contains(network->prefix) && allocation->revision.empty() &&
           state.network(allocation->network, vrf->id) == nullptr &&
           narrower.insert(network->id).second)
         warn_of_unapplied_length(plan, row, allocation->network, *network);

@@ -306,13 +306,14 @@ ValueKind kind_of_value(std::string_view value) {
                word,
                "encrypted unencrypted decrypted encrypting protected unprotected suspended managed "
                "unmanaged installed configured deployed pending personal enterprise psk aes "
+               "tpm pin fully partially in progress open wpa wpa2 wpa3 802.1x "
                "0 on off enabled disabled active inactive not tbd ? ??? да нет так ні "
                "tak nie ano ne da nu nej nei igen nem kyllä ei evet hayir 是 否 有 无 無 "
                "はい いいえ 예 아니요 ✓ ✔ ✗ ✘ ✅ ❌");
   };
   const std::string folded = folded_heading(value);
-  return std::ranges::all_of(base::split(folded, " ,/+&()"), is_setting) ? ValueKind::setting
-                                                                         : unusual;
+  return std::ranges::all_of(base::split(folded, " ,/+&()-"), is_setting) ? ValueKind::setting
+                                                                          : unusual;
 }
 
 }  // namespace transfer

@@ -313,6 +313,7 @@ void AddressTable::cut_passwords_in(CsvRecord& row, Findings& findings) const {
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const bool is_known = i < columns_.size();
     if ((is_known && columns_[i].is_secret) || !cut_passwords(row.cells[i])) continue;
+    if (is_known && columns_[i].field == shown_field) continue;
     warn_of_cut_password(
         row.line,
         fmt::format("the column {:?}", is_known ? columns_[i].header : column_header({}, i)),
@@ -367,9 +368,9 @@ bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const 
   }
   if (use == RowUse::free)
     for (const std::string_view address : free_rows_.addresses_with_name(row))
-      findings.warn(row.line, fmt::format("{:.50} has a name or a MAC address, but is left free, "
-                                          "because its status says so: if it is in use, change "
-                                          "the status", address));
+      findings.warn(row.line, fmt::format("{:.50} has a name or a MAC address, but is not "
+                                          "imported, because its status says that it is free: if "
+                                          "it is in use, change the status", address));
   if (use == RowUse::empty)
     findings.warn(row.line, "the table lists consecutive addresses, so rows that have only an "
                             "address are left free: if such an address is in use, enter a "

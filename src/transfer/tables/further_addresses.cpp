@@ -5,9 +5,38 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/table_words.hpp"
 
 namespace transfer {
+
+void put_virtual_router_first(std::string& cell) {
+  constexpr std::string_view separators = ",;/\n";
+  if (ipam::parse_address(cell)) return;
+  const std::vector<Mention> mentions = mentions_in(cell);
+  if (mentions.size() == 1 && cell.ends_with(')')) return;  // The remark is kept.
+  std::optional<std::size_t> shared;
+  for (std::size_t i = 0; i <= mentions.size() && !mentions.empty(); ++i) {
+    const std::size_t begin = i == 0 ? 0 : mentions[i - 1].end;
+    const std::size_t end = i < mentions.size() ? mentions[i].begin : cell.size();
+    const std::string_view gap = std::string_view(cell).substr(begin, end - begin);
+    const std::string_view label = base::trim(gap, " ,;/\n:=()");
+    if (label.empty()) continue;
+    if (shared || !says_virtual_router(label)) return;
+    const bool ends_item = gap.find_first_of(separators, gap.find(label)) != gap.npos;
+    shared = i > 0 && (ends_item || i == mentions.size()) ? i - 1 : i;
+  }
+  if (!shared) return;
+  const auto text_of = [&](std::size_t i) {
+    return cell.substr(mentions[i].begin, mentions[i].end - mentions[i].begin);
+  };
+  std::string list = text_of(*shared);
+  for (std::size_t i = 0; i < mentions.size(); ++i)
+    if (i != *shared) list += ", " + text_of(i);
+  cell = std::move(list);
+}
 
 std::vector<Field> take_further_addresses(std::vector<Field>& fields) {
   std::vector<Field> further;
@@ -37,7 +66,9 @@ std::set<std::string> columns_without_mac(const TableColumns& columns, const Tab
     std::vector<std::string> others;
     for (std::size_t i = 0; i < columns.size(); ++i) {
       if (columns[i].field != "ip" || columns[i].is_ipv6 != is_ipv6) continue;
-      if (chosen[i].field == "ip")
+      // A guess takes the first column of addresses, whatever its heading says.
+      if (chosen[i].field == "ip" &&
+          !(chosen[i].is_guessed && mentions_second_interface(columns[i].header)))
         has_chosen = true;
       else
         others.push_back(columns[i].label);

@@ -12,6 +12,10 @@
 
 namespace transfer {
 
+// Rewrites "10.0.0.2, 10.0.0.3, VIP 10.0.0.1" as a list that begins with the routers' shared
+// address, which is the gateway. A cell with any other word stays as it is.
+void put_virtual_router_first(std::string& cell);
+
 // Removes the address fields that differ from the row's first address, and returns them.
 std::vector<Field> take_further_addresses(std::vector<Field>& fields);
 

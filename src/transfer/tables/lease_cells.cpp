@@ -74,7 +74,7 @@ void warn_of_expired_host(std::vector<Field>& fields, std::uint64_t line, Findin
     return;
   for (const Field& field : fields)
     if (field.name == "ip" && !says_nothing(field.value))
-      findings.warn(line, fmt::format("{:.50} has a name or a MAC address, but is left free, "
+      findings.warn(line, fmt::format("{:.50} has a name or a MAC address, but is not imported, "
                                       "because its status says that its lease has ended: if it is "
                                       "in use, change the status",
                                       field.value));

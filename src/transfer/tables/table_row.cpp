@@ -68,33 +68,6 @@ void split_cell(Field& field, std::vector<Field>& more) {
   more.insert(more.end(), parts.begin() + 1, parts.end());
 }
 
-// Rewrites "10.0.0.2, 10.0.0.3, VIP 10.0.0.1" as a list that begins with the routers' shared
-// address, which is the gateway. A cell with any other word stays as it is.
-void put_virtual_router_first(std::string& cell) {
-  constexpr std::string_view separators = ",;/\n";
-  if (cell.ends_with(')') || ipam::parse_address(cell)) return;
-  const std::vector<Mention> mentions = mentions_in(cell);
-  std::optional<std::size_t> shared;
-  for (std::size_t i = 0; i <= mentions.size() && !mentions.empty(); ++i) {
-    const std::size_t begin = i == 0 ? 0 : mentions[i - 1].end;
-    const std::size_t end = i < mentions.size() ? mentions[i].begin : cell.size();
-    const std::string_view gap = std::string_view(cell).substr(begin, end - begin);
-    const std::string_view label = base::trim(gap, " ,;/\n:=()");
-    if (label.empty()) continue;
-    if (shared || !says_virtual_router(label)) return;
-    const bool ends_item = gap.find_first_of(separators, gap.find(label)) != gap.npos;
-    shared = i > 0 && (ends_item || i == mentions.size()) ? i - 1 : i;
-  }
-  if (!shared) return;
-  const auto text_of = [&](std::size_t i) {
-    return cell.substr(mentions[i].begin, mentions[i].end - mentions[i].begin);
-  };
-  std::string list = text_of(*shared);
-  for (std::size_t i = 0; i < mentions.size(); ++i)
-    if (i != *shared) list += ", " + text_of(i);
-  cell = std::move(list);
-}
-
 // Reads "VLAN 10", "10 (Office)" and "Office (10)".
 void split_vlan_cell(Field& field, std::vector<Field>& more) {
   std::string_view number = field.value;

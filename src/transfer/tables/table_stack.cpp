@@ -56,8 +56,10 @@ void warn_of_commented_addresses(const CsvRecord& row, Findings& findings) {
 
 TableStack::GridRow TableStack::classify(CsvRecord record, const ReadOptions& options) {
   GridRow row{.record = std::move(record)};
-  // A failed formula begins with "#", like a comment.
-  if (is_formula_error(grid_cell(row.record, 0))) row.record.cells.front().clear();
+  // A failed formula begins with "#", like a comment. A lookup usually fails in the whole row.
+  if (is_formula_error(grid_cell(row.record, 0)))
+    for (std::string& cell : row.record.cells)
+      if (is_formula_error(cell)) cell.clear();
   const std::vector<std::string>& cells = row.record.cells;
   CellKind first_kind = CellKind::empty;
   for (std::size_t i = 0; i < cells.size(); ++i) {

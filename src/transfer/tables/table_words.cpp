@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 
@@ -152,6 +153,15 @@ bool mentions_version(std::string_view column) {
   return name.contains("version") || name.contains("firmware");
 }
 
+bool mentions_second_interface(std::string_view column) {
+  constexpr std::string_view words =
+      "ilo idrac drac ipmi bmc imm oob mgmt management public external wan nat vip";
+  const std::string name = squeezed(column);
+  return std::ranges::any_of(base::split(words, " "), [&name](std::string_view word) {
+    return name.starts_with(word) || name.ends_with(word);
+  });
+}
+
 bool heads_names(std::string_view column, bool has_hosts) {
   std::string name = bare_word(column);
   if (name.ends_with("name")) {
@@ -163,7 +173,7 @@ bool heads_names(std::string_view column, bool has_hosts) {
                                "function bezeichnung zweck verwendung funktion nom nombre nome "
                                "naam nazwa имя название 名称 名前 이름") ||
          is_in_word_list(name, has_hosts
-                                   ? "device host vm virtualmachine machine server computer pc "
+                                   ? "device host dns vm virtualmachine machine server computer pc "
                                      "system node asset equipment appliance instance router "
                                      "printer camera box gerät geräte rechner équipement appareil "
                                      "equipo dispositivo"

@@ -43,6 +43,8 @@ bool says_virtual_router(std::string_view text);
 bool mentions_service(std::string_view column);
 // Returns whether a heading refers to a version, whose values can look like addresses.
 bool mentions_version(std::string_view column);
+// Returns true for a heading such as "iLO IP" or "Public IP".
+bool mentions_second_interface(std::string_view column);
 // Returns whether a heading means the name of a host, or else that of a network or a range.
 bool heads_names(std::string_view column, bool has_hosts);
 

@@ -7,10 +7,8 @@ from pathlib import Path
 from harness import Environment, check, check_equal, check_has, test
 from harness.commands import ipam_json
 from harness.releases import released_program
-from imports.corrected_files import load
-from imports.kept_rows import hosts
 from imports.results import options_for
-from imports.steps import STRICT, UPDATE, Plan, upload
+from imports.steps import STRICT, UPDATE, Plan, hosts, load, upload
 
 SUBNETS = ('--create-subnets', '24,64')
 MAC = '02:00:00:00:00:01'
@@ -29,7 +27,8 @@ def a_column_of_other_devices_is_reserved(env: Environment) -> None:
             '10.0.0.11,b,10.0.0.10 10.0.0.4,10.0.0.1\n10.1.0.5,c,10.1.0.2,10.0.0.20-29\n')
     options = ('--column', 'DNS=reserve', '--column', 'NTP=reserve', *SUBNETS)
     check_has(plan.load(rows, *options, '--strict'), 'DNS=reserve', '10.0.0.20-29 in the column')
-    check_equal([(one['start'], one['reason']) for one in map(json.loads, plan.export().splitlines())
+    records = map(json.loads, plan.export().splitlines())
+    check_equal([(one['start'], one['reason']) for one in records
                  if one['type'] == 'reservation'], [('10.0.0.2', 'DNS'), ('10.1.0.2', 'DNS')],
                 'the reservations')
     check_has(plan.load(rows, *options, *STRICT), '0 created, 0 updated')
@@ -61,6 +60,11 @@ def only_the_main_address_gets_the_mac_address(env: Environment) -> None:
     check_has(load(env, rows, '--column', 'DNS front=ip', '--column', 'DNS back=ip', *SUBNETS),
               "all get their row's MAC address")
     check_equal(len(macs('10.2.')), 2, 'the hosts with MAC addresses')
+    both = ('--column', 'iLO IP=ip', '--column', 'Server IP=ip', *SUBNETS)
+    load(env, f'Server IP,iLO IP,MAC\n10.3.0.5,10.3.1.5,{MAC}\n', *both)
+    check_equal(macs('10.3.'), ['10.3.0.5'], 'the hosts with MAC addresses')
+    check_has(load(env, f'iLO IP,Server IP,MAC\n10.4.1.5,10.4.0.5,{MAC}\n', *both), 'all get')
+    check('10.4.0.5' in macs('10.4.'), 'the server has lost its MAC address')
 
 
 @test()

@@ -1,18 +1,10 @@
 """Tests what an import does with a mistyped row, and with a file that was corrected."""
 import json
-from pathlib import Path
 from typing import Any
 
 from harness import Environment, check, check_equal, check_has, test
 from harness.commands import hints_in, ipam_json, ipam_line
-from imports.kept_rows import hosts
-from imports.steps import STRICT, UPDATE
-
-
-def load(env: Environment, text: str, *options: str, code: int = 0) -> str:
-    Path(env.path('sheet.csv')).write_text(text, encoding='utf-8')
-    done = env.ipam('import', 'sheet.csv', *options, expect=code)
-    return str(done.stdout + done.stderr)
+from imports.steps import STRICT, UPDATE, hosts, load
 
 
 def networks(env: Environment) -> dict[str, Any]:
@@ -74,6 +66,8 @@ def values_that_an_implied_subnet_does_not_get_come_with_a_command(env: Environm
     check_equal({cidr: one['metadata']['vlan'] for cidr, one in networks(env).items()},
                 {'10.1.0.0/24': '20', '10.2.0.0/23': '40'}, 'the VLANs')
     check_has(json.dumps(networks(env)['10.1.0.0/24']), "Bob's office")
+    mistyped = load(env, 'IP,Mask\n10.1.0.7,16\n10.1.0.8,24\n', *options)
+    check('not applied' not in mistyped, mistyped)
 
 
 @test()
@@ -104,11 +98,18 @@ def a_vlan_can_be_given_by_its_name(env: Environment) -> None:
 @test()
 def dates_and_virtual_routers_do_not_stop_a_file(env: Environment) -> None:
     cells = ('VIP 10.9.{}.254', '10.9.{0}.1, 10.9.{0}.2, VIP: 10.9.{0}.254',
-             '10.9.{0}.254 (HSRP); 10.9.{0}.2', '10.9.{0}.2 / 10.9.{0}.254 vip')
+             '10.9.{0}.254 (HSRP); 10.9.{0}.2', '10.9.{0}.2 / 10.9.{0}.254 vip',
+             '10.9.{0}.2, 10.9.{0}.3, 10.9.{0}.254 (VIP)')
     load(env, 'Subnet,Gateway\n' + ''.join(f'10.9.{n}.0/24,"{cell.format(n)}"\n'
                                            for n, cell in enumerate(cells)))
     check_equal([one['gateway'] for one in networks(env).values()],
                 [f'10.9.{n}.254' for n in range(len(cells))], 'the gateways')
+    env.ipam('allocate', '10.9.1.9', '--metadata', 'gateway=VIP 10.9.1.254')
+    for mode in ('skip', 'update'):
+        check_has(load(env, 'IP,Gateway\n10.9.1.9,VIP 10.9.1.254\n', '--strict', '--on-conflict',
+                       mode), '0 refused')
+    check_equal(hosts(env)['10.9.1.9']['metadata']['gateway'], 'VIP 10.9.1.254', 'the gateway')
+    env.ipam('release', '10.9.1.9')
     load(env, 'ip,expires_at\n10.9.0.5,2099-01-31\n10.9.0.6,2001-01-31\n')
     warranties = 'IP,Expires\n10.9.0.7,1/31/2099\n'
     check_has(load(env, warranties + '10.9.0.8,1/31/2001\n'), 'map the column to expires_at')

@@ -1,10 +1,10 @@
 """Tests that an import loses no row in silence, and stores no password from other text."""
 import json
 from pathlib import Path
-from typing import Any
 
 from harness import Environment, check, check_equal, check_has, test
 from harness.commands import ipam_json
+from imports.steps import hosts
 
 # Each text is followed by what is stored.
 TEXTS = {
@@ -14,7 +14,13 @@ TEXTS = {
     'user admin (Password:hunter2)': 'user admin (Password:***)',
     'AdminPass="hunter2 hunter2" since May': 'AdminPass="***" since May',
     'http://cam.example/?user=a&pwd=hunter2&x=1': 'http://cam.example/?user=a&pwd=***&x=1',
+    'user/pass: admin / hunter2': 'user/pass: admin / ***',
+    'user / pw: admin/hunter2 at the door': 'user / pw: admin/*** at the door',
+    'Password (root): hunter2': 'Password (root): ***',
+    'pw: -> hunter2': 'pw: -> ***',
     **{text: text for text in (
+        'Password: (see vault)', 'Password: [in KeePass]', 'Password: -> see vault',
+        'Password: https://vault.example/x/12', 'https://cam.example:8443?mail=a@b.example',
         'password: see vault', 'pw: ask Facilities', 'Password policy: strong', 'password: none',
         'http://cam.example:8080/a@b', 'ssh://git@host.example:22', 'bypass: always', 'pw: ***')}}
 
@@ -24,10 +30,6 @@ def imported(env: Environment, text: str, *options: str) -> str:
     Path(env.path('sheet.csv')).write_text(text, encoding='utf-8')
     done = env.ipam('import', 'sheet.csv', '--create-subnets', '24', *options)
     return ' '.join((done.stdout + done.stderr).split())
-
-
-def hosts(env: Environment) -> dict[str, Any]:
-    return {one['ip']: one for one in ipam_json(env, 'list')}
 
 
 def quoted(text: str) -> str:
@@ -65,6 +67,7 @@ def some_headings_are_secret_only_with_such_values(env: Environment) -> None:
     columns = {**{heading: ('hunter2', 'Encrypted') for heading in settings},
                **{heading: ('admin / hunter2', 'jsmith') for heading in ('Login', 'Admin logon')},
                'Zugang': ('root/hunter2', 'https://portal.example/a'),
+               'Old BitLocker': ('hunter2', 'TPM+PIN'), 'Guest WPA2': ('hunter2', 'WPA2-PSK'),
                'Last login': ('ops / hunter2', '01/02/2027')}
     for number, (heading, (secret, harmless)) in enumerate(columns.items()):
         imported(env, f'IP,Hostname,{heading}\n10.6.{number}.1,a,no\n10.6.{number}.2,b,{secret}\n')
@@ -81,6 +84,9 @@ def a_failed_formula_is_no_comment(env: Environment) -> None:
                 {'10.1.0.2': None, '10.1.0.4': None}, 'the hosts')
     check_has(printed, 'the row with 10.1.0.3 is not imported')
     check('10.1.0.9' not in printed, printed)
+    imported(env, 'Hostname,IP,Owner\na,10.1.0.2,ops\n#N/A,10.1.0.4,#N/A\n',
+             '--on-conflict', 'update')
+    check_equal([one.get('owner') or '' for one in hosts(env).values()], ['ops', ''], 'the owners')
 
 
 @test()

@@ -2,8 +2,10 @@
 import json
 import os
 from pathlib import Path
+from typing import Any
 
 from harness import Environment, check_equal
+from harness.commands import ipam_json
 from harness.servers import start_server
 from imports.results import without_stamps
 
@@ -44,6 +46,16 @@ class Plan:
 
     def host(self):
         return self.client.get('/allocations/alloc-1').json()
+
+
+def load(env: Environment, text: str, *options: str, code: int = 0) -> str:
+    Path(env.path('sheet.csv')).write_text(text, encoding='utf-8')
+    done = env.ipam('import', 'sheet.csv', *options, expect=code)
+    return str(done.stdout + done.stderr)
+
+
+def hosts(env: Environment) -> dict[str, Any]:
+    return {one['ip']: one for one in ipam_json(env, 'list')}
 
 
 def preview_file(env: Environment, path: object) -> str:

@@ -113,7 +113,7 @@ TEST_CASE("nothing is sent of a file with errors, which are all told") {
                      "deprecated, not \"activ\"\n"
                      "row 3: cidr: \"33\" is neither a prefix length from 0 to 32 nor a mask\n"
                      "To import only the other rows, add --omit '2-3'\n"
-                     "The addresses in the omitted rows then stay free for other hosts.\n"
+                     "A free address in an omitted row can then go to another host.\n"
                      "Error: nothing was imported: the file has 2 errors\n");
 }
 

@@ -536,7 +536,7 @@ void print_import_advice(Context& context, const ImportTotals& totals,
     options += " --omit " + base::shell_quoted(one.value);
   if (!options.empty())
     context.io.print_notes("To import only the other rows, add" + printable(options) +
-                           "\nThe addresses in the omitted rows then stay free for other hosts.\n");
+                           "\nA free address in an omitted row can then go to another host.\n");
 }
 
 CommandResult print_import_report(Context& context, const ImportTotals& totals,
