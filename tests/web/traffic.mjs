@@ -90,8 +90,8 @@ await flow('a kept list gains and loses the allocations that have changed', asyn
     {op: 'allocation.update', id: await idOf(ipOf(2)), owner: 'others'},
     {op: 'allocation.update', id: await idOf(ipOf(10_400)), hostname: 'b-beyond-the-limit'}]});
   await host(page, 'b-new').waitFor();
-  checkEqual((await table(page).getByText(/^(b|host)-/).allTextContents()).slice(0, 2),
-      ['b-new', 'host-3']);
+  checkEqual((await table(page).getByText(/^(b|host)-/).allTextContents()).slice(0, 3),
+      ['b-beyond-the-limit', 'b-new', 'host-3']);
   check(await bytesOf(page) - before < 500_000, 'the complete list was read again');
 
   // The first of these changes is not on the history's first page.

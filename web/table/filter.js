@@ -11,17 +11,21 @@ const keptRowsMin = 500;
 const keptMs = 300_000; // The list is then read again, because observations have no history.
 const changesMax = 100;
 const idsPerRead = 16; // A filter can have 32 terms, and the user's filter needs some.
+/** The server's name for the order of each column. @type {Record<string, string>} */
+const serverOrders = {name: 'host', owner: 'owner', description: 'description',
+  allocated_at: 'allocated_at', lease: 'expires_at'};
 
 /**
  * @typedef {import('./table.js').Column} Column
  * @typedef {import('./table.js').Stored} Item
  * @typedef {{filter: string, objects: any[], all?: any[], total?: number, warning: string,
- *   refusal?: string, hints?: string[]}} Found
+ *   refusal?: string, hints?: string[], edge?: Item}} Found
  *   `all` is the list without the filter. `warning` says why the result is incomplete, and
  *   `refusal` says why the server has not accepted the filter. `hints` are its warnings about it.
  * @typedef {{objects: any[], warning: string, hints: string[], revision: number,
- *   last?: Api.Allocation & {vrf?: string}}} Read
- *   `last` is the object at which an incomplete list ends.
+ *   last?: Api.Allocation & {vrf?: string}, edge?: Item, sort?: string}} Read
+ *   An incomplete list depends on its `sort`. It ends at `last` if it is in the order of addresses,
+ *   and at `edge` if the server has sorted it.
  */
 
 /** @type {{key: string, expiry: number, list: Read} | null} */
@@ -111,17 +115,46 @@ async function updated(list, {path, query}, filter) {
   return {...list, objects, revision: changes[0]?.revision ?? list.revision};
 }
 
-/** Like readList(), but updates the kept list if it can. @type {typeof readList} */
-async function readOrUpdate(source, filter, max, isObsolete) {
+/**
+ * Lets the server choose the first hosts of a list that is too long for the browser. Returns null
+ * if the server does not sort by this column.
+ * @param {import('./table.js').List} list @param {string} filter @param {string} sort
+ */
+async function readFirst({path, query, keep = () => true}, filter, sort) {
+  const key = sort.replace(/^-/, '');
+  if (!/^(allocations|addresses)$/.test(path) || !Object.hasOwn(serverOrders, key)) return null;
+  try {
+    const {data} = await read(path,
+        {...query, filter, sort: sort.replace(key, serverOrders[key]), limit: pageSize});
+    return {objects: data.filter(keep), last: undefined, edge: data.at(-1),
+      warning: `Only the first ${pageSize.toLocaleString('en')} in this order are included. ` +
+        'Narrow the filter.'};
+  } catch (error) {
+    if (!(error instanceof Refusal) || error.status !== 400) throw error;
+    return null;
+  }
+}
+
+/**
+ * Like readList(), but updates the kept list if it can.
+ * @param {import('./table.js').List} source
+ * @param {{filter: string, sort: string}} state
+ * @param {number} max
+ * @param {() => boolean} isObsolete
+ * @returns {Promise<Read>}
+ */
+async function readOrUpdate(source, {filter, sort}, max, isObsolete) {
   const key = JSON.stringify([source.path, source.query, source.version, filter, max]);
   const before = kept;
-  if (before?.key === key && Date.now() < before.expiry) {
+  if (before?.key === key && Date.now() < before.expiry && (before.list.sort ?? sort) === sort) {
     const list = await updated(before.list, source, filter).catch((error) => {
       if (!(error instanceof Refusal)) throw error; // Otherwise, the complete list is read.
     });
     if (list) return Object.assign(before, {list}).list;
   }
   const list = await readList(source, filter, max, isObsolete);
+  if (list.last && max === objectsMax)
+    Object.assign(list, {sort}, await readFirst(source, filter, sort));
   // Further IDs would widen a filter that has one.
   const isKept = source.version && list.objects.length > keptRowsMin && !/\bid\b/i.test(filter);
   if (!isObsolete() && max === objectsMax)
@@ -131,12 +164,12 @@ async function readOrUpdate(source, filter, max, isObsolete) {
 
 /**
  * @param {import('./table.js').Options} options
- * @param {string} filter
+ * @param {{filter: string, sort: string}} state
  * @param {number} max
  * @param {() => boolean} isObsolete
  * @returns {Promise<Found>}
  */
-async function readMatches({list, objects: given, columns}, filter, max, isObsolete) {
+async function readMatches({list, objects: given, columns}, {filter, sort}, max, isObsolete) {
   if (!list) {
     /** @type {string[]} */
     const hints = [];
@@ -145,11 +178,11 @@ async function readMatches({list, objects: given, columns}, filter, max, isObsol
     return {filter, objects: matches || all, all, total: all.length, warning: '', hints};
   }
   const source = list();
-  const [own, others] = await Promise.all([readOrUpdate(source, filter, max, isObsolete),
+  const [own, others] = await Promise.all([readOrUpdate(source, {filter, sort}, max, isObsolete),
     source.others && readList(source.others, filter, max, isObsolete)]);
   const objects = await source.join?.(own.objects, others?.objects ?? []) ?? own.objects;
   const notes = filter && !own.warning && await source.explain?.(filter, own.objects.length) || [];
-  return {filter, objects: sorted(objects, columns[0], 1),
+  return {filter, objects: sorted(objects, columns[0], 1), edge: own.edge,
     hints: filter ? [...own.hints, ...notes] : [],
     total: filter || own.warning ? undefined : own.objects.length,
     warning: own.warning || others?.warning || ''};
@@ -163,12 +196,15 @@ async function readMatches({list, objects: given, columns}, filter, max, isObsol
  */
 export async function find({options, layout, state: {filter, sort}}, isObsolete, max = objectsMax) {
   try {
-    const found = await readMatches(options, filter, max, isObsolete);
+    const found = await readMatches(options, {filter, sort}, max, isObsolete);
     if (!sort) return found;
     const sortKey = sort.replace(/^-/, '');
     const column = layout.columnsWith([]).find(({key}) => key === sortKey) ??
       metadataColumn(sortKey.replace(/^metadata\./, ''));
-    return {...found, objects: sorted(found.objects, column, sort === sortKey ? 1 : -1)};
+    // Rows that belong after the server's last one would hide a gap.
+    const end = found.edge && {...found.edge};
+    const all = sorted([...found.objects, ...end ? [end] : []], column, sort === sortKey ? 1 : -1);
+    return {...found, objects: end ? all.slice(0, all.indexOf(end)) : all};
   } catch (error) {
     if (!filter || !(error instanceof Refusal) || error.status !== 400) throw error;
     return {filter, objects: [], warning: '', refusal: error.message};

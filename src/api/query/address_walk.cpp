@@ -33,7 +33,7 @@ std::optional<AddressPlace> parse_address_place(std::string_view key) {
 base::Result<AddressWalkRequest, http::Response> AddressWalkRequest::read(
     const Call& call, std::initializer_list<std::string_view> others) {
   TRY(auto filter, read_filter(call.query.pairs(), call.catalog, ipam::Table::allocations, others));
-  TRY(auto page, PageRequest::read(call, {}));
+  TRY(auto page, PageRequest::read_for_hosts(call, {}));
   ipam::AddressRange range{{}, highest_address_of(ipam::Family::ipv6)};
   const auto blocks =
       filter.required<WantedAddresses>(object_fields::addresses, Comparison::within);

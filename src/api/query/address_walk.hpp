@@ -63,6 +63,7 @@ class AddressWalk {
   // Counts other work of this step, such as the last visits of prepare().
   void count_visits(std::size_t visits) { step_visits_ += visits; }
   bool wants_texts() const { return body_->wants_texts(); }
+  FirstHosts* first_hosts() const { return body_->first_hosts(); }
   // Adds an item to the page. Returns false, without adding the item, if the page is full.
   bool add(const AddressPlace& place, std::string_view item);
   // Returns true if the parameters `within`, `from` and `to` exclude no address.

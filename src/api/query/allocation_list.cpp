@@ -12,6 +12,7 @@
 #include "api/filter/sparse_hosts.hpp"
 #include "api/filter/vrf_counts.hpp"
 #include "api/query/expansion.hpp"
+#include "api/query/first_hosts.hpp"
 #include "api/query/host_sources.hpp"
 #include "api/query/past_plan.hpp"
 
@@ -331,6 +332,13 @@ class AllocationWalk {
     const Key key = key_of(allocation);
     if (descending_ ? key >= *position_ : key < *position_) return;
     source_.hosts.note_match(body_.wants_texts() && body_.page().limit);
+    if (FirstHosts* const first = body_.first_hosts()) {
+      if (std::string* const row = first->offer(allocation, {0, family_, key})) {
+        *row = source_.json_of(steps_.state(), allocation);
+        bytes_ += row->size();
+      }
+      return;
+    }
     std::string text =
         body_.wants_texts() ? source_.json_of(steps_.state(), allocation) : std::string();
     bytes_ += text.size();

@@ -4,12 +4,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <vector>
 
 #include "api/core/forwarded.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
+#include "api/query/first_hosts.hpp"
 #include "base/try.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 
 namespace api {
 
@@ -56,6 +59,29 @@ Refusable<PageRequest> PageRequest::read(const Call& call,
   return page;
 }
 
+Refusable<PageRequest> PageRequest::read_for_hosts(const Call& call,
+                                                   std::span<const std::string_view> sorts) {
+  std::vector<std::string_view> all(sorts.begin(), sorts.end());
+  all.append_range(host_columns);
+  TRY(auto page, read(call, all));
+  if (!page.is_sorted_by_column()) return page;
+  if (!page.limit || page.cursor)
+    return base::fail(invalid_parameter(
+        "sort", fmt::format("sort={} returns only one page, so it requires limit and takes no "
+                            "cursor",
+                            page.sort)));
+  const ipam::CustomField* const field =
+      call.catalog != nullptr ? call.catalog->custom_field(ipam::ObjectKind::allocation, page.sort)
+                              : nullptr;
+  if (field != nullptr && !field->choices.empty())
+    return base::fail(invalid_parameter(
+        "sort", fmt::format("sort={} is not available, because a custom field orders its choices",
+                            page.sort)));
+  return page;
+}
+
+bool PageRequest::is_sorted_by_column() const { return std::ranges::contains(host_columns, sort); }
+
 http::Response PageRequest::refuse_cursor() const {
   return invalid_cursor(fmt::format("{}.{}", cursor->revision.value(), cursor->key));
 }
@@ -101,9 +127,22 @@ Task<http::Response> read_page(Steps& steps, ipam::Revision at, const PageReques
     co_await steps.yield();
   }
   ListBody body(at, page);
-  body.walk_ = &walk;
   if (page.is_counted) body.total_count_ = count;
-  co_await walk(body);
+  if (!page.is_sorted_by_column()) {
+    body.walk_ = &walk;
+    co_await walk(body);
+    co_return body.finish();
+  }
+  FirstHosts first(page.sort, page.descending, page.limit.value_or(page_limit_default));
+  ListBody all(at);
+  all.mode_ = ListBody::Mode::discarded;
+  all.first_hosts_ = &first;
+  co_await walk(all);
+  body.mode_ = ListBody::Mode::streamed;
+  while (!first.is_empty()) {
+    body.add({}, first.take());
+    if (body.bytes_.size() >= list_piece_bytes) co_await body.end_step(steps);
+  }
   co_return body.finish();
 }
 

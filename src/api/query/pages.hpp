@@ -44,6 +44,10 @@ struct PageRequest {
 
   // `sorts` names the orders that the list supports, in both directions.
   static Refusable<PageRequest> read(const Call& call, std::span<const std::string_view> sorts);
+  // Does the same for a list of allocations, which also supports the orders of first_hosts.hpp.
+  static Refusable<PageRequest> read_for_hosts(const Call& call,
+                                               std::span<const std::string_view> sorts);
+  bool is_sorted_by_column() const;
   // REQUIRES: the request has a cursor.
   http::Response refuse_cursor() const;
   // Returns the id at which a page in id order starts, or nullopt if the cursor is invalid. A
@@ -76,6 +80,7 @@ std::uint64_t skip_unused_ids(std::uint64_t position, const FirstFrom& first_fro
   return position;
 }
 
+class FirstHosts;
 class ListBody;
 
 // Adds the objects that follow `body.page().cursor`, and awaits end_step() between its steps. It
@@ -108,6 +113,8 @@ class ListBody {
   std::size_t room() const;
   // If this is false, add() ignores the JSON of the objects.
   bool wants_texts() const { return mode_ != Mode::discarded; }
+  // If this is not null, the walk offers its matches there instead of calling add().
+  FirstHosts* first_hosts() const { return first_hosts_; }
 
   // Sends a piece if one is ready, and lets other requests run. REQUIRES: the page is not full.
   Task<> end_step(Steps& steps);
@@ -126,6 +133,7 @@ class ListBody {
   ipam::Revision revision_;
   Mode mode_ = page_.limit ? Mode::buffered : Mode::streamed;
   const ListWalk* walk_ = nullptr;  // Without it, a page is buffered regardless of its size.
+  FirstHosts* first_hosts_ = nullptr;
   std::string bytes_ = "[";
   std::uint64_t count_ = 0;
   std::optional<std::uint64_t> total_count_;

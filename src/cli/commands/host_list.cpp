@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "api/query/first_hosts.hpp"
+#include "api/query/pages.hpp"
 #include "base/ascii.hpp"
 #include "cli/commands.hpp"
 #include "cli/piped/columns.hpp"
@@ -99,6 +101,20 @@ RouteForPeople hosts_by_address(const Arguments& arguments, const ListRequest& r
   return {{"/addresses", request.query, request.paged_limit}, std::move(layout), is_refusal};
 }
 
+// Returns the request for the first rows of a sorted list, if the server can choose them. One more
+// row shows whether the list goes on.
+std::optional<ListRequest> first_rows_request(const Context& context, ListRequest request) {
+  const std::vector<std::string> names = names_in(context.arguments, "sort");
+  const std::uint64_t limit = limit_or(context.arguments, UINT64_MAX);
+  if (names.size() != 1 || limit >= api::page_limit_max) return std::nullopt;
+  const bool is_descending = names.front().starts_with('-');
+  const std::string column = base::lower_case(names.front().substr(is_descending ? 1 : 0));
+  if (column == "host" || !std::ranges::contains(api::host_columns, column)) return std::nullopt;
+  request.query.emplace_back("sort", (is_descending ? "-" : "") + column);
+  request.query.emplace_back("limit", std::to_string(limit + 1));
+  return request;
+}
+
 CommandResult list_allocations(Context& context) {
   Query query;
   const bool has_subnets = context.arguments.has("subnets");
@@ -134,11 +150,18 @@ CommandResult list_allocations(Context& context) {
       .if_empty = "No allocations found",
       .fields_of = "allocation",
       .for_people = {.columns = host_columns_for_people(arguments, !network_id.empty())}};
-  if (!has_subnets && !network_id.empty())
-    return print_own_list(context, network_id, request, layout);
-  if (has_subnets || arguments.has("at") || arguments.has("sort") ||
+  const bool is_own = !has_subnets && !network_id.empty();
+  const auto print_hosts = [&](const ListRequest& one) {
+    return is_own ? print_own_list(context, network_id, one, layout)
+                  : print_list(context, one, layout);
+  };
+  if (const auto first = first_rows_request(context, request)) {
+    auto printed = print_hosts(*first);
+    if (printed || printed.error().status != 400) return printed;
+  }
+  if (is_own || has_subnets || arguments.has("at") || arguments.has("sort") ||
       may_list_ended_hosts(arguments))
-    return print_list(context, request, layout);
+    return print_hosts(request);
   return print_list(context, request, layout, hosts_by_address(arguments, request, layout));
 }
 

@@ -49,7 +49,7 @@ Body list_allocations(const Call& call) {
     return Answer{invalid_parameter("the filter discovery cannot be combined with a point-in-time "
                                     "read (at), because observations have no history")};
   constexpr std::string_view sorts[] = {"id", "ip"};
-  const auto page = PageRequest::read(call, sorts);
+  const auto page = PageRequest::read_for_hosts(call, sorts);
   if (!page) return Answer{page.error()};
   if (page->sort == "ip" && network_count != 1)
     return Answer{problem(Problem::invalid_parameter, "sort=ip requires network_id")};
