@@ -36,6 +36,13 @@ struct BeforeWrite {
     std::optional<std::size_t> moved_by = {};  // the operation that allocates its new address
   };
 
+  // The hosts that were recently seen in a pool whose network is deleted.
+  struct PoolClients {
+    ReservationId pool = {};
+    Prefix network = {};
+    std::size_t count = 0;
+  };
+
   Counters counters = {};   // Objects with these or higher ids are new.
   bool is_limited = false;  // The caller cannot read all VRFs.
   bool is_bulk = false;
@@ -50,6 +57,8 @@ struct BeforeWrite {
   std::set<Address> adopted = {};
   std::vector<PassingHost> passing_hosts = {};
   std::map<NetworkId, Metadata> left_networks = {};  // It has the `from` of each passing host.
+  std::vector<PoolClients> pool_clients = {};
+  std::size_t observations_read = 0;
 };
 
 namespace {
@@ -62,6 +71,8 @@ constexpr std::string_view pool_host_reason = "HOST_IN_POOL";
 constexpr std::string_view enclosure_reason = "ENCLOSES_NETWORK";
 constexpr std::string_view left_vlan_reason = "LEAVES_VLAN";
 constexpr std::string_view lost_label_reason = "LOSES_LABEL";
+constexpr std::string_view pool_clients_reason = "POOL_HAS_CLIENTS";
+constexpr std::string_view unusable_gateway_reason = "GATEWAY_NOT_USABLE";
 
 constexpr std::array host_label_keys = {site_key, tenant_key};
 
@@ -84,10 +95,9 @@ bool may_cause_warning(const Body& body) {
     return body.options && (body.options->ip || body.options->reservation ||
                             find_value(body.options->metadata, mac_key) != nullptr);
   if constexpr (std::is_same_v<Body, UpdateAllocation>) return body.metadata.has_value();
-  if constexpr (std::is_same_v<Body, DeleteNetwork>) return body.to_parent;
   return std::is_same_v<Body, CreateReservation> || std::is_same_v<Body, UpdateReservation> ||
          std::is_same_v<Body, CreateNetwork> || std::is_same_v<Body, UpdateNetwork> ||
-         std::is_same_v<Body, Transaction>;
+         std::is_same_v<Body, DeleteNetwork> || std::is_same_v<Body, Transaction>;
 }
 
 std::string_view label_in(const Metadata& metadata, std::string_view key) {
@@ -139,7 +149,9 @@ struct OperationNotes {
   }
   void operator()(const DeleteNetwork& command) const {
     const Network* const network = state.network(NetworkId(target));
-    if (network != nullptr && command.to_parent) note_hosts_in(network->vrf, network->prefix);
+    if (network == nullptr) return;
+    if (command.to_parent) note_hosts_in(network->vrf, network->prefix);
+    note_pool_clients(*network);
   }
   void operator()(const UpdateNetwork& edit) const {
     const Network* const network = state.network(NetworkId(target));
@@ -179,6 +191,21 @@ struct OperationNotes {
         return false;
       before.passing_hosts.push_back({host.id, home->id});
       return true;
+    });
+  }
+
+  void note_pool_clients(const Network& network) const {
+    const Day today = day_of(state.counters().now);
+    state.visit_reservations_in(network.id, 0, [&](const Reservation& pool) {
+      if (!is_dhcp_pool(pool)) return true;
+      BeforeWrite::PoolClients clients{pool.id, network.prefix};
+      state.visit_observations(network.vrf, pool.first, [&](const Observation& seen) {
+        if (pool.last < seen.address) return false;
+        if (is_recent(seen.last_seen, today) && seen.released_on == 0) ++clients.count;
+        return ++before.observations_read < warning_records_max;
+      });
+      if (clients.count > 0) before.pool_clients.push_back(clients);
+      return before.observations_read < warning_records_max;
     });
   }
 
@@ -299,6 +326,7 @@ class WriteReview {
     warn_of_pool_hosts();
     warn_of_vlan_moves();
     warn_of_lost_labels();
+    warn_of_pool_clients();
   }
 
   // More than a few warnings with one reason become one that lists the other subjects.
@@ -362,7 +390,30 @@ class WriteReview {
   }
 
   // check_gateway() reports a host of the same write.
+  // The first address of an IPv6 network is the anycast address of its routers (RFC 4291 §2.6.1).
+  void check_usable_gateway(const Network& network) {
+    const auto gateway = network.gateway();
+    if (!gateway || gateway->family != Family::ipv4) return;
+    const UsableRange usable = usable_range(network.prefix, network.is_pool());
+    if (usable.first <= *gateway && *gateway <= usable.last) return;
+    warn(unusable_gateway_reason, to_string(network.prefix),
+         fmt::format("The gateway {} is the {} address of {}, which a router cannot use.",
+                     to_string(*gateway), *gateway < usable.first ? "network" : "broadcast",
+                     to_string(network.prefix)));
+  }
+
+  void warn_of_pool_clients() {
+    std::map<Prefix, std::size_t> counts;
+    for (const BeforeWrite::PoolClients& clients : before_.pool_clients)
+      if (state_.reservation(clients.pool) == nullptr) counts[clients.network] += clients.count;
+    for (const auto& [network, count] : counts)
+      warn(pool_clients_reason, to_string(network),
+           fmt::format("{} {} recently seen in the DHCP pools of {}, which end with that network.",
+                       count, count == 1 ? "client was" : "clients were", to_string(network)));
+  }
+
   void check_new_gateway(const Network& network) {
+    check_usable_gateway(network);
     const auto gateway = network.gateway();
     if (!gateway) return;
     const auto host = state_.allocation_of(*gateway, network.vrf);

@@ -42,6 +42,10 @@ ParsedValue as_text(const GivenValue& given) { return FilterValue(given.text); }
 ParsedValue as_folded(const GivenValue& given) { return FilterValue(base::fold_case(given.text)); }
 
 ParsedValue as_discovery(const GivenValue& given) {
+  if (given.text == "unknown")
+    return base::fail(invalid_parameter(
+        given.name, "an unknown host has no allocation, so it is not in this list: use `ipam "
+                    "observation list --all --status unknown`"));
   return as_choice(given, object_fields::discovery_statuses);
 }
 

@@ -437,7 +437,7 @@ class TermReview {
     if (unknown_label_)
       text += fmt::format(", because there is no {} '{}'", ipam::noun_of(*unknown_label_),
                           term_.value);
-    if (correction == nullptr) return text + ". Check its spelling.";
+    if (correction == nullptr) return text + (is_valid_choice() ? "." : ". Check its spelling.");
     return fmt::format("{}. {}{}Try '{}'.", text, correction->note,
                        correction->note.empty() ? "" : " ", doubt_.corrected(correction->terms));
   }

@@ -292,12 +292,26 @@ FoundId find_moved_host(Context& context, const std::string& typed) {
       printable(name))));
 }
 
+// Refuses a block whose hosts are all in its subnets, because moving none would look like success.
+CommandResult check_has_own_hosts(Context& context, const std::string& id) {
+  TRY(const auto network, known_network(context, id));
+  if (client::whole_number_of(client::member(network, "children_count")).value_or(0) == 0)
+    return base::Ok{};
+  TRY(const auto hosts, context.client.get("/allocations", {{"network_id", id}, {"limit", "1"}}));
+  if (!client::elements_of(client::parse_or_null(hosts)).empty()) return base::Ok{};
+  return base::fail(failed(fmt::format(
+      "nothing was moved, because {0} has subnets, but no hosts of its own: name one subnet, or "
+      "move the hosts of all subnets with --where within={0}",
+      text_of(network, "cidr"))));
+}
+
 CommandResult put_moved_hosts(Context& context, boost::json::object& body) {
   const Arguments& arguments = context.arguments;
   if (arguments.has("where")) return put_where(context, body);
   if (names_network(arguments.positional(0))) {
     const auto id = find_network(context, arguments.positional(0));
     if (!id) return base::fail(id.error());
+    TRY_VOID(check_has_own_hosts(context, *id));
     body["where"].emplace_object()["network_id"] = *id;
     return base::Ok{};
   }

@@ -134,7 +134,8 @@ CommandResult observation_list(Context& context) {
   layout.for_people.columns = observation_columns_for_people();
   const ListRequest request{(own_id.empty() ? "" : "/networks/" + own_id) + "/observations", query,
                             limit};
-  if (!own_id.empty()) return print_own_list(context, own_id, request, std::move(layout));
+  if (!own_id.empty())
+    return print_own_list(context, own_id, request, std::move(layout), /*advises_always=*/true);
   return print_list(context, request, layout);
 }
 

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <memory>
 
+#include "api/query/sort_keys.hpp"
 #include "base/try.hpp"
 #include "cli/common/packed.hpp"
 #include "cli/common/wrapping.hpp"
@@ -192,8 +193,8 @@ class SortedPlan {
     if (!first_vrf_) first_vrf_ = vrf;
     has_several_vrfs_ = has_several_vrfs_ || first_vrf_ != vrf;
     key_.clear();
-    append_text_key(key_, vrf);
-    append_address_key(key_, prefix->base);
+    api::append_text_key(key_, vrf);
+    api::append_address_key(key_, prefix->base);
     key_.push_back(static_cast<char>(prefix->length));
     value_.clear();
     pack(value_, vrf);

@@ -51,6 +51,12 @@ std::string capacity_state_text(const boost::json::object& stats) {
   return state == "unknown" ? "DHCP unknown" : state;
 }
 
+// Returns a text such as "19 of 20 DHCP (low)", unless the network has enough room.
+std::string shortage_text(const boost::json::object& stats) {
+  const std::string state = capacity_state_text(stats);
+  return state == "low" || state == "full" ? usage_column().text(stats) : "";
+}
+
 // The last bar is today's, and the highest one means that the supply is full.
 std::string usage_sparkline(const boost::json::object& network) {
   constexpr std::array bars = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
@@ -107,7 +113,10 @@ CommandResult network_fullest(Context& context) {
   Query query = {{"order", "shown"}};
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   if (context.arguments.has("host-networks")) query.emplace_back("host_networks", "true");
-  const ListLayout layout{.columns = piped::fullest_columns(full_by_column()),
+  // The utilization is that of the whole network, whose pools or subnets can run out before it.
+  std::vector<Column> columns = piped::fullest_columns(full_by_column());
+  columns.push_back({.title = "Shortage", .text = shortage_text, .hidden_if_empty = true});
+  const ListLayout layout{.columns = std::move(columns),
                           .if_empty = "No networks are running out",
                           .named_only = {usage_column(),
                                          capacity_column(),

@@ -256,7 +256,9 @@ CommandResult vlan_delete(Context& context) {
 
 CommandResult vlan_free(Context& context) {
   Query query;
-  if (const auto group = context.arguments.get("group")) query.emplace_back("group", *group);
+  // The VLANs of a site are in the group of its name.
+  if (const auto group = context.arguments.get(context.arguments.has("group") ? "group" : "site"))
+    query.emplace_back("group", *group);
   ListLayout layout{piped::vlan_group_columns(), "No VLAN groups found"};
   layout.for_people.columns = layout.columns;
   layout.for_people.columns.front().text = [](const boost::json::object& group) {
@@ -356,7 +358,8 @@ std::vector<Command> vlan_commands() {
       {{"vlan free",
         "Show the used and free VLAN numbers (VIDs). They are listed for each VLAN group or site.",
         {},
-        {{"group", 0, "NAME", "show only this VLAN group or site"}},
+        {{"group", 0, "NAME", "show only this VLAN group or site"},
+         {"site", 0, "NAME", "show only this site, unless you give --group"}},
         {"ipam vlan free --group London"}},
        nullptr,
        vlan_free},

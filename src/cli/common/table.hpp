@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "cli/common/output.hpp"
-#include "ipam/model/address.hpp"
 
 namespace cli {
 
@@ -40,11 +39,6 @@ class RowOrder {
   };
   std::vector<Term> terms_;
 };
-
-// These functions append one value to a sort key. No encoded value is a prefix of another, so keys
-// of several values compare correctly.
-void append_text_key(std::string& key, std::string_view text);
-void append_address_key(std::string& key, const ipam::Address& address);
 
 // Returns the row's JSON field or metadata value with this name, or nullptr.
 const boost::json::value* value_named(const boost::json::object& row, std::string_view name);

@@ -10,8 +10,9 @@ namespace cli {
 
 // Adds --subnets, with which a list includes what lies in the subnets of its network.
 OptionSpec subnets_option(std::string_view things);
-// Prints a list of one network. If that is empty and the network has subnets, it advises --subnets.
+// Prints a list of one network. If the network has subnets, it advises --subnets for an empty list,
+// or for any list with `advises_always`.
 CommandResult print_own_list(Context& context, const std::string& id, const ListRequest& request,
-                             ListLayout layout);
+                             ListLayout layout, bool advises_always = false);
 
 }  // namespace cli

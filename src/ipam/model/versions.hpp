@@ -209,6 +209,9 @@ struct Rules {
   // a preview, and gives a new subnet its parent's quarantine period.
   bool nesting_is_decided = version >= 14;
   bool imports_refuse_taken_hostnames = version >= 14;  // See rules/imports/mistyped_rows.hpp.
+  bool vacating_texts_fit_dry_runs = version >= 14;
+  // Allocations leave a peak too, and a network's first pool keeps only what it explains.
+  bool pool_peaks_follow_addresses = version >= 14;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -62,7 +62,7 @@ def an_imported_lease_ends_in_a_vacated_range(env):
     client = start_with(env, 'network add 10.1.0.0/24', POOL)
     write(env, 'dnsmasq.leases', f'{int(time.time()) + HOUR} 02:00:00:00:00:0a 10.1.0.1 lap *\n')
     ipam_line(env, 'import dnsmasq.leases')
-    reports(env, POOL_EXITS[0], '10.1.0.1-10.1.0.99 left a DHCP pool')
+    reports(env, POOL_EXITS[0], '10.1.0.1-10.1.0.99 leave a DHCP pool')
     ipam_line(env, 'import ' + write(env, 'hosts.csv', 'ip,hostname\n10.1.0.2,server\n'))
     check_equal([one['hostname'] for one in client.get('/allocations').json()], ['lap', 'server'],
                 'the hosts')

@@ -113,7 +113,8 @@ def terminal_shows_the_capacity_of_each_supply(env):
     check_equal([row[0] for row in in_pipe(env, 'network', 'fullest')[1:]],
                 ['net-1', 'net-2', 'net-4'], 'the order in a pipe')
     check_equal(in_pipe(env, 'network', 'fullest')[1],
-                ['net-1', '10.0.1.0/24', 'default', '5.5%', '240', 'now'], 'the piped row')
+                'net-1 10.0.1.0/24 default 5.5% 240 now 10 of 10 DHCP (full)'.split(),
+                'the piped row')
 
 
 @test()

@@ -169,6 +169,7 @@ void cause_invalid_commands(Refusals& refusals) {
   refusals.refuse_allocation(R"("count":2,"contiguous":false,"align":2)");
   refusals.refuse_allocation(R"("count":1001,"contiguous":false)");
   refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/25","vrf":"default")");
+  refusals.refuse("networks", R"("cidr":"2001:db8:77::/64","gateway":"fe80::1")");
   http::Request stale = del("networks/net-1");
   stale.headers.push_back({"If-Match", "\"99\""});
   refusals.refuse(stale);

@@ -62,28 +62,53 @@ void record_departures(Decision& decision, VrfId vrf, const Address& address,
     record_departure(decision, {vrf, address, macs[at], decision.plan.today(), decision.revision});
 }
 
-// Takes the `left` clients that are no longer in a pool out of the network's peaks. Clients come
-// and go, so a peak stays as high as the observations in the remaining pools can explain.
-void lower_pool_peaks(Decision& decision, const NetworkState& state, const Reservation& pool,
-                      const Reservation* rest, std::uint64_t left) {
+// Counts the allocated addresses of a range that have no observation, up to a limit.
+std::uint64_t count_unseen_hosts(Decision& decision, const NetworkState& state, U128 first,
+                                 U128 last) {
+  if (!decision.rules.pool_peaks_follow_addresses) return 0;
+  const VrfId vrf = state.network.vrf;
+  U128 count = 0;
+  for (std::size_t hosts = 0; hosts < observe_sightings_max; ++hosts) {
+    const PackedAllocation packed = state.first_allocation_in(first, last);
+    if (!packed) break;
+    const Allocation host = packed.unpacked();
+    const Address begin{host.first.family, std::max(first, host.first.value)};
+    const U128 end = std::min(last, host.last.value);
+    count += end - begin.value + 1 - observations_between(decision, vrf, begin, end).size();
+    decision.plan.note_steps(1);
+    if (end == last) break;
+    first = end + 1;
+  }
+  return static_cast<std::uint64_t>(std::min<U128>(count, observe_sightings_max));
+}
+
+std::vector<const Reservation*> other_pools(const NetworkState& state, const Reservation& pool) {
   std::vector<const Reservation*> pools;
-  if (rest != nullptr) pools.push_back(rest);
   if (state.withheld)
     for (const auto& [begin, other] : state.withheld->reservations)
       if (other->id != pool.id && is_dhcp_pool(*other)) pools.push_back(&*other);
-  if (pools.empty()) return;  // The peaks are not shown, and an undo needs them again.
+  return pools;
+}
+
+// Takes the `left` addresses that are no longer in a pool out of the network's peaks. Clients come
+// and go, so a peak stays as high as the addresses in use in the remaining `pools` can explain.
+void lower_pool_peaks(Decision& decision, const NetworkState& state,
+                      const std::vector<const Reservation*>& pools, std::uint64_t left) {
+  AddressPlan& plan = decision.plan;
+  const PoolUse before = plan.pool_use(state.network.id);
+  if (decision.rules.pool_peaks_follow_addresses && before == PoolUse{state.network.id}) return;
   std::uint64_t stayed = 0;
   for (const Reservation* const one : pools)
     if (stayed < observe_sightings_max)
       stayed +=
-          observations_between(decision, state.network.vrf, one->first, one->last.value).size();
+          observations_between(decision, state.network.vrf, one->first, one->last.value).size() +
+          count_unseen_hosts(decision, state, one->first.value, one->last.value);
   if (stayed >= observe_sightings_max) return;
-  AddressPlan& plan = decision.plan;
-  PoolUse use = plan.pool_use(pool.network_id);
+  PoolUse use = before;
   for (PoolPeak* const peak : {&use.latest, &use.earlier})
     peak->count =
         std::max(peak->count - std::min(peak->count, left), std::min(peak->count, stayed));
-  if (use == plan.pool_use(pool.network_id)) return;
+  if (use == before) return;
   plan.note_pools(state);
   plan.put_pool_use(use);
   decision.changes.emplace_back(PoolUsePut{use});
@@ -156,7 +181,9 @@ void note_former_clients(Decision& decision, const Reservation& pool, const Rese
   if (!decision.rules.discovery_follows_devices) return;
   const NetworkState& state = *decision.plan.network(pool.network_id);
   std::uint64_t left = 0;
+  const bool has_peaks = decision.plan.pool_uses().contains(pool.network_id);
   const auto leave = [&](U128 first, U128 last) {
+    if (has_peaks) left += count_unseen_hosts(decision, state, first, last);
     for (Observation& seen :
          observations_between(decision, state.network.vrf, {pool.first.family, first}, last)) {
       ++left;
@@ -172,8 +199,18 @@ void note_former_clients(Decision& decision, const Reservation& pool, const Rese
     if (pool.first < rest->first) leave(first, std::min(last, rest->first.value - 1));
     if (rest->last < pool.last) leave(std::max(first, rest->last.value + 1), last);
   }
-  if (left > 0 && decision.rules.pool_peaks_lose_former_clients)
-    lower_pool_peaks(decision, state, pool, rest, left);
+  if (left == 0 || !decision.rules.pool_peaks_lose_former_clients) return;
+  std::vector<const Reservation*> pools = other_pools(state, pool);
+  if (rest != nullptr) pools.insert(pools.begin(), rest);
+  // Without a pool, the peaks are not shown, and an undo needs them again.
+  if (!pools.empty()) lower_pool_peaks(decision, state, pools, left);
+}
+
+void note_new_pool(Decision& decision, const Reservation& pool) {
+  if (!decision.rules.pool_peaks_follow_addresses || !is_dhcp_pool(pool)) return;
+  const NetworkState& state = *decision.plan.network(pool.network_id);
+  if (decision.plan.pool_uses().contains(pool.network_id) && other_pools(state, pool).empty())
+    lower_pool_peaks(decision, state, {&pool}, UINT64_MAX);
 }
 
 void note_replacement(Decision& decision, const Allocation& before, const Allocation& after) {

@@ -19,6 +19,10 @@ void note_move(Decision& decision, const Network& network, const Allocation& end
 // which may be nullptr.
 void note_former_clients(Decision& decision, const Reservation& pool, const Reservation* rest);
 
+// Call this for a reservation that was no pool before. A network's only pool keeps only as much of
+// the peaks of deleted pools as its own addresses explain.
+void note_new_pool(Decision& decision, const Reservation& pool);
+
 // Call this after an edit. It records the departure of the devices whose MAC addresses were
 // replaced, and removes them from the host's observations.
 void note_replacement(Decision& decision, const Allocation& before, const Allocation& after);

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
@@ -127,6 +129,7 @@ Outcome Decision::decide(const CreateReservation& command) {
   const Reservation& added = plan.add_reservation(std::move(reservation));
   changes.push_back(ReservationPut{added});
   audit("reservation_created", to_string(added.id), "Reserved " + described(added, plan));
+  note_new_pool(*this, added);
   enter_dhcp_pool(*this, added, nullptr);
   return added;
 }
@@ -165,6 +168,7 @@ Outcome Decision::decide(const UpdateReservation& command) {
         fmt::format("Updated the reservation of {}: {}",
                     held_range(changed.first, changed.last), fields));
   leave_dhcp_pool(*this, former, is_moved ? nullptr : &changed, exit_of(command));
+  if (is_moved || !is_dhcp_pool(former)) note_new_pool(*this, changed);
   enter_dhcp_pool(*this, changed, is_moved ? nullptr : &former);
   return changed;
 }

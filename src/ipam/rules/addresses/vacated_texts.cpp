@@ -36,6 +36,13 @@ std::string_view origin_of(VacatedBy cause, bool is_one) {
   return is_one ? "belonged to a host that has moved" : "belonged to hosts that have moved";
 }
 
+// Unlike origin_of(), this also fits a dry run of the write that vacates the addresses.
+std::string_view vacating_of(VacatedBy cause, bool is_one) {
+  if (cause == VacatedBy::pool) return is_one ? "leaves a DHCP pool" : "leave a DHCP pool";
+  if (cause == VacatedBy::gateway) return is_one ? "stops being a gateway" : "stop being gateways";
+  return is_one ? "belongs to a host that moves" : "belong to hosts that move";
+}
+
 // One sentence can describe the ranges of each group.
 using AlikeRanges = std::map<std::tuple<VrfId, Family, VacatedBy, Day>, std::vector<VacatedRange>>;
 
@@ -45,13 +52,13 @@ void add_alike(AlikeRanges& alike, const VacatedRange& range) {
 
 // `state` stands between the origin of the addresses and their last day.
 std::string vacated_sentences(const AddressPlan& plan, const std::vector<VacatedRange>& ranges,
-                              std::string_view state) {
+                              std::string_view state, decltype(&origin_of) cause_of = origin_of) {
   const VacatedRange& lowest = ranges.front();
   const bool is_one = lowest.first == ranges.back().last;
   const std::string_view amount = ranges.size() > 1 ? "Some addresses of " : "";
   return fmt::format("{}{} {}, and {} {} through {}. When no {} uses {} any more, run {}.",
                      amount.empty() && !is_one ? "The addresses " : amount,
-                     held_range(lowest.first, ranges.back().last), origin_of(lowest.cause, is_one),
+                     held_range(lowest.first, ranges.back().last), cause_of(lowest.cause, is_one),
                      is_one ? "is" : "are", state, date_text(lowest.last_day),
                      lowest.cause == VacatedBy::pool ? "client" : "device", is_one ? "it" : "them",
                      forgetting_command(plan, ranges));
@@ -100,10 +107,11 @@ void warn_of_vacated(Decision& decision) {
   // These come first, because the last warnings of a large write do not fit into its response.
   std::vector<Warning>& warnings = decision.notes.warnings;
   auto place = warnings.begin();
+  const auto cause_of = decision.rules.vacating_texts_fit_dry_runs ? vacating_of : origin_of;
   for (auto& [kind, ranges] : alike) {
     join_vacated(ranges);
     const bool is_pool = ranges.front().cause == VacatedBy::pool;
-    place = warnings.emplace(place, vacated_sentences(plan, ranges, "vacated"),
+    place = warnings.emplace(place, vacated_sentences(plan, ranges, "vacated", cause_of),
                              is_pool ? "POOL_QUARANTINE" : "VACATES_ADDRESS");
     ++place;
   }
