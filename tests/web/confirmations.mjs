@@ -111,7 +111,7 @@ const changes = [
     inPlanner(`Split ${cidr}`), 'Apply'],
   ['networks/planner.js confirm', 'Merge in the planner', 'planner', 'network',
     inPlanner('Merge into 10.0.0.0/23'), 'Apply'],
-  ...['network', 'host', 'reservation'].map((target) => ['networks/deletion.js deletionOf',
+  ...['network', 'host', 'reservation'].map((target) => ['networks/deletion.js deleteNetwork',
     `Delete a network, for its ${target}`, 'network', target, inMenu(pane, 'Delete'),
     'Delete and release its addresses']),
   ['networks/network-forms.js editVrf', 'Edit VRF', 'overview', 'vrf', inMenu(pane, 'Edit VRF'),
@@ -188,7 +188,8 @@ const exempt = {
   'core/api.js write': isHelper,
   'forms/dialogs.js reviewedWrite': isHelper,
   'forms/dialogs.js nestingWrite': isHelper,
-  'forms/changed.js deletion': isHelper,
+  'forms/changed.js confirmChange': isHelper,
+  'forms/dialogs.js dryRun': 'It sends only dry runs.',
   'forms/dialogs.js announce': isUndo,
   'forms/dialogs.js confirmUndo': isUndo,
   'activity/changes.js undo': isUndo,
@@ -219,7 +220,7 @@ function writers() {
   for (const file of files.filter((one) => one.endsWith('.js') && !one.includes('node_modules'))) {
     const text = readFileSync(`${servers.sources}/${file}`, 'utf8');
     for (const {0: call, index} of
-      text.matchAll(/\b(write|(?:reviewed|nesting)Write|deletion)\(/g)) {
+      text.matchAll(/\b(write|(?:reviewed|nesting)Write|confirmChange)\(/g)) {
       const given = argumentsAt(text, index + call.length - 1);
       if (given.includes('dry_run: true') && !given.includes('once')) continue;
       const declarations = text.slice(0, index + call.length)

@@ -1,6 +1,7 @@
 // Observations in the map, the table, the address panel and the overview, and their adoption.
 import {api, check, flow, heading, until, way} from './browser.mjs';
-import {checkAccessible, checkEqual, checkFitsPhone, pane, press, submit, visit} from './steps.mjs';
+import {checkAccessible, checkEqual, checkFitsPhone, dialog, pane, press, submit, visit}
+  from './steps.mjs';
 
 const vrf = 'discovery';
 const [office, quiet, large] = ['10.77.0.0/24', '10.78.0.0/24', '10.80.0.0/19'];
@@ -127,6 +128,8 @@ await flow('a selection is adopted in one write, forced only in a DHCP pool', as
   await select(page, 1, 3, 10, 50, 60);
   const sent = page.waitForRequest(/transactions/);
   await press(page, 'Adopt selected');
+  await dialog(page).getByLabel('Also adopt the 1 DHCP client').check();
+  await press(dialog(page), 'Adopt');
   checkEqual((await sent).postDataJSON().operations.map((one) => [one.ip, one.force ?? false]),
       [[ip(3), false], [ip(50), true]]);
   await page.getByText('Adopted 2 hosts. Skipped 2 hosts').waitFor();
@@ -145,6 +148,8 @@ await flow('a conflict is forced only in a DHCP pool, and never on the gateway',
   await select(page, 1, 20, 51, 61);
   const sent = page.waitForRequest(/transactions/);
   await press(page, 'Adopt selected');
+  await dialog(page).getByLabel('Also adopt the 1 DHCP client').check();
+  await press(dialog(page), 'Adopt');
   checkEqual((await sent).postDataJSON().operations.map((one) => [one.ip, one.force ?? false]),
       [[ip(20), false], [ip(51), true]]);
   await submit(page, 'Adopt anyway'); // Another device was seen at these addresses.
@@ -158,10 +163,10 @@ await flow('an address in quarantine is not forced, and nothing is adopted', asy
   await api(`allocations/${released.id}/release`, {});
   await observe({ip: ip(5), mac: mac(5)});
   await page.reload();
-  await select(page, 4, 5);
+  await select(page, 5);
   await press(page, 'Adopt selected');
   await page.getByText(/^Nothing was adopted: .*10\.77\.0\.5.*Open the address/).waitFor();
-  checkEqual([await holder(4), await holder(5)], [null, null]);
+  checkEqual(await holder(5), null);
 }, at(office));
 
 await flow('the search lists observed hosts, and released ones are not adopted', async (page) => {

@@ -75,6 +75,9 @@ await flow('an allocator can use the buttons only in covered networks', async (p
   await menuLacks(page, 'Paste hosts', 'allocator');
   await lacks(page, 'Add a network', 'editor');
   await page.keyboard.press('a');
+  await page.locator('.toast').getByText('This requires the role allocator').waitFor();
+  await page.getByRole('button', {name: 'Add a network'}).click({force: true});
+  await page.locator('.toast').getByText('This requires the role editor').waitFor();
   await goTo(page, `${hashOf(foreign)}?sel=10.58.0.1`);
   await menuLacks(sheet(page), 'Release', 'allocator');
   await page.keyboard.press('Delete');

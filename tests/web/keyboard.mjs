@@ -53,6 +53,13 @@ await flow('find, edit in place, release', async (page) => {
   check((await api('allocations')).length === 0, 'it was not released');
 }, {hash: '#/vrf/default/networks'});
 
+await flow('a allocates the free address whose panel is open', async (page) => {
+  await heading(page, '10.0.0.77');
+  await openDialog(page, 'a');
+  const address = await page.getByRole('dialog').getByLabel('Address', {exact: true}).inputValue();
+  check(address === '10.0.0.77', `the form proposes ${address}`);
+}, {hash: '#/vrf/default/net/10.0.0.0/24?sel=10.0.0.77'});
+
 await flow('c 26 Enter carves the next free /26, and the map says it', async (page) => {
   await heading(page, '10.0.0.0/24');
   await openDialog(page, 'c');

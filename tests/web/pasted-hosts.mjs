@@ -53,6 +53,8 @@ await flow('Paste hosts lists every mistyped or refused line at once', async (pa
     ['#\tDescription\tName\n7\tHall\ta\n8\t\t', '|a|Hall'],
     ['# Rack 1\n1,a\n2,b', '|a|', '|b|'], ['5 a .5\n9 b .6', `${ip(5)}|a|`, `${ip(6)}|b|`],
     ['1\ta\t.5\n2\t\t.6', `${ip(5)}|a|`, `${ip(6)}||`],
+    ['Mac mini\nprinter', '|Mac|mini', '|printer|'],
+    ['Second floor\t\nName\tIP\na\t.5', `${ip(5)}|a|`],
     ['Hall screen\t.5\nb .6', `${ip(5)}|Hall screen|`, 2], [`a, behind ${ip(1)}`, 1]])
     checkEqual(await read(text), expected);
   await discard(page);

@@ -68,11 +68,11 @@ await flow('a move or release warns that a DHCP server may declare the host', as
   await submit(page, 'Move');
   await heading(page, '10.61.9.9');
   await pick(page.getByRole('complementary'), 'Release');
+  await dialog(page).getByText(warning('10.61.9.9')).waitFor();
   await submit(page, 'Release');
-  await page.locator('.toast').getByText(warning('10.61.9.9')).waitFor();
   await select(page, 'Release selected', '10.61.9.2');
+  await dialog(page).getByText(warning('10.61.9.2')).waitFor();
   await submit(page, 'Release');
-  await page.locator('.toast').getByText(warning('10.61.9.2')).waitFor();
 }, at(from.cidr));
 
 await flow('a move stops if its preview is out of date', async (page) => {

@@ -22,6 +22,19 @@ await flow('task: plan "2 x /24, 50 hosts"', async (page) => {
       ['10.101.0.0/24', '10.101.1.0/24', '10.101.2.0/26']);
 }, {hash: '#/vrf/default/plan/10.101.0.0/22'});
 
+await api('networks', {cidr: '10.102.0.0/20'});
+await flow('the planner reads counts of hosts and names, and leaves room for a gateway',
+    async (page) => {
+      await page.getByLabel('Subnets needed')
+          .fill('1,000 hosts, Staff /24, 2 x 50 hosts, 62 hosts');
+      await page.keyboard.press('Enter');
+      await press(page, 'Apply …');
+      await submit(page, 'Apply');
+      const made = await api('networks/10.102.0.0/20/children');
+      checkEqual(made.map(({cidr}) => cidr.split('/')[1]), ['22', '24', '25', '26', '26']);
+      checkEqual(made[1].description, 'Staff');
+    }, {hash: '#/vrf/default/plan/10.102.0.0/20'});
+
 await flow('task: create a VRF, and resize and move a network', async (page) => {
   await pick(pane(page), 'New VRF');
   await submit(page, 'Create', {Name: 's-lab'});

@@ -39,11 +39,11 @@ await flow('a new gateway and a move report what they vacate, and do not ask', a
   await press(pane(page), 'Edit');
   await submit(page, 'Save', {Gateway: '.254'});
   checkEqual((await toast(page, 'Saved')).replace(/\d{4}-\d\d-\d\d/, 'DAY'),
-      `Saved ${lan.cidr}. ${ip(1)} was a gateway, and is vacated through DAY.`);
+      `Saved ${lan.cidr}. ${ip(1)} stops being a gateway, and is vacated through DAY.`);
   await line(page, ip(5)).click();
   await press(sheet(page), 'Move');
   await enter(dialog(page), {'New address': '.6'});
-  await dialog(page).getByText(`${ip(5)} belonged to a host that has moved`).waitFor();
+  await dialog(page).getByText(`${ip(5)} belongs to a host that moves`).waitFor();
   await checkNoCommand(dialog(page));
   await submit(page, 'Move');
   checkEqual(await statuses(ip(1), ip(5)), ['vacated', 'vacated']);
@@ -175,7 +175,7 @@ await flow('a pool shrinks without waiting after one question, despite a period'
   await press(pane(page).getByRole('table'), 'Edit');
   await enter(dialog(page), {'First address': '10.46.3.15'});
   await press(dialog(page), 'Save');
-  await alert(page).getByText('left a DHCP pool').waitFor();
+  await alert(page).getByText(/leaves? a DHCP pool/).waitFor();
   await checkNoCommand(alert(page));
   await submit(page, 'Save without waiting');
   const {last_day: last} = (await lookUp('10.46.3.10')).vacated;
@@ -185,7 +185,7 @@ await flow('a pool shrinks without waiting after one question, despite a period'
 await flow('an import reports a former gateway without a command', async (page) => {
   await upload(page, 'networks.csv', `CIDR,Gateway\n${resting.cidr},10.46.3.254\n`);
   await dialog(page).getByLabel('If a record exists').selectOption('update');
-  await dialog(page).getByText('10.46.3.1 was a gateway').waitFor();
+  await dialog(page).getByText('10.46.3.1 stops being a gateway').waitFor();
   await checkNoCommand(dialog(page));
   await dialog(page).getByRole('button', {name: /^Import/}).click();
   await checkNoCommand(page.locator('.toast p', {hasText: 'Import complete'}));

@@ -1,6 +1,7 @@
 // Forms and actions ask once about the warnings of their dry run.
 import {api, check, flow} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, discard, enter, pane, pick, press,
+  submit} from './steps.mjs';
 
 const [vrf, cidr, mac] = ['warnings', '10.61.0.0/24', '02:00:00:00:61:01'];
 const at = (host) => ({hash: `#/vrf/${vrf}/net/${cidr}?sel=10.61.0.${host}`});
@@ -65,3 +66,76 @@ await flow('a toast does not repeat the warning of a preview', async (page) => {
   await submit(page, 'Resize');
   checkEqual(await toast(page, 'Resized'), `Resized ${cidr} to 10.61.0.0/23.`);
 }, {hash: `#/vrf/${vrf}/net/${cidr}`});
+
+const tried = {hash: '#/vrf/tried/net/10.62.1.0/24'};
+await api('vrfs', {name: 'tried'});
+await api('networks', {vrf: 'tried', cidr: '10.62.0.0/16', status: 'container'});
+const lan = await api('networks', {vrf: 'tried', cidr: '10.62.1.0/24', gateway: '10.62.1.1',
+  quarantine_seconds: 3600});
+await api(`networks/${lan.id}/reservations`,
+    {start: '10.62.1.100', end: '10.62.1.199', tags: ['dhcp']});
+await api('allocations', {network_id: lan.id, ip: '10.62.1.5', hostname: 'db-1', tags: ['keep']});
+await api('allocations', {network_id: lan.id, ip: '10.62.1.6', hostname: 'db-2'});
+const gone = await api('allocations', {network_id: lan.id, ip: '10.62.1.22'});
+await api(`allocations/${gone.id}/release`, {});
+await api('observations', {vrf: 'tried', trust: true, hosts: [20, 21, 22, 150, 151].map(
+    (host) => ({ip: `10.62.1.${host}`,
+      mac: `02:00:00:00:0${Math.floor(host / 100)}:${host % 100}`}))});
+const hostsOfLan = async () => (await api(`allocations?network_id=${lan.id}`)).map(({ip}) => ip);
+const filtered = (filter) =>
+  ({hash: `${tried.hash}?addresses.filter=${encodeURIComponent(filter)}`});
+const select = async (page, ...names) => {
+  for (const name of names)
+    await pane(page).getByRole('checkbox', {name: `Select ${name}`}).check();
+};
+
+await flow('a bulk release ends with the refusal of its filter', async (page) => {
+  await select(page, '10.62.1.5', '10.62.1.6');
+  await press(page, 'Release selected');
+  await page.locator('.toast').getByText(/Nothing was changed.*tag!=keep/i).waitFor();
+  checkEqual([await dialog(page).count(), await hostsOfLan()], [0, ['10.62.1.5', '10.62.1.6']]);
+}, filtered('hostname~db-* tag!=kepe'));
+
+await flow('a bulk change accepts a term without a value', async (page) => {
+  await select(page, '10.62.1.6');
+  await press(page, 'Edit selected');
+  await submit(page, 'Save', {Description: 'Found'});
+}, filtered('owner= tag='));
+
+await flow('a deletion shows its warnings before its button is used', async (page) => {
+  await pick(pane(page), 'Delete');
+  await dialog(page).getByText('2 clients were recently seen').waitFor();
+  await dialog(page).getByLabel('Move its addresses to the parent network').check();
+  await dialog(page).getByText('2 clients were recently seen').waitFor({state: 'detached'});
+}, tried);
+
+await flow('a refused deletion says what to do, and cannot be sent', async (page) => {
+  await select(page, '10.62.1.0/24');
+  await press(page, 'Delete selected');
+  await dialog(page).getByText(/active allocations.*on its own page/).waitFor();
+  await dialog(page).getByRole('button', {name: 'Delete', disabled: true}).waitFor();
+  await checkAccessible(page, 'dialog');
+}, {hash: '#/vrf/tried/net/10.62.0.0/16'});
+
+await flow('an adoption leaves out DHCP clients and a quarantined address', async (page) => {
+  await select(page, ...[20, 21, 22, 150, 151].map((host) => `10.62.1.${host}`));
+  await press(page, /^Adopt/);
+  await dialog(page).getByLabel('Also adopt the 2 DHCP clients').waitFor();
+  await press(dialog(page), 'Adopt');
+  await dialog(page).getByText(/10\.62\.1\.22.*That host is left out/).waitFor();
+  await submit(page, 'Adopt anyway');
+  await toast(page, 'Adopted 2 hosts');
+  checkEqual(await hostsOfLan(), [5, 6, 20, 21].map((host) => `10.62.1.${host}`));
+}, tried);
+
+await flow('an address as a name and a message without a change get an answer', async (page) => {
+  await press(pane(page), 'Edit');
+  await enter(dialog(page), {Message: 'Ticket 7'});
+  await press(dialog(page), 'Save');
+  await dialog(page).getByRole('alert').getByText('no value has changed').waitFor();
+  await discard(page);
+  await pane(page).locator('.page-head .first').click();
+  await enter(dialog(page), {Hostname: '10.62.1.77'});
+  await press(dialog(page), 'Allocate');
+  await dialog(page).getByRole('alert').getByText('10.62.1.77 is an address').waitFor();
+}, tried);

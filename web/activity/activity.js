@@ -2,7 +2,7 @@
 import {formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
 import {read, readNext, screenOf} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
-import {go, linkTo, place} from '../core/place.js';
+import {go, limitingVrf, linkTo, place} from '../core/place.js';
 import {earlierTimeAction, exportButton, pageHeader} from '../core/widgets.js';
 
 const [{inScope, showChanges, showFailure, showInstead, withoutRenewals},
@@ -68,28 +68,28 @@ async function findEntry(key, query, isWanted) {
 /** @typedef {{id: string, ip?: string}} Host */
 
 /**
- * Returns the allocations with a hostname, its first label or a display name, if possible in this
- * VRF. Active and newer ones come first. If there are none, it returns the last that had the name.
+ * Returns the allocations with a hostname, its first label or a display name, in the VRFs in view.
+ * Active and newer ones come first. If there are none, it returns the last that had the name.
  * @param {string} text
- * @param {string} vrf
  * @returns {Promise<Host[]>}
  */
-async function hostsNamed(text, vrf) {
+async function hostsNamed(text) {
+  const vrf = limitingVrf();
   const wanted = text.toLowerCase().replace(/\.$/, '');
   const isName = (/** @type {unknown} */ name) => typeof name === 'string' &&
     `${name.toLowerCase()}.`.startsWith(`${wanted}.`);
   const word = wanted.replaceAll('"', ' ').trim();
-  for (const where of [vrf, ''])
-    for (const query of [{hostname: text}, word && {filter: `"${word}"`}]) {
-      /** @type {Api.Allocation[]} */
-      const found = query ? (await read('allocations',
-          {...query, vrf: where, all: 'true', sort: '-id', limit: candidatesMax})).data : [];
-      const hosts = found.filter(({hostname, name}) => isName(hostname) || isName(name));
-      hosts.sort((a, b) => Number(b.status === 'allocated') - Number(a.status === 'allocated'));
-      if (hosts.length > 0) return hosts.slice(0, namesakesMax);
-    }
-  const renamed = await findEntry(`host ${text}`, {action: 'allocation_updated'}, ({changes}) =>
-    changes?.some(({field, old}) => ['hostname', 'name'].includes(field) && isName(old)));
+  for (const query of [{hostname: text}, word && {filter: `"${word}"`}]) {
+    /** @type {Api.Allocation[]} */
+    const found = query ? (await read('allocations',
+        {...query, vrf, all: 'true', sort: '-id', limit: candidatesMax})).data : [];
+    const hosts = found.filter(({hostname, name}) => isName(hostname) || isName(name));
+    hosts.sort((a, b) => Number(b.status === 'allocated') - Number(a.status === 'allocated'));
+    if (hosts.length > 0) return hosts.slice(0, namesakesMax);
+  }
+  const renamed = await findEntry(`host ${text}`, {action: 'allocation_updated', vrf},
+      ({changes}) =>
+        changes?.some(({field, old}) => ['hostname', 'name'].includes(field) && isName(old)));
   return renamed ? [{id: renamed.resource}] : [];
 }
 
@@ -104,14 +104,14 @@ async function userNamed(text) {
 
 /**
  * Returns the history query for the filters in the URL. For a host's name, the query selects the
- * host of the first of `hostsNamed()`, and `earlier` lists the allocations of other hosts. The query
- * is null if there is none.
+ * host of the first of `hostsNamed()`, and `earlier` lists the allocations of other hosts. The
+ * query is null if there is none.
  * @param {import('../core/place.js').Place} place
  */
-async function queryFor({vrf, cidr: about, by, q, from, to}) {
+async function queryFor({cidr: about, by, q, from, to}) {
   const filter = filterFor(about);
   const [[newest, ...earlier], actor] =
-    await Promise.all([filter ? [] : hostsNamed(about, vrf), userNamed(by)]);
+    await Promise.all([filter ? [] : hostsNamed(about), userNamed(by)]);
   const [since, until] = [startOf(from), startOf(to, 1)].map((time) =>
     (Number.isFinite(time) ? new Date(time).toISOString() : undefined));
   const own = earlier.length > 0 ? (await allocationsOfHost(newest.id)).all : [];

@@ -10,10 +10,11 @@ import {unitOf} from '../networks/capacity.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
 const [{Objection, ask, dryRunWarnings, form, reviewedWrite, withoutWarnings}, {checkGateway},
-  {ifUnchanged}, {followHost}] = await Promise.all([screenOf('forms/dialogs'),
+  {confirmChange, ifUnchanged}, {followHost}] = await Promise.all([screenOf('forms/dialogs'),
   screenOf('addresses/gateway-offer'), screenOf('forms/changed'), screenOf('core/names')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
+const {silently} = await screenOf('forms/placement');
 
 /**
  * @typedef {import('../forms/dialogs.js').Field} Field
@@ -70,8 +71,8 @@ export async function explain(error, hasAddress, place = '', request) {
   const message = `${place}${error.message}`;
   const {can_force: canForce, holder: id} = error.problem;
   if (canForce && hasAddress) {
-    const trial =
-      request && await dryRunWarnings('POST', request.path, {...request.body, force: true});
+    const trial = request &&
+      await dryRunWarnings(['POST', request.path, {...request.body, force: true}]).catch(silently);
     throw new Objection('force', [`${message}.`, ...trial?.warnings ?? []].join(' '));
   }
   if (error.reason === 'HOSTNAME_IN_USE') throw new Objection('hostname', `${message}.`);
@@ -146,6 +147,8 @@ const newFields = (address, ...own) => withMetadata([
  * @returns {Promise<Api.Allocation>}
  */
 async function makeAllocation(network, {hostname, ...values}, once, recorded) {
+  if (parseAddress(hostname ?? '') && !once.accepted.has('name'))
+    throw new Objection('name', `${hostname} is an address, but it would become the host's name.`);
   // If the user entered a display name, send the hostname unchanged, so that the server rejects an
   // invalid one. Otherwise, hostOf() stores an invalid hostname as the display name.
   const body = bodyOf({...values, ...(values.name ? {hostname} : hostOf(hostname)),
@@ -289,14 +292,12 @@ export function release(allocation, network) {
   const seconds = network?.quarantine_seconds;
   const {id, ip, end_ip: end, description, owner} = allocation;
   const holder = hostName(allocation) || description || owner;
-  const guarded = ifUnchanged(`allocations/${id}`, allocation);
-  const act = (/** @type {Values} */ _, /** @type {Once} */ once) =>
-    guarded(once, (options) => write('POST', `allocations/${id}/release`, undefined, options));
-  return ask(`Release ${ip}`, 'Release', [], act,
+  return confirmChange(`Release ${ip}`, 'Release', `allocations/${id}`, allocation,
       {text: `Release ${end ? rangeText(ip, end) : 'this address'}` +
         `${holder ? ` from ${holder}` : ''}? ${seconds ?
           `A quarantine of ${duration(seconds)} follows.` : 'No quarantine follows.'}`,
-      isDanger: true, said: () => `Released ${rangeText(ip, end)}.`});
+      requestOf: () => ['POST', `allocations/${id}/release`],
+      said: () => `Released ${rangeText(ip, end)}.`});
 }
 
 /**
@@ -330,7 +331,7 @@ export function renew(allocation) {
       throw new Objection('shorter', `A duration of ${values.ttl} would end the lease earlier.`,
           'Shorten the lease');
     return (await guarded(once,
-        (options) => write('POST', `allocations/${id}/renew`, body, options))).data;
+        (options) => reviewedWrite('POST', `allocations/${id}/renew`, body, options))).data;
   }, {text: `${end ? `The lease ends on ${localTime(end).slice(0, 16)}. ` : ''}` +
     'The new duration counts from now.',
     said: () => `Renewed ${ip}.`});
@@ -442,15 +443,14 @@ export async function editReservation(network, {id}) {
 export function deleteReservation(network, reservation) {
   const {id, start, end, reason, tags} = reservation;
   const path = `networks/${network.id}/reservations/${id}`;
-  const guarded = ifUnchanged(path, reservation);
-  return ask(`Delete the reservation of ${start}`, 'Delete', tags.includes(poolTag) ?
-    [{name: 'force', label: 'No client has a lease, so do not wait', type: 'checkbox'}] : [],
-  ({force}, once) => guarded(once,
-      (options) => write('DELETE', `${path}${force ? '?force=true' : ''}`, undefined, options)),
-  {text: `${rangeText(start, end)}${reason && ` (${reason})`} will ${tags.includes(poolTag) ?
-    'be vacated for at least 30 days, because DHCP clients may still use the addresses' :
-    'become available for automatic allocation'}.`,
-  isDanger: true, said: () => `Deleted the reservation of ${rangeText(start, end)}.`});
+  const isPool = tags.includes(poolTag);
+  return confirmChange(`Delete the reservation of ${start}`, 'Delete', path, reservation, {
+    fields: isPool ?
+      [{name: 'force', label: 'No client has a lease, so do not wait', type: 'checkbox'}] : [],
+    requestOf: ({force}) => ['DELETE', `${path}${force ? '?force=true' : ''}`],
+    text: `${rangeText(start, end)}${reason && ` (${reason})`} will ${isPool ?
+      'stop being a DHCP pool' : 'become available for automatic allocation'}.`,
+    said: () => `Deleted the reservation of ${rangeText(start, end)}.`});
 }
 
 /**

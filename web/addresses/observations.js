@@ -322,27 +322,52 @@ async function operationsForAll(network, observations) {
 
 /**
  * Returns the warnings of an adoption's dry run, and one for each hostname that its network already
- * has. It removes `unique_hostname` from the operations with these hostnames.
+ * has. It removes `unique_hostname` from the operations with these hostnames. If others remain, it
+ * also removes an operation that would need an override, with a warning.
  * @param {{network_id: string, hostname?: string, unique_hostname?: boolean}[]} operations
  */
 async function adoptionWarnings(operations) {
   const {errorText} = await screenOf('forms/error-text');
-  const duplicates = [];
+  const notes = [];
   for (;;) {
     try {
       const trial = await write('POST', 'transactions', {operations, dry_run: true}, {key: ''});
-      return [...duplicates, ...trial.warnings];
+      return [...notes, ...trial.warnings];
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
+      if (error.isOutage) return notes; // The write can retry.
       const refused = operations[error.problem.operation];
-      // Any other error is left to the write, which can retry.
-      if (error.reason !== 'HOSTNAME_IN_USE' || !refused?.unique_hostname) return duplicates;
-      duplicates.push(sentence(errorText(error, [])));
+      const text = sentence(errorText(error, []));
+      if (refused && error.problem.can_force && operations.length > 1) {
+        operations.splice(error.problem.operation, 1);
+        notes.push(`${text} That host is left out.`);
+        continue;
+      }
+      if (error.reason !== 'HOSTNAME_IN_USE' || !refused?.unique_hostname) throw error;
+      notes.push(text);
       for (const one of operations)
         if (one.hostname === refused.hostname && one.network_id === refused.network_id)
           delete one.unique_hostname;
     }
   }
+}
+
+const clientsText = (/** @type {number} */ count) =>
+  `${count === 1 ? 'One host is a DHCP client' : `${count} hosts are DHCP clients`} in a pool. ` +
+  'Adopting a client gives it that address permanently.';
+
+/**
+ * Asks whether the DHCP clients among several hosts are adopted too. Returns the operations that
+ * remain, or null if the user cancels.
+ * @template {{force?: boolean}} Operation
+ * @param {Operation[]} operations @param {string} vrf
+ */
+async function withChosenClients(operations, vrf) {
+  const others = operations.filter(({force}) => !force);
+  const count = operations.length - others.length;
+  return (await screenOf('forms/dialogs')).ask(`Adopt ${counted(others.length, 'host')}`, 'Adopt',
+      [{name: 'all', type: 'checkbox', label: `Also adopt the ${counted(count, 'DHCP client')}`}],
+      async ({all}) => (all ? operations : others), {vrf, text: clientsText(count)});
 }
 
 /**
@@ -360,20 +385,25 @@ export async function adopt(network, observations) {
       if (!isFormerHolder(one) || isAdoptable(
           (await read(`addresses/${one.ip}`, {vrf: vrfsOf([one], network?.vrf)})).data))
         present.push(one);
-    const [{announce, ask, warningLines}, operations] =
+    const [{announce, ask, warningLines}, candidates] =
       await Promise.all([screenOf('forms/dialogs'), operationsForAll(network, present)]);
     const former = observations.length - present.length;
-    const reserved = present.length - operations.length;
+    const reserved = present.length - candidates.length;
     const note = (former === 0 ? '' : ` Skipped ${counted(former, 'former holder')}.`) +
       (reserved === 0 ? '' :
         ` Skipped ${counted(reserved, 'host')} with a reserved address outside a DHCP pool.`);
-    if (operations.length === 0) {
+    if (candidates.length === 0) {
       say(`Nothing was adopted.${note}`);
       return false;
     }
-    const what = operations.length === 1 ? operations[0].ip : counted(operations.length, 'host');
     const vrf = vrfsOf(present);
-    const known = await adoptionWarnings(operations);
+    const areAllClients = candidates.every(({force}) => force);
+    const operations = areAllClients || !candidates.some(({force}) => force) ? candidates :
+      await withChosenClients(candidates, vrf);
+    if (!operations) return false;
+    const known = [...(areAllClients ? [clientsText(operations.length)] : []),
+      ...await adoptionWarnings(operations)];
+    const what = operations.length === 1 ? operations[0].ip : counted(operations.length, 'host');
     if (known.length > 0 && !await ask(`Adopt ${what}`, 'Adopt anyway', [],
         async () => true, {vrf, text: make('div', {}, ...warningLines(known))}))
       return false;
@@ -392,13 +422,17 @@ export async function adopt(network, observations) {
   }
 }
 
-/** Deletes the observation of an address. @param {string} ip @param {string} vrf */
-const dismiss = async (ip, vrf) => (await screenOf('forms/dialogs')).ask(
+/**
+ * Deletes the observation of an address.
+ * @param {string} ip @param {string} vrf @param {boolean} isFree
+ */
+const dismiss = async (ip, vrf, isFree) => (await screenOf('forms/dialogs')).ask(
     `Dismiss the finding for ${ip}`, 'Dismiss', [], (_, once) =>
       write('DELETE', `observations?${new URLSearchParams({within: ip, vrf})}`, undefined, once),
     {said: () => `Dismissed the finding for ${ip}.`,
       text: 'This forgets which devices were seen at this address, and cannot be undone. If the ' +
-        'cause remains, the next scan reports it again.'});
+        `cause remains, the next scan reports it again.${isFree ?
+          ' Until then, automatic allocation can give this address to another host.' : ''}`});
 
 /**
  * Opens the dialog that gives an allocation the observed MAC address, for a replaced device.
@@ -421,7 +455,7 @@ async function acceptMac(allocation, /** @type {string} */ mac) {
  * @param {import('../core/api.js').Need} needs the role that may edit the allocation
  * @param {() => Promise<void>} changed
  */
-export function noteOf({ip, network, observation, allocation}, needs, changed) {
+export function noteOf({ip, network, observation, allocation, status: use}, needs, changed) {
   const finding = observation && findingOf(observation.status);
   if (!finding) return null;
   const others = observation.status === 'stale' || !allocation ? [] :
@@ -431,7 +465,7 @@ export function noteOf({ip, network, observation, allocation}, needs, changed) {
     actionButton({text: 'Use this MAC', needs,
       act: async () => await acceptMac(allocation, mac) && changed()}),
   network && status !== 'stale' && actionButton({text: 'Dismiss', needs: 'editor',
-    act: async () => await dismiss(ip, network.vrf) && changed()})];
+    act: async () => await dismiss(ip, network.vrf, use === 'free') && changed()})];
   return make('div', {class: `finding ${status}`}, icon(finding.icon, finding.tone),
       make('div', {}, make('b', {class: finding.tone}, finding.title),
           make('p', {class: 'small'}, ...(others.length !== 1 ? [finding.text] :

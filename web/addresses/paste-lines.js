@@ -85,8 +85,11 @@ function columnsOf(line, separator, cidr) {
       ([, form]) => form.test(cell) && !(vagueHeading.test(cell) &&
         cells.some((other) => form.test(other) && !vagueHeading.test(other))))?.[0]));
   const named = columns.filter((one) => one !== 'number');
-  return cells.every((cell) => kindOf(cell, cidr) === 'text' && !resemblesIp(cell)) &&
-    named.slice(0, separator === ' ' ? 1 : undefined).some(Boolean) ? columns : null;
+  // Words that spaces separate can also be a name, such as "Mac mini".
+  const isHeader = separator === ' ' ?
+    named[0] && named.filter(Boolean).length >= Math.min(named.length, 2) : named.some(Boolean);
+  return isHeader && cells.every((cell) => kindOf(cell, cidr) === 'text' && !resemblesIp(cell)) ?
+    columns : null;
 }
 
 /**
@@ -104,6 +107,17 @@ function separatorOf(lines, cidr) {
         .cells.some((cell) => kindOf(cell, cidr) !== 'text')).length;
   return ofHeader ?? [...used, /** @type {Separator} */ (' ')]
       .map((one) => ({one, score: scoreOf(one)})).sort((a, b) => b.score - a.score)[0].one;
+}
+
+/**
+ * Returns the number of lines above a header of several columns, if each has only one value.
+ * @param {string[]} lines @param {string} cidr
+ */
+function countTitles(lines, cidr) {
+  const at = lines.findIndex((line) => /[^\t;,][\t;,]+[^\s;,]/.test(masked(line)));
+  if (at < 1 || lines.slice(0, at).some((line) => addressIn(line, cidr))) return 0;
+  const header = columnsOf(lines[at], separatorOf(lines.slice(at), cidr), cidr);
+  return (header?.filter(Boolean).length ?? 0) > 1 ? at : 0;
 }
 
 /**
@@ -189,9 +203,11 @@ export function readLines(text, cidr) {
   // A comment begins with #, but so does the heading of row numbers.
   const given = text.split('\n').map((one, i) => ({line: i + 1, text: one})).filter(
       (one) => /[^\s,;]/.test(one.text) && !/^[\s,;]*#(?![\t,;].*\w)/.test(one.text));
+  const titles = given.splice(0, countTitles(given.map((one) => one.text), cidr));
   const separator = separatorOf(given.map((one) => one.text), cidr);
   const header = given.length > 0 ? columnsOf(given[0].text, separator, cidr) : null;
   const skipped = header ? [`Line ${given.shift()?.line} was skipped as the header.`] : [];
+  skipped.unshift(...titles.map(({line}) => `Line ${line} was skipped as a title.`));
   const rows = given.map((one) => ({line: one.line, ...cellsOf(one.text, separator)}))
       .filter(({cells}) => cells[0] !== '#');
   const columns = header ?? [];

@@ -242,7 +242,7 @@ export class Sheet extends Panel {
         why && make('p', {class: 'quiet'}, why),
         isPast() && reservation?.tags.includes('dhcp') && make('p', {class: 'quiet'},
             'Past leases are unknown, so check the log of the DHCP server.'),
-        canHave && network && actionButton({text: 'Allocate this address',
+        canHave && network && actionButton({text: 'Allocate this address', key: 'a',
           needs: needsOverride ? 'editor' : 'allocator',
           act: () => this.allocate(network, data)}, 'do first'));
   }

@@ -1,6 +1,6 @@
 // The popup of a menu button.
 import {isPast, missingRole, whyDisabled} from './api.js';
-import {icon, make, runAction} from './elements.js';
+import {icon, make, runAction, say} from './elements.js';
 
 /** @typedef {import('./widgets.js').Action} Action */
 
@@ -24,9 +24,9 @@ export function openMenu(button, actions) {
     const reason = needs && whyDisabled(needs, button);
     return make('button', {type: 'button', role: 'menuitem', class: isDanger && 'bad',
       'aria-disabled': reason ? 'true' : null, title: reason || null, onclick: () => {
-        if (reason) return;
         close();
-        runAction(button, action);
+        if (reason) say(reason);
+        else runAction(button, action);
       }}, name && icon(name), text,
     key && make('kbd', {class: 'push', 'aria-hidden': 'true'}, key));
   };

@@ -19,11 +19,11 @@ export const isNetworkView = (/** @type {string} */ view) =>
   ['net', 'subnets', 'addresses', 'reservations', 'plan', 'history', 'details'].includes(view);
 
 /**
- * Returns the VRF that lists are limited to, or an empty string for all VRFs. A network, the
- * history of an object and an earlier time are always shown in one VRF.
+ * Returns the VRF that lists are limited to, or an empty string for all VRFs. A network and an
+ * earlier time are always shown in one VRF.
  */
 export const listedVrf = ({vrf, vrfs, view, cidr, at} = place()) =>
-  (vrfs !== 'all' || at || (cidr && (isNetworkView(view) || view === 'activity')) ? vrf : '');
+  (vrfs !== 'all' || at || (cidr && isNetworkView(view)) ? vrf : '');
 
 /** Returns the VRF of the networks and addresses in view, or an empty string if there is none. */
 export function vrfInView() {

@@ -1,6 +1,6 @@
 // What a dialog does if someone else has changed the objects that it shows: it writes nothing,
 // and describes the change. The next confirmation applies to the changed objects.
-import {Refusal, read, write} from '../core/api.js';
+import {Refusal, read, screenOf} from '../core/api.js';
 import {attributeName} from '../core/custom-fields.js';
 import {localTime} from '../core/elements.js';
 
@@ -75,13 +75,24 @@ export function ifUnchanged(path, shown) {
 }
 
 /**
- * Returns the action of a dialog that deletes an object.
- * @param {string} path @param {Stored} shown
+ * Opens the dialog that confirms one request for an object that the user has seen.
+ * @param {string} title @param {string} button @param {string} path of the object
+ * @param {Stored} shown
+ * @param {{text: string, said: () => string, isReady?: () => boolean,
+ *   fields?: import('./dialogs.js').Field[],
+ *   requestOf?: (values: import('./dialogs.js').Values) => import('./dialogs.js').Request}} options
+ *   The default request deletes the object.
  */
-export function deletion(path, shown) {
+export async function confirmChange(title, button, path, shown,
+    {fields = [], requestOf = () => ['DELETE', path], ...options}) {
+  const {ask, reviewedWrite, triedPreview} = await screenOf('forms/dialogs');
   const guarded = ifUnchanged(path, shown);
-  return (/** @type {unknown} */ _, /** @type {Once} */ once) =>
-    guarded(once, (options) => write('DELETE', path, undefined, options));
+  // A dialog that is not ready says why.
+  const preview = options.isReady?.() === false ? undefined : await triedPreview(requestOf);
+  return ask(title, button, fields, (values, once) => {
+    const [method, target, body] = requestOf(values);
+    return guarded(once, (checked) => reviewedWrite(method, target, body, checked));
+  }, {...options, preview, isDanger: true});
 }
 
 /**

@@ -121,9 +121,11 @@ function singleInput({name, label, type, required, options, optionName = String,
       max: type === 'date' && '9999-12-31'});
   const box = type === 'checkbox' ? /** @type {HTMLInputElement} */ (input) : null;
   const caption = make('label', {for: input.id}, label);
+  // In pasted rows, a leading tab stands for an empty cell.
+  const typed = () => (name === 'rows' ? input.value.trimEnd() : input.value.trim());
   return {input, parts: box ? [box, caption] :
     [caption, input, suggest && suggestionsFor(input, () => suggest(values()))],
-  get: () => (box ? (box.checked ? 'on' : '') : options ? input.value : input.value.trim()),
+  get: () => (box ? (box.checked ? 'on' : '') : options ? input.value : typed()),
   set: (/** @type {string} */ text) => {
     // A stored value need not be among the options.
     if (text && 'options' in input && ![...input.options].some(({value}) => value === text))

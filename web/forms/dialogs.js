@@ -3,7 +3,7 @@
 // success.
 import {Refusal, Unconfirmed, newKey, readOnlyReason, reload, screenOf, write} from
   '../core/api.js';
-import {endAction, fill, icon, linked, make, say, unbroken} from '../core/elements.js';
+import {endAction, fill, icon, linked, make, say, sentence, unbroken} from '../core/elements.js';
 import {linkTo, place, vrfInView, vrfsOf} from '../core/place.js';
 import {vrfTag} from '../core/widgets.js';
 
@@ -111,18 +111,47 @@ export function withoutWarnings({warnings, warningReasons: reasons, data}, reaso
     warningReasons: kept.map((i) => reasons[i])};
 }
 
+/** @typedef {[method: string, path: string, body?: object]} Request */
+
 /**
- * Returns the warnings of a write's dry run that need a question. An error is left to the write,
- * which can retry.
- * @param {string} method @param {string} path @param {object} body
- * @param {string | null} [etag]
+ * Sends the dry run of a request. An outage is left to the write, which can retry.
+ * @param {Request} request @param {string | null} [etag]
  * @returns {Promise<Warnings>}
  */
-export const dryRunWarnings = (method, path, body, etag) =>
-  write(method, path, {...body, dry_run: true}, {key: '', etag}).catch((error) => {
-    if (!(error instanceof Refusal)) throw error;
+function dryRun([method, path, body], etag) {
+  const trial = method === 'DELETE' ?
+    write(method, `${path}${path.includes('?') ? '&' : '?'}dry_run=true`, body, {key: '', etag}) :
+    write(method, path, {...body, dry_run: true}, {key: '', etag});
+  return trial.catch((error) => {
+    if (!(error instanceof Refusal) || !error.isOutage) throw error;
     return {warnings: [], warningReasons: {}};
-  }).then((trial) => withoutWarnings(trial, noticeReason));
+  });
+}
+
+/** Returns the warnings of a dry run that need a question. @type {typeof dryRun} */
+export const dryRunWarnings = async (request, etag) =>
+  withoutWarnings(await dryRun(request, etag), noticeReason);
+
+/**
+ * Returns the preview of a confirmation, which shows the warnings or the refusal of its request. A
+ * refusal disables the button. The first dry run ends before the dialog opens.
+ * @param {(values: Values) => Request} requestOf
+ * @param {(error: Refusal) => string | false} [adviceFor]
+ */
+export async function triedPreview(requestOf, adviceFor) {
+  const draw = async (/** @type {Values} */ values) => {
+    try {
+      const {warnings, warningReasons} = await dryRun(requestOf(values));
+      return make('div', {}, ...warningLines(warnings, warningReasons));
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      return make('p', {class: 'bad refusal'}, sentence(errorText(error, [])), ' ',
+          adviceFor?.(error));
+    }
+  };
+  const drawn = [await draw({})];
+  return (/** @type {Values} */ values) => drawn.pop() ?? draw(values);
+}
 
 /**
  * Removes from a warning what differs in each dry run: times, which can count from now, and the
@@ -135,11 +164,12 @@ const lastingPartOf = (warning, result) => warning.replace(/\d{4}-\d\d-\d\d [\d:
         (word) => (/[.:]/.test(word) && result.includes(`ip":"${word}"`) ? '' : word));
 
 /**
- * Performs the write of a form, after the user has accepted the warnings of its dry run.
- * @param {string} method @param {string} path @param {object} body @param {Once} once
+ * Performs the write of a form, unless its dry run is refused or has warnings that the user has not
+ * seen.
+ * @param {string} method @param {string} path @param {object | undefined} body @param {Once} once
  */
 export async function reviewedWrite(method, path, body, once) {
-  if (!once.isRepeat) once.review(await dryRunWarnings(method, path, body, once.etag));
+  if (!once.isRepeat) once.review(await dryRunWarnings([method, path, body], once.etag));
   return write(method, path, body, once);
 }
 
@@ -158,15 +188,15 @@ export async function nestingWrite(method, path, body, once, isAsked = () => tru
   const sent = !isForced ? body : !body.operations ? {...body, force: true} :
     {operations: body.operations.map((/** @type {{op: string}} */ one) =>
       (one.op === 'network.create' ? {...one, force: true} : one))};
-  if (!once.isRepeat) {
-    const {warnings, warningReasons: reasons} = await dryRunWarnings(method, path, sent, once.etag);
+  /** @type {Once['review']} */
+  const review = ({warnings, warningReasons: reasons}) => {
     // The question about the contradiction has said what these warnings say.
     const asked = [...warnings.keys()].filter((i) =>
       isAsked(reasons[i]) && !(isForced && reasons[i]?.startsWith('NESTED_')));
     once.review({warnings: asked.map((i) => warnings[i]),
       warningReasons: asked.map((i) => reasons[i])});
-  }
-  return write(method, path, sent, once).catch((error) => {
+  };
+  return reviewedWrite(method, path, sent, {...once, review}).catch((error) => {
     throw isContradiction(error) ? new Objection('nesting', `${error.problem.summary}.`) : error;
   });
 }
@@ -380,8 +410,9 @@ class Inputs {
  * result is shown. `confirm` throws if the preview of the current values has become outdated.
  * @param {() => Promise<Node | null> | Node | null} draw
  * @param {Inputs} inputs
+ * @param {() => void} drawn
  */
-function livePreview(draw, inputs) {
+function livePreview(draw, inputs, drawn) {
   const element = make('div', {class: 'outlook'});
   let runs = 0;
   let shownRun = 0;
@@ -401,7 +432,9 @@ function livePreview(draw, inputs) {
         `Fill in "${refused.field.label}" to see a preview.` :
         `No preview: ${errorText(error, inputs.controls)}`);
     }
-    if (run === runs) fill(element, node);
+    if (run !== runs) return;
+    fill(element, node);
+    drawn();
   };
   const confirm = async () => {
     if (shownRun !== runs) return;
@@ -462,14 +495,15 @@ export function form({button, fields, version, current, said, links, back, act, 
   const inputs = new Inputs(fields, version, message);
   let derived = Promise.resolve();
   const outlook = preview &&
-    livePreview(() => derived.then(() => preview(inputs.changes())), inputs);
+    livePreview(() => derived.then(() => preview(inputs.changes())), inputs, () => refresh());
   const problem = make('div', {class: 'problem', role: 'alert'});
   const paused = make('p', {class: 'paused small', role: 'status'});
   const submit = make('button', {class: `do first${isDanger ? ' danger' : ''}`});
 
   const refresh = () => {
     const reason = writes ? readOnlyReason() : '';
-    Object.assign(submit, {disabled: isBusy || reason !== '' || isReady?.() === false,
+    const isRefused = !isRepeat && Boolean(outlook?.element.querySelector('.refusal'));
+    Object.assign(submit, {disabled: isBusy || reason !== '' || isRefused || isReady?.() === false,
       title: reason});
     fill(submit, reason ? icon('lock') : null,
         `${button} ${object?.(inputs.values()) ?? ''}`.trim());
@@ -593,7 +627,9 @@ export function form({button, fields, version, current, said, links, back, act, 
   const send = async () => {
     await derived;
     const values = inputs.changes();
-    if (version && Object.keys(values).length === 0) return finish(null);
+    if (version && Object.keys(values).length === 0)
+      return message?.get() ? void fill(problem, 'Nothing was saved, because no value has ' +
+        'changed. The history keeps a message only with a change.') : finish(null);
     let times = 1;
     /** @type {import('../core/api.js').Answer | undefined} */
     let answer;
@@ -632,6 +668,7 @@ export function form({button, fields, version, current, said, links, back, act, 
       // The server has refused the request, so the next attempt needs a new idempotency key.
       if (isKnown) key = newKey();
       if (isKnown) await deriveValues();
+      if (error.reason === 'PRECONDITION_FAILED') await outlook?.update();
       isRepeat = !isKnown && (isRepeat || (error instanceof Unconfirmed && error.hasKey));
       if (error.status !== 412 || !current) showError(error);
       else

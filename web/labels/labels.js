@@ -4,8 +4,9 @@ import {counted, make} from '../core/elements.js';
 import {go} from '../core/place.js';
 import {actionButton} from '../core/widgets.js';
 
-const [{Objection, ask}, {bodyOf, invalid, labelKinds, metadataField, more, patchOf, textField},
-  {readAll}, {deletion, editCheck}] = await Promise.all([screenOf('forms/dialogs'),
+const [{Objection, ask, reviewedWrite},
+  {bodyOf, invalid, labelKinds, metadataField, more, patchOf, textField},
+  {readAll}, {confirmChange, editCheck}] = await Promise.all([screenOf('forms/dialogs'),
   screenOf('forms/fields'), screenOf('core/cards'), screenOf('forms/changed')]);
 
 /** @typedef {Api.Label['kind']} Kind */
@@ -119,7 +120,7 @@ export async function editLabel(label) {
   return ask(`Edit ${nounOf(kind)} ${label.name}`, 'Save', fields, async (values, once) => {
     if (other && once.accepted.has('exists')) return merge(other, once);
     try {
-      return (await write('PATCH', `labels/${id}`, patchOf(values, version.data, fields),
+      return (await reviewedWrite('PATCH', `labels/${id}`, patchOf(values, version.data, fields),
         once)).data;
     } catch (error) {
       if (!(error instanceof Refusal) || error.reason !== 'LABEL_EXISTS' ||
@@ -140,8 +141,8 @@ export async function editLabel(label) {
 /** @param {Api.Label} label */
 export function deleteLabel(label) {
   const {id, kind, name, use_count: uses} = label;
-  return ask(`Delete ${nounOf(kind)} ${name}`, 'Delete', [], deletion(`labels/${id}`, label),
-      {said: () => `Deleted ${name}.`, isDanger: true, isReady: () => !uses,
+  return confirmChange(`Delete ${nounOf(kind)} ${name}`, 'Delete', `labels/${id}`, label,
+      {said: () => `Deleted ${name}.`, isReady: () => !uses,
         text: uses ? `This ${nounOf(kind)} is used by ${counted(uses, 'object')}. Change them ` +
           `first, or merge it into another ${nounOf(kind)}.` :
             `No object uses this ${nounOf(kind)}.`});

@@ -110,7 +110,8 @@ export async function grantsCard(kind, name, blocks, hasAll) {
           'No group has a grant here. The role of a token also applies without a grant.') :
         make('div', {role: 'list'}, ...grants.map((grant) =>
           make('div', {class: 'item grant', role: 'listitem'},
-              make('span', {}, groupOf(grant), quiet(` · ${grant.role}`)),
+              make('span', {}, groupOf(grant), quiet(` · ${grant.role}`),
+                  vrfs.length > 1 && quiet(` · VRFs: ${vrfNames(vrfs)(grant)}`)),
               make('span', {class: 'push'}, scopeOf(grant, vrfNames(vrfs)))))),
       (isCut || !hasAll) && found.length < possible.length &&
         make('div', {class: 'card-foot quiet'}, `This ${kind} has too many networks to examine ` +

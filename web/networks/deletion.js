@@ -1,12 +1,12 @@
 // The dialog that deletes a network. It lists the hosts, and releases exactly those in the same
 // transaction, so the server refuses the deletion if another host has appeared.
 import {parseAddress} from '../core/addresses.js';
-import {Refusal, read, readNext, screenOf, write} from '../core/api.js';
+import {Refusal, read, readNext, screenOf} from '../core/api.js';
 import {counted, fill, hostName, make, networkName, unbroken} from '../core/elements.js';
 
-const [{ask}, {changeNotice, editText, titleOf}, {invalid}, {previewTable}] = await Promise.all([
-  screenOf('forms/dialogs'), screenOf('forms/changed'), screenOf('forms/fields'),
-  screenOf('table/bulk')]);
+const [{ask, reviewedWrite, triedPreview}, {changeNotice, editText, titleOf}, {invalid},
+  {previewTable}] = await Promise.all([screenOf('forms/dialogs'), screenOf('forms/changed'),
+  screenOf('forms/fields'), screenOf('table/bulk')]);
 
 const hostsMax = 9999; // A transaction has at most 10,000 operations.
 const pageSize = 2500;
@@ -74,21 +74,19 @@ function description({network, hosts, reservations}) {
 }
 
 /**
- * Returns the function that sends the deletion. A retry must send the same request.
  * @param {Contents} contents @param {boolean} isKept
- * @returns {(once: import('../forms/dialogs.js').Once) => Promise<unknown>}
+ * @returns {import('../forms/dialogs.js').Request}
  */
 function deletionOf({network: {id, revision}, hosts}, isKept) {
   if (isKept || hosts.length === 0)
-    return (once) => write('DELETE', `networks/${id}${isKept ? '?allocations=to_parent' : ''}`,
-        undefined, {...once, etag: `"${revision}"`});
+    return ['DELETE', `networks/${id}${isKept ? '?allocations=to_parent' : ''}`];
   if (hosts.length > hostsMax)
-    throw invalid('Nothing was deleted, because one write cannot release so many hosts. Release ' +
+    throw invalid('One write cannot release so many hosts. Release ' +
       'them first, for example with "ipam network release".');
   const operations = [
     ...hosts.map((one) => ({op: 'allocation.release', id: one.id, if_revision: one.revision})),
     {op: 'network.delete', id, if_revision: revision}];
-  return (once) => write('POST', 'transactions', {operations}, once);
+  return ['POST', 'transactions', {operations}];
 }
 
 /** @param {Api.Network} network */
@@ -106,20 +104,23 @@ export async function deleteNetwork({id}) {
     if (changes.length > 0) throw changeNotice(changes);
     return shown;
   };
-  /** @type {ReturnType<typeof deletionOf>} */
-  let send;
+  /** A retry must send the same request. @type {ReturnType<typeof deletionOf>} */
+  let request;
+  const preview = await triedPreview(({keep}) => deletionOf(shown, Boolean(keep)));
   const canKeep = parent && shown.hosts.length + shown.reservations.length > 0;
   return ask(`Delete ${cidr}`, 'Delete',
       canKeep ? [{name: 'keep', label: 'Move its addresses to the parent network',
         type: 'checkbox'}] : [], async ({keep}, once) => {
         const isKept = Boolean(keep);
-        if (!once.isRepeat || !send) send = deletionOf(await check(isKept), isKept);
-        return send(once).catch(async (error) => {
+        if (!once.isRepeat || !request) request = deletionOf(await check(isKept), isKept);
+        const [method, path, body] = request;
+        const etag = body ? undefined : `"${shown.network.revision}"`;
+        return reviewedWrite(method, path, body, {...once, etag}).catch(async (error) => {
           if (error instanceof Refusal && [409, 412].includes(error.status)) await check(isKept);
           if (error.status === 412)
             error.message = 'Nothing was deleted, because a lease was just renewed. Try again.';
           throw error;
         });
-      }, {said: () => `Deleted ${cidr}.`, isDanger: true, text,
+      }, {said: () => `Deleted ${cidr}.`, isDanger: true, text, preview,
         object: ({keep}) => (shown.hosts.length > 0 && !keep ? 'and release its addresses' : '')});
 }

@@ -6,6 +6,10 @@ import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf, subnetUni
 import {networkName} from '../core/elements.js';
 
 const partsMax = 64; // A network is split into at most this many parts.
+const linkHostsMax = 2; // A link between two routers has no gateway.
+// A count, if there is one, and then a prefix length or a number of hosts.
+const neededSize =
+  /(?:\b(\d+)\s*[x×*]\s*|^\s*(\d+)\s*(?=\/))?(?:\/(\d+)|(\d+)\s*(?:hosts?|addresses|ips?)\b)/i;
 // The most subnets that one request can add, because more rows would not be readable.
 const neededMax = 256;
 const nibble = 4; // IPv6 plans use prefix lengths that end at a hexadecimal digit.
@@ -172,17 +176,19 @@ export function barsOf(whole, rows) {
  */
 export function needsOf(text, whole) {
   const bits = whole.family === 4 ? 32 : 128;
-  const needs = text.split(/[,;\n]/).filter((part) => part.trim()).map((part) => {
-    const blocks = /^\s*(?:(\d+)\s*[x×*]?\s*)?\/(\d+)\s*(.*)$/i.exec(part);
-    if (blocks)
-      return {count: Number(blocks[1] ?? 1), length: Number(blocks[2]), note: blocks[3].trim()};
-    const hosts = /^\s*(\d+)\s*(?:hosts?|addresses|ips?)\s*(.*)$/i.exec(part);
-    if (!hosts)
+  const parts = text.replace(/(?<=\b\d{1,3}),(?=\d{3}\s*(hosts?|addresses|ips?)\b)/gi, '')
+      .split(/[,;\n]/).filter((part) => part.trim());
+  const needs = parts.map((part) => {
+    const size = neededSize.exec(part);
+    if (!size)
       throw new Error(`Cannot read "${part.trim()}". Use a form such as "3 x /26" or "50 hosts".`);
-    if (isPlannedIn64s(whole)) return {count: 1, length: 64, note: hosts[2].trim()};
-    const edges = whole.family === 4 ? 2 : 1;
-    return {count: 1, length: bits - Math.ceil(Math.log2(Number(hosts[1]) + edges)),
-      note: hosts[2].trim()};
+    const [found, times, bareTimes, length, hosts] = size;
+    // The network address, the broadcast address of IPv4 and a gateway need room too.
+    const others = (whole.family === 4 ? 2 : 1) + Number(Number(hosts) > linkHostsMax);
+    return {count: Number(times ?? bareTimes ?? 1),
+      length: length ? Number(length) : isPlannedIn64s(whole) ? 64 :
+        bits - Math.ceil(Math.log2(Number(hosts) + others)),
+      note: part.replace(found, ' ').replace(/\s+/g, ' ').replace(/^[ :]+|[ :]+$/g, '')};
   });
   if (needs.reduce((sum, {count}) => sum + count, 0) > neededMax)
     throw new Error(`The planner adds at most ${neededMax} subnets at once. ` +

@@ -5,7 +5,7 @@ import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{Objection, ask, isContradiction, nestingWrite}, {cidrList, resizePreview},
+const [{Objection, ask, isContradiction, nestingWrite, reviewedWrite}, {cidrList, resizePreview},
   {placementOf, staysInVlan, vlanField, vlanTitle, withVlan},
   {copyPreview, copyRequest, modelValues}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field'),
@@ -393,7 +393,7 @@ const vrfFields = [textField('name', 'Name', {required: true}),
 
 export const makeVrf = () =>
   ask('New VRF', 'Create', vrfFields,
-      async (values, once) => (await write('POST', 'vrfs', bodyOf(values), once)).data,
+      async (values, once) => (await reviewedWrite('POST', 'vrfs', bodyOf(values), once)).data,
       {vrf: '',
         text: 'A VRF is a separate address space. The same CIDR can exist in several VRFs.',
         said: (vrf) => `Created VRF ${vrf.name}.`});
@@ -403,14 +403,14 @@ export async function editVrf(name) {
   const version = await read(`vrfs/${encodeURIComponent(name)}`);
   const path = `vrfs/${version.data.id}`;
   return ask(`Edit VRF ${name}`, 'Save', vrfFields.slice(name === 'default' ? 1 : 0),
-      async (values, once) => (await write('PATCH', path, values, once)).data,
+      async (values, once) => (await reviewedWrite('PATCH', path, values, once)).data,
       {version, current: () => read(path), said: (vrf) => `Saved VRF ${vrf.name}.`});
 }
 
 /** @param {string} name */
 export async function deleteVrf(name) {
-  const [{data: vrf}, {deletion}] =
+  const [{data: vrf}, {confirmChange}] =
     await Promise.all([read(`vrfs/${encodeURIComponent(name)}`), screenOf('forms/changed')]);
-  return ask(`Delete VRF ${name}`, 'Delete', [], deletion(`vrfs/${vrf.id}`, vrf),
-      {text: 'Delete this empty VRF?', isDanger: true, said: () => `Deleted VRF ${name}.`});
+  return confirmChange(`Delete VRF ${name}`, 'Delete', `vrfs/${vrf.id}`, vrf,
+      {text: 'Delete this empty VRF?', said: () => `Deleted VRF ${name}.`});
 }

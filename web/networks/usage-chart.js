@@ -135,7 +135,8 @@ function chartCard(cidr, usage, shown) {
   });
   const save = async (/** @type {string} */ format) => (await screenOf('table/table-tools'))
       .saveRows(`usage.${format}`, ['network', 'supply', 'date', 'used', 'size'],
-          weeks.map(({date, used}) => [cidr, kind, date, used, size].map(String)));
+          weeks.map(({date, used}) => [cidr, kind, date, used, size].map(String)), '',
+          ['used', 'size']);
   return card(title, [exportButton(save, 'plain push')], value, chart);
 }
 

@@ -1,7 +1,7 @@
 // Handles the keyboard shortcuts, and files that are dropped on the window. A shortcut has no code
-// of its own. It runs the visible and enabled action of the focused object that names its key.
-import {canWrite, screenOf} from '../core/api.js';
-import {isActionPending, make, perform, runAction} from '../core/elements.js';
+// of its own. It runs the visible action of the focused object that names its key.
+import {canWrite, isPast, screenOf, whyDisabled} from '../core/api.js';
+import {isActionPending, make, perform, runAction, say} from '../core/elements.js';
 import {isVisible} from '../core/focus.js';
 import {actions} from './navigation.js';
 import {pane} from '../networks/network-page.js';
@@ -20,7 +20,7 @@ let focusSearch;
  * @type {Record<string, [string, (focused: Element) => Element | null]>}
  */
 const letters = {
-  a: ['Allocate the next free address', networkAround],
+  a: ['Allocate the open address, or the next free one', freeAddressOrNetwork],
   c: ['Add subnets to this network', networkAround],
   r: ['Reserve addresses', networkAround],
   e: ['Edit the object that has the focus', objectAt],
@@ -41,6 +41,11 @@ function networkAround(/** @type {Element} */ focused) {
   return otherRowAt(focused)?.object?.cidr ? null : pane.header;
 }
 
+function freeAddressOrNetwork(/** @type {Element} */ focused) {
+  return document.querySelector('.sheet:not([hidden]):has([aria-keyshortcuts=a])') ??
+    networkAround(focused);
+}
+
 /** Returns the open panel or the network's header, whichever belongs to the focused object. */
 function objectAt(/** @type {Element} */ focused) {
   const panel = document.querySelector('.sheet:not([hidden])');
@@ -53,22 +58,35 @@ function objectAt(/** @type {Element} */ focused) {
 }
 
 /**
- * Returns the action with this key, from a visible and enabled button or from the menu of one.
+ * Returns the action with this key, from a visible button or from the menu of one. A disabled
+ * action says why.
  * @param {Element | null} scope
  * @param {string} key
  * @returns {(() => unknown) | undefined}
  */
 function actionIn(scope, key) {
-  for (const button of scope?.querySelectorAll('button') ?? []) {
-    if (button.disabled || !isVisible(button)) continue;
-    if (button.ariaKeyShortcuts === key) return () => button.click();
-    for (const item of menus.get(button)?.() ?? [])
-      if (typeof item === 'object' && item?.key === key &&
-          (!item.needs || canWrite(item.needs, button)))
-        return () => runAction(button, item);
+  for (const button of [...scope?.querySelectorAll('button') ?? []].filter(isVisible)) {
+    if (button.ariaKeyShortcuts === key)
+      return () => (button.disabled ? sayWhyDisabled(button) : button.click());
+    for (const item of button.disabled ? [] : menus.get(button)?.() ?? []) {
+      if (typeof item !== 'object' || item?.key !== key || (item.needs && isPast())) continue;
+      const reason = item.needs && whyDisabled(item.needs, button);
+      return () => (reason ? say(reason) : runAction(button, item));
+    }
   }
   return undefined;
 }
+
+/** @param {Element | null | undefined} button */
+function sayWhyDisabled(button) {
+  const need = /** @type {import('../core/api.js').Need} */ (button?.getAttribute('data-writes'));
+  const reason = button && need && whyDisabled(need, button);
+  if (reason) say(reason);
+}
+
+// A disabled button gets no click, and a phone shows no tooltip.
+document.addEventListener('pointerup', ({clientX, clientY}) =>
+  sayWhyDisabled(document.elementFromPoint(clientX, clientY)?.closest('button:disabled')), true);
 
 /**
  * Returns the action that edits or removes a table's selection, or else the row under its cursor.

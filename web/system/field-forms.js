@@ -3,7 +3,7 @@ import {read, screenOf, write} from '../core/api.js';
 import {builtInKeys, definitions, fieldLabel} from '../core/custom-fields.js';
 import {make} from '../core/elements.js';
 
-const [{ask, warningLines}, {halves, invalid, more, readOptional, textField}, {deletion}] =
+const [{ask, warningLines}, {halves, invalid, more, readOptional, textField}, {confirmChange}] =
   await Promise.all(
       [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
 
@@ -153,8 +153,8 @@ export async function editField({id, key}) {
 }
 
 /** @param {Api.CustomField} field */
-export const deleteField = (field) => ask(`Delete field ${field.key}`, 'Delete', [],
-    deletion(`custom-fields/${field.id}`, field),
-    {said: () => `Deleted the field ${field.key}.`, isDanger: true,
+export const deleteField = (field) => confirmChange(`Delete field ${field.key}`, 'Delete',
+    `custom-fields/${field.id}`, field,
+    {said: () => `Deleted the field ${field.key}.`,
       text: builtInKeys.includes(field.key) ? `${fieldLabel(field)} will be optional again.` :
         'Objects keep their values as metadata, but new values will no longer be checked.'});

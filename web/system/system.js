@@ -32,7 +32,8 @@ function backupsCard(canBackUp) {
   const outage = readOnlyReason() &&
     'A backup needs a quorum, because this node may lack the latest changes.';
   const backup = actionButton({text: 'Download backup', icon: 'save', opens: 'file',
-    act: () => download('POST', 'cluster/backup', 'ipam-backup.db')});
+    act: () => download('POST', 'cluster/backup',
+        `ipam-backup-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}Z.db`)});
   backup.disabled = !canBackUp || outage !== '';
   if (!canBackUp) backup.title = 'This requires the role admin.';
   return card('Backups and exports', [],
@@ -44,7 +45,7 @@ function backupsCard(canBackUp) {
       save('Export CSV', 'csv', 'ipam.csv', plan), save('Export JSON', 'json', 'ipam.json', plan),
       save('Export hosts file', 'hosts', 'hosts', {at})),
       item('DHCP configuration', `It contains each network${ofVrf} that has the tag "dhcp".`,
-          save('Export for Kea', 'kea', 'ipam.json'),
+          save('Export for Kea', 'kea', 'ipam-kea.json'),
           save('Export for dnsmasq', 'dnsmasq', 'dnsmasq.hosts'),
           save('Export for dhcpd', 'dhcpd', 'ipam.conf')));
 }

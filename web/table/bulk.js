@@ -5,9 +5,9 @@ import {attributeName, metadataValue} from '../core/custom-fields.js';
 import {counted, fill, make} from '../core/elements.js';
 import {listedVrf, vrfsOf} from '../core/place.js';
 
-const [{ask, reviewedWrite}, {attributes, quarantinesOf}, {bulkInputs}, {bulkVlans}, {withVlan}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/address-forms'),
-    screenOf('forms/custom-inputs'), screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
+const [{ask, reviewedWrite, triedPreview}, {attributes, quarantinesOf}, {bulkInputs}, {bulkVlans},
+  {withVlan}] = await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/address-forms'),
+  screenOf('forms/custom-inputs'), screenOf('table/bulk-vlans'), screenOf('forms/vlan-field')]);
 const {bodyOf, halves, invalid, labelField, metadataField, more, patchOf, tagsField, tagsOf,
   textField} = await screenOf('forms/fields');
 const {Previewed, listedMax} = await screenOf('table/previewed');
@@ -29,8 +29,12 @@ const countOf = (type, {length}) => (type === 'allocation' ?
   `${length.toLocaleString('en')} ${length === 1 ? 'address' : 'addresses'}` :
   counted(length, type === 'vlan' ? 'VLAN' : type));
 
+/** A block is one row with several addresses. @param {InstanceType<typeof Previewed>} shown */
+const selectionText = ({type, objects}) => (objects.some((one) => one.end_ip) ?
+  counted(objects.length, 'allocation') : countOf(type, objects));
+
 /** @param {string} verb @param {InstanceType<typeof Previewed>} shown */
-const titleOf = (verb, shown) => () => `${verb} ${countOf(shown.type, shown.objects)}`;
+const titleOf = (verb, shown) => () => `${verb} ${selectionText(shown)}`;
 
 /** Returns the address and the name of an object. @param {Item} one */
 function cellsOf(one) {
@@ -229,10 +233,14 @@ export async function bulkRemove(type, rows, filter) {
       `The reservation ${title} was ${before.has(id) ? 'edited' : 'added'}.`));
   };
   const op = `${type}.${verb.toLowerCase()}`;
+  const preview = await triedPreview(() => ['POST', 'bulk', {op, ...shown.selection}],
+      ({reason}) => reason === 'NETWORK_HAS_ALLOCATIONS' &&
+        'Delete that network on its own page, which lists and releases its hosts.');
   return ask(titleOf(verb, shown), verb, [], async (_, once) => {
     if (!once.isRepeat) await checkReservations();
-    return (await shown.confirm({...once, redraw: draw},
-        (objects) => write('POST', 'bulk', {op, ...objects}, once))).data;
-  }, {text, vrf: vrfsOf(rows), isDanger: true, isReady: () => shown.objects.length > 0,
-    said: () => `${verb}d ${countOf(type, shown.objects)}.`});
+    const redraw = () => [draw(), once.redraw()];
+    return (await shown.confirm({...once, redraw},
+        (objects) => reviewedWrite('POST', 'bulk', {op, ...objects}, once))).data;
+  }, {text, preview, vrf: vrfsOf(rows), isDanger: true, isReady: () => shown.objects.length > 0,
+    said: () => `${verb}d ${selectionText(shown)}.`});
 }

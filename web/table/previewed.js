@@ -17,12 +17,16 @@ export const listedMax = 500;
 const pathOf = (type, {id, network_id: network}) =>
   (type === 'reservation' ? `networks/${network}/reservations/${id}` : `${type}s/${id}`);
 
+/** Writes `KEY=` as `KEY=""`, because a bulk change refuses a term without a value. */
+const withEmptyValues = (/** @type {string} */ filter) =>
+  filter.replace(/(?:[^\s"]|"[^"]*")+/g, (term) => (/^[^=~]+=$/.test(term) ? `${term}""` : term));
+
 export class Previewed {
   /** @param {Type} type @param {Item[]} rows @param {string} filter that the rows have matched */
   constructor(type, rows, filter) {
     this.type = type;
     this.rows = this.objects = rows;
-    this.where = filter && type !== 'vlan' ? {filter} : undefined;
+    this.where = filter && type !== 'vlan' ? {filter: withEmptyValues(filter)} : undefined;
     /** The `updated_at` of each object by its ID. @type {Record<string, string>} */
     this.times = {};
   }
@@ -34,10 +38,9 @@ export class Previewed {
   static async of(type, rows, filter = '') {
     const previewed = new Previewed(type, rows, filter);
     await previewed.refresh().catch((error) => {
-      // Lists accept some terms that a bulk change does not, such as those without a value.
-      if (error.status !== 400 || !previewed.where) throw error;
-      previewed.where = undefined;
-      return previewed.refresh();
+      if (error instanceof Refusal && error.status === 400 && !/^nothing/.test(error.message))
+        error.message = `Nothing was changed: ${error.message}`;
+      throw error;
     });
     if (previewed.objects.length > 0) return previewed;
     say(previewed.note()?.textContent);
@@ -79,6 +82,11 @@ export class Previewed {
     return changes.length > 0 ? make('p', {class: 'warn'}, summaryOf(changes)) : null;
   }
 
+  /** The fields of a request that select the objects. */
+  get selection() {
+    return {where: this.where, previewed: this.times};
+  }
+
   /**
    * Performs the write. If it is refused as outdated, the dialog shows the current state.
    * @template Result
@@ -88,7 +96,7 @@ export class Previewed {
   async confirm(once, send) {
     const {objects, times} = this;
     try {
-      return await send({where: this.where, previewed: times});
+      return await send(this.selection);
     } catch (error) {
       if (!(error instanceof Refusal) || error.status !== 412) throw error;
       await this.refresh();

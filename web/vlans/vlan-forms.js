@@ -1,9 +1,10 @@
 // The forms that create one VLAN or a range of VLANs, and that edit or delete a VLAN.
-import {read, screenOf, write} from '../core/api.js';
+import {read, screenOf} from '../core/api.js';
 import {counted, make} from '../core/elements.js';
 
-const [{ask}, {bodyOf, halves, invalid, labelField, more, patchOf, readOptional, tagsField,
-  textField, withMetadata}, {placementOf, vlanTitle}, {deletion}] = await Promise.all(
+const [{ask, reviewedWrite},
+  {bodyOf, halves, invalid, labelField, more, patchOf, readOptional, tagsField,
+  textField, withMetadata}, {placementOf, vlanTitle}, {confirmChange}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/vlan-field'),
       screenOf('forms/changed')]);
 
@@ -106,7 +107,7 @@ async function create(values, once) {
   const withVid = (/** @type {number} */ vid) => ({...body, vid, name: nameFor(values, vid)});
   const {group, ranges, free} = await readGroup(values);
   if (vids.length > 1) {
-    await write('POST', 'transactions',
+    await reviewedWrite('POST', 'transactions',
         {operations: vids.map((vid) => ({op: 'vlan.create', ...withVid(vid)}))}, once);
     return {count: vids.length, group};
   }
@@ -115,8 +116,9 @@ async function create(values, once) {
   if (!values.vid && values.name.includes('{vid}'))
     throw invalid(`Enter the VID, such as ${next}, to use {vid} in the name.`);
   // The server chooses the next VID, so two users who save at the same time get different ones.
-  const {data: vlan} = await write('POST', 'vlans', values.vid ? withVid(vids[0]) : {...body,
-    vid_ranges: proposable(ranges).map(({first, last}) => `${first}-${last}`).join(',')}, once);
+  const allowed = proposable(ranges).map(({first, last}) => `${first}-${last}`).join(',');
+  const {data: vlan} = await reviewedWrite('POST', 'vlans',
+      values.vid ? withVid(vids[0]) : {...body, vid_ranges: allowed}, once);
   return {count: 1, group, vlan};
 }
 
@@ -134,14 +136,14 @@ export async function editVlan(id) {
   const version = await read(`vlans/${id}`);
   const fields = fieldsOf(version.data);
   return ask(`Edit ${titleOf(version.data)}`, 'Save', fields, async (values, once) =>
-    (await write('PATCH', `vlans/${id}`, patchOf(values, version.data, fields), once)).data,
+    (await reviewedWrite('PATCH', `vlans/${id}`, patchOf(values, version.data, fields), once)).data,
   {version, current: () => read(`vlans/${id}`), said: (vlan) => `Saved ${titleOf(vlan)}.`,
     subtitle: 'If you change the VID or the group, the networks of this VLAN are updated too.'});
 }
 
 /** @param {Api.Vlan} vlan */
-export const deleteVlan = (vlan) => ask(`Delete ${titleOf(vlan)}`, 'Delete', [],
-    deletion(`vlans/${vlan.id}`, vlan),
-    {said: () => `Deleted ${titleOf(vlan)}.`, isDanger: true, isReady: () => !vlan.network_count,
+export const deleteVlan = (vlan) => confirmChange(`Delete ${titleOf(vlan)}`, 'Delete',
+    `vlans/${vlan.id}`, vlan,
+    {said: () => `Deleted ${titleOf(vlan)}.`, isReady: () => !vlan.network_count,
       text: vlan.network_count ? `This VLAN has ${counted(vlan.network_count, 'network')}. ` +
         'Remove the VLAN from its networks first.' : 'Its VID will become free.'});

@@ -549,7 +549,8 @@ const FieldText parameters[] = {
      "revision", R"("2024-01-15T10:30:00Z")"},
     {"sort", R"({"type":"string"})",
      "The sort order. Use id for oldest first, -id for newest first, or ip to sort the active "
-     "allocations of one network by address", R"("-id")"},
+     "allocations of one network by address. Allocations can also be sorted by one column",
+     R"("-id")"},
     {"status",
      R"({"type":"string","enum":["allocated","released","expired",)"
      R"("active","container","reserved","deprecated"]})",

@@ -648,6 +648,9 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
       if (!change.filter.is_empty()) co_await type.check_ids(steps, change);
     } else {
       co_await scan_for_bulk(steps, change, type);
+    }
+    // A client that selects rows of a filtered list checks them with such a listing first.
+    if (!change.has_ids || (change.only_lists && !change.filter.is_empty())) {
       change.review.has_matches = !change.ids.empty();
       change.warnings = co_await filter_warnings(steps, change.review);
     }
