@@ -254,7 +254,8 @@ def dhcp_pools_say_how_long_leaving_addresses_are_protected(env):
     for arguments in ([*edit, '--end', '10.77.0.100'], [*edit, '--remove-tag', 'dhcp'],
                       [*edit, '--tags', ''], ['import', 'untagged.json', '--on-conflict', 'update'],
                       ['reservation', 'delete', '--where', 'tag=dhcp', '--yes']):
-        complains(env.ipam(*arguments), 0, '10.77.0.101 leaves a DHCP pool')
+        verb = 'leaves' if '--end' in arguments else 'leave'
+        complains(env.ipam(*arguments), 0, f'10.77.0.101 {verb} a DHCP pool')
         check_equal(env.ipam('undo', latest()).stderr, '', f'warnings of the undo of {arguments}')
     check_equal(env.ipam('reservation', 'edit', NETWORK, 'res-2', '--end', '10.77.0.120').stderr,
                 '', 'warnings of a larger pool')

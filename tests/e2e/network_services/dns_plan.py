@@ -29,7 +29,11 @@ class Plan:
 
     def name(self, hosts, *options):
         """Allocates or renames all hosts in one write."""
-        rows = ''.join(f'{ip},{host}\n' for ip, host in hosts.items())
+        # A row may take the hostname of another host only if the file lists that host too.
+        names = set(hosts.values())
+        listed = {**hosts, **{ip: host for ip, host in self.hosts.items()
+                              if host in names and ip not in hosts}}
+        rows = ''.join(f'{ip},{host}\n' for ip, host in listed.items())
         path = write_private_file(self.env.path('hosts.csv'), 'ip,hostname\n' + rows)
         self.run('import', path, '--on-conflict', 'update', *options)
         self.hosts.update(hosts)
