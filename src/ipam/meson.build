@@ -20,6 +20,7 @@ ipam_sources = files(
   'rules/access/allocator_limits.cpp', 'rules/access/covered_networks.cpp',
   'rules/access/footprint.cpp', 'rules/access/grant_check.cpp', 'rules/access/grant_decisions.cpp',
   'rules/access/person_decisions.cpp', 'rules/access/vlan_access.cpp',
+  'rules/access/vlan_owner.cpp',
   'rules/addresses/freeing.cpp', 'rules/addresses/moved_observations.cpp',
   'rules/addresses/earlier_moves.cpp', 'rules/addresses/host_moves.cpp',
   'rules/addresses/gateways.cpp', 'rules/addresses/pool_warnings.cpp',
@@ -64,6 +65,8 @@ ipam_lib = [static_library('ipam_core', ipam_sources, dependencies: [busy, base]
 # This library is separate so that the simulator can replace it without compiling the others again.
 ipam_machine_sources = files(
   'keys/key_store.cpp', 'rules/upkeep/clock_decisions.cpp', 'rules/limits.cpp', 'state_machine.cpp',
+  'grant_warnings.cpp',
+  'subnet_warnings.cpp',
   'write_warnings.cpp')
 ipam = declare_dependency(dependencies: [base, absl_btree], link_with: [ipam_lib,
   static_library('ipam_machine', ipam_machine_sources, dependencies: [busy, base])])

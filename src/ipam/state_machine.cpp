@@ -98,7 +98,7 @@ Outcome decided(Decision& decision, const Command& command) {
 std::optional<Error> Decision::check_access(const CommandBody& body) {
   if (traits_of(body).permission == Permission::own_tokens) return std::nullopt;
   if (permissions != nullptr && !permissions->can_read()) return no_permissions(actor);
-  if (auto error = check_scope(plan, vrfs, body, version)) return error;
+  if (auto error = check_scope(plan, vrfs, body, version, permissions)) return error;
   return permissions != nullptr ? check_grants(*this, body) : std::nullopt;
 }
 

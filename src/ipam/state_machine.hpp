@@ -103,6 +103,8 @@ class StateMachine {
                                   std::size_t limit) const;
   // The largest of them that is all in [first, last]. REQUIRES: the network exists.
   std::optional<Prefix> largest_free_block(NetworkId id, U128 first, U128 last) const;
+  // Returns whether automatic allocation could take every usable address in the range.
+  bool is_all_free(NetworkId id, U128 first, U128 last) const;
   // Those that contain the prefix, itself included, the widest first.
   void for_each_network_containing(VrfId vrf, const Prefix& prefix,
                                    const std::function<void(const Network&)>& visit) const;

@@ -177,6 +177,15 @@ std::optional<Prefix> StateMachine::largest_free_block(NetworkId id, U128 first,
   return ipam::largest_free_block(plan, network, plan.allocatable(network), first, last);
 }
 
+bool StateMachine::is_all_free(NetworkId id, U128 first, U128 last) const {
+  const AddressPlan& plan = implementation_->plan;
+  const NetworkState& network = *plan.network(id);
+  const auto run = plan.allocatable(network).longest_run(first, last);
+  return run && run->first <= std::max(first, network.usable.first.value) &&
+         run->last >= std::min(last, network.usable.last.value) &&
+         !network.first_allocation_in(first, last);
+}
+
 void StateMachine::for_each_network_containing(
     VrfId vrf, const Prefix& prefix, const std::function<void(const Network&)>& visit) const {
   const VrfState* in = implementation_->plan.vrf(vrf);

@@ -10,12 +10,15 @@
 #include <set>
 #include <tuple>
 
+#include "ipam/grant_warnings.hpp"
 #include "ipam/index/access/permissions.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/release_warnings.hpp"
 #include "ipam/rules/addresses/vacated_texts.hpp"
+#include "ipam/subnet_warnings.hpp"
 
 namespace ipam {
 
@@ -27,6 +30,7 @@ struct BeforeWrite {
     VlanId vlan = {};
     std::string vlan_name = {};
     bool is_vlan_implicit = true;
+    bool may_change_vlan = false;
     bool states_vlan = false;  // The request says which VLAN the network gets.
   };
   // A host that may pass to another network.
@@ -46,6 +50,7 @@ struct BeforeWrite {
   Counters counters = {};   // Objects with these or higher ids are new.
   bool is_limited = false;  // The caller cannot read all VRFs.
   bool is_bulk = false;
+  bool checks_only_vlans = false;   // The write makes no other mistake.
   bool is_nesting_decided = false;  // The decision's warning then replaces check_enclosure().
   std::map<AllocationId, MacNumber> edited_hosts = {};
   std::set<std::tuple<NetworkId, Address, MacNumber, std::string>> released_hosts = {};
@@ -58,6 +63,7 @@ struct BeforeWrite {
   std::vector<PassingHost> passing_hosts = {};
   std::map<NetworkId, Metadata> left_networks = {};  // It has the `from` of each passing host.
   std::vector<PoolClients> pool_clients = {};
+  std::vector<std::pair<Prefix, Reservation>> covered_reservations = {};  // by new subnets
   std::size_t observations_read = 0;
 };
 
@@ -73,6 +79,8 @@ constexpr std::string_view left_vlan_reason = "LEAVES_VLAN";
 constexpr std::string_view lost_label_reason = "LOSES_LABEL";
 constexpr std::string_view pool_clients_reason = "POOL_HAS_CLIENTS";
 constexpr std::string_view unusable_gateway_reason = "GATEWAY_NOT_USABLE";
+constexpr std::string_view shared_vlan_reason = "SHARED_VLAN";
+constexpr std::string_view covered_reservation_reason = "COVERS_RESERVATION";
 
 constexpr std::array host_label_keys = {site_key, tenant_key};
 
@@ -97,7 +105,13 @@ bool may_cause_warning(const Body& body) {
   if constexpr (std::is_same_v<Body, UpdateAllocation>) return body.metadata.has_value();
   return std::is_same_v<Body, CreateReservation> || std::is_same_v<Body, UpdateReservation> ||
          std::is_same_v<Body, CreateNetwork> || std::is_same_v<Body, UpdateNetwork> ||
-         std::is_same_v<Body, DeleteNetwork> || std::is_same_v<Body, Transaction>;
+         std::is_same_v<Body, DeleteNetwork> || std::is_same_v<Body, Transaction> ||
+         std::is_same_v<Body, CreateGrant>;
+}
+
+bool fills_vlans(const CommandBody& body) {
+  if (const auto* const label = std::get_if<UpdateLabel>(&body)) return label->into != LabelId();
+  return std::holds_alternative<SplitNetwork>(body) || std::holds_alternative<CarveNetworks>(body);
 }
 
 std::string_view label_in(const Metadata& metadata, std::string_view key) {
@@ -145,7 +159,11 @@ struct OperationNotes {
   void operator()(const UpdateReservation&) const { note_reservation(); }
   void operator()(const DeleteReservation&) const { note_reservation(); }
   void operator()(const CreateNetwork& command) const {
-    if (const Vrf* const vrf = state.vrf(command.vrf)) note_hosts_in(vrf->id, command.prefix);
+    const Vrf* const vrf = state.vrf(command.vrf);
+    if (vrf == nullptr) return;
+    note_hosts_in(vrf->id, command.prefix);
+    for (Reservation& range : reservations_under(state, vrf->id, command.prefix))
+      before.covered_reservations.emplace_back(command.prefix, std::move(range));
   }
   void operator()(const DeleteNetwork& command) const {
     const Network* const network = state.network(NetworkId(target));
@@ -162,6 +180,7 @@ struct OperationNotes {
     noted.prefix = network->prefix;
     noted.gateway = network->gateway();
     if (!edit.metadata && !edit.vlan) return;
+    noted.may_change_vlan = true;
     noted.place = vlan_place_of(metadata_of(*network));
     noted.states_vlan = noted.states_vlan || states_vlan(edit, *network);
     const Vlan* const vlan = state.catalog().vlan_of(*network);
@@ -201,7 +220,8 @@ struct OperationNotes {
       BeforeWrite::PoolClients clients{pool.id, network.prefix};
       state.visit_observations(network.vrf, pool.first, [&](const Observation& seen) {
         if (pool.last < seen.address) return false;
-        if (is_recent(seen.last_seen, today) && seen.released_on == 0) ++clients.count;
+        if (is_recent(seen.last_seen, today) && (seen.released_on == 0 || is_leaving(seen)))
+          ++clients.count;
         return ++before.observations_read < warning_records_max;
       });
       if (clients.count > 0) before.pool_clients.push_back(clients);
@@ -295,7 +315,10 @@ class WriteReview {
     }
   }
 
-  void judge(const std::vector<Change>& changes) {
+  // `merged` is the label that remains after a merge, or nullptr.
+  void judge(const std::vector<Change>& changes, const Label* merged) {
+    check_shared_vlans(changes, merged);
+    if (before_.checks_only_vlans) return;
     std::set<AllocationId> hosts;
     std::set<ReservationId> ranges;
     std::set<NetworkId> new_networks;
@@ -327,6 +350,7 @@ class WriteReview {
     warn_of_vlan_moves();
     warn_of_lost_labels();
     warn_of_pool_clients();
+    warn_of_covered_reservations();
   }
 
   // More than a few warnings with one reason become one that lists the other subjects.
@@ -410,6 +434,53 @@ class WriteReview {
       warn(pool_clients_reason, to_string(network),
            fmt::format("{} {} recently seen in the DHCP pools of {}, which end with that network.",
                        count, count == 1 ? "client was" : "clients were", to_string(network)));
+  }
+
+  void warn_of_covered_reservations() {
+    for (const auto& [prefix, range] : before_.covered_reservations)
+      if (state_.reservation(range.id) != nullptr)
+        warn(covered_reservation_reason, range_in_warning(range),
+             fmt::format("{} covers the reservation {}{}, whose addresses stay reserved.",
+                         to_string(prefix), range_in_warning(range),
+                         range.reason.empty() ? "" : fmt::format(" ({:.60})", range.reason)));
+  }
+
+  std::optional<VlanPlace> earlier_place_of(NetworkId id) const {
+    const auto edited = before_.networks.find(id);
+    return edited != before_.networks.end() ? edited->second.place : std::nullopt;
+  }
+
+  // Two subnets of one family in a VLAN are allowed, but usually come from a mistyped VID.
+  void check_shared_vlans(const std::vector<Change>& changes, const Label* merged) {
+    std::map<NetworkId, VlanPlace> joined;
+    for (const Change& change : changes) {
+      const auto* const put = std::get_if<NetworkPut>(&change);
+      const Network* const network = put != nullptr ? state_.network(put->network.id) : nullptr;
+      const auto place = network != nullptr ? vlan_place_of(metadata_of(*network)) : std::nullopt;
+      if (!place) continue;
+      const auto edited = before_.networks.find(network->id);
+      if (is_new(network->id) || (merged != nullptr && merged->name == place->group) ||
+          (edited != before_.networks.end() && edited->second.may_change_vlan &&
+           edited->second.place != place))
+        joined.emplace(network->id, *place);
+    }
+    std::set<std::pair<VlanPlace, Family>> reported;
+    const auto is_older = [&](const Network& other) { return !joined.contains(other.id); };
+    for (const auto& [id, place] : joined) {
+      const Network& network = *state_.network(id);
+      const Network* other = neighbor_in_vlan(state_, network, is_older);
+      const bool has_older = other != nullptr;
+      const auto was_apart = [&, earlier = earlier_place_of(id)](const Network& one) {
+        return !earlier || earlier_place_of(one.id) != earlier;
+      };
+      if (!has_older && merged == nullptr) other = neighbor_in_vlan(state_, network, was_apart);
+      if (other == nullptr || !reported.emplace(place, network.prefix.base.family).second) continue;
+      const std::string own = to_string(network.prefix), rival = to_string(other->prefix);
+      warn(shared_vlan_reason, to_string(place),
+           has_older ? fmt::format("{} already has the network {}, and {} shares that VLAN.",
+                                   to_string(place), rival, own)
+                     : fmt::format("{} and {} share {}.", own, rival, to_string(place)));
+    }
   }
 
   void check_new_gateway(const Network& network) {
@@ -686,9 +757,11 @@ class WriteReview {
 std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
                                                      const Command& command,
                                                      CommandVersion version) {
-  if (!std::visit([](const auto& body) { return may_cause_warning(body); }, command.body))
-    return nullptr;
+  const bool is_reviewed =
+      std::visit([](const auto& body) { return may_cause_warning(body); }, command.body);
+  if (!is_reviewed && !fills_vlans(command.body)) return nullptr;
   const auto before = std::make_shared<BeforeWrite>();
+  before->checks_only_vlans = !is_reviewed;
   before->counters = state.counters();
   before->is_nesting_decided = rules_of(version).nesting_is_decided;
   if (const auto* const transaction = std::get_if<Transaction>(&command.body))
@@ -704,8 +777,10 @@ std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
 void add_write_warnings(const BeforeWrite& before, const StateMachine& state,
                         const Outcome& outcome, const std::vector<Change>& changes,
                         std::vector<Warning>& warnings) {
+  if (const auto* const grant = std::get_if<Grant>(&outcome))
+    return add_grant_warnings(state, *grant, warnings);
   WriteReview review(before, state, outcome);
-  review.judge(changes);
+  review.judge(changes, std::get_if<Label>(&outcome));
   review.add_to(warnings);
 }
 

@@ -49,7 +49,8 @@ api::SessionRules session_rules(const ServerOptions& options) {
           .session_seconds = options.session_seconds,
           .personal_token_seconds = options.personal_token_seconds,
           .issuer = has_directory ? options.ldap.issuer() : options.oidc.issuer,
-          .password_url = has_directory ? options.oidc.redirect_uri : ""};
+          .public_url = options.oidc.redirect_uri,
+          .has_passwords = has_directory};
 }
 
 InstanceOptions instance_options(const ServerOptions& options) {

@@ -85,7 +85,7 @@ async function checkFree(page) {
   await pane(page).getByRole('columnheader', {name: 'Free'}).waitFor();
   const networks = await readExport(page);
   const shown = await pane(page).locator('.object .number').allTextContents();
-  checkEqual(shown.map((text) => text.replace(/,| address(es)?$/g, ''))
+  checkEqual(shown.map((text) => text.replace(/,| (address(es)?|\/64s?)$/g, ''))
       .filter((_, i) => isSmall(networks[i])), networks.filter(isSmall).map(({free}) => free));
 }
 

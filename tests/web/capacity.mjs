@@ -76,8 +76,8 @@ await flow('a list shows the capacity, and sorts by usage and by the time left',
   }
   const [names, first] = String(await exported(pane(page), 'CSV file')).trim().split('\r\n');
   check(names.startsWith('cidr,description,site,vlan,tenant,used,free,') && names.endsWith(
-      ',capacity_state,capacity_supply,capacity_used,capacity_size,full_in'), names);
-  check(/,100 of 100 DHCP addresses,0,.*,full,dhcp,100,100,[\d-]{10}$/.test(first), first);
+      ',capacity_state,capacity_supply,capacity_used,capacity_size,full_in,capacity_unit'), names);
+  check(/,100 of 100 DHCP addresses,0,.*,full,dhcp,100,100,[\d-]{10},addresses$/.test(first), first);
 }, at('networks?networks.filter=/24'));
 
 await flow('the preview of leases names the command that measures a pool', async (page) => {
@@ -106,7 +106,7 @@ await flow('the chart shows each week, exports them, and follows changes', async
   await showsWeek(weeks[1]);
   await checkAccessible(page, 'main');
   checkEqual(String(await exported(region(page, name), 'CSV file')).trim().split('\r\n').slice(1),
-      weeks.map((week) => `${growing},static,${week.date},${week.used},254`));
+      weeks.map((week) => `${growing},static,${week.date},${week.used},254,addresses`));
   await chart.focus();
   await live(page);
   await api('allocations', {network_id: id});

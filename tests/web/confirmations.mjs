@@ -1,5 +1,6 @@
 // Every action that writes: if a second client changes its target between showing and confirming,
 // that change survives until the user has seen it. A new action needs a row or an exemption.
+// A warning or a refusal of its dry run appears before anything is written.
 // Each action is opened by an impatient user, while responses are slow.
 import {readFileSync, readdirSync} from 'node:fs';
 import {api, check, flow, servers} from './browser.mjs';
@@ -86,7 +87,7 @@ const changes = [
     onSelected('Select 10.0.1.5', 'Move'), 'Move', {'New address': '10.0.1.6'}],
   ['addresses/move.js moveHosts', 'Move', 'host', 'host', button(panel, 'Move'), 'Move',
     {'New address': '10.0.1.6'}],
-  ['addresses/address-forms.js allocationForm', 'Edit a host', 'host', 'host',
+  ['addresses/address-forms.js allocationEdit', 'Edit a host', 'host', 'host',
     button(panel, 'Edit'), 'Save', mine],
   ['addresses/address-forms.js release', 'Release', 'host', 'host', inMenu(panel, 'Release'),
     'Release'],
@@ -152,7 +153,7 @@ const creations = [
     await dialog(page).locator('textarea').fill('10.0.1.9 mine');
     await press(dialog(page), 'Preview');
     await dialog(page).getByRole('cell', {name: 'mine'}).waitFor();
-  }, /^Allocate/],
+  }, 'Allocate'],
   ['import/preview.js Preview', 'Import', 'overview', takeAddress, async (page) => {
     await upload(page, 'hosts.csv', 'IP,Hostname\n10.0.1.9,mine\n');
     await dialog(page).getByRole('button', {name: /^Import/, disabled: false}).waitFor();
@@ -287,8 +288,52 @@ const confirm = (page, name) => (typeof name === 'string' ? press(form(page), na
   form(page).getByRole('button', {name}).click());
 const problem = (page) => form(page).locator('.problem');
 
+/**
+ * Confirms a form while its dry runs are refused, and again while they warn. Returns a function
+ * that checks that each later write had been tried.
+ */
+async function checkDryRuns(page, name) {
+  const [tried, written] = [[], []];
+  let answer;
+  await page.route('**/api/v1/**', (route) => {
+    const request = route.request();
+    if (request.method() === 'GET') return route.fallback();
+    const {dry_run: isDryRun, ...body} =
+      /json/.test(request.headers()['content-type'] ?? '') ? request.postDataJSON() : {};
+    const url = request.url().replace(/[?&]dry_run=true/, '');
+    const isTried = isDryRun || url !== request.url();
+    (isTried ? tried : written).push(JSON.stringify([request.method(), url, body]));
+    return isTried && answer ? answer(route) : route.fallback();
+  });
+  answer = (route) => route.fulfill({status: 409,
+    json: {reason: 'CONFLICT', detail: 'the dry run has failed'}});
+  await confirm(page, name);
+  await problem(page).getByText(/he dry run has failed/).waitFor();
+  // Each warning is new, so a preview that is still being drawn cannot have shown it.
+  answer = async (route) => {
+    const warning = `299 - "A dry run has doubt ${tried.length}."`;
+    const response = await route.fetch();
+    await route.fulfill({response,
+      headers: {...response.headers(), warning, 'x-ipam-warning-reason': '0=DOUBT'}});
+  };
+  await confirm(page, name);
+  await form(page).getByText('A dry run has doubt').first().waitFor();
+  await problem(page).getByText(/has doubt|preview was out of date/).waitFor();
+  checkEqual(written, []);
+  answer = undefined;
+  // This draws the preview again. That of a custom field keeps its warnings until a value changes.
+  await form(page).dispatchEvent('input');
+  await form(page).locator('.outlook > :not(.pinned)', {hasText: 'dry run has'})
+      .waitFor({state: 'detached'});
+  return async () => {
+    await page.unroute('**/api/v1/**');
+    checkEqual(written.filter((one) => !tried.includes(one)), []);
+  };
+}
+
 for (const [, action, view, target, open, name, values = {}] of changes)
   await actionFlow(`${action} keeps an unseen edit`, {view, open, values}, async (page, plan) => {
+    const checkWrites = await checkDryRuns(page, name);
     const path = plan.paths[target];
     const theirs =
       await api(path, {[target === 'reservation' ? 'reason' : 'description']: 'theirs'}, 'PATCH');
@@ -298,16 +343,22 @@ for (const [, action, view, target, open, name, values = {}] of changes)
     for (const [label, value] of Object.entries(values))
       checkEqual(await form(page).getByLabel(label, {exact: true}).inputValue(), value);
     await confirm(page, name);
+    // That merge drops the other person's description, which is a new question.
+    if (action === 'Merge in the planner') await confirm(page, 'Apply anyway');
     await form(page).waitFor({state: 'detached'});
     const now = await api(path).catch(() => ({}));
     check(now.revision !== theirs.revision, 'the second confirmation has changed nothing');
+    await checkWrites();
   });
 
 for (const [, action, view, take, open, name, values = {}] of creations)
   await actionFlow(`${action} replaces no new object`, {view, open, values}, async (page, plan) => {
+    // An import shows its dry run as a whole screen, which import-confirmations.mjs tests.
+    const checkWrites = action === 'Import' ? undefined : await checkDryRuns(page, name);
     const [list, body] = take(plan);
     const theirs = await api(list, body);
     await confirm(page, name);
-    await problem(page).getByText(/\w/).first().waitFor();
+    await problem(page).getByText(/\w/).filter({hasNotText: 'dry run'}).first().waitFor();
     checkEqual((await api(`${list}/${theirs.id}`)).revision, theirs.revision);
+    await checkWrites?.();
   });

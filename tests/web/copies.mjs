@@ -73,6 +73,7 @@ await flow('a copy loses a value that the user clears, and says what does not fi
   check(!metadata.role, `the role is ${metadata.role}`);
 }, at('10.0.0.0/24'));
 
+await api('networks', {vrf, cidr: '10.200.0.0/16', metadata: {site: 'Wells'}});
 await flow('a network without a parent asks for the CIDR of its copy', async (page) => {
   await open(page);
   checkEqual(await valueOf(page, 'CIDR or size'), '');

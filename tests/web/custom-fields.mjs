@@ -292,6 +292,7 @@ await flow('built-in fields become required, and an inherited site counts', asyn
   await press(page, 'Add a field');
   await enter(dialog(page), {Key: 'owner'});
   await input(dialog(page), 'Type').waitFor({state: 'hidden'});
+  await dialog(page).locator('.outlook .warn').first().waitFor();
   await submit(page, 'Create');
   await page.getByRole('row', {name: 'Owner required'}).waitFor();
   await goTo(page, `net/${office.cidr}`);
@@ -339,7 +340,9 @@ await flow('a key in use becomes an inherited field', async (page) => {
   await untilEqual(() => input(dialog(page), 'Choices').inputValue(), 'dmz\ninside');
   for (const label of ['Networks', 'Inherited by hosts and new subnets'])
     await input(dialog(page), label).check();
-  await submit(page, 'Create', {Label: 'Firewall zone', Default: 'inside'});
+  await enter(dialog(page), {Label: 'Firewall zone', Default: 'inside'});
+  await dialog(page).locator('.outlook .warn').first().waitFor();
+  await submit(page, 'Create');
   await page.getByText('inherited', {exact: true}).waitFor();
   await goTo(page, 'addresses/10.20.0.0/24');
   await open(page, '10.20.0.0/24', 'a');

@@ -60,7 +60,7 @@ await flow('the map, the table and the panel mark what differs from the plan',
   for (const [host, text] of [[2, 'printer'], [2, now.slice(0, 10)], [11, mac(99)],
     [10, 'Seen today'], [12, 'Never seen'], [13, longAgo.slice(0, 10)], [1, 'Gateway']])
     await line(page, ip(host)).getByText(text, {exact: true}).first().waitFor();
-  await page.getByText('4 allocations, 4 unknown hosts').waitFor();
+  await page.getByText('4 allocations, 3 unknown hosts, 1 conflict').waitFor();
   await page.getByRole('button', {name: '3 unknown'}).waitFor();
   for (const key of ['ArrowRight', 'ArrowRight']) await page.locator('canvas').press(key);
   await page.getByText(`${ip(2)}: not allocated, unknown, printer, ${mac(2)}, last seen`)

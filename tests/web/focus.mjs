@@ -48,7 +48,7 @@ await flow('Delete and e act on the host under the cursor, not on its network', 
   await page.getByRole('dialog', {name: /^Release 1 /}).getByText('second').waitFor();
   await submit(page, 'Cancel');
   await pane(page).locator('.bulk').waitFor({state: 'hidden'});
-  await checkOpens(page, 'e', /^Edit 1 /);
+  await checkOpens(page, 'e', /^Edit \d+\./);
   await pane(page).locator('.bulk').waitFor({state: 'hidden'});
   await moveTo(page, grid(page), '97 free');
   await checkIgnored(page, 'Delete', 'e');

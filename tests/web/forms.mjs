@@ -218,7 +218,12 @@ await flow("a network that is added to a VLAN gets the VLAN's tenant, or else it
     await page.evaluate((hash) => (location.hash = hash), at(id, '', 'vlans').hash);
     await heading(page, `VLAN ${vid} in ${labels.site}`);
     await press(page, 'Add network');
-    await submit(page, 'Create', {'CIDR or size': `10.60.${vid}.0/24`});
+    await enter(dialog(page), {'CIDR or size': `10.60.${vid}.0/24`});
+    if (own.tenant) {
+      await press(dialog(page), 'Create');
+      await dialog(page).getByRole('alert').getByText(/tenant/).waitFor();
+    }
+    await submit(page, own.tenant ? 'Create anyway' : 'Create');
     checkEqual(sorted((await networkOf(`10.60.${vid}.0/24`)).metadata),
         sorted({...labels, ...own, vlan: String(vid)}));
   }

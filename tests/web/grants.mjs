@@ -177,6 +177,31 @@ await flow('the buttons of an editor with a scope follow a grant that comes and 
   for (const name of ['Add a network', 'Reserve']) await concealed(page, name);
 }, {hash: hashOf(covered), ...signedOut});
 
+await flow("a site's team cannot reshape its outermost network or restore another site's",
+    async (page) => {
+  await api('grants', {group: 'outer', role: 'editor', site});
+  const {id} = await api('networks', {cidr: '10.158.7.0/24'});
+  await api(`networks/${id}`, undefined, 'DELETE');
+  await signInWith(page, {name: 'outer', role: 'viewer', groups: ['outer']});
+  for (const name of ['Resize', 'Split', 'Delete'])
+    await offers(pane(page), name, {disabled: true, title: 'Your permission comes from the site'});
+  await goTo(page, hashOf(covered));
+  await heading(page, covered);
+  await offers(pane(page), 'Split');
+  await visit(page, 'Activity');
+  await page.getByRole('row', {name: /Deleted.*10\.158\.7\.0/})
+      .getByRole('button', {name: 'Restore', disabled: true}).waitFor();
+}, {hash: hashOf('10.57.0.0/16'), ...signedOut});
+
+await flow('the form asks about a grant that reaches nobody', async (page) => {
+  await press(page, 'Add a grant');
+  await enter(dialog(page), {Group: 'Outer'});
+  await press(dialog(page), 'Create');
+  await dialog(page).getByRole('alert').getByText('but one has outer').waitFor();
+  checkEqual((await api('grants')).filter(({group}) => group === 'Outer'), []);
+  await submit(page, 'Create anyway');
+}, {hash: '#/vrf/default/system'});
+
 await api(`networks/${block.id}`, undefined, 'DELETE');
 await api(`vlans/${theirs.id}`, undefined, 'DELETE');
 
@@ -214,6 +239,14 @@ if (servers.ways.proxy) {
     await goTo(page, `${hashOf(covered)}?sel=10.57.1.9`);
     await heading(page, '10.57.1.9');
     await live(page);
+    // The proxy's groups cannot change, so this changes the server's response instead.
+    await page.route(/v1\/whoami/, async (route) => {
+      const json = await (await route.fetch()).json();
+      await route.fulfill({json: {...json, groups: ['ops'], role: 'editor', permission: 'editor'}});
+    });
+    await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+    await enabled(pane(page), 'Reserve');
+    await page.unrouteAll({behavior: 'wait'});
     await api(`grants/${id}`, undefined, 'DELETE');
     await heading(page, 'Access denied');
     await sheet(page).waitFor({state: 'hidden'});

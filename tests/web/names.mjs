@@ -130,7 +130,7 @@ await flow('a network without allocations shows the MAC addresses of its hosts',
 
 await allocate(scanned, {hostname: 'quiet'});
 await flow('the list of silent hosts says why it lacks a host', async (page) => {
-  await page.getByText('This list lacks 1 host that did not respond.').waitFor();
+  await page.getByText('This list lacks 1 host that did not respond, but').waitFor();
   await page.getByLabel('Filter addresses').fill('discovery=unseen discovery=stale');
   await page.getByRole('row', {name: 'quiet'}).waitFor();
   checkEqual(await page.locator('.filter-hints', {hasText: /./}).count(), 0);

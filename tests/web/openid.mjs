@@ -48,6 +48,11 @@ for (const provider of ['lemonldap', 'oidc-provider']) {
     await api('networks', {cidr, gateway: cidr.replace('0/24', '254')});
   await api('grants', {group: 'netops', role: 'editor'});
 
+  await flow('another address links to the public URL', async (page) => {
+    checkEqual(await dialog(page).getByRole('link').getAttribute('href'), `${url}/${linkTo(lab)}`);
+    checkEqual(await page.getByRole('button', {name: company}).count(), 0);
+  }, {hash: linkTo(lab), start: way.api, storageState: {cookies: [], origins: []}});
+
   await browse('two tabs sign in at once, and each returns to its link', async (first) => {
     const second = await first.context().newPage();
     await second.goto(`${url}/${linkTo(lab, '?sel=10.14.0.7')}`);

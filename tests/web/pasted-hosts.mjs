@@ -38,7 +38,7 @@ await flow('Paste hosts lists every mistyped or refused line at once', async (pa
   // This calls the reader directly, because each preview would take a second.
   const read = (text) => page.evaluate(async (request) => {
     const {readLines} = await import(new URL('addresses/paste-lines.js', document.scripts[0].src));
-    const {lines: found, problems} = readLines(...request);
+    const {lines: found, problems} = await readLines(...request);
     return [...found.map(({choice, name, description}) => [choice.ip, name, description].join('|')),
       ...problems.map(({line}) => line)];
   }, [text, cidr]);
@@ -53,6 +53,12 @@ await flow('Paste hosts lists every mistyped or refused line at once', async (pa
     ['#\tDescription\tName\n7\tHall\ta\n8\t\t', '|a|Hall'],
     ['# Rack 1\n1,a\n2,b', '|a|', '|b|'], ['5 a .5\n9 b .6', `${ip(5)}|a|`, `${ip(6)}|b|`],
     ['1\ta\t.5\n2\t\t.6', `${ip(5)}|a|`, `${ip(6)}||`],
+    ['Rechnername;IP-Adresse;Beschreibung\na;.5;Flur', `${ip(5)}|a|Flur`],
+    ['Location\tIP\nHall\t.5', `${ip(5)}||Hall`], ['Ort,Gerätename\nFlur,a', '|a|Flur'],
+    ['srv1, server\npc1, desk', '|srv1|server', '|pc1|desk'], ['FQDN\na.test', '|a.test|'],
+    ['dns, name server', '|dns|name server'], ['nas\tnotes', '|nas|notes'],
+    ['Switch,IP,Location\nsw1,.5,Hall', `${ip(5)}|sw1|Hall`], ['IP,Router\n.5,r', `${ip(5)}|r|`],
+    ['printer\nrouter', '|printer|', '|router|'], ['server, first floor', '|server|first floor'],
     ['Mac mini\nprinter', '|Mac|mini', '|printer|'],
     ['Second floor\t\nName\tIP\na\t.5', `${ip(5)}|a|`],
     ['Hall screen\t.5\nb .6', `${ip(5)}|Hall screen|`, 2], [`a, behind ${ip(1)}`, 1]])

@@ -142,7 +142,9 @@ await flow('a bulk preview says which networks leave their VLAN', async (page) =
   await says(page, 'VLAN', 'Creates VLAN 1950 in Otley and VLAN 1950 in Ripon.', join);
   await press(dialog(page), join);
   await says(page, 'VLAN', 'Joins guest (VLAN 1950 without a group).');
-  await submit(page, 'Save');
+  await press(dialog(page), 'Save');
+  await dialog(page).getByRole('alert').getByText('share VLAN 1950').waitFor();
+  await submit(page, 'Save anyway');
   checkEqual(await vlansWith(1950), [['', '10.52.0.0/24', '10.52.1.0/24']]);
 }, at('networks'));
 

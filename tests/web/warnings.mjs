@@ -139,3 +139,42 @@ await flow('an address as a name and a message without a change get an answer', 
   await press(dialog(page), 'Allocate');
   await dialog(page).getByRole('alert').getByText('10.62.1.77 is an address').waitFor();
 }, tried);
+
+await api('networks', {vrf, cidr: '10.62.0.0/24', vlan: 962});
+await flow('a split asks before its parts share a VLAN', async (page) => {
+  await pick(pane(page), 'Split');
+  await dialog(page).getByText('10.62.0.0/25 and 10.62.0.128/25 share VLAN 962').waitFor();
+  await submit(page, 'Cancel');
+}, {hash: `#/vrf/${vrf}/net/10.62.0.0/24`});
+
+await flow('a later block becomes a container, whose gaps stay free beside a reservation',
+    async (page) => {
+  await press(page, 'Add a network');
+  await enter(dialog(page), {'CIDR or size': '10.63.0.0/16'});
+  await dialog(page).getByText('Its status will be container.').waitFor();
+  await submit(page, 'Create');
+  const [block] = await api(`networks?vrf=${vrf}&cidr=10.63.0.0/16`);
+  checkEqual(block.status, 'container');
+  await api(`networks/${block.id}/reservations`, {start: '10.63.0.9'});
+  await api('networks', {vrf, cidr: '10.63.2.0/24'});
+  await page.reload();
+  await pane(page).getByText('Free, largest block 10.63.128.0/17').waitFor();
+  await pane(page).getByText('No subnet, largest free block 10.63.1.0/24').waitFor();
+}, {hash: `#/vrf/${vrf}`});
+
+const keyed = await api('networks', {vrf, cidr: '10.64.0.0/24'});
+await flow("e opens a row's own form, and a renewal offers no Undo", async (page) => {
+  const host = await api('allocations', {network_id: keyed.id, hostname: 'old', ttl: 600});
+  await pane(page).getByRole('checkbox', {name: `Select ${host.ip}`}).waitFor();
+  await pane(page).getByRole('grid').focus();
+  await page.keyboard.press('Home');
+  await page.keyboard.press('e');
+  await page.getByRole('dialog', {name: `Edit ${host.ip}`}).waitFor();
+  await submit(page, 'Save', {Hostname: 'new'});
+  checkEqual((await api(`allocations/${host.id}`)).hostname, 'new');
+  await page.evaluate((ip) => (location.hash += `?sel=${ip}`), host.ip);
+  await pick(page.getByRole('complementary'), 'Renew');
+  await submit(page, 'Renew');
+  await toast(page, 'Renewed');
+  checkEqual(await page.locator('.toast .undo').count(), 0);
+}, {hash: `#/vrf/${vrf}/net/${keyed.cidr}`, notLimited: 'It allocates the first address.'});

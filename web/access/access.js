@@ -4,9 +4,9 @@ import {copy, localTime, make, perform} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {actionButton, card, menuButton, pairs, siteLink, tenantLink} from '../core/widgets.js';
 
-const [{ask}, {halves, labelField, readOptional}, {ago, quiet, table}, {questions}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('core/cards'),
-    screenOf('forms/unsaved')]);
+const [{ask, reviewedWrite}, {halves, labelField, readOptional}, {ago, quiet, table},
+  {questions}] = await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields'),
+  screenOf('core/cards'), screenOf('forms/unsaved')]);
 
 /** @typedef {(holder: {vrfs: string[]}) => string} VrfNames */
 
@@ -78,7 +78,8 @@ function grantPreview({group, role, vrfs, within, site, tenant}) {
   return group ? make('p', {},
     `${group === '*' ? 'Every person' : `The group ${group}`} will have ` +
     `the role ${role} in ${scope && `the networks ${scope} in `}${where}.`,
-  scope && ' They can also read the other networks there.') : null;
+  scope && ' They can also read the other networks there.',
+  group === '*' && ' API tokens get nothing from this grant.') : null;
 }
 
 /**
@@ -104,7 +105,7 @@ export function addGrant(preset = {}) {
   {name: 'within', label: 'Within CIDR', isMono: true, hint: 'Example: 10.1.16.0/20'},
   {name: 'vrfs', label: 'Limit to VRFs', hint: 'Separate names with commas.', isMore: true}];
   return ask('New grant', 'Create', fields.map((field) => ({...field, value: preset[field.name]})),
-      async ({vrfs, ...others}, once) => (await write('POST', 'grants', {
+      async ({vrfs, ...others}, once) => (await reviewedWrite('POST', 'grants', {
         ...Object.fromEntries(Object.entries(others).filter(([, value]) => value)),
         ...(vrfs && {vrfs: namesIn(vrfs)})}, once)).data,
       {said: (grant) => `Granted the role ${grant.role} to ${groupOf(grant)}.`,

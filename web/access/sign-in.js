@@ -152,15 +152,17 @@ function tokenForm(isFirst, done) {
 }
 
 /**
- * Returns the form for a directory password, or a link to it. The form appears only at the public
+ * Returns a link to the public URL, or null if this page is there. People can sign in only at that
  * URL, which the server requires to have HTTPS or a loopback address.
- * @param {string} publicUrl
- * @param {() => void} done
+ * @param {string | undefined} publicUrl @param {string} credential
  */
-function passwordForm(publicUrl, done) {
-  if (new URL(publicUrl).origin !== location.origin)
-    return make('p', {}, 'To sign in with your password, open ',
-        make('a', {href: publicUrl + location.hash}, publicUrl), '.');
+const linkElsewhere = (publicUrl, credential) =>
+  (!publicUrl || new URL(publicUrl).origin === location.origin ? null :
+    make('p', {}, `To sign in with your ${credential}, open `,
+        make('a', {href: publicUrl + location.hash}, publicUrl), '.'));
+
+/** Returns the form for a directory password. @param {() => void} done */
+function passwordForm(done) {
   const user = make('input', {name: 'user', required: true, autofocus: true,
     autocomplete: 'username', autocapitalize: 'none'});
   user.spellcheck = false;
@@ -193,7 +195,10 @@ export async function signIn(refusal, hadToken) {
   if (refusal.status !== 401) refusal = await readUser().then(() => refusal, (error) => error);
   let done = () => {};
   const signedIn = new Promise((resolve) => (done = () => resolve(undefined)));
-  const hasProvider = refusal.problem.sign_in === true;
+  const {password_sign_in_url: passwordUrl, sign_in_url: providerUrl} = refusal.problem;
+  const link =
+    linkElsewhere(passwordUrl, 'password') ?? linkElsewhere(providerUrl, 'company account');
+  const hasProvider = refusal.problem.sign_in === true && !link;
   const hasForm = document.querySelector('dialog[open], form.edit') !== null;
   const hasContent = document.querySelector('.page:not(:empty)') !== null;
   const cause = hasExpired(refusal) ? 'Your token has expired.' :
@@ -206,8 +211,7 @@ export async function signIn(refusal, hadToken) {
   // The provider keeps its own session, and would sign the same account in again.
   const another = company && !hasForm && formFor(
       make('button', {class: 'do'}, 'Use another account'), () => start(window, true), '');
-  const publicUrl = refusal.problem.password_sign_in_url;
-  const account = publicUrl ? passwordForm(publicUrl, done) : company;
+  const account = link ?? (passwordUrl ? passwordForm(done) : company);
   failure = '';
   const dialog = make('dialog', {class: 'sign-in', 'aria-label': 'Sign in', closedby: 'none',
     oncancel: (/** @type {Event} */ event) => event.preventDefault(),

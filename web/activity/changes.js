@@ -351,6 +351,20 @@ async function undo(shown, verb) {
   await reload();
 }
 
+/**
+ * Gives a button the user's role for an undo. Only a dry run knows that in a deleted network.
+ * @param {Element} button @param {Item} item
+ */
+async function setUndoPermission(button, {revision}) {
+  const entries = await entriesOf(revision);
+  await setPermission(button, entries.map((one) => one.network?.id));
+  if (!entries.some(({action}) => action === 'network_deleted')) return;
+  await previewUndo(`revisions/${revision}/undo`).catch((error) => {
+    if (!(error instanceof Refusal)) throw error;
+    if (error.status === 403) button.setAttribute('data-permission', 'viewer');
+  });
+}
+
 /** @param {Item} item @param {boolean} isWhole whether the item covers the complete write */
 function undoButton(item, isWhole) {
   const actions = objectActions(item);
@@ -366,8 +380,7 @@ function undoButton(item, isWhole) {
     observer.disconnect();
     const whole = isWhole ? null : await wholeOf(item);
     if (whole && sumOf(objectActions(whole)) > 1) button.replaceWith(undoButton(whole, true));
-    else if (await hasSeveralRoles())
-      await setPermission(button, (await entriesOf(item.revision)).map((one) => one.network?.id));
+    else if (await hasSeveralRoles()) await setUndoPermission(button, item);
   });
   observer.observe(button);
   return button;

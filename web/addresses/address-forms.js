@@ -243,11 +243,33 @@ export const allocateFrom = (network, {id, start, end, reason, tags}) =>
           ' It is a DHCP pool, so check that the DHCP server has not leased that address.' : ''}`});
 
 /**
- * Returns the form that edits an allocation.
- * @param {import('../forms/dialogs.js').Version} version the allocation that is being edited
+ * Returns whether a lease was shortened. An undo does not take back an extension.
+ * @param {Api.Allocation} after @param {Api.Allocation} before
+ */
+const endsEarlier = ({expires_at: after}, {expires_at: before}) =>
+  Boolean(after) && (!before || Date.parse(after ?? '') < Date.parse(before));
+
+/**
+ * Returns the form that edits an allocation in the panel.
+ * @param {import('../forms/dialogs.js').Version} version
  * @param {(result: Api.Allocation | null) => void} done
  */
-export function allocationForm(version, done) {
+export const allocationForm = (version, done) =>
+  form({button: 'Save', done, ...allocationEdit(version)});
+
+/** Opens the same form as a dialog. @param {import('../forms/dialogs.js').Version} version */
+export function editAllocation(version) {
+  const {fields, act, ...options} = allocationEdit(version);
+  return ask(`Edit ${version.data.ip}`, 'Save', fields, act, options);
+}
+
+/**
+ * @param {import('../forms/dialogs.js').Version} version the allocation that is being edited
+ * @returns {import('../forms/dialogs.js').Options<Api.Allocation> &
+ *   {fields: import('../forms/dialogs.js').Field[],
+ *   act: (values: Record<string, string>, once: Once) => Promise<Api.Allocation>}}
+ */
+function allocationEdit(version) {
   // After a conflict, `version` can be that of the host's new allocation.
   const path = () => `allocations/${version.data.id}`;
   const current = async () => await followHost(version.data.id) ?? read(path());
@@ -263,12 +285,15 @@ export function allocationForm(version, done) {
     ...furtherFields({name: 'expires_at', label: 'Lease ends', type: 'datetime-local',
       of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')}),
   ], 'allocation', version.data);
-  return form({button: 'Save', fields, version, done, current,
+  let isOnlyLease = false;
+  return {fields, version, current,
+    isFinal: (one) => isOnlyLease && !endsEarlier(one, version.data),
     said: (one) => `Saved ${one.ip}.`, act: async (values, once) => {
       const body = patchOf(values, version.data, fields);
+      isOnlyLease = Object.keys(body).join() === 'expires_at';
       Object.assign(body, overridesOf(body, once.accepted));
       return (await reviewedWrite('PATCH', path(), body, once).catch(failed)).data;
-    }});
+    }};
 }
 
 /**
@@ -334,7 +359,7 @@ export function renew(allocation) {
         (options) => reviewedWrite('POST', `allocations/${id}/renew`, body, options))).data;
   }, {text: `${end ? `The lease ends on ${localTime(end).slice(0, 16)}. ` : ''}` +
     'The new duration counts from now.',
-    said: () => `Renewed ${ip}.`});
+    said: () => `Renewed ${ip}.`, isFinal: (renewed) => !endsEarlier(renewed, allocation)});
 }
 
 /**

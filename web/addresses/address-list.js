@@ -223,8 +223,11 @@ export class AddressList {
       list: () => this.list(),
       countOthers: (hosts) => {
         // DHCP clients and other hosts in reservations need no allocation.
-        const {length} = hosts.filter(({observation}) => observation?.status !== 'reserved');
-        return length > 0 ? counted(length, 'unknown host') : '';
+        return Object.entries({unknown: 'unknown host', conflict: 'conflict'}).flatMap(
+            ([status, noun]) => {
+              const {length} = hosts.filter(({observation}) => observation?.status === status);
+              return length > 0 ? counted(length, noun) : [];
+            }).join(', ');
       },
       place: () => ({vrf: this.scope.vrf, cidr: this.scope.network?.cidr ?? ''}),
       adopt: async (hosts) => (await screenOf('addresses/observations')).adopt(this.scope.network,

@@ -150,9 +150,9 @@ export class Observations {
     const {total} = await read('addresses', {...query, filter: wider, count: 'true', limit: 1});
     const missing = Number(total) - count;
     return missing <= 0 ? [] : [`This list lacks ${counted(missing, 'host')} that did not ` +
-      'respond. A host counts as silent only after a complete scan on a later UTC day than the ' +
-      'last change of the host and of its network. To list them all, filter by ' +
-      'discovery=unseen discovery=stale.'];
+      'respond, but may be newer than the last scan. A host counts as silent only after a ' +
+      'complete scan on a later UTC day than its last change, and than the last enlargement of ' +
+      'its network.'];
   }
 
   /** Adds the columns about observations to those of allocations. @param {Column[]} columns */

@@ -2,16 +2,22 @@
 // heading or else by its form, so the columns can be in any order. A value that resembles an
 // address is never taken for a name or a description.
 import {contains, formatAddress, parseAddress, parsePrefix} from '../core/addresses.js';
-import {Refusal, screenOf} from '../core/api.js';
+import {Refusal, read, screenOf} from '../core/api.js';
 
 const {addressChoice, fullAddress} = await screenOf('forms/fields');
 
 const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{4}|[0-9a-f]{12})$/i;
-const headings = {name: /^((host|dns|device)[ _-]?name|host|name|fqdn)$/i,
-  ip: /^(ip(v[46])?([ _-]?addr(ess)?)?|address)$/i, mac: /^mac([ _-]?addr(ess)?)?$/i,
-  description: /^(description|comments?)$/i, number: /^(#|no\.?|nr\.?|row)$/i};
-// These headings yield to a more exact one of their kind, as Name does to Hostname.
-const vagueHeading = /^(name|address)$/i;
+const numberHeading = /^(#|no\.?|nr\.?|row)$/i;
+/** The columns, by the fields of the import. The first field of a column is preferred. */
+const columnFields = {name: ['hostname', 'name'], ip: ['ip'], mac: ['mac'],
+  description: ['description', 'comments']};
+// A heading that the import does not know can be that of the names, unless it is one of these.
+const placeHeading = /^(location|site|building|floor|room|rack|port|tenant|standort|raum|etage)/i;
+// Other headings, such as "Server" or "DNS", can also be values in a list without a header.
+const clearHeading = /name$|^(fqdn|description)$/i;
+const headerLinesMax = 8; // A header may follow this many titles.
+const headingsMax = 60;
+const headingLengthMax = 40;
 const separators = {'\t': 'tabs', ';': 'semicolons', ',': 'commas', ' ': 'spaces'};
 const rowNumber = /^\d+[.)]?$/;
 const quotedCell = /(?<=^|[\s;,])"(?:[^"]|"")*"(?=$|[\s;,])/g;
@@ -21,7 +27,8 @@ const quotedCell = /(?<=^|[\s;,])"(?:[^"]|"")*"(?=$|[\s;,])/g;
  *   description: string}} Line `choice` has the request fields that choose the address.
  * @typedef {{line: number, text: string}} Problem
  * @typedef {keyof typeof separators} Separator
- * @typedef {keyof typeof headings | undefined} Column
+ * @typedef {keyof typeof columnFields | 'number' | 'other' | undefined} Column
+ * @typedef {Map<string, string>} Headings the field that the import gives each heading
  */
 
 const masked = (/** @type {string} */ line) =>
@@ -73,21 +80,50 @@ function resemblesMac(/** @type {string} */ cell) {
 const kindOf = (cell, cidr) =>
   (macForm.test(cell) ? 'mac' : parseAddress(fullAddress(cell, cidr)) ? 'ip' : 'text');
 
+/** @param {string} line @param {Separator} separator */
+const headingsIn = (line, separator) => cellsOf(separator === ' ' ?
+  line.replace(/\b(ip\w*|mac) (?=addr)|\b(host|dns|device) (?=name)/gi, '$1$2') : line,
+separator).cells;
+
+/** Asks the import what the possible headings mean. @param {string[]} lines */
+async function readHeadings(lines) {
+  const cells = lines.slice(0, headerLinesMax).flatMap((line) => Object.keys(separators).flatMap(
+      (one) => headingsIn(line, /** @type {Separator} */ (one))));
+  const heading = [...new Set(cells)].filter((cell) => cell && cell.length <= headingLengthMax &&
+    !/[\t;,]|\d\d|\d[.:]/.test(cell)).slice(0, headingsMax);
+  /** @type {Api.HeadingField[]} */
+  const found = heading.length > 0 ? (await read('import/headings', {heading})).data : [];
+  return new Map(found.map((one) => [one.heading, one.field]));
+}
+
 /**
  * Returns what each column holds, or null if the line is no header.
- * @param {string} line @param {Separator} separator @param {string} cidr
+ * @param {string} line @param {Separator} separator @param {string} cidr @param {Headings} known
+ * @returns {Column[] | null}
  */
-function columnsOf(line, separator, cidr) {
-  const {cells} = cellsOf(
-      separator === ' ' ? line.replace(/\b(ip\w*|mac) (?=addr)|\b(host|dns|device) (?=name)/gi,
-          '$1$2') : line, separator);
-  const columns = cells.map((cell) => /** @type {Column} */ (Object.entries(headings).find(
-      ([, form]) => form.test(cell) && !(vagueHeading.test(cell) &&
-        cells.some((other) => form.test(other) && !vagueHeading.test(other))))?.[0]));
+function columnsOf(line, separator, cidr, known) {
+  const cells = headingsIn(line, separator);
+  const fields = cells.map((cell) => known.get(cell) ?? '');
+  // "Address" can be a street address, so it yields to "IP".
+  const rankOf = (/** @type {number} */ i) => Number(/^address$/i.test(cells[i]));
+  /** @type {Column[]} */
+  const columns = cells.map((cell, i) =>
+    (numberHeading.test(cell) ? 'number' : fields[i] ? 'other' : undefined));
+  for (const [column, wanted] of Object.entries(columnFields)) {
+    const [best] = wanted.flatMap((field) => [...fields.keys()].filter((i) => fields[i] === field)
+        .sort((a, b) => rankOf(a) - rankOf(b)));
+    if (best !== undefined) columns[best] = /** @type {Column} */ (column);
+  }
   const named = columns.filter((one) => one !== 'number');
+  const isClear = columns.some((one, i) => one === 'ip' || one === 'mac' ||
+    (one && one !== 'other' && (clearHeading.test(cells[i]) || /^host$/i.test(line.trim()))));
+  const count = named.filter((one) => one && one !== 'other').length;
   // Words that spaces separate can also be a name, such as "Mac mini".
-  const isHeader = separator === ' ' ?
-    named[0] && named.filter(Boolean).length >= Math.min(named.length, 2) : named.some(Boolean);
+  const isHeader = separator === ' ' ? isClear && named[0] && count >= Math.min(named.length, 2) :
+    isClear || (count > 1 && named[0]);
+  const spare = cells.findIndex((cell, i) => cell && !placeHeading.test(cell) &&
+    (!columns[i] || /^router$/i.test(cell)));
+  if (!columns.includes('name') && spare >= 0) columns[spare] = 'name';
   return isHeader && cells.every((cell) => kindOf(cell, cidr) === 'text' && !resemblesIp(cell)) ?
     columns : null;
 }
@@ -95,13 +131,14 @@ function columnsOf(line, separator, cidr) {
 /**
  * Returns the separator of the header, or else the one that gives the most addresses a cell of
  * their own. Spaces win only with addresses that precede any other separator.
- * @param {string[]} lines @param {string} cidr
+ * @param {string[]} lines @param {string} cidr @param {Headings} known
  * @returns {Separator}
  */
-function separatorOf(lines, cidr) {
+function separatorOf(lines, cidr, known) {
   const used = /** @type {Separator[]} */ (['\t', ';', ',']).filter(
       (one) => lines.some((line) => masked(line).includes(one)));
-  const ofHeader = used.find((one) => lines[0].includes(one) && columnsOf(lines[0], one, cidr));
+  const ofHeader =
+    used.find((one) => lines[0].includes(one) && columnsOf(lines[0], one, cidr, known));
   const scoreOf = (/** @type {Separator} */ one) => lines.filter((line) =>
     cellsOf(one === ' ' ? line.slice(0, masked(line).search(/[;,]|(?<=\S)\t|$/)) : line, one)
         .cells.some((cell) => kindOf(cell, cidr) !== 'text')).length;
@@ -111,12 +148,13 @@ function separatorOf(lines, cidr) {
 
 /**
  * Returns the number of lines above a header of several columns, if each has only one value.
- * @param {string[]} lines @param {string} cidr
+ * @param {string[]} lines @param {string} cidr @param {Headings} known
  */
-function countTitles(lines, cidr) {
+function countTitles(lines, cidr, known) {
   const at = lines.findIndex((line) => /[^\t;,][\t;,]+[^\s;,]/.test(masked(line)));
-  if (at < 1 || lines.slice(0, at).some((line) => addressIn(line, cidr))) return 0;
-  const header = columnsOf(lines[at], separatorOf(lines.slice(at), cidr), cidr);
+  if (at < 1 || at === lines.length - 1) return 0;
+  if (lines.slice(0, at).some((line) => addressIn(line, cidr))) return 0;
+  const header = columnsOf(lines[at], separatorOf(lines.slice(at), cidr, known), cidr, known);
   return (header?.filter(Boolean).length ?? 0) > 1 ? at : 0;
 }
 
@@ -149,8 +187,8 @@ const isPlaceholder = (/** @type {string} */ cell, /** @type {Column} */ column)
   (column === 'mac' && !/\d/.test(cell) && !macForm.test(cell) && !resemblesMac(cell));
 
 /**
- * Returns the values of a line and its errors. The text in the column of names, or else the first
- * text, is the name. Any further texts become the description.
+ * Returns the values of a line and its errors. The text in the column of names is the name, or
+ * without a header the first text. Any further texts become the description.
  * @param {string[]} cells
  * @param {Column[]} columns from the header
  * @param {Separator} separator
@@ -177,7 +215,7 @@ function readCells(cells, columns, separator, cidr) {
     column === 'ip' || column === 'mac' ? column.toUpperCase() : 'IP address or MAC'} address.`),
     ...Object.entries({IP: ips, MAC: macs}).filter(([, found]) => found.length > 1).map(
         ([kind]) => `There are two ${kind} addresses. Use one line for each.`)];
-  const at = isAligned && columns.includes('name') ?
+  const at = isAligned && columns.some((one) => one && one !== 'number') ?
     texts.findIndex(({column}) => column === 'name') :
     texts.findIndex(({column}) => column !== 'description');
   const name = texts[at]?.text ?? '';
@@ -199,13 +237,14 @@ function readCells(cells, columns, separator, cidr) {
  * @param {string} text
  * @param {string} cidr of the network
  */
-export function readLines(text, cidr) {
+export async function readLines(text, cidr) {
   // A comment begins with #, but so does the heading of row numbers.
   const given = text.split('\n').map((one, i) => ({line: i + 1, text: one})).filter(
       (one) => /[^\s,;]/.test(one.text) && !/^[\s,;]*#(?![\t,;].*\w)/.test(one.text));
-  const titles = given.splice(0, countTitles(given.map((one) => one.text), cidr));
-  const separator = separatorOf(given.map((one) => one.text), cidr);
-  const header = given.length > 0 ? columnsOf(given[0].text, separator, cidr) : null;
+  const known = await readHeadings(given.map((one) => one.text));
+  const titles = given.splice(0, countTitles(given.map((one) => one.text), cidr, known));
+  const separator = separatorOf(given.map((one) => one.text), cidr, known);
+  const header = given.length > 0 ? columnsOf(given[0].text, separator, cidr, known) : null;
   const skipped = header ? [`Line ${given.shift()?.line} was skipped as the header.`] : [];
   skipped.unshift(...titles.map(({line}) => `Line ${line} was skipped as a title.`));
   const rows = given.map((one) => ({line: one.line, ...cellsOf(one.text, separator)}))

@@ -73,7 +73,7 @@ async function dryRun(id, hosts, shared) {
  */
 async function preview(network, {rows, ...shared}, once) {
   const {id, cidr} = network;
-  const {lines, problems, skipped} = readLines(rows, cidr);
+  const {lines, problems, skipped} = await readLines(rows, cidr);
   // Hosts with an address come first, so that no other host is given one of their addresses.
   const hosts = hostsOf(lines).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
   /** @type {Problem[]} */

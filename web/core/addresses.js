@@ -191,3 +191,7 @@ export function shortNumber(number) {
   for (; rest >= 1000; rest /= 1000) ++unit;
   return `${rest < 100 ? rest.toFixed(1) : Math.floor(rest)}${units[unit]}`;
 }
+
+/** Whether a network is so large that it probably groups subnets. @param {Prefix?} prefix */
+export const isBlock = (prefix) =>
+  prefix !== null && prefix.length <= (prefix.family === 6 ? 56 : 16);

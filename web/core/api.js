@@ -101,7 +101,8 @@ export const rankOf = (/** @type {string} */ role) =>
 /**
  * `role` is the role that the user has in all readable VRFs. `highest` is the highest role that the
  * user has anywhere. `vrfs` is empty if these two are equal.
- * @type {{role: string, highest: string, hasAllVrfs: boolean, grants: Grant[], vrfs: Api.Vrf[]}?}
+ * @type {{role: string, highest: string, hasAllVrfs: boolean, grants: Grant[], vrfs: Api.Vrf[],
+ *   groups: string}?}
  */
 let caller = null;
 
@@ -200,7 +201,12 @@ export async function positionOf(vrf, cidr) {
   if (!await hasSeveralRoles()) return {};
   /** @type {Api.Network[]} */
   const around = (await read('networks', {vrf, contains: cidr})).data;
-  around.sort((a, b) => Number(b.cidr.split('/')[1]) - Number(a.cidr.split('/')[1]));
+  return positionIn(around, vrf, cidr);
+}
+
+/** @param {Api.Network[]} around @param {string} vrf @param {string} cidr @returns {Position} */
+export function positionIn(around, vrf, cidr) {
+  around = around.toSorted((a, b) => Number(b.cidr.split('/')[1]) - Number(a.cidr.split('/')[1]));
   const [site, tenant] = ['site', 'tenant'].map(
       (key) => around.map(({metadata}) => metadata?.[key]).find(Boolean) ?? '');
   return {vrf, cidr, site, tenant};
@@ -263,7 +269,7 @@ export async function identify() {
   const grants = [data.token ?? data, ...data.grants ?? []];
   const highest = highestOf(grants, data.role);
   caller = {role: data.role, highest, hasAllVrfs: data.vrfs.length === 0, grants,
-    vrfs: highest === data.role ? [] : (await read('vrfs')).data};
+    groups: data.groups.join(), vrfs: highest === data.role ? [] : (await read('vrfs')).data};
   watchButtons();
   document.body.classList.toggle('viewer', missingRole('allocator') !== '');
   return /** @type {Api.Caller} */ (data);
@@ -370,13 +376,16 @@ otherTabs.onmessage = (/** @type {MessageEvent} */ {data: {user, isShared}}) => 
   }
 };
 
-/** Checks who is signed in, if that depends on a cookie, which can change without notice. */
+/** Checks the person and the groups behind a cookie, which can change without notice. */
 export async function confirmPerson() {
   if (!person || person === 'system' || token()) return;
-  await send('GET', 'whoami', {}, undefined).then(({data}) => admit(data.user), (error) => {
+  const {data} = await send('GET', 'whoami', {}, undefined).catch((error) => {
     if (error.reason === 'FORBIDDEN') return dropData();
     throw error;
   });
+  await admit(data.user);
+  if (caller && caller.groups !== data.groups.join())
+    window.dispatchEvent(new Event('ipam-groups'));
 }
 
 /**

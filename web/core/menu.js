@@ -15,18 +15,19 @@ export function openMenu(button, actions) {
   const namesakes = () =>
     [...home.querySelectorAll('button')].filter((one) => one.ariaLabel === button.ariaLabel);
   const position = namesakes().findIndex((one) => one === button);
+  const opener = () => (button.isConnected ? button : namesakes()[position]);
   const close = () => {
     menu.hidePopover();
-    (button.isConnected ? button : namesakes()[position])?.focus();
+    opener()?.focus();
   };
   const item = (/** @type {Action} */ action) => {
     const {text, needs, icon: name, key, isDanger} = action;
-    const reason = needs && whyDisabled(needs, button);
+    const reason = needs && (whyDisabled(needs, button) || action.whyNot);
     return make('button', {type: 'button', role: 'menuitem', class: isDanger && 'bad',
       'aria-disabled': reason ? 'true' : null, title: reason || null, onclick: () => {
         close();
         if (reason) say(reason);
-        else runAction(button, action);
+        else runAction(opener() ?? button, action);
       }}, name && icon(name), text,
     key && make('kbd', {class: 'push', 'aria-hidden': 'true'}, key));
   };

@@ -12,6 +12,7 @@ import {go, hasSeveralVrfs, linkTo, place} from './place.js';
  * @property {() => unknown} act
  * @property {import('./api.js').Need} [needs] the role that the action requires, if it writes
  * @property {import('./api.js').Position} [position] of the network that a button adds
+ * @property {string} [whyNot] disables an item of a menu although the user has the role
  * @property {'dialog' | 'file'} [opens] what the user waits for, if the action does not write
  * @property {Icon} [icon]
  * @property {string} [key] its keyboard shortcut

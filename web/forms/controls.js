@@ -88,6 +88,19 @@ export function lockControls(scope) {
   };
 }
 
+/** Puts line numbers beside a box whose lines do not wrap. @param {HTMLElement} box */
+function withLineNumbers(box) {
+  const numbers = make('pre', {class: 'quiet mono', 'aria-hidden': 'true'});
+  const update = () => {
+    const {value, scrollTop} = /** @type {HTMLTextAreaElement} */ (box);
+    numbers.textContent = `${value.split('\n').map((_, i) => i + 1).join('\n')}\n\n`;
+    numbers.scrollTop = scrollTop;
+  };
+  for (const name of ['input', 'focus']) box.addEventListener(name, update);
+  box.addEventListener('scroll', () => (numbers.scrollTop = box.scrollTop));
+  return make('div', {class: 'numbered'}, numbers, box);
+}
+
 const plainText = {autocomplete: 'off', spellcheck: 'false'};
 
 /**
@@ -124,7 +137,8 @@ function singleInput({name, label, type, required, options, optionName = String,
   // In pasted rows, a leading tab stands for an empty cell.
   const typed = () => (name === 'rows' ? input.value.trimEnd() : input.value.trim());
   return {input, parts: box ? [box, caption] :
-    [caption, input, suggest && suggestionsFor(input, () => suggest(values()))],
+    [caption, name === 'rows' ? withLineNumbers(input) : input,
+      suggest && suggestionsFor(input, () => suggest(values()))],
   get: () => (box ? (box.checked ? 'on' : '') : options ? input.value : typed()),
   set: (/** @type {string} */ text) => {
     // A stored value need not be among the options.

@@ -45,6 +45,7 @@ const namedMax = 4; // "More options" names at most this many fields.
  * @property {Version} [version] the edited object; `act` then gets only the changed values
  * @property {() => Promise<Version>} [current] reads that object again
  * @property {(result: Result) => string} [said] returns the confirmation, which offers Undo
+ * @property {(result: Result) => boolean} [isFinal] whether an undo would change nothing
  * @property {(result: Result) => HTMLElement[]} [links] returns links that end the confirmation
  * @property {string} [vrf] the VRF that the dialog and its confirmation name. The default is the
  *   VRF in view.
@@ -104,9 +105,9 @@ const noticeReason = 'VACATES_ADDRESS';
 export const warningLines = (warnings, reasons = {}) => [...new Set(warnings)].map((text) =>
   make('p', {class: reasons[warnings.indexOf(text)] === noticeReason ? 'quiet' : 'warn'}, text));
 
-/** @param {Warnings} trial @param {string} reason @returns {Warnings} */
+/** @param {Warnings} trial @param {string} reason or its beginning @returns {Warnings} */
 export function withoutWarnings({warnings, warningReasons: reasons, data}, reason) {
-  const kept = [...warnings.keys()].filter((i) => reasons[i] !== reason);
+  const kept = [...warnings.keys()].filter((i) => !reasons[i]?.startsWith(reason));
   return {data, warnings: kept.map((i) => warnings[i]),
     warningReasons: kept.map((i) => reasons[i])};
 }
@@ -154,16 +155,6 @@ export async function triedPreview(requestOf, adviceFor) {
 }
 
 /**
- * Removes from a warning what differs in each dry run: times, which can count from now, and the
- * addresses that it has allocated, which can be random.
- * @param {string} warning
- * @param {string} result of the dry run, as JSON
- */
-const lastingPartOf = (warning, result) => warning.replace(/\d{4}-\d\d-\d\d [\d:]{8}/g, '')
-    .replace(/[\da-f.:]*[\da-f]/g,
-        (word) => (/[.:]/.test(word) && result.includes(`ip":"${word}"`) ? '' : word));
-
-/**
  * Performs the write of a form, unless its dry run is refused or has warnings that the user has not
  * seen.
  * @param {string} method @param {string} path @param {object | undefined} body @param {Once} once
@@ -181,21 +172,15 @@ export const isContradiction = (error) => error instanceof Refusal &&
  * Performs a write that adds or resizes networks. A contradiction with another network is a
  * question, and only its confirmation adds `force`.
  * @param {string} method @param {string} path @param {Record<string, any>} body @param {Once} once
- * @param {(reason?: string) => boolean} isAsked chooses the warnings that are questions too
  */
-export async function nestingWrite(method, path, body, once, isAsked = () => true) {
+export async function nestingWrite(method, path, body, once) {
   const isForced = once.accepted.has('nesting');
   const sent = !isForced ? body : !body.operations ? {...body, force: true} :
     {operations: body.operations.map((/** @type {{op: string}} */ one) =>
       (one.op === 'network.create' ? {...one, force: true} : one))};
+  // The question about the contradiction has said what the warnings about nesting say.
   /** @type {Once['review']} */
-  const review = ({warnings, warningReasons: reasons}) => {
-    // The question about the contradiction has said what these warnings say.
-    const asked = [...warnings.keys()].filter((i) =>
-      isAsked(reasons[i]) && !(isForced && reasons[i]?.startsWith('NESTED_')));
-    once.review({warnings: asked.map((i) => warnings[i]),
-      warningReasons: asked.map((i) => reasons[i])});
-  };
+  const review = (trial) => once.review(isForced ? withoutWarnings(trial, 'NESTED_') : trial);
   return reviewedWrite(method, path, sent, {...once, review}).catch((error) => {
     throw isContradiction(error) ? new Objection('nesting', `${error.problem.summary}.`) : error;
   });
@@ -448,6 +433,16 @@ function livePreview(draw, inputs, drawn) {
   return {element, update, confirm};
 }
 
+/**
+ * Removes from a warning what differs in each dry run: times, which can count from now, and the
+ * addresses that it has allocated, which can be random.
+ * @param {string} warning
+ * @param {string} result of the dry run, as JSON
+ */
+const lastingPartOf = (warning, result) => warning.replace(/\d{4}-\d\d-\d\d [\d:]{8}/g, '')
+    .replace(/[\da-f.:]*[\da-f]/g,
+        (word) => (/[.:]/.test(word) && result.includes(`ip":"${word}"`) ? '' : word));
+
 /** The outcome of a write that was not sent, because the user had canceled its form. */
 const canceled = new Refusal(400, 'CANCELED', 'The form was canceled.');
 
@@ -481,7 +476,7 @@ const stoppers = new WeakMap();
 export function form({button, fields, version, current, said, links, back, act, done, derive,
   preview, writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger,
   isReady, object, isPreviewBinding, isPreviewBrief, holdsInput, isBackLossy, offer, refreshed,
-  vrf = vrfInView()}) {
+  isFinal, vrf = vrfInView()}) {
   let key = newKey();
   /** The requests that were sent, each with its key. @type {Map<Repeat, string>} */
   const sent = new Map();
@@ -573,7 +568,8 @@ export function form({button, fields, version, current, said, links, back, act, 
     const settled =
       overridden.filter(({reason, answer}) => reason === answer || accepted.has(answer));
     const shown = [...settled.map(({subject}) => subject), previewText()].join(' ');
-    const subjectOf = (/** @type {string} */ text) => lastingPartOf(text, JSON.stringify(data ?? ''));
+    const subjectOf = (/** @type {string} */ text) =>
+      lastingPartOf(text, JSON.stringify(data ?? ''));
     const news = warnings.filter((text, i) =>
       !shown.includes(text) && !shown.includes(subjectOf(text)) &&
       !(reasons[i] && element.querySelector(`[data-warning="${reasons[i]}"]`)));
@@ -657,8 +653,8 @@ export function form({button, fields, version, current, said, links, back, act, 
         times > 1 && 'The request succeeded after a retry. It was applied only once.',
       ].filter(Boolean).join(' ');
       if (text && answer)
-        announce(text, said ? answer.revision : null, vrfsOf([result].flat(), vrf), 'Undo',
-            links?.(result));
+        announce(text, said && !isFinal?.(result) ? answer.revision : null,
+            vrfsOf([result].flat(), vrf), 'Undo', links?.(result));
       return finish(result);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;

@@ -4,7 +4,7 @@ import {counted, make} from '../core/elements.js';
 import {go} from '../core/place.js';
 import {actionButton} from '../core/widgets.js';
 
-const [{Objection, ask, reviewedWrite},
+const [{Objection, ask, reviewedWrite, withoutWarnings},
   {bodyOf, invalid, labelKinds, metadataField, more, patchOf, textField},
   {readAll}, {confirmChange, editCheck}] = await Promise.all([screenOf('forms/dialogs'),
   screenOf('forms/fields'), screenOf('core/cards'), screenOf('forms/changed')]);
@@ -46,7 +46,8 @@ export const createLabel = (kind) => ask(`New ${nounOf(kind)}`, 'Create', fields
       if (alike.length > 0 && !isExact && !once.accepted.has('SIMILAR_LABEL'))
         throw new Objection('SIMILAR_LABEL', `The ${nounOf(kind)} ${alike[0].name} already ` +
           'exists, and its name differs only in case.');
-      return (await write('POST', 'labels', bodyOf({...values, kind}), once)).data;
+      return (await reviewedWrite('POST', 'labels', bodyOf({...values, kind}),
+          {...once, review: (trial) => once.review(withoutWarnings(trial, 'SIMILAR_LABEL'))})).data;
     }, {said: ({name}) => `Created ${nounOf(kind)} ${name}.`});
 
 /** Returns the sentences that describe a merge. @param {Api.Label} label @param {Api.Label} into */
@@ -72,7 +73,8 @@ function mergerOf(label) {
   const check = editCheck('labels', [label]);
   return async (into, once) => {
     await check(once);
-    return (await write('POST', `labels/${label.id}/merge`, {into: into.id}, once)).data.label;
+    const path = `labels/${label.id}/merge`;
+    return (await reviewedWrite('POST', path, {into: into.id}, once)).data.label;
   };
 }
 

@@ -55,15 +55,15 @@ export const hasChart = ({kind, size}, weeks) =>
 export function unitOf(cidr, kind) {
   const prefix = parsePrefix(cidr);
   const size = prefix && kind === 'subnets' ? subnetUnitOf(prefix) : 1n;
-  const format = (/** @type {Api.Count | bigint} */ addresses) => {
-    const count = (BigInt(addresses) + size - 1n) / size;
-    return count < 100_000n ? count.toLocaleString('en') : shortNumber(count);
-  };
+  const count = (/** @type {Api.Count | bigint} */ addresses) =>
+    (BigInt(addresses) + size - 1n) / size;
+  const format = (/** @type {Api.Count | bigint} */ addresses) => (count(addresses) < 100_000n ?
+    count(addresses).toLocaleString('en') : shortNumber(count(addresses)));
   const [one, name] = size > 1n ? ['/64', '/64s'] : ['address', 'addresses'];
   /** Returns a count with its unit. @param {Api.Count | bigint} addresses */
   const amount = (addresses, adjective = '') => [format(addresses), adjective,
     format(addresses) === '1' ? one : name].filter(Boolean).join(' ');
-  return {size: Number(size), format, amount};
+  return {size: Number(size), name, count, format, amount};
 }
 
 /**

@@ -1,7 +1,7 @@
 // Functions that apply the planner's draft to a network. They compute the resulting rows, the
 // blocks that can be merged, the free space, and the API operations for the draft. This code does
 // no I/O.
-import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf, subnetUnitOf}
+import {blocksOf, contains, formatPrefix, isBlock, lastOf, parsePrefix, sizeOf, subnetUnitOf}
   from '../core/addresses.js';
 import {networkName} from '../core/elements.js';
 
@@ -259,8 +259,9 @@ export function operationsOf(network, networks, drafts, shared = {}) {
       return {text: `Merge ${inside.map((one) => one.cidr).join(', ')} into ${cidr}`,
         operation: {op: 'network.merge', ids: inside.map((one) => one.id)}};
     if (kind === 'free') return [];
-    return {text: `Create ${cidr}${note && `: ${note}`}`,
+    return {text: `Create ${isBlock(prefix) ? 'the container ' : ''}${cidr}${note && `: ${note}`}`,
       operation: {op: 'network.create', vrf: network.vrf, cidr, ...shared,
+        ...(isBlock(prefix) && {status: 'container'}),
         ...(note && {description: note})}};
   });
 }

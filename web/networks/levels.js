@@ -138,7 +138,9 @@ export class Level {
       privateRanges.filter((range) => [before, after].some((one) => one && contains(range, one)));
     const free = this.networks.length === 0 ? this.freeBlock : parsePrefix(
         (after ? this.networks[at].free_before : this.networks[at - 1].free_after) ?? '');
-    return wholes.map((whole) => ({whole, free,
+    const isAllFree =
+      after ? this.networks[at].all_free_before : this.networks[at - 1]?.all_free_after;
+    return wholes.map((whole) => ({whole, free, isAllFree,
       first: before && contains(whole, before) ? lastOf(before).value + 1n : whole.value,
       last: after && contains(whole, after) ? after.value - 1n : lastOf(whole).value}))
         .filter(({first, last}) => first <= last);

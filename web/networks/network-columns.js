@@ -55,13 +55,9 @@ const freeText = ofSupply((supply, {cidr}) => {
   return isMeasured(supply) ? unitOf(cidr, kind).amount(BigInt(size) - BigInt(used ?? 0)) : '';
 });
 
-/** Is like freeText(), but a spreadsheet can calculate with a count of addresses. */
-const freeCount = ofSupply((supply, {cidr}) => {
-  if (!isMeasured(supply)) return '';
-  const count = BigInt(supply.size) - BigInt(supply.used ?? 0);
-  const unit = BigInt(unitOf(cidr, supply.kind).size);
-  return unit > 1n ? `${(count + unit - 1n) / unit} /64s` : count;
-});
+/** Is like freeText(), but a spreadsheet can calculate with it. */
+const freeCount = ofSupply((supply, {cidr}) => (isMeasured(supply) ?
+  unitOf(cidr, supply.kind).count(BigInt(supply.size) - BigInt(supply.used ?? 0)) : ''));
 
 /** A supply that is already full has today's date, so that a spreadsheet can sort the column. */
 const fullDate = ofSupply(({state, exhaustion_date: date}) =>
@@ -79,8 +75,11 @@ const fullOrder = ofSupply((supply) => {
 /** The last columns of an export. */
 export const capacityExport = {
   capacity_state: (/** @type {Api.Network} */ one) => one.stats?.capacity?.state,
-  capacity_supply: ofSupply(({kind}) => kind), capacity_used: ofSupply(({used}) => used),
-  capacity_size: ofSupply(({size}) => size), full_in: fullDate};
+  capacity_supply: ofSupply(({kind}) => kind),
+  capacity_used: ofSupply(({kind, used}, {cidr}) => used === null ? null :
+    unitOf(cidr, kind).count(used)),
+  capacity_size: ofSupply(({kind, size}, {cidr}) => unitOf(cidr, kind).count(size)),
+  full_in: fullDate, capacity_unit: ofSupply(({kind}, {cidr}) => unitOf(cidr, kind).name)};
 
 /**
  * Returns a map from network IDs to their VLANs. It is empty if the user may not list VLANs.

@@ -1,13 +1,12 @@
 // The forms that create and edit networks and VRFs, and delete VRFs.
-import {formatAddress, formatPrefix, parsePrefix, usableRange} from '../core/addresses.js';
+import {formatAddress, formatPrefix, isBlock, parsePrefix, usableRange} from '../core/addresses.js';
 import {Refusal, read, screenOf, write} from '../core/api.js';
 import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{Objection, ask, isContradiction, nestingWrite, reviewedWrite}, {cidrList, resizePreview},
-  {placementOf, staysInVlan, vlanField, vlanTitle, withVlan},
-  {copyPreview, copyRequest, modelValues}] = await Promise.all(
+const [{ask, isContradiction, nestingWrite, reviewedWrite}, {cidrList, resizePreview},
+  {vlanField, withVlan}, {copyPreview, copyRequest, modelValues}] = await Promise.all(
     [screenOf('forms/dialogs'), screenOf('networks/resize'), screenOf('forms/vlan-field'),
       screenOf('networks/copy')]);
 const {bodyOf, fullAddress, halves, inheritedFrom, invalid, labelField, more, patchOf,
@@ -19,8 +18,6 @@ const parentsMax = 200; // the number of suggested parent networks
 
 /** The attributes of a network that the forms show as plain text. */
 const attributes = [textField('comments', 'Comments', {type: 'lines'})];
-
-const isNesting = (/** @type {string | undefined} */ reason) => reason === 'NESTED_NETWORK';
 
 const groupField = () => ({...labelField('vlan_group'), hint: 'The default is the site.'});
 
@@ -65,27 +62,6 @@ async function parentOf(vrf, text) {
 
 const statusField = () =>
   textField('status', 'Status', {options: ['active', 'container', 'reserved', 'deprecated']});
-
-/**
- * Throws an Objection if the VLAN has another network of the same family. That is allowed, but is
- * usually a typing error.
- * @param {string} cidr
- * @param {import('../forms/vlan-field.js').Body} body of the request
- * @param {import('../forms/dialogs.js').Once} once
- * @param {Api.Network} [stored] the network that is being edited
- */
-async function confirmSharedVlan(cidr, body, once, stored) {
-  if (once.isRepeat || once.accepted.has('vlan')) return;
-  const placement = await placementOf(body, stored);
-  const vlan = placement?.vlan?.existing;
-  if (!vlan || staysInVlan(placement, stored)) return;
-  /** @type {Partial<Api.Vlan>} */
-  const {networks} = await readOptional(`vlans/${vlan.id}`);
-  const other = networks?.find((one) => one.cidr.includes(':') === cidr.includes(':'));
-  if (other)
-    throw new Objection('vlan',
-        `${vlanTitle({...vlan, name: ''})} already has the network ${other.cidr}.`);
-}
 
 /** Returns the choices of a VRF field. @param {string} current */
 const vrfNames = async (current) => [...new Set(
@@ -202,7 +178,7 @@ function cidrRequest(values, parent, within) {
   const body = bodyOf(
       {...values, parent: '', count: '', gateway: fullAddress(gateway.toLowerCase(), cidr)},
       'network');
-  return {path: 'networks', cidr, body: withoutInheritance(body, values, parent)};
+  return {path: 'networks', body: withoutInheritance(body, values, parent)};
 }
 
 /**
@@ -217,8 +193,7 @@ function sizeRequest(values, parent) {
     gateway: values.gateway?.toLowerCase() ?? ''}, 'network');
   for (const name of ['cidr', 'vrf', 'parent', 'status', ...attributes.map((one) => one.name)])
     delete body[name];
-  return {path: `networks/${parent.id}/subnets`, cidr: parent.cidr,
-    body: withoutInheritance(body, values, parent)};
+  return {path: `networks/${parent.id}/subnets`, body: withoutInheritance(body, values, parent)};
 }
 
 /**
@@ -250,14 +225,16 @@ const trialOf = (path, body) =>
 const createdText = (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
   `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`);
 
-/** Returns whether the network is so large that it probably groups subnets. */
-const isBlock = (/** @type {Values} */ {cidr}) =>
-  (parsePrefix(cidr)?.length ?? Infinity) <= (cidr.includes(':') ? 56 : 16);
+/** A gateway or a VLAN shows that even a large network is a LAN. @param {Values} values */
+const usualStatus = ({cidr, gateway, vlan}) =>
+  (isBlock(parsePrefix(cidr)) && !gateway && !vlan ? 'container' : 'active');
+
+const containerText = 'A container is divided into subnets, which hold the hosts.';
 
 const firstStatusField = {isMore: false,
   isShown: (/** @type {Values} */ {cidr}) => Boolean(parsePrefix(cidr)),
   hint: (/** @type {Values} */ {status}) =>
-    (status === 'container' ? 'A container is divided into subnets, which hold the hosts.' : '')};
+    (status === 'container' ? containerText : '')};
 
 /** @param {string} vrf one that has no networks */
 export const makeFirstNetwork = (vrf) => makeNetwork(vrf, '', {}, undefined, true);
@@ -268,7 +245,7 @@ export const makeFirstNetwork = (vrf) => makeNetwork(vrf, '', {}, undefined, tru
  * @param {string} cidr
  * @param {Record<string, string>} preset initial values by field name
  * @param {Api.Network} [within] the network that must contain the new ones
- * @param {boolean} isFirst whether to show the status, and to propose one by the network's size
+ * @param {boolean} isFirst whether to show the status without "More options"
  * @returns {Promise<Api.Network[] | null>}
  */
 export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = false) {
@@ -284,18 +261,23 @@ export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = fals
   const derive = async (/** @type {Values} */ values) => {
     if (within) values.cidr ||= `/${usualLength(within.cidr)}`;
     const parent = await findParent(values);
+    // `first` may be the proposal for a CIDR that the user has since changed.
+    const status = usualStatus({...values, gateway: parent ? values.gateway.replace(/^first$/, '') :
+      values.gateway});
     return {cidr: values.cidr, gateway: await usualGateway(values, parent), ...subnetValues(parent),
-      ...(isFirst && {status: isBlock(values) ? 'container' : 'active'}),
-      ...Object.fromEntries(fixed)};
+      status, ...Object.fromEntries(fixed)};
   };
   const preview = async (/** @type {Values} */ values) => {
     const parent = await findParent(values);
-    if (!parent) return null;
     if (hasCidr(values)) {
-      const period = !values.quarantine_seconds && parent.quarantine_seconds;
-      return parent === within && !period ? null : make('p', {}, `It will be a subnet of ${
-        parent.cidr}${period ? `, and take its quarantine period of ${duration(period)}` : ''}.`);
+      const period = !values.quarantine_seconds && parent?.quarantine_seconds;
+      const text = [parent && (parent !== within || period) && `It will be a subnet of ${
+        parent.cidr}${period ? `, and take its quarantine period of ${duration(period)}` : ''}.`,
+      !isFirst && values.status === 'container' && `Its status will be container. ${containerText}`,
+      ].filter(Boolean).join(' ');
+      return text ? make('p', {}, text) : null;
     }
+    if (!parent) return null;
     const needed = fields.filter(({name, required}) =>
       required || inheritedFields().some(({key}) => name === `metadata.${key}`));
     const {path, body} =
@@ -310,8 +292,7 @@ export async function makeNetwork(vrf, cidr, preset = {}, within, isFirst = fals
     const request =
       hasCidr(values) ? cidrRequest({vrf, ...values}, parent, within) : sizeRequest(values, parent);
     const body = await withVlan(request.body);
-    await confirmSharedVlan(request.cidr, body, once);
-    const {data} = await nestingWrite('POST', request.path, body, once, isNesting)
+    const {data} = await nestingWrite('POST', request.path, body, once)
         .catch((error) => explainLackOfRoom(error, parent));
     return [data].flat();
   }, {subtitle: within && networkName(within), derive, preview, isPreviewBinding: true,
@@ -347,8 +328,7 @@ export async function copyNetwork(model) {
     const request = copyRequest(model, initial, values,
         (own) => (hasCidr(own) ? cidrRequest({vrf, ...own}, parent) : sizeRequest(own, parent)));
     const body = await withVlan(request.body);
-    if (once) await confirmSharedVlan(request.cidr, body, once);
-    return (once ? nestingWrite('POST', request.path, body, once, isNesting) :
+    return (once ? nestingWrite('POST', request.path, body, once) :
       trialOf(request.path, body))
         .catch((error) => explainLackOfRoom(error, parent));
   };
@@ -381,7 +361,6 @@ export async function editNetwork(version) {
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
     const body = await withVlan(patchOf(values, version.data, fields), version.data);
     body.gateway &&= fullAddress(body.gateway.toLowerCase(), body.cidr ?? version.data.cidr);
-    await confirmSharedVlan(version.data.cidr, body, once, version.data);
     return (await nestingWrite('PATCH', path, body, once)).data;
   }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`,
     preview: ({cidr, gateway, vrf}) =>

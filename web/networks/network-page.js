@@ -130,7 +130,7 @@ async function showNetwork(element, context) {
       if (changes === null || !isTyping) await showPart(inside, network, view, data.slice(0, -1));
     };
   return Promise.all([changes instanceof Set && tree.touch(changes, data), tree.reveal(data),
-    pane.show(network, {parent: data.at(-2), permission, view, part,
+    pane.show(network, {around: data.slice(0, -1), permission, view, part,
       isPlanSame: changes instanceof Set})]);
 }
 

@@ -1,7 +1,7 @@
 // The page of one network: its header and actions, its map, and its subnets or addresses.
 import {AddressList, isWide, readReserved} from '../addresses/address-list.js';
 import {shortNumber, subnetUnitOf} from '../core/addresses.js';
-import {Refusal, isPast, read, screenOf} from '../core/api.js';
+import {Refusal, isPast, missingRole, positionIn, read, screenOf} from '../core/api.js';
 import {copy, fill, icon, make, networkName, tagList} from '../core/elements.js';
 import {AddressMap} from '../map/map.js';
 import {capacityFacts, shownSupplies} from './capacity.js';
@@ -76,6 +76,8 @@ export class NetworkPane {
     this.scope = {vrf: '', network: null};
     /** @type {Api.Network | undefined} */
     this.parent = undefined;
+    /** The network's position without its own labels. @type {import('../core/api.js').Position} */
+    this.outside = {};
     this.zoom = '';
     /** The title, the buttons, the facts and the tabs. */
     this.header = make('div', {class: 'top'});
@@ -102,11 +104,13 @@ export class NetworkPane {
 
   /**
    * @param {Api.Network} network with its statistics, unless it comes from a point-in-time read
-   * @param {{parent?: Api.Network, permission: string, view: string, isPlanSame: boolean,
-   *   part: ((element: Element) => Promise<void>) | null}} options `permission` is the user's role
-   *   in the network, and `part` fills a tab that has no table
+   * @param {{around: Api.Network[], permission: string, view: string, isPlanSame: boolean,
+   *   part: ((element: Element) => Promise<void>) | null}} options `around` has the ancestors,
+   *   `permission` is the user's role in the network, and `part` fills a tab that has no table
    */
-  async show(network, {parent, permission, view, part, isPlanSame}) {
+  async show(network, {around, permission, view, part, isPlanSame}) {
+    const parent = around.at(-1);
+    this.outside = positionIn(around, network.vrf, network.cidr);
     const isOther = this.scope.network?.id !== network.id;
     const {zoom} = place();
     const hasSubnets = view === 'subnets' || (view === 'net' && isParent(network));
@@ -264,12 +268,14 @@ export class NetworkPane {
       reserve: {text: 'Reserve', needs: 'editor', key: 'r', act: () => this.reserve(place().sel)},
       edit: {text: 'Edit', needs: 'editor', key: 'e', act: () => this.edit()}};
     const {name: setting, isOff: isHidden} = mapSetting(network);
+    const whyNot = missingRole('editor', this.outside) && 'Your permission comes from the site ' +
+      'or tenant of this network, so only an editor around it can resize, split or delete it.';
     return {primary: hasSubnets ? carve : allocate, others: hasSubnets ? [edit] : [reserve, edit],
       menu: [...(hasSubnets ? [allocate, reserve] : [carve]),
         !hasSubnets && {text: 'Paste hosts', needs: 'allocator', act: () => this.paste()},
         {text: 'Add one like this', needs: 'editor', act: () => this.addCopy()},
-        {text: 'Resize', needs: 'editor', act: () => this.resize()},
-        {text: 'Split', needs: 'editor', act: () => this.split()},
+        {text: 'Resize', needs: 'editor', whyNot, act: () => this.resize()},
+        {text: 'Split', needs: 'editor', whyNot, act: () => this.split()},
         Boolean(network.stats?.vacated_ips) &&
           {text: 'End the vacated state', needs: 'editor', act: () => this.endVacated()},
         {text: 'Copy CIDR', key: 'y', act: () => copy(network.cidr)},
@@ -279,7 +285,7 @@ export class NetworkPane {
         }}, {...earlierTimeAction, icon: undefined},
         {text: 'Give a group access', needs: 'admin', act: async () =>
           (await screenOf('access/access')).addGrant({within: network.cidr, vrfs: network.vrf})},
-        {text: 'Delete', needs: 'editor', key: 'Delete', isDanger: true,
+        {text: 'Delete', needs: 'editor', whyNot, key: 'Delete', isDanger: true,
           act: () => this.remove()}]};
   }
 

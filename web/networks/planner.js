@@ -193,8 +193,7 @@ async function confirm(network, networks, drafts) {
     const revisions = new Map((await check(once)).map(({id, revision}) => [id, revision]));
     const operations = requestOf(values).operations.map(
         (one) => ('id' in one ? {...one, if_revision: revisions.get(String(one.id))} : one));
-    return (await nestingWrite('POST', 'transactions', {operations}, once,
-        (reason) => reason === 'NESTED_NETWORK')).data;
+    return (await nestingWrite('POST', 'transactions', {operations}, once)).data;
   };
   // The dry run has to wait for the required values.
   const needsValues = fields.length > 0 &&

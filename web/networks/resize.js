@@ -5,9 +5,9 @@ import {screenOf, write} from '../core/api.js';
 import {counted, make, networkName} from '../core/elements.js';
 import {prefixOfNetwork} from './network-columns.js';
 
-const [{ask, isContradiction, nestingWrite, warningLines}, {invalid}, {ifUnchanged}] =
-  await Promise.all(
-      [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
+const [{ask, isContradiction, nestingWrite, reviewedWrite, warningLines}, {invalid},
+  {ifUnchanged}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
 
 const listedMax = 6;
 
@@ -100,8 +100,8 @@ export function split(network) {
   };
   return ask(`Split ${network.cidr}`, 'Split',
       [lengthField('Each host and reservation passes to the new network that contains it.')],
-      async ({length}, once) => (await guarded(once,
-          (options) => write('POST', path, {prefix_length: Number(length)}, options))).data,
+      async ({length}, once) => (await guarded(once, (options) =>
+        reviewedWrite('POST', path, {prefix_length: Number(length)}, options))).data,
       {...proposing(network, 1), preview,
         said: (parts) => `Split ${network.cidr} into ${counted(parts.length, 'network')}.`});
 }

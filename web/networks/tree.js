@@ -252,15 +252,16 @@ export class NetworkTable {
 
   /**
    * Returns the row of a range without networks. A click proposes its largest free block.
-   * @param {{whole: Prefix, first: bigint, last: bigint, free?: Prefix | null}} gap
+   * @param {{whole: Prefix, first: bigint, last: bigint, free?: Prefix | null,
+   *   isAllFree?: boolean}} gap
    * @param {Level} level
    * @param {number} depth
    * @returns {Row}
    */
-  gapRow({whole, first, last, free}, {vrf, network: parent}, depth) {
+  gapRow({whole, first, last, free, isAllFree}, {vrf, network: parent}, depth) {
     const blocks = blocksOf({family: whole.family, value: first}, last);
     const only = blocks.length === 1 && formatPrefix(blocks[0]);
-    const isFree = !parent || !hasUsedAddresses(parent) || (free && only === formatPrefix(free));
+    const isFree = !parent || !hasUsedAddresses(parent) || isAllFree;
     const block = isFree ? largestOf(blocks) : free;
     const open = async () => {
       if (!block || !canWrite('editor')) return;

@@ -133,10 +133,11 @@ function chartCard(cidr, usage, shown) {
         make('b', {}, supplyText(cidr, {kind, used, size})),
         shown.some((one) => one.kind === kind && one.vacated) && ', without the vacated ones');
   });
+  const {count, name} = unitOf(cidr, kind);
   const save = async (/** @type {string} */ format) => (await screenOf('table/table-tools'))
-      .saveRows(`usage.${format}`, ['network', 'supply', 'date', 'used', 'size'],
-          weeks.map(({date, used}) => [cidr, kind, date, used, size].map(String)), '',
-          ['used', 'size']);
+      .saveRows(`usage.${format}`, ['network', 'supply', 'date', 'used', 'size', 'unit'],
+          weeks.map(({date, used}) =>
+            [cidr, kind, date, count(used), count(size), name].map(String)), '', ['used', 'size']);
   return card(title, [exportButton(save, 'plain push')], value, chart);
 }
 

@@ -70,7 +70,7 @@ function actionIn(scope, key) {
       return () => (button.disabled ? sayWhyDisabled(button) : button.click());
     for (const item of button.disabled ? [] : menus.get(button)?.() ?? []) {
       if (typeof item !== 'object' || item?.key !== key || (item.needs && isPast())) continue;
-      const reason = item.needs && whyDisabled(item.needs, button);
+      const reason = item.needs && (whyDisabled(item.needs, button) || item.whyNot);
       return () => (reason ? say(reason) : runAction(button, item));
     }
   }
@@ -96,13 +96,13 @@ document.addEventListener('pointerup', ({clientX, clientY}) =>
 function rowActionAt(focused, key) {
   const table = tableAround(focused);
   if (!table?.hasSelection || (key !== 'e' && key !== 'Delete')) return undefined;
-  const change = async () =>
-    (await screenOf('table/table-tools')).changeSelected(table, key === 'Delete');
-  if (table.selected.size > 0) return () => perform(table.bulk, change);
+  const change = async (isRow = false) =>
+    (await screenOf('table/table-tools')).changeSelected(table, key === 'Delete', isRow);
+  if (table.selected.size > 0) return () => perform(table.bulk, () => change());
   if (!otherRowAt(focused)?.object) return undefined;
   return () => {
     table.toggle(table.active, false);
-    return perform(table.bulk, change).finally(() => table.select([]));
+    return perform(table.bulk, () => change(true)).finally(() => table.select([]));
   };
 }
 

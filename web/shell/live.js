@@ -142,6 +142,7 @@ export function followChanges(given) {
     if (wasReadOnly && !isReadOnly) followAll();
     wasReadOnly = isReadOnly;
   });
+  window.addEventListener('ipam-groups', followAll);
   document.addEventListener('visibilitychange', watchWhileVisible);
   document.addEventListener('visibilitychange', poll);
   setInterval(poll, pollMs);

@@ -3,8 +3,8 @@ import {read, screenOf, write} from '../core/api.js';
 import {builtInKeys, definitions, fieldLabel} from '../core/custom-fields.js';
 import {make} from '../core/elements.js';
 
-const [{ask, warningLines}, {halves, invalid, more, readOptional, textField}, {confirmChange}] =
-  await Promise.all(
+const [{ask, reviewedWrite, warningLines}, {halves, invalid, more, readOptional, textField},
+  {confirmChange}] = await Promise.all(
       [screenOf('forms/dialogs'), screenOf('forms/fields'), screenOf('forms/changed')]);
 
 /**
@@ -135,7 +135,8 @@ function previewOf(method, path, stored) {
 export function createField() {
   const inUse = readKeysInUse();
   return ask('New field', 'Create', inputsOf({inUse}),
-      async (values, once) => (await write('POST', 'custom-fields', bodyOf(values), once)).data,
+      async (values, once) =>
+        (await reviewedWrite('POST', 'custom-fields', bodyOf(values), once)).data,
       {said: ({key}) => `Created the field ${key}.`, preview: previewOf('POST', 'custom-fields'),
         derive: async ({key}) => ({choices: (await inUse).get(key)?.values.join('\n') ?? ''}),
         subtitle: 'Existing objects keep their values.'});
@@ -146,7 +147,7 @@ export async function editField({id, key}) {
   const path = `custom-fields/${id}`;
   const version = await read(path);
   return ask(`Edit field ${key}`, 'Save', inputsOf({storedKey: key}),
-      (values, once) => write('PATCH', path, bodyOf(values, version.data), once),
+      (values, once) => reviewedWrite('PATCH', path, bodyOf(values, version.data), once),
       {version, current: () => read(path), said: () => `Saved the field ${key}.`,
         preview: previewOf('PATCH', path, version.data),
         subtitle: 'Existing objects keep their values.'});

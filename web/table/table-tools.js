@@ -167,8 +167,11 @@ async function readPermission({bulk, element, selected}) {
       () => ids.length === 0 || String(ids) === String(idsOf()));
 }
 
-/** @param {Table} table @param {boolean} isRemoval */
-export async function changeSelected(table, isRemoval) {
+/**
+ * @param {Table} table @param {boolean} isRemoval
+ * @param {boolean} isRow whether the selection only stands for the row under the cursor
+ */
+export async function changeSelected(table, isRemoval, isRow = false) {
   const type = selectedType(table);
   const records = selectedRecords(table);
   if (!canWrite(needToChange(type), table.element)) return;
@@ -179,9 +182,25 @@ export async function changeSelected(table, isRemoval) {
   if (!type) return void say('Select objects of one type to change them together.');
   const [bulk, held] = await Promise.all([screenOf('table/bulk'), findProtected(table)]);
   if (held) return void say(`Only an editor can change ${held.ip}, which is reserved or unusable.`);
-  if (await (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, records, table.state.filter))
+  const editOne = isRow && !isRemoval && ownForms[type];
+  if (await (editOne ? editOne(records[0]) :
+    (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, records, table.state.filter)))
     await finish(table);
 }
+
+/**
+ * Opens the form of one object, which has all of its fields.
+ * @type {Record<string, (object: any) => Promise<unknown>>}
+ */
+const ownForms = {
+  network: async ({id}) =>
+    (await screenOf('networks/network-forms')).editNetwork(await read(`networks/${id}`)),
+  vlan: async ({id}) => (await screenOf('vlans/vlan-forms')).editVlan(id),
+  reservation: async (one) => (await screenOf('addresses/address-forms'))
+      .editReservation((await read(`networks/${one.network_id}`)).data, one),
+  allocation: async ({id}) =>
+    (await screenOf('addresses/address-forms')).editAllocation(await read(`allocations/${id}`)),
+};
 
 /** @param {Table} table */
 async function moveSelected(table) {
@@ -267,7 +286,7 @@ const knownNames = new Set([...plainFields, 'ipam_type', 'vrf', 'cidr', 'ip', 't
   'lease', 'implied', 'metadata', 'used', 'free', 'allocated_at', 'networks', 'network', 'object',
   'match', 'type', 'discovery', 'last_seen', 'observed_mac', 'observed_hostname', 'ipam_kind',
   'capacity_state', 'capacity_supply', 'capacity_used', 'capacity_size', 'full_in',
-  'capacity_shown']);
+  'capacity_shown', 'capacity_unit']);
 // The further names that are known in a file with labels.
 const labelNames = new Set(['slug', 'use_count', 'vlans', 'ipv4_allocated', 'ipv4_available',
   'ipv4_total', 'ipv4_unassigned', 'ipv4_used_percent', 'ipv6_allocated', 'ipv6_networks',

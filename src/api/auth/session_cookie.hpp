@@ -18,8 +18,8 @@ struct SessionRules {
   // The maximum lifetime of a personal token. The value 0 forbids personal tokens.
   std::uint64_t personal_token_seconds = 0;
   std::string issuer = {};  // See ipam::Issuers.
-  // This is --public-url if people sign in with a directory password, and otherwise empty.
-  std::string password_url = {};
+  std::string public_url = {};
+  bool has_passwords = false;  // People sign in at a directory instead of an OpenID provider.
 
   bool is_on() const { return !origin.empty(); }
 };

@@ -181,11 +181,10 @@ void Authentication::complete(http::Response& response) const {
   if (!rules_.sessions.is_on()) return;
   const Refusal* const refusal = response.status == 401 ? refusal_of(response) : nullptr;
   if (refusal != nullptr) {
-    const auto offer_sign_in = [&url = rules_.sessions.password_url](JsonWriter& json) {
-      if (url.empty())
-        json.boolean("sign_in", true);
-      else
-        json.text("password_sign_in_url", url);
+    const auto offer_sign_in = [&sessions = rules_.sessions](JsonWriter& json) {
+      if (!sessions.has_passwords) json.boolean("sign_in", true);
+      json.text(sessions.has_passwords ? "password_sign_in_url" : "sign_in_url",
+                sessions.public_url);
     };
     response.deferred_body = problem(*refusal, offer_sign_in).deferred_body;
     response.body.clear();

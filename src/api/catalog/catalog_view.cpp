@@ -4,6 +4,7 @@
 
 #include "api/catalog/catalog_json.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/rules/access/vlan_owner.hpp"
 
 namespace api {
 namespace {
@@ -13,6 +14,12 @@ namespace {
 constexpr std::uint64_t counted_ids_per_visit = 256;
 
 }  // namespace
+
+bool is_spare_vlan_of(const ipam::StateMachine& plan, const Caller& caller,
+                      const ipam::Vlan& vlan) {
+  return caller.has_grants &&
+         ipam::is_spare_vlan(plan.catalog(), caller.permissions(plan), vlan.place());
+}
 
 ipam::Vlan vlan_as_seen(const ipam::StateMachine& plan, const Caller& caller, ipam::Vlan vlan,
                         const ipam::VlanPlace& place) {
@@ -52,7 +59,9 @@ std::optional<std::string> CatalogView::show(const ipam::Vlan& vlan, const ipam:
     });
     if (!use.networks.empty()) use.count = plan_.catalog().network_count(link, caller_.vrfs);
   }
-  if (caller_.is_limited() && use.count == 0) return std::nullopt;
+  if (caller_.is_limited() && use.count == 0 &&
+      (now == nullptr || !is_spare_vlan_of(plan_, caller_, *now)))
+    return std::nullopt;
 
   const ipam::Vlan shown = now != nullptr ? vlan_as_seen(plan_, caller_, vlan, now->place()) : vlan;
   const Subject subject{.object = &shown, .linked = use.networks, .network_count = use.count};

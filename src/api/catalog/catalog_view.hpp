@@ -1,6 +1,6 @@
 // Decides whether a caller may see a CatalogRecord, and writes the record as that caller sees it. A
-// VRF-limited token sees only the records that are used by networks in its VRFs. This code does no
-// I/O.
+// VRF-limited token sees only the records that are used by networks in its VRFs, and the spare
+// VLANs of its sites. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -20,6 +20,9 @@ namespace api {
 // `vlan_name`.
 ipam::Vlan vlan_as_seen(const ipam::StateMachine& plan, const Caller& caller, ipam::Vlan vlan,
                         const ipam::VlanPlace& place);
+
+// See ipam::is_spare_vlan().
+bool is_spare_vlan_of(const ipam::StateMachine& plan, const Caller& caller, const ipam::Vlan& vlan);
 
 class CatalogView {
  public:

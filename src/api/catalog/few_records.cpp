@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/rules/access/vlan_owner.hpp"
 
 namespace api {
 namespace {
@@ -115,6 +116,7 @@ std::optional<std::set<ipam::VlanId>> few_vlans(const ipam::StateMachine& state,
     found.merge(*indexed);
     return found;
   }
+  if (caller.has_grants && ipam::edits_site(caller.permissions(state))) return std::nullopt;
   if (!visit_few_networks(state, caller, ipam::Term::any_link(), add)) return std::nullopt;
   return found;
 }

@@ -34,7 +34,9 @@ struct VisibleRecords {
     return is_visible(ipam::Term::label(label.kind, label.name));
   }
   std::optional<ipam::Vlan> seen(const ipam::Vlan* vlan) const {
-    if (vlan == nullptr || !is_visible(ipam::Term::link(vlan->place()))) return std::nullopt;
+    if (vlan == nullptr ||
+        (!is_visible(ipam::Term::link(vlan->place())) && !is_spare_vlan_of(state, caller, *vlan)))
+      return std::nullopt;
     return vlan_as_seen(state, caller, *vlan, vlan->place());
   }
   std::optional<ipam::Vlan> vlan(const ipam::VlanPlace& place) const {

@@ -14,6 +14,7 @@
 #include "transfer/export/dns_names.hpp"
 #include "transfer/export/zone.hpp"
 #include "transfer/export/zone_record.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace api {
 namespace {
@@ -76,6 +77,9 @@ std::string metadata_defect(const std::string& key, const std::string& value, Se
     const auto read = transfer::dhcp::read_settings(ipam::Metadata{{key, value}}, scope);
     return read.problems.empty() ? "" : read.problems.front().reason;
   }
+  if (key.starts_with("dns.") &&
+      !transfer::is_one_of(key, {"dns.aliases", "dns.domain", "dns.shared", "dns.sync"}))
+    return "the known keys are dns.aliases, dns.domain, dns.shared and dns.sync";
   if (key == "dns.domain" && !transfer::is_domain_name(value))
     return "its value must be a domain name";
   if (key == "dns.sync" && transfer::dns::publication_of(value) == Publication::unknown_word)

@@ -260,6 +260,8 @@ void write_network(JsonWriter& json, const ipam::Network& network,
   write_context(json, context);
   if (free.before) json.prefix("free_before", *free.before);
   if (free.after) json.prefix("free_after", *free.after);
+  if (free.is_all_free_before) json.boolean("all_free_before", true);
+  if (free.is_all_free_after) json.boolean("all_free_after", true);
   if (free.inside) {
     json.key("free_blocks");
     json.begin_array();

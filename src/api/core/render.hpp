@@ -25,6 +25,7 @@ void write_network_record(JsonWriter& json, const ipam::Network& network);
 // alone, after it. `inside` has the network's own free blocks.
 struct FreeAround {
   std::optional<ipam::Prefix> before, after;
+  bool is_all_free_before = false, is_all_free_after = false;
   std::optional<std::vector<ipam::Prefix>> inside;
 };
 // If `current` is given and still has the network, its statistics are included.

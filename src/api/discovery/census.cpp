@@ -23,6 +23,13 @@ ipam::Stretch rest_of_stretch(const ipam::StateMachine& state, ipam::Stretch str
   return stretch;
 }
 
+void add_findings(FindingCounts& counts, FindingStatus status, std::uint64_t count) {
+  if (status == FindingStatus::unknown) counts.unknown += count;
+  if (status == FindingStatus::conflict) counts.conflict += count;
+  if (status == FindingStatus::mismatch) counts.mismatch += count;
+  if (status == FindingStatus::stale) counts.stale += count;
+}
+
 bool has_differences(const ipam::Stretch& whole) {
   using enum ipam::FindingStatus;
   return whole.statuses[number_of(unknown)] || whole.statuses[number_of(conflict)] ||
@@ -97,18 +104,18 @@ void Census::count(const ipam::Stretch& stretch) {
   current.newest = std::max(current.newest, stretch.newest_scan);
   for (const ipam::FindingRun& run : stretch.runs) {
     here.total += run.observations;
-    if (run.status == FindingStatus::unknown) here.unknown += run.observations;
-    if (run.status == FindingStatus::conflict) here.conflict += run.observations;
-    if (run.status == FindingStatus::mismatch) here.mismatch += run.observations;
-    if (run.status == FindingStatus::ok) current.agreeing[run.last_seen] += run.observations;
+    if (run.can_be_stale())
+      current.hosts[{run.last_seen, run.status}] += run.observations;
+    else
+      add_findings(here, run.status, run.observations);
   }
 }
 
 void Census::close_network() {
   OpenNetwork& closed = open_.back();
   FindingCounts& here = closed.findings.counts;
-  for (const auto& [day, addresses] : closed.agreeing)
-    if (!ipam::is_recent(day, closed.newest)) here.stale += addresses;
+  for (const auto& [kind, addresses] : closed.hosts)
+    add_findings(here, ipam::dated_status(kind.second, true, kind.first, closed.newest), addresses);
   counts_.total += here.total;
   counts_.unknown += here.unknown;
   counts_.conflict += here.conflict;

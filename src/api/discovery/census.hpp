@@ -51,9 +51,8 @@ class Census {
     NetworkFindings findings;
     ipam::Prefix prefix;
     ipam::Day newest = 0;
-    // Maps each day to the number of hosts that were last seen on that day and match the address
-    // plan.
-    std::map<ipam::Day, std::uint64_t> agreeing = {};
+    // The number of allocated addresses by the day on which they were last seen, and by status.
+    std::map<std::pair<ipam::Day, ipam::FindingStatus>, std::uint64_t> hosts = {};
   };
 
   bool select_vrf(const ipam::StateMachine& state);

@@ -128,8 +128,8 @@ void FindingSieve::search_stretch(const ipam::Stretch& stretch, std::size_t& wor
 FindingStatuses FindingSieve::admitted_in(const ipam::Network& network, ipam::Day newest) const {
   if (newest == 0) return admits_unscanned_ ? listed_ : FindingStatuses();
   const FindingStatuses either = admitted_ | admitted_if_silent_;
-  // NetworkScans::was_scanned_after() explains why a changed network has no silent hosts.
-  return either != admitted_ && ipam::day_of(ipam::last_change_of(network)) < newest ? either
+  // NetworkScans::was_scanned_after() explains why an enlarged network has no silent hosts.
+  return either != admitted_ && ipam::day_of(ipam::last_growth_of(network)) < newest ? either
                                                                                      : admitted_;
 }
 
@@ -142,7 +142,7 @@ bool FindingSieve::admits_day(const ipam::FindingRun& run) const {
 
 bool FindingSieve::may_match(const ipam::FindingRun& run, ipam::Day newest,
                              FindingStatuses admitted) const {
-  const std::size_t status = ipam::number_of(ipam::dated_status(run.status, run.last_seen, newest));
+  const std::size_t status = ipam::number_of(run.status_on(newest));
   // A filter can take the finding of a block from any of its addresses.
   if (run.holder == RunHolder::block) return listed_[status];
   if (run.holder == RunHolder::none && items_ == Items::allocations) return false;

@@ -42,6 +42,32 @@ std::vector<const ipam::CustomField*> definitions_of(const ipam::Catalog* catalo
   return fields;
 }
 
+// Returns a name without letter case, spaces, underscores and hyphens.
+std::string bare_field_name(std::string_view name) {
+  std::string bare = base::fold_case(name);
+  std::erase_if(bare, [](char c) { return c == ' ' || c == '_' || c == '-'; });
+  return bare;
+}
+
+// Returns the fields whose label or key the name spells, unless that leaves several keys or some
+// object has the name as a metadata key.
+std::vector<const ipam::CustomField*> fields_of_label(const FilterScope& scope,
+                                                      std::string_view name) {
+  const std::string bare = bare_field_name(name);
+  if (scope.catalog == nullptr || bare.empty() || find_filter_key(name) != nullptr) return {};
+  if (scope.catalog->metadata_keys().contains(std::string(name))) return {};
+  std::vector<const ipam::CustomField*> found;
+  for (const ipam::ObjectKind kind : ipam::kinds_with_fields)
+    for (const ipam::CustomField* const field : scope.catalog->custom_fields(kind)) {
+      if (bare_field_name(field->label) != bare && bare_field_name(field->key) != bare) continue;
+      auto fields = fields_of_key(scope, field->key);
+      if (fields.empty()) continue;
+      if (!found.empty() && found.front()->key != field->key) return {};
+      found = std::move(fields);
+    }
+  return found;
+}
+
 unsigned kinds_described_by(const ipam::CustomField& field) {
   unsigned kinds = 0;
   for (const ipam::ObjectKind kind : ipam::kinds_with_fields)
@@ -133,11 +159,14 @@ std::vector<const ipam::CustomField*> fields_of_name(const FilterScope& scope,
                                                      std::string_view name) {
   if (const auto key = metadata_key_of(name)) return fields_of_key(scope, *key);
   if (filter_name_of_field(scope, name) != name) return {};
-  return fields_of_key(scope, name);
+  auto fields = fields_of_key(scope, name);
+  return fields.empty() ? fields_of_label(scope, name) : fields;
 }
 
 IsField field_names_in(const FilterScope& scope) {
-  return [scope](std::string_view name) { return !fields_of_key(scope, name).empty(); };
+  return [scope](std::string_view name) {
+    return !fields_of_key(scope, name).empty() || !fields_of_label(scope, name).empty();
+  };
 }
 
 std::string hint_at_hidden_field(const FilterScope& scope, std::string_view name) {

@@ -95,7 +95,7 @@ TermCondition compare_key(const FilterKey& key, const FilterTerm& term, const Fi
 }
 
 TermCondition compare_custom_field(const FilterTerm& term, const FilterScope& scope) {
-  const std::string_view key = metadata_key_of(term.key).value_or(term.key);
+  const std::string_view key = fields_of_name(scope, term.key).front()->key;
   TermCondition condition = compare_key({key, object_fields::metadata, listed::all}, term, scope);
   if (!is_equality(term) && !term.is_pattern()) condition = compare_by_type(scope, term, condition);
   if (condition) condition->field = reader_of_key(scope, key);

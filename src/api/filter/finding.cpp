@@ -57,7 +57,8 @@ FindingStatus status_of(const Finding& finding, ipam::Day newest) {
   const ipam::Observation& seen = *finding.observation;
   const ipam::PlannedUse planned{finding.allocation_id.has_value(), finding.planned_mac,
                                  finding.is_reserved};
-  return ipam::dated_status(ipam::undated_status(seen, planned), seen.last_seen, newest);
+  return ipam::dated_status(ipam::undated_status(seen, planned), planned.is_allocated,
+                            seen.last_seen, newest);
 }
 
 void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac) {
@@ -197,7 +198,7 @@ bool NetworkScans::was_scanned_after(const ipam::Allocation& allocation) {
   // A merge or a resize can join scanned and unscanned addresses, so earlier scans do not count.
   // Dissolving a subnet does that too, but changes only its allocations.
   const ipam::TimeMs since =
-      std::max(ipam::last_change_of(allocation), ipam::last_change_of(*network));
+      std::max(ipam::last_change_of(allocation), ipam::last_growth_of(*network));
   return ipam::day_of(since) < newest_day(*network).value_or(0);
 }
 

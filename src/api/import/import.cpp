@@ -19,6 +19,7 @@
 #include "transfer/reader.hpp"
 #include "transfer/rows/plan.hpp"
 #include "transfer/rows/repeated_rows.hpp"
+#include "transfer/tables/table_words.hpp"
 
 namespace api {
 
@@ -272,11 +273,36 @@ Body import_rows(const Call& call) {
   return import_write(std::move(piece), call.caller);
 }
 
+Body list_heading_fields(const Call& call) {
+  std::string body;
+  JsonWriter json(body);
+  json.begin_array();
+  for (const std::string& heading : call.query.all("heading")) {
+    const std::string_view field = transfer::table_field_of(heading);
+    json.begin_object();
+    json.text("heading", heading);
+    json.text("field", field.empty() && transfer::heads_names(heading, true) ? "name" : field);
+    json.end_object();
+  }
+  json.end_array();
+  return Answer{json_response(200, std::move(body))};
+}
+
 }  // namespace
 
 Routes import_routes() {
   using enum Problem;
   return {
+      {.method = http::Method::get,
+       .pattern = "/import/headings",
+       .handler = list_heading_fields,
+       .access = for_viewers,
+       .parameters = {"heading"},
+       .filters = {"heading"},
+       .group = "bulk",
+       .summary = "Find out which fields the headings of a table suggest to an import",
+       .required_parameter = "heading",
+       .returns = "[]HeadingField"},
       {.method = http::Method::post,
        .pattern = "/import",
        .handler = import_rows,

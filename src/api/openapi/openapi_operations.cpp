@@ -40,6 +40,7 @@ constexpr auto irregular_names = std::to_array<std::pair<std::string_view, std::
     {"GET /audit/verify", "verifyAuditLog"},
     {"GET /custom-fields/{id}/invalid", "countInvalidObjects"},
     {"GET /export", "exportFile"},
+    {"GET /import/headings", "listHeadingFields"},
     {"GET /networks/{id}/free", "listFreeBlocks"},
     {"GET /openapi.json", "getOpenApi"},
     {"GET /placement", "getPlacement"},

@@ -345,6 +345,8 @@ const FieldText parameters[] = {
     {"column", R"({"type":"string"})",
      "Read a column of a table as this field. Repeat the parameter for more columns",
      R"("Notes=description")"},
+    {"heading", R"({"type":"string"})",
+     "The heading of a column. Repeat the parameter for more columns", R"("IP address")"},
     {"/import vrf", R"({"type":"string"})",
      "The ID or name of the VRF into which rows are imported if they do not specify a VRF",
      R"("default")"},

@@ -26,15 +26,19 @@ FreeAround free_around(const ipam::Prefix& network, ipam::NetworkId parent, ipam
   FreeAround free;
   // Report no free space if the parent has been deleted since the list's revision.
   if (!caller.network(applied, parent)) return free;
-  if (free_from < network.base.value)
+  if (free_from < network.base.value) {
     free.before = applied.largest_free_block(parent, free_from, network.base.value - 1);
+    free.is_all_free_before = applied.is_all_free(parent, free_from, network.base.value - 1);
+  }
   const ipam::U128 last = network.last().value;
   const ipam::U128 end = plan.network(parent)->prefix.last().value;
   if (last == end) return free;
   bool is_last = true;
   plan.visit_children_of(parent, {network.base.family, last + 1},
                          [&](const ipam::Network&) { return is_last = false; });
-  if (is_last) free.after = applied.largest_free_block(parent, last + 1, end);
+  if (!is_last) return free;
+  free.after = applied.largest_free_block(parent, last + 1, end);
+  free.is_all_free_after = applied.is_all_free(parent, last + 1, end);
   return free;
 }
 

@@ -168,6 +168,8 @@ std::string in_cli_terms(const client::Problem& problem,
   if (problem.is_about_item) return detail;
   if (reason == "STALE_FENCE")
     return problem.summary + "; check the allocation with `ipam allocation show` first";
+  if (reason == "NETWORK_EXISTS")
+    return detail + "; a second network with that CIDR needs another VRF (--vrf)";
   if (problem.cause == "NO_LEADER")
     return problem.summary + "; try again, or check `ipam cluster status`";
   if (reason == "INVALID_FIELD" && problem.field.starts_with("metadata."))

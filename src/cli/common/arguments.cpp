@@ -176,8 +176,12 @@ std::optional<UsageError> check_positionals(const CommandSpec& spec,
                                   given[spec.positionals.size()], spec.words, see_help(spec))};
   }
   if (given.size() < spec.positionals.size() && !spec.positionals[given.size()].is_optional) {
-    return UsageError{fmt::format("'ipam {}' needs {}{}", spec.words,
-                                  spec.positionals[given.size()].name, see_help(spec))};
+    // The user may have left out an earlier argument.
+    std::string needed(spec.positionals.front().name);
+    for (std::size_t i = 1; i <= given.size(); ++i)
+      if (spec.positionals[i].name != spec.positionals[i - 1].name)
+        needed += fmt::format(" and {}", spec.positionals[i].name);
+    return UsageError{fmt::format("'ipam {}' needs {}{}", spec.words, needed, see_help(spec))};
   }
   for (std::size_t i = 0; i < given.size(); ++i) {
     const std::size_t known = std::min(i, spec.positionals.size() - 1);

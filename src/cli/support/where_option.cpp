@@ -11,6 +11,7 @@
 #include "api/review/review.hpp"
 #include "base/assert.hpp"
 #include "base/try.hpp"
+#include "base/unicode.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
@@ -236,6 +237,19 @@ const api::Route& list_route(std::string_view pattern) {
   return *found;
 }
 
+// Only the text of a filter knows labels. Keys are usually in lower case, so those cost no request.
+bool is_label_of_field(Context& context, const std::string& name) {
+  if (base::fold_case(name) == name) return false;
+  const auto fields = context.client.get("/custom-fields", {});
+  if (!fields) return false;
+  const auto list = context.client.list(*fields);
+  return list && std::ranges::any_of(*list, [&name](const boost::json::value& field) {
+           const boost::json::value* const label = field.as_object().if_contains("label");
+           return label != nullptr && label->is_string() && field.at("key").as_string() != name &&
+                  base::fold_case(label->as_string()) == base::fold_case(name);
+         });
+}
+
 // Appends the parameters for --where. One for which `is_taken` returns false becomes a term of
 // `filter`. That function gets the name and whether the query has it several times.
 CommandResult append_where(Context& context, Query& query,
@@ -251,6 +265,10 @@ CommandResult append_where(Context& context, Query& query,
   for (const std::string& filter : context.arguments.all("where")) {
     if (filter.empty()) return base::fail(usage("--where needs a filter, such as site=London"));
     all.push_back(api::parameter_of_where(filter, is_field));
+    const std::string key = filter.substr(0, filter.find('='));
+    if (all.back().first == "metadata." + key && is_label_of_field(context, key))
+      all.back() = {std::string(api::filter_parameter),
+                    api::filter_text_of({{key, "=", all.back().second, true}})};
   }
   for (std::size_t i = query.size(); i < all.size(); ++i) {
     const auto& [name, value] = all[i];

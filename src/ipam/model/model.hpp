@@ -216,6 +216,8 @@ struct Network {
   std::uint32_t quarantine_seconds = 0;
   VrfId vrf = vrf_default;
   base::Boxed<NetworkExtras> extras = {};
+  // The edits after this time have given it no further addresses. 0 stands for its last change.
+  TimeMs same_range_since = 0;
 
   NetworkStatus status() const { return extras ? extras->status : NetworkStatus::active; }
   std::optional<Address> gateway() const { return extras ? extras->gateway : std::nullopt; }
@@ -223,7 +225,7 @@ struct Network {
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.prefix, it.description, it.tags, it.created_at, it.updated_at, it.revision,
-          it.quarantine_seconds, it.vrf, it.extras);
+          it.quarantine_seconds, it.vrf, it.extras, base::since(14, it.same_range_since));
   }
   friend bool operator==(const Network&, const Network&) = default;
 };
@@ -336,6 +338,10 @@ inline TimeMs creation_of(const Allocation& allocation) { return allocation.allo
 TimeMs creation_of(const auto& object) { return object.created_at; }
 TimeMs last_change_of(const auto& object) {
   return object.updated_at != 0 ? object.updated_at : creation_of(object);
+}
+// Returns a time after which a scan of the network has covered all of its present addresses.
+inline TimeMs last_growth_of(const Network& network) {
+  return network.same_range_since != 0 ? network.same_range_since : last_change_of(network);
 }
 
 // Addresses of an allocation that ended, which wait before they are handed out again.

@@ -210,8 +210,12 @@ struct Rules {
   bool nesting_is_decided = version >= 14;
   bool imports_refuse_taken_hostnames = version >= 14;  // See rules/imports/mistyped_rows.hpp.
   bool vacating_texts_fit_dry_runs = version >= 14;
-  // Allocations leave a peak too, and a network's first pool keeps only what it explains.
+  // Allocations leave a peak too, and addresses that return to a pool raise it again.
   bool pool_peaks_follow_addresses = version >= 14;
+  bool edits_keep_scans = version >= 14;  // See Network::same_range_since.
+  // A copy takes the one site of its model's subnets, and repeats VLANs that have no group.
+  bool models_need_no_site = version >= 14;
+  bool teams_know_spare_vlans = version >= 14;  // See rules/access/vlan_owner.hpp.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -402,7 +402,7 @@ void Undoing::put_reservation(const Step& step) {
   audit(step, reservation);
   const Reservation* const now = step.current<Reservation>();
   const bool enters_vrf = now != nullptr && are_in_different_vrfs(decision_, *now, reservation);
-  enter_dhcp_pool(decision_, reservation, enters_vrf ? nullptr : now);
+  enter_dhcp_pool(decision_, reservation, enters_vrf ? nullptr : now, PoolEntry::undo);
 }
 
 void Undoing::put_allocation(const Step& step) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "api/catalog/catalog_view.hpp"
 #include "base/assert.hpp"
 
 namespace netbox {
@@ -61,7 +62,8 @@ bool may_see(const ipam::StateMachine& state, const api::Caller& caller, const i
 
 bool may_see(const ipam::StateMachine& state, const api::Caller& caller, const ipam::Vlan& vlan) {
   return !caller.is_limited() ||
-         is_on_visible_network(state, caller, ipam::Term::link(vlan.place()));
+         is_on_visible_network(state, caller, ipam::Term::link(vlan.place())) ||
+         api::is_spare_vlan_of(state, caller, vlan);
 }
 
 std::optional<ipam::Label> find_label(const ipam::StateMachine& state, const api::Caller& caller,

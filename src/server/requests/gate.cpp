@@ -56,6 +56,13 @@ const ipam::CreateGrant* new_grant_in(const api::Action& action) {
   return write != nullptr ? std::get_if<ipam::CreateGrant>(&write->command.body) : nullptr;
 }
 
+Executor::Done with_warning(Executor::Done done, std::string warning) {
+  return [done = std::move(done), warning = std::move(warning)](http::Response response) mutable {
+    if (response.status < 300) api::add_warnings(response, {warning});
+    done(std::move(response));
+  };
+}
+
 http::Response problem_of_barrier(const raft::Node& node) {
   return node.stopping() ? api::problem_shutting_down() : api::problem_read_timeout();
 }
@@ -172,7 +179,13 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
   // The use of a token is recorded by a log entry, which the reports of services must not cause.
   const auto* const caller = std::get_if<api::Caller>(&identity);
   if (caller != nullptr && !is_service_report(action)) note_use(*caller);
-  if (const ipam::CreateGrant* const grant = sign_ins_ ? new_grant_in(action) : nullptr)
+  const ipam::CreateGrant* const grant = new_grant_in(action);
+  if (grant != nullptr && !sign_ins_ && !options_.sign_in.proxy.is_on() &&
+      grant->group == ipam::everybody_group)
+    done = with_warning(std::move(done),
+                        "The grant reaches nobody, because the group * has only people, and this "
+                        "server signs in none. For API tokens, grant one of their groups.");
+  if (grant != nullptr && sign_ins_)
     done = [this, group = grant->group, done = std::move(done)](http::Response response) mutable {
       sign_ins_->keeper().check_group(group, std::move(response), std::move(done));
     };
@@ -210,12 +223,9 @@ void Gate::perform_anonymously(const Visit& visit, const api::Identity& identity
     };
   } else if (std::holds_alternative<api::IssueToken>(action.body) ||
              new_grant_in(action) != nullptr) {
-    done = [done = std::move(done)](http::Response response) mutable {
-      if (response.status < 300)
-        api::add_warnings(response, {"Authentication is off, so this server ignores tokens and "
-                                     "grants. To enforce them, start it with --auth required."});
-      done(std::move(response));
-    };
+    done = with_warning(std::move(done),
+                        "Authentication is off, so this server ignores tokens and grants. To "
+                        "enforce them, start it with --auth required.");
   }
   executor_.perform(std::move(action), std::move(done), request.client, request.body.size());
 }

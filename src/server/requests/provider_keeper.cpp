@@ -179,7 +179,7 @@ void ProviderKeeper::abandon_round() {
 // marks the grant.
 void ProviderKeeper::check_group(const std::string& group, http::Response response,
                                  Executor::Done done) {
-  if (directory_ == nullptr || is_stopped_ || response.status != 201 ||
+  if (directory_ == nullptr || is_stopped_ || response.status >= 300 ||
       group == ipam::everybody_group)
     return done(std::move(response));
   bool is_of_token = false;

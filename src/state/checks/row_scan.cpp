@@ -78,7 +78,7 @@ std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "partial_observations" || table == "observation_evidence" || table == "departures" ||
       table == "pool_uses" || table == "former_terms" || table == "ended_ranges" ||
       table == "host_counts" || table == "token_accounts" || table == "unknown_groups" ||
-      table == "directory_meta" || table == "history_partitions")
+      table == "directory_meta" || table == "history_partitions" || table == "whole_peaks")
     return 0;
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;

@@ -196,7 +196,7 @@ void Database::prepare_statements() {
   if (format() >= format_with_catalog && !catalog_) catalog_.emplace(connection_);
   if (catalog_) catalog_->open(format());
   if (format() >= format_with_observations) observations_.emplace(connection_);
-  if (format() >= format_with_evidence) discovery_.emplace(connection_);
+  if (format() >= format_with_evidence) discovery_.emplace(connection_, format());
   if (format() >= format_with_vacated) vacated_.emplace(connection_);
   if (format() >= format_with_keys) keys_.emplace(connection_);
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_, partitions_);

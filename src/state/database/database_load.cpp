@@ -105,8 +105,8 @@ base::Result<Loaded, std::string> Database::load() {
     if (discovery_) {
       sqlite::Statement departures = connection_.prepare("SELECT * FROM departures");
       while (departures.step()) machine.load_departure(read_departure(departures));
-      sqlite::Statement pools = connection_.prepare("SELECT * FROM pool_uses");
-      while (pools.step()) machine.load_pool_use(read_pool_use(pools));
+      for_each_pool_use(connection_, format(),
+                        [&machine](const ipam::PoolUse& use) { machine.load_pool_use(use); });
     }
     for_each_numbered(connection_, "reservations", counters_.next_reservation, [&](const Row& row) {
       machine.load_reservation(read_reservation(row));

@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 14> migration_table = {{
+constexpr std::array<Migration, 15> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -187,6 +187,11 @@ constexpr std::array<Migration, 14> migration_table = {{
                               crc INTEGER NOT NULL, PRIMARY KEY(vrf_id, ip)) WITHOUT ROWID;
   INSERT INTO row_counts
     VALUES('vacated_ranges', 0, row_checksum('row_counts', 'vacated_ranges', 0));)"},
+    // Format 23 adds the counts that the peaks in `pool_uses` had before their pools shrank.
+    {14, R"(
+  CREATE TABLE whole_peaks(network_id INTEGER PRIMARY KEY, peak INTEGER NOT NULL,
+                           earlier_peak INTEGER NOT NULL, crc INTEGER NOT NULL);
+  INSERT INTO row_counts VALUES('whole_peaks', 0, row_checksum('row_counts', 'whole_peaks', 0));)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

@@ -21,13 +21,15 @@ constexpr auto counted_tables = std::to_array<std::string_view>(
      "labels", "observations", "tokens", "token_groups", "token_owners", "token_creators", "grants",
      "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta",
      "partial_observations", "observation_evidence", "departures", "pool_uses", "token_accounts",
-     "unknown_groups", "directory_meta", "vacated_ranges"});
+     "unknown_groups", "directory_meta", "vacated_ranges", "whole_peaks"});
 constexpr std::size_t tables_before_evidence = 22;
 static_assert(counted_tables[tables_before_evidence] == "observation_evidence");
 constexpr std::size_t tables_before_directory = 25;
 static_assert(counted_tables[tables_before_directory] == "token_accounts");
 constexpr std::size_t tables_before_vacated = 28;
 static_assert(counted_tables[tables_before_vacated] == "vacated_ranges");
+constexpr std::size_t tables_before_whole_peaks = 29;
+static_assert(counted_tables[tables_before_whole_peaks] == "whole_peaks");
 
 constexpr std::string_view name_of(RowCounts::Table table) {
   return counted_tables.at(static_cast<std::size_t>(table));
@@ -40,7 +42,8 @@ static_assert(untriggered_tables ==
 
 std::span<const std::string_view> counted_tables_in(sqlite::Connection& connection) {
   const std::int64_t format = connection.integer("PRAGMA user_version");
-  if (format >= format_with_vacated) return counted_tables;
+  if (format >= format_with_whole_peaks) return counted_tables;
+  if (format >= format_with_vacated) return {counted_tables.data(), tables_before_whole_peaks};
   if (format >= format_with_directory) return {counted_tables.data(), tables_before_vacated};
   return {counted_tables.data(),
           format >= format_with_evidence ? tables_before_directory : tables_before_evidence};

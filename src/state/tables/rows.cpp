@@ -35,8 +35,9 @@ Extended read_extended(std::string_view table, const Row& row, int column) {
   return *std::move(extended);
 }
 
-ipam::TimeMs read_update_time(std::string_view table, const Row& row, const Extended& extended) {
-  const auto time = extended.time("updated_at");
+ipam::TimeMs read_update_time(std::string_view table, const Row& row, const Extended& extended,
+                              const std::string& name = "updated_at") {
+  const auto time = extended.time(name);
   if (!time) damaged(table, row, "metadata");
   return *time;
 }
@@ -60,7 +61,7 @@ Value read_enum(std::string_view table, const Row& row, int column, Value last,
   return static_cast<Value>(value);
 }
 
-ipam::NetworkExtras read_network_extras(const Row& row) {
+ipam::NetworkExtras read_network_extras(const Row& row, Extended extended) {
   ipam::NetworkExtras extras;
   extras.status = read_enum("networks", row, 9, ipam::network_status_last, "status");
   extras.strategy = read_enum("networks", row, 10, ipam::strategy_last, "strategy");
@@ -69,8 +70,6 @@ ipam::NetworkExtras read_network_extras(const Row& row) {
     if (!extras.gateway) damaged("networks", row, "gateway");
   }
   if (!row.is_null(12)) extras.threshold_percent = static_cast<std::uint32_t>(row.number(12));
-  if (row.is_null(13)) return extras;
-  Extended extended = read_extended("networks", row, 13);
   extras.metadata = std::move(extended.metadata);
   extras.is_pool = extended.fields.contains("pool");
   extras.is_only_prefix = extended.fields.contains("only_prefix");
@@ -95,6 +94,7 @@ void put_network(Target& target, const ipam::Network& network) {
   extended.add("comments", extras.comments);
   if (extras.is_pool) extended.add("pool", "true");
   if (extras.is_only_prefix) extended.add("only_prefix", "true");
+  extended.add_time("same_range_since", network.same_range_since);
   const std::optional<std::string> metadata = extended.json(extras.metadata);
   put_row(target, "networks", network.id.value(), ipam::to_string(network.prefix),
           network.description, to_json(network.tags), network.created_at, network.updated_at,
@@ -242,6 +242,8 @@ ipam::Network read_network(const Row& row) {
   check_row("networks", row, 14);
   auto prefix = ipam::parse_prefix(row.text(1));
   if (!prefix) damaged("networks", row, "cidr");
+  Extended extended = row.is_null(13) ? Extended() : read_extended("networks", row, 13);
+  const ipam::TimeMs since = read_update_time("networks", row, extended, "same_range_since");
   return {.id = ipam::NetworkId(row.number(0)),
           .prefix = *prefix,
           .description = std::string(row.text(2)),
@@ -251,7 +253,8 @@ ipam::Network read_network(const Row& row) {
           .revision = ipam::Revision(row.number(6)),
           .quarantine_seconds = static_cast<std::uint32_t>(row.number(7)),
           .vrf = ipam::VrfId(row.number(8)),
-          .extras = read_network_extras(row)};
+          .extras = read_network_extras(row, std::move(extended)),
+          .same_range_since = since};
 }
 
 ipam::Quarantine read_quarantine(const Row& row) {

@@ -222,7 +222,7 @@ void name_web_column(TableColumn& column, bool has_labels) {
   if (is_one_of(name, {"used", "free", "allocated_at", "networks", "network", "match", "type",
                        "discovery", "last_seen", "observed_mac", "observed_hostname",
                        "capacity_state", "capacity_supply", "capacity_used", "capacity_size",
-                       "full_in", "capacity_shown"}))
+                       "full_in", "capacity_shown", "capacity_unit"}))
     return fix_field(column, shown_field);
   if (name == web_revision_column) return fix_field(column, "revision");
   if (name == "group") return fix_field(column, "");

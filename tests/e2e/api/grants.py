@@ -76,7 +76,9 @@ def grants_example_works_with_filters_and_vlans(env: Any) -> None:
     check_has(env.ipam('allocate', '--where', 'site=London', **deploy).stdout, '10.1.17.1')
     subnet = ('network', 'add', '10.1.18.0/24', '--vlan', '100')
     complains(env.ipam(*subnet, expect=None, **london), EXIT_FAILED, 'Set its site to London')
-    check_equal(env.ipam(*subnet, '--site', 'London', **london).stderr, '', 'the warnings')
+    check_equal(env.ipam(*subnet, '--site', 'London', **london).stderr,
+                'Warning: VLAN 100 in London already has the network 10.1.17.0/24, and '
+                '10.1.18.0/24 shares that VLAN.\n', 'the warnings')
     for name in ('srvers', 'servers'):
         env.ipam('network', 'edit', SERVERS, '--metadata', f'vlan_name={name}', **london)
     vlans = bearer(port, secrets['root']).get('/vlans').json()

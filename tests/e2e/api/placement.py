@@ -137,10 +137,12 @@ def placement_is_predicted_by_each_bulk_preview(env: Environment) -> None:
                     {one for one in records(client) - before if one[0] == 'vlan'}, str(values))
         now = vlans_of_networks(client)
         left = sorted(place[1] for network, place in links.items() if now.get(network) != place)
-        check_equal(sorted(int(text.split(' leaves VLAN ')[1].split()[0]) for text in warnings),
+        leaving = [text for text in warnings if ' share' not in text]
+        check_equal(sorted(int(text.split(' leaves VLAN ')[1].split()[0]) for text in leaving),
                     left, f'{values}: {warnings}')
+        last = 'LEAVES_VLAN' if leaving == warnings else 'SHARED_VLAN'
         check_equal(response.headers.get('x-ipam-warning-reason'),
-                    f'{len(left) - 1}=LEAVES_VLAN' if left else None, str(values))
+                    f'{len(warnings) - 1}={last}' if warnings else None, str(values))
         undo(client, response)
 
 

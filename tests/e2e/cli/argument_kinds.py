@@ -305,12 +305,17 @@ def an_address_or_a_range_needs_no_network(env):
 def a_vlan_is_found_by_name_and_an_ambiguous_vid_warns(env):
     start_with_two_vrfs(env)
     vlan = result_of(env, 'vlan add 100 --name users')['id']
+
+    def warnings_of(*words):
+        lines = env.ipam(*words).stderr.splitlines()
+        return [line for line in lines if not line.endswith('shares that VLAN.')]
+
     for line in ('network edit net-2', 'network add 10.9.0.0/24 --site York',
                  'network carve net-4 -p 24 --site York'):
         warning = env.ipam(*line.split(), '--vlan', '100', '--dry-run').stderr
         check(f'--vlan {vlan}`' in warning, f'{line}: {warning}')
-        check_equal(env.ipam(*line.split(), '--vlan', 'Users').stderr, '', line)
-    check_equal(env.ipam('network', 'edit', 'net-1', '--vlan', '100').stderr, '', 'the same group')
+        check_equal(warnings_of(*line.split(), '--vlan', 'Users'), [], line)
+    check_equal(warnings_of('network', 'edit', 'net-1', '--vlan', '100'), [], 'the same group')
     check_equal(result_of(env, 'vlan show users')['network_count'], 4, 'networks in the VLAN')
     env.ipam(*'vlan add 200 --name users --site York'.split())
     check_equal(result_of(env, 'vlan show users --site York')['vid'], 200, 'the VLAN in York')

@@ -125,5 +125,6 @@ def new_records_warn_of_a_vlan_that_is_left_or_missed(env: Environment) -> None:
         check('(guest)' in warning_of(f'network add 10.8.0.0/24 --site Hull --vlan 50 {option}'),
               'the site lacks the VLAN')
     for option in ('--dry-run', ''):
-        check_equal(warning_of(f'network add 10.8.1.0/24 --site Hull --vlan 50 {option}'), '',
-                    'the site has the VLAN')
+        check_equal(warning_of(f'network add 10.8.1.0/24 --site Hull --vlan 50 {option}'),
+                    'Warning: VLAN 50 in Hull already has the network 10.8.0.0/24, and 10.8.1.0/24 '
+                    'shares that VLAN.\n', 'the site has the VLAN')

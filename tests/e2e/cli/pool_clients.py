@@ -14,6 +14,8 @@ def the_clients_of_a_pool_appear_in_a_report_and_before_a_deletion(env: Environm
                   for n in range(100, 119)])
     for form in ('table', 'csv'):
         check_has(env.ipam('network', 'fullest', '--output', form).stdout, '19 of 20 DHCP')
+    env.ipam('reservation', 'delete', 'net-2', 'res-1')
+    env.ipam('undo', str(ipam_json(env, 'history', '--limit', '1')[0]['revision']))
     delete = ('network', 'delete', '10.8.0.0/24')
     kept = env.ipam(*delete, '--keep-allocations', '--dry-run').stderr
     check('clients were' not in kept, kept)
@@ -50,6 +52,10 @@ def a_peak_loses_what_has_left_the_pools(env: Environment) -> None:
     check_pools(env, 11, 20)
     env.ipam('reservation', 'edit', 'net-1', 'res-1', '--end', '10.8.0.114', '--force')
     check_pools(env, 6, 15)
+    for used, size in ((11, 20), (6, 15)):
+        env.ipam('undo', str(ipam_json(env, 'history', '--limit', '1')[0]['revision']))
+        check_pools(env, used, size)
+    check_has(env.ipam('reservation', 'delete', 'res-1', expect=2).stderr, 'needs NETWORK and')
     env.ipam('reservation', 'delete', 'net-1', 'res-1', '--force')
     env.ipam('undo', str(ipam_json(env, 'history', '--limit', '1')[0]['revision']))
     check_pools(env, 6, 15)
@@ -72,3 +78,22 @@ def commands_for_a_block_point_to_its_subnets(env: Environment) -> None:
     refusal = env.ipam('list', '--where', 'discovery=unknown', expect=1).stderr
     check_has(ipam_line(env, hints_in(refusal, 'observation list')[0].removeprefix('ipam ')).stdout,
               '10.8.1.7')
+
+
+@test()
+def a_second_network_and_an_unknown_dns_key_get_advice(env: Environment) -> None:
+    check_has(env.ipam('network', 'add', '10.8.0.0/24', '--metadata', 'dns.domian=a.test').stderr,
+              'the known keys are')
+    check_has(env.ipam('network', 'add', '10.8.0.0/24', expect=1).stderr, 'another VRF (--vrf)')
+    env.ipam('vrf', 'add', 'blue')
+    env.ipam('network', 'add', '10.8.0.0/24', '--vrf', 'blue')
+
+
+@test()
+def where_knows_a_custom_field_by_its_label(env: Environment) -> None:
+    env.ipam('field', 'add', 'sec', '--label', 'Zone', '--for', 'allocation')
+    env.ipam('network', 'add', '10.8.0.0/24')
+    for zone in ('lan', 'dmz'):
+        env.ipam('allocate', '10.8.0.0/24', '--metadata', f'sec={zone}')
+    check_equal([one['ip'] for one in ipam_json(env, 'list', '--where', 'Zone=dmz')], ['10.8.0.2'],
+                'the hosts')

@@ -69,6 +69,43 @@ struct Office : World {
   }
 };
 
+std::size_t count_of(Office& office, const std::string& status) {
+  return parsed(office.perform(get("allocations?discovery=" + status))).as_array().size();
+}
+
+TEST_CASE("only an enlargement of a network hides its silent hosts") {
+  Office office;
+  office.allocate(2, 2);
+  office.wait(1);
+  office.scan_without_hosts("reply");
+  for (const char* edit : {R"({"quarantine_seconds":60})", R"({"description":"office"})"}) {
+    office.edit("networks/net-1", edit);
+    CHECK(count_of(office, "silent") == 1);
+  }
+  office.edit("networks/net-1", R"({"cidr":"10.0.0.0/24"})");
+  office.edit("networks/net-1", R"({"description":"larger"})");
+  CHECK(count_of(office, "silent") == 0);
+  office.wait(1);
+  office.scan_without_hosts("reply");
+  CHECK(count_of(office, "silent") == 1);
+}
+
+TEST_CASE("an old mismatch or conflict becomes stale") {
+  Office office;
+  office.allocate(2, 2);
+  office.allocate(3, 3);
+  office.report({entry("reply", 2, 12), entry("reply", 3, 3), entry("reply", 3, 13)});
+  CHECK(office.seen(2) + office.seen(3) == "mismatchconflict");
+  office.wait(31);
+  office.scan_without_hosts("reply");
+  CHECK(office.seen(2) + office.seen(3) == "stalestale");
+  CHECK(count_of(office, "silent") == 2);
+  CHECK(count_of(office, "mismatch") + count_of(office, "conflict") == 0);
+  const auto summary = parsed(office.perform(get("observations/summary")));
+  CHECK(summary.at("stale") == 2);
+  CHECK(summary.at("mismatch") == 0);
+}
+
 TEST_CASE("the trace of a host that has left withholds its address until a later scan lacks it") {
   for (const std::string_view kind : {"cache", "lease"})
     for (const std::string_view known_by : {"record", "observation", "nothing"})

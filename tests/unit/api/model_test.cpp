@@ -548,6 +548,7 @@ std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
       line += place_of(*state.network(std::exchange(object.network_id, {})));
     if constexpr (requires { object.created_at; }) object.created_at = 0;
     object.updated_at = 0;
+    if constexpr (requires { object.same_range_since; }) object.same_range_since = 0;
     if constexpr (requires { object.allocated_at; }) object.allocated_at = 0;
     // Implicit records are not compared in detail, because their slug suffixes and VLAN names
     // depend on the order of the ids.

@@ -180,6 +180,7 @@ TEST_CASE("every example is answered as described") {
   for (const api::Route& route : api::route_table()) {
     std::string target = target_of(route);
     if (route.pattern == "/search") target += "?q=web";  // required
+    if (route.pattern == "/import/headings") target += "?heading=IP";
     const json::object& body = example_of(described, route);
     if (route.method == http::Method::delete_ && route.pattern == "/networks/{id}")
       target = "/api/v1/networks/net-2";  // the first holds an allocation

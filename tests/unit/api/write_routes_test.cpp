@@ -60,7 +60,7 @@ TEST_CASE("only the listed writes lack dry runs or idempotency keys") {
   CHECK(without_dry_run == std::set<std::string>{
                                "DELETE /grants/{id}", "DELETE /observations",
                                "DELETE /people/tokens", "DELETE /tokens/{id}",
-                               "DELETE /whoami/tokens/{id}", "POST /grants", "POST /sign-in",
+                               "DELETE /whoami/tokens/{id}", "POST /sign-in",
                                "POST /sign-in/password", "POST /sign-in/start", "POST /sign-out",
                                "POST /tokens", "POST /whoami/tokens"});
 }

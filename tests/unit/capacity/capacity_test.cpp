@@ -2,8 +2,13 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <random>
+#include <set>
+
+#include "ipam/index/usage/shortage.hpp"
 #include "ipam/index/usage/usage_index.hpp"
 #include "tests/unit/api/both_apis.hpp"
+#include "tests/unit/seed.hpp"
 
 namespace capacity_test {
 
@@ -480,6 +485,131 @@ TEST_CASE("a pool's shortage outlasts weekends, and has one event, from command 
   CHECK(live({10, 10, 10, 10, 10}).empty());
   CHECK(live({90}) == "net-1");
   CHECK(parsed(world.perform(get("audit?action=pool_low"))).as_array().size() == (is_old ? 0 : 2));
+}
+
+// Changes the pools of 10.0.1.0/24 and reports their leases at random, within one week.
+class PoolRounds {
+ public:
+  PoolRounds(std::uint64_t seed, ipam::CommandVersion version) : random_(seed) {
+    world_.version = world_.rules = version;
+    world_.must(post("networks", R"({"cidr":"10.0.1.0/24"})"));
+    world_.add_pool(1, 40, 59);
+  }
+
+  void step(bool may_shrink) {
+    const int kind = below(may_shrink ? 8 : 6);
+    if (kind == 0 && days_++ < 6) world_.wait(1);
+    if (kind == 1) allocate();
+    if (kind == 2 || kind == 3) report_leases();
+    if (kind >= 4) change_pool(kind >= 6);
+  }
+  std::uint64_t peak() const {
+    const ipam::Day today = ipam::day_of(world_.now);
+    return ipam::recent_pool_peak(world_.state.pool_use(network), today).value_or(0);
+  }
+  // Counts the addresses of the present pools that were ever leased or allocated.
+  std::uint64_t peak_max() const {
+    return static_cast<std::uint64_t>(
+        std::ranges::count_if(pooled(), [this](int host) { return used_.contains(host); }));
+  }
+
+ private:
+  static constexpr ipam::NetworkId network{1};
+
+  int below(int count) { return static_cast<int>(random_() % static_cast<unsigned>(count)); }
+  static int host_of(const ipam::Address& address) { return static_cast<int>(address.value & 255); }
+  std::vector<ipam::Reservation> pools() const {
+    std::vector<ipam::Reservation> all;
+    world_.state.visit_reservations_in(network, 0, [&all](const ipam::Reservation& one) {
+      all.push_back(one);
+      return true;
+    });
+    return all;
+  }
+  std::vector<int> pooled() const {
+    std::vector<int> hosts;
+    for (const ipam::Reservation& pool : pools())
+      for (int host = host_of(pool.first); host <= host_of(pool.last); ++host)
+        hosts.push_back(host);
+    return hosts;
+  }
+  bool succeeds(const http::Request& request) {
+    return world_.perform(api::route(request, api::Caller(), world_.now)).status < 300;
+  }
+
+  void allocate() {
+    const int host = 20 + below(80);
+    if (succeeds(
+            post("allocations",
+                 fmt::format(R"({{"network_id":"net-1","ip":"10.0.1.{}","force":true}})", host))))
+      used_.insert(host);
+  }
+  void report_leases() {
+    const int share = 1 + below(4);
+    std::string hosts;
+    for (const int host : pooled()) {
+      if (below(4) >= share) continue;
+      used_.insert(host);
+      hosts += fmt::format(R"({}{{"ip":"10.0.1.{}","evidence":"lease"}})", hosts.empty() ? "" : ",",
+                           host);
+    }
+    if (!hosts.empty())
+      world_.must(post("observations", R"({"trust":true,"hosts":[)" + hosts + "]}"));
+  }
+  http::Request random_change(bool shrinks) {
+    const std::vector<ipam::Reservation> all = pools();
+    const auto range = [](int first, int last) {
+      return fmt::format(R"({{"start":"10.0.1.{}","end":"10.0.1.{}","tags":["dhcp"]}})",
+                         std::clamp(first, 1, 254), std::clamp(last, 1, 254));
+    };
+    if (all.empty() || below(4) == 0) {
+      const int first = 20 + below(70);
+      return post("networks/net-1/reservations", range(first, first + below(20)));
+    }
+    const ipam::Reservation& pool = all[random_() % all.size()];
+    const std::string path = "networks/net-1/reservations/" + ipam::to_string(pool.id);
+    if (shrinks && below(3) == 0) return del(path);
+    const int inward = shrinks ? 8 : 0;
+    const int first = host_of(pool.first) + inward - below(10);
+    return patch(path, range(first, host_of(pool.last) - inward + below(10)));
+  }
+  void change_pool(bool shrinks) {
+    const std::uint64_t before = peak();
+    const ipam::PoolUse use = world_.state.pool_use(network);
+    const ipam::Revision revision = world_.revision();
+    if (!succeeds(random_change(shrinks)) || !shrinks || below(2) == 0) return;
+    if (world_.revision() == revision ||
+        !succeeds(post(fmt::format("revisions/{}/undo", world_.revision().value()))))
+      return;
+    // Later leases can also explain what an earlier change has taken from the peak.
+    if (use.latest.whole_count + use.earlier.whole_count > 0)
+      CHECK(peak() >= before);
+    else
+      CHECK(peak() == before);
+  }
+
+  Planner world_;
+  std::mt19937_64 random_;
+  std::set<int> used_;
+  int days_ = 0;
+};
+
+TEST_CASE("a peak counts only addresses of the pools, and loses nothing otherwise") {
+  for (std::uint64_t i = 0; i < unit::seed_count(60); ++i) {
+    const std::uint64_t seed = unit::first_seed() + i;
+    INFO("IPAM_TEST_SEED=", seed, " build/tests/unit/capacity/test_capacity -tc='a peak counts*'");
+    PoolRounds changing(seed, ipam::command_version_latest);
+    PoolRounds growing(seed, ipam::command_version_latest);
+    PoolRounds released(seed, 13);
+    for (int step = 0; step < 40; ++step) {
+      INFO("step ", step);
+      changing.step(true);
+      REQUIRE(changing.peak() <= changing.peak_max());
+      growing.step(false);
+      released.step(false);
+      REQUIRE(growing.peak() == released.peak());
+    }
+  }
 }
 
 TEST_CASE("a pool is judged by its recent peaks, and leases take precedence") {

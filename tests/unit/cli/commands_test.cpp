@@ -735,7 +735,8 @@ TEST_CASE("cluster add-node, remove-node and transfer-leader") {
   check_failure({{"cluster", "add-node", "4", "n4"}, {}, {},
                  "ADDR 'n4' has no port: it must be host:port"}, 2);
   check_failure({{"cluster", "add-node", "4"}, {}, {},
-                 "'ipam cluster add-node' needs ADDR (see 'ipam cluster add-node --help')"}, 2);
+                 "'ipam cluster add-node' needs ID and ADDR "
+                 "(see 'ipam cluster add-node --help')"}, 2);
 }
 
 TEST_CASE("cluster snapshot") {

@@ -62,9 +62,9 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
   check_refusal(directory.path(),
-                "has format version 99, but this ipam binary supports only versions 8 to 22",
+                "has format version 99, but this ipam binary supports only versions 8 to 23",
                 "newer");
-  sql(directory.path(), "PRAGMA user_version=22");
+  sql(directory.path(), "PRAGMA user_version=23");
   Loop loop;
   auto store = open(directory.path(), loop);
   check_refusal(directory.path(), "is in use by another process", "Stop that process");

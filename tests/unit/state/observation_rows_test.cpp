@@ -94,8 +94,16 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
     const ipam::Address router = ipam::parse_address("10.0.0.20").value();
     write(all, ipam::ForgetVacated{"red", {router, router}});
     CHECK(machine.vacated_count() == 1);
+
+    // An edit keeps the network's range, and an empty pool takes the peak down.
+    position.command_version = 14;
+    write(all, ipam::UpdateNetwork{.id = ipam::NetworkId(1), .description = "edited"});
+    CHECK(machine.network(ipam::NetworkId(1))->same_range_since != 0);
+    const ipam::Address pooled = ipam::parse_address("10.0.0.30").value();
+    write(all, ipam::CreateReservation{ipam::NetworkId(1), pooled, pooled, "pool", {"dhcp"}});
+    CHECK(machine.pool_use(ipam::NetworkId(1)).latest.whole_count == 7);
     for (const std::string table :
-         {"observation_evidence", "departures", "pool_uses", "vacated_ranges"})
+         {"observation_evidence", "departures", "pool_uses", "vacated_ranges", "whole_peaks"})
       for (const std::string& edit : {"DELETE FROM " + table, "UPDATE " + table + " SET crc = 1"}) {
         const TemporaryDirectory edited;
         copy_files(directory.path(), edited.path());

@@ -168,6 +168,7 @@ GET /vlans?group=$site&vid=3
 GET /vlans?name=vlan-3-$site
 GET /vlans/$vlan
 GET /vlans/$backbone_vlan
+GET /import/headings?heading=Hostname&heading=IP-Adresse
 GET /placement?site=$site&tenant=tenant-$site
 GET /placement?site=$site&vlan=3
 admin: GET /vlan-groups

@@ -276,7 +276,7 @@ Routes grant_routes() {
        .pattern = "/grants",
        .handler = create_grant,
        .access = for_admins,
-       .traits = Trait::keyed | Trait::changes_access,
+       .traits = Trait::keyed | Trait::dry_run | Trait::changes_access,
        .body = {required("group"), required("role"), "vrfs", in_example("within"), "site",
                 "tenant"},
        .group = "grants",

@@ -110,9 +110,8 @@ class StretchBuilder {
       ++before->observations;
       return;
     }
-    const bool is_first = !stretch_.statuses.test(number_of(run.status));
-    if (run.status == FindingStatus::ok && (is_first || run.last_seen < stretch_.oldest_ok))
-      stretch_.oldest_ok = run.last_seen;
+    if (run.can_be_stale())
+      stretch_.oldest_host = std::min(stretch_.oldest_host.value_or(run.last_seen), run.last_seen);
     stretch_.statuses.set(number_of(run.status));
     stretch_.has_blocks = stretch_.has_blocks || run.holder == Holder::block;
     stretch_.runs.push_back(run);

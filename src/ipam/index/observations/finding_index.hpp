@@ -31,6 +31,11 @@ struct FindingRun {
   FindingStatus status = FindingStatus::unseen;  // See undated_status().
   // Without observations, `block` means that the last allocation may have one beyond the run.
   Holder holder = Holder::host;
+
+  FindingStatus status_on(Day newest) const {
+    return dated_status(status, holder != Holder::none, last_seen, newest);
+  }
+  bool can_be_stale() const { return holder != Holder::none && status != FindingStatus::unseen; }
 };
 
 // The findings in a range of addresses that have the same most specific network.
@@ -42,13 +47,11 @@ struct Stretch {
   bool has_blocks = false;
   FindingStatuses statuses = {};  // These occur in `runs`.
   std::size_t observations = 0;
-  Day newest_scan = 0;  // This is at least 1 if there are observations.
-  Day oldest_ok = 0;    // This is the lowest `last_seen` of the runs with the status `ok`.
+  Day newest_scan = 0;                  // This is at least 1 if there are observations.
+  std::optional<Day> oldest_host = {};  // the lowest `last_seen` of the runs that can be stale
   std::vector<FindingRun> runs = {};
 
-  bool has_stale(Day newest) const {
-    return statuses[number_of(FindingStatus::ok)] && !is_recent(oldest_ok, newest);
-  }
+  bool has_stale(Day newest) const { return oldest_host && !is_recent(*oldest_host, newest); }
 };
 
 // The addresses, hostnames and MAC addresses of the observations in a range.

@@ -41,9 +41,12 @@ constexpr FindingStatus undated_status(const Observation& seen, const PlannedUse
   return FindingStatus::ok;
 }
 
-// `newest` is the latest day on which a complete scan saw any address of the network.
-constexpr FindingStatus dated_status(FindingStatus undated, Day seen, Day newest) {
-  return undated == FindingStatus::ok && !is_recent(seen, newest) ? FindingStatus::stale : undated;
+// `newest` is the latest day on which a complete scan saw any address of the network. Whatever was
+// wrong at an allocated address is over if nothing has been seen there for a long time.
+constexpr FindingStatus dated_status(FindingStatus undated, bool is_allocated, Day seen,
+                                     Day newest) {
+  const bool is_over = is_allocated && undated != FindingStatus::unseen && !is_recent(seen, newest);
+  return is_over ? FindingStatus::stale : undated;
 }
 
 }  // namespace ipam

@@ -2,6 +2,7 @@
 // because a few clients can pass through all addresses within a day. This code does no I/O.
 #pragma once
 
+#include <algorithm>
 #include <tuple>
 
 #include "ipam/model/addresses/observation.hpp"
@@ -13,8 +14,19 @@ struct PoolPeak {
   Day day = 0;  // This is 0 if there was no such report.
   bool is_from_leases = false;
   std::uint64_t count = 0;
+  // The count before addresses left the pools, to which it can return. It is 0 if none are missing.
+  std::uint64_t whole_count = 0;
 
-  static void fields(auto& it, auto visit) { visit(it.day, it.is_from_leases, it.count); }
+  // Changes the count, and remembers the highest one.
+  void adjust(std::uint64_t to) {
+    const std::uint64_t whole = std::max(whole_count, count);
+    count = std::min(to, whole);
+    whole_count = count < whole ? whole : 0;
+  }
+
+  static void fields(auto& it, auto visit) {
+    visit(it.day, it.is_from_leases, it.count, base::since(14, it.whole_count));
+  }
   friend bool operator==(const PoolPeak&, const PoolPeak&) = default;
 };
 
@@ -31,7 +43,10 @@ struct PoolUse {
         std::tie(latest.day, latest.is_from_leases, latest.count))
       return false;
     if (peak.day > latest.day) earlier = latest;
-    latest = peak;
+    const bool continues = peak.day == latest.day && peak.is_from_leases == latest.is_from_leases;
+    const std::uint64_t whole =
+        continues && latest.whole_count > peak.count ? latest.whole_count : 0;
+    latest = {peak.day, peak.is_from_leases, peak.count, whole};
     return true;
   }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "ipam/rules/access/vlan_owner.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/records/record_rules.hpp"
@@ -15,6 +16,7 @@ struct ScopeCheck {
   const AddressPlan& plan;
   const std::vector<VrfId>& vrfs;
   const CommandVersion version;
+  const Permissions* permissions;
   const bool passes_missing = !rules_of(version).missing_objects_look_foreign;
 
   using Result = std::optional<Error>;
@@ -44,11 +46,14 @@ struct ScopeCheck {
     return record_not_found(id);
   }
 
-  // The token knows a VLAN only through its own networks.
+  // The token knows a VLAN only through its own networks, or as a spare one of its site.
   Result in(VlanId id) const {
     if (!id) return std::nullopt;
     const Vlan* const vlan = plan.catalog().vlan(id);
     if (vlan != nullptr && has_network_of(vlan->place())) return std::nullopt;
+    if (vlan != nullptr && permissions != nullptr && rules_of(version).teams_know_spare_vlans &&
+        is_spare_vlan(plan.catalog(), *permissions, vlan->place()))
+      return std::nullopt;
     return record_not_found(id);
   }
   bool has_network_of(const VlanPlace& place) const {
@@ -162,9 +167,10 @@ Error no_permissions(const std::string& actor) {
 }
 
 std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
-                                 const CommandBody& body, CommandVersion version) {
+                                 const CommandBody& body, CommandVersion version,
+                                 const Permissions* permissions) {
   if (vrfs.empty()) return std::nullopt;
-  return std::visit(ScopeCheck{plan, vrfs, version}, body);
+  return std::visit(ScopeCheck{plan, vrfs, version, permissions}, body);
 }
 
 }  // namespace ipam

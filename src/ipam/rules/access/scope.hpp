@@ -34,6 +34,7 @@ Error no_permissions(const std::string& actor);
 // it, and what lies in none is forbidden. Of a Transaction and an Import nothing is checked here:
 // each of their commands is.
 std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
-                                 const CommandBody& body, CommandVersion version);
+                                 const CommandBody& body, CommandVersion version,
+                                 const Permissions* permissions = nullptr);
 
 }  // namespace ipam

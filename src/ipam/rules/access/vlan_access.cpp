@@ -105,16 +105,6 @@ std::string why_vlan_is_duplicate(const Catalog& catalog, const VlanMember& memb
 
 }  // namespace
 
-std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind) {
-  if (const Vlan* const vlan = catalog.vlan(place))
-    if (const std::string* const own = find_value(vlan->metadata, to_string(kind))) return *own;
-  if (place.group.empty()) return {};
-  if (kind == LabelKind::site && catalog.labels().find_name(kind, place.group)) return place.group;
-  const auto group = catalog.labels().find_name(LabelKind::vlan_group, place.group);
-  const std::string* const name = group ? find_value(group->metadata, to_string(kind)) : nullptr;
-  return name != nullptr ? *name : std::string();
-}
-
 std::string why_not_joinable(Decision& decision, const VlanMember& member) {
   const Catalog& catalog = decision.plan.catalog();
   const VlanPlace place = vlan_place_of(metadata_of(member.network)).value();

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "ipam/rules/access/vlan_owner.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
@@ -18,10 +19,6 @@ struct VlanMember {
   const Network& network;
   Position position;
 };
-
-// Returns the name of the site or tenant (depending on `kind`) of the VLAN at `place`. The VLAN
-// need not exist yet. The VLAN's own metadata takes precedence over that of its VLAN group.
-std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind);
 
 // Explains why the network may not join its VLAN. This function and the next must be called before
 // the operation changes the address plan.

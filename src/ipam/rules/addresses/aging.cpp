@@ -90,28 +90,38 @@ std::vector<const Reservation*> other_pools(const NetworkState& state, const Res
   return pools;
 }
 
+// Counts the clients and hosts in a range, up to a limit.
+std::uint64_t count_used(Decision& decision, const NetworkState& state, const Address& first,
+                         U128 last) {
+  return observations_between(decision, state.network.vrf, first, last).size() +
+         count_unseen_hosts(decision, state, first.value, last);
+}
+
+void put_pool_peaks(Decision& decision, const NetworkState& state, const PoolUse& use) {
+  if (use == decision.plan.pool_use(use.network_id)) return;
+  decision.plan.note_pools(state);
+  decision.plan.put_pool_use(use);
+  decision.changes.emplace_back(PoolUsePut{use});
+}
+
 // Takes the `left` addresses that are no longer in a pool out of the network's peaks. Clients come
 // and go, so a peak stays as high as the addresses in use in the remaining `pools` can explain.
 void lower_pool_peaks(Decision& decision, const NetworkState& state,
                       const std::vector<const Reservation*>& pools, std::uint64_t left) {
-  AddressPlan& plan = decision.plan;
-  const PoolUse before = plan.pool_use(state.network.id);
-  if (decision.rules.pool_peaks_follow_addresses && before == PoolUse{state.network.id}) return;
+  PoolUse use = decision.plan.pool_use(state.network.id);
+  const bool can_return = decision.rules.pool_peaks_follow_addresses;
+  if (can_return && use == PoolUse{state.network.id}) return;
   std::uint64_t stayed = 0;
   for (const Reservation* const one : pools)
     if (stayed < observe_sightings_max)
-      stayed +=
-          observations_between(decision, state.network.vrf, one->first, one->last.value).size() +
-          count_unseen_hosts(decision, state, one->first.value, one->last.value);
+      stayed += count_used(decision, state, one->first, one->last.value);
   if (stayed >= observe_sightings_max) return;
-  PoolUse use = before;
-  for (PoolPeak* const peak : {&use.latest, &use.earlier})
-    peak->count =
-        std::max(peak->count - std::min(peak->count, left), std::min(peak->count, stayed));
-  if (use == before) return;
-  plan.note_pools(state);
-  plan.put_pool_use(use);
-  decision.changes.emplace_back(PoolUsePut{use});
+  for (PoolPeak* const peak : {&use.latest, &use.earlier}) {
+    const std::uint64_t count = peak->count;
+    peak->adjust(std::max(count - std::min(count, left), std::min(count, stayed)));
+    if (!can_return) peak->whole_count = 0;
+  }
+  put_pool_peaks(decision, state, use);
 }
 
 }  // namespace
@@ -201,16 +211,36 @@ void note_former_clients(Decision& decision, const Reservation& pool, const Rese
   }
   if (left == 0 || !decision.rules.pool_peaks_lose_former_clients) return;
   std::vector<const Reservation*> pools = other_pools(state, pool);
-  if (rest != nullptr) pools.insert(pools.begin(), rest);
-  // Without a pool, the peaks are not shown, and an undo needs them again.
-  if (!pools.empty()) lower_pool_peaks(decision, state, pools, left);
+  // The addresses that `rest` adds are counted when they enter it.
+  std::optional<Reservation> kept;
+  if (rest != nullptr) kept = *rest;
+  if (kept && decision.rules.pool_peaks_follow_addresses) {
+    kept->first = std::max(kept->first, pool.first);
+    kept->last = std::min(kept->last, pool.last);
+  }
+  if (kept && kept->first <= kept->last) pools.insert(pools.begin(), &*kept);
+  // Earlier versions cannot raise the peaks again, so they keep those of the last pool for an undo.
+  if (!pools.empty() || decision.rules.pool_peaks_follow_addresses)
+    lower_pool_peaks(decision, state, pools, left);
 }
 
-void note_new_pool(Decision& decision, const Reservation& pool) {
-  if (!decision.rules.pool_peaks_follow_addresses || !is_dhcp_pool(pool)) return;
+void note_returning_clients(Decision& decision, const Reservation& pool,
+                            const std::vector<AddressRange>& added, bool replaces_pools) {
+  if (!decision.rules.pool_peaks_follow_addresses) return;
   const NetworkState& state = *decision.plan.network(pool.network_id);
-  if (decision.plan.pool_uses().contains(pool.network_id) && other_pools(state, pool).empty())
-    lower_pool_peaks(decision, state, {&pool}, UINT64_MAX);
+  PoolUse use = decision.plan.pool_use(pool.network_id);
+  if (use == PoolUse{pool.network_id}) return;
+  if (replaces_pools && other_pools(state, pool).empty()) {
+    use.latest.adjust(0);
+    use.earlier.adjust(0);
+  }
+  if (use.latest.whole_count == 0 && use.earlier.whole_count == 0) return;
+  std::uint64_t returned = 0;
+  for (const AddressRange& part : added)
+    returned += count_used(decision, state, part.first, part.last.value);
+  for (PoolPeak* const peak : {&use.latest, &use.earlier})
+    peak->adjust(returned < observe_sightings_max ? peak->count + returned : UINT64_MAX);
+  put_pool_peaks(decision, state, use);
 }
 
 void note_replacement(Decision& decision, const Allocation& before, const Allocation& after) {

@@ -19,9 +19,11 @@ void note_move(Decision& decision, const Network& network, const Allocation& end
 // which may be nullptr.
 void note_former_clients(Decision& decision, const Reservation& pool, const Reservation* rest);
 
-// Call this for a reservation that was no pool before. A network's only pool keeps only as much of
-// the peaks of deleted pools as its own addresses explain.
-void note_new_pool(Decision& decision, const Reservation& pool);
+// Gives the network's peaks back what they have lost, as far as the clients and hosts in the ranges
+// that were `added` to `pool` explain it. If `replaces_pools` is true and the network has no other
+// pool, nothing else remains of the peaks.
+void note_returning_clients(Decision& decision, const Reservation& pool,
+                            const std::vector<AddressRange>& added, bool replaces_pools);
 
 // Call this after an edit. It records the departure of the devices whose MAC addresses were
 // replaced, and removes them from the host's observations.

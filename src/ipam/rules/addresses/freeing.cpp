@@ -170,13 +170,16 @@ void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reserv
   }
 }
 
-void enter_dhcp_pool(Decision& decision, const Reservation& reservation,
-                     const Reservation* before) {
+void enter_dhcp_pool(Decision& decision, const Reservation& reservation, const Reservation* before,
+                     PoolEntry entry) {
   if (!decision.rules.pools_follow_quarantine || !is_dhcp_pool(reservation)) return;
   warn_of_hosts_in_pool(decision, reservation, before);
   const NetworkState& state = *decision.plan.network(reservation.network_id);
-  for (const auto& [first, last] : outside_pool(reservation, before))
+  const std::vector<AddressRange> added = outside_pool(reservation, before);
+  for (const auto& [first, last] : added)
     decision.notes.pooled.push_back({state.network.vrf, first, last});
+  const bool is_new = before == nullptr || !is_dhcp_pool(*before);
+  note_returning_clients(decision, reservation, added, is_new && entry == PoolEntry::edit);
   end_quarantines_of_pools(decision, state, {reservation.first, reservation.last});
 }
 

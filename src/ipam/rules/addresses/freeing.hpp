@@ -19,13 +19,16 @@ enum class Ending : std::uint8_t { release, expiry, undo, undo_into_pool };
 void end_allocation(Decision& decision, AllocationId id, Ending ending,
                     AllocationId successor = {});
 
+enum class PoolEntry : std::uint8_t { edit, undo };
+
 // Gives up the addresses that have left a DHCP pool. Call it after removing or changing a
 // reservation. `before` is the old reservation, and `after` is the new reservation or nullptr.
 void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after,
                      PoolExit exit);
 // Hands the addresses that have entered a DHCP pool to the DHCP server. Call it after creating or
 // changing a reservation. `before` is the old reservation or nullptr.
-void enter_dhcp_pool(Decision& decision, const Reservation& reservation, const Reservation* before);
+void enter_dhcp_pool(Decision& decision, const Reservation& reservation, const Reservation* before,
+                     PoolEntry entry = PoolEntry::edit);
 
 // Warns that the quarantine ends early, because no network contains its addresses any more.
 void warn_of_lost_quarantine(Decision& decision, const Quarantine& quarantine);

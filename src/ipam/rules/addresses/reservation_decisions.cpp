@@ -129,7 +129,6 @@ Outcome Decision::decide(const CreateReservation& command) {
   const Reservation& added = plan.add_reservation(std::move(reservation));
   changes.push_back(ReservationPut{added});
   audit("reservation_created", to_string(added.id), "Reserved " + described(added, plan));
-  note_new_pool(*this, added);
   enter_dhcp_pool(*this, added, nullptr);
   return added;
 }
@@ -168,7 +167,6 @@ Outcome Decision::decide(const UpdateReservation& command) {
         fmt::format("Updated the reservation of {}: {}",
                     held_range(changed.first, changed.last), fields));
   leave_dhcp_pool(*this, former, is_moved ? nullptr : &changed, exit_of(command));
-  if (is_moved || !is_dhcp_pool(former)) note_new_pool(*this, changed);
   enter_dhcp_pool(*this, changed, is_moved ? nullptr : &former);
   return changed;
 }

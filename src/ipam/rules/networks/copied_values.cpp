@@ -103,8 +103,9 @@ void CopiedValues::review_text(std::string_view name, const std::string& text) {
 bool CopiedValues::may_repeat(const VlanPlace& place, const std::string& name,
                               const VlanPlace& target, Family family) const {
   const Catalog& catalog = decision_.plan.catalog();
-  if (layout_.site.empty() || vlan_owner_name(catalog, place, LabelKind::site) != layout_.site)
+  if (layout_.site.empty() && (!decision_.rules.models_need_no_site || !place.group.empty()))
     return false;
+  if (vlan_owner_name(catalog, place, LabelKind::site) != layout_.site) return false;
   const Vlan* const existing = catalog.vlan(target);
   if (existing != nullptr && !existing->name.empty() &&
       !base::equal_ignoring_case(existing->name, name))
@@ -148,7 +149,8 @@ void CopiedValues::warn() const {
     for (const VlanPlace& place : lost_vlans_) names.push_back(to_string(place));
     decision_.warn(fmt::format(
         "The copy has no VLAN where the model has {}. Only a VLAN of the model's site is repeated, "
-        "and only in another site where its number is free. Set a VLAN where one is needed.",
+        "and only in another site where its number is free. Give the copy a site of its own, or "
+        "set a VLAN where one is needed.",
         shortened_list(names)));
   }
   std::vector<std::string> sentences;

@@ -210,9 +210,10 @@ class ModelCopier {
     for (const Prefix& prefix : layout_.skipped) names.push_back(to_string(prefix));
     const bool is_one = names.size() == 1;
     decision_.warn(fmt::format(
-        "{} {} not copied, because {} deprecated or of another site or tenant than the model: {}.",
+        "{} {} not copied, because {} deprecated or of another site or tenant than the model: {}. "
+        "If you need {}, use {} as a model of its own.",
         names.size(), is_one ? "subnet was" : "subnets were", is_one ? "it is" : "they are",
-        shortened_list(names)));
+        shortened_list(names), is_one ? "it" : "them", is_one ? "it" : "each"));
   }
 
   Decision& decision_;

@@ -28,6 +28,24 @@ bool names_other_label(const Network& subnet, std::string_view key, const std::s
   return own != nullptr && !own->empty() && *own != name;
 }
 
+// Returns the site of the model. A model without one has that of its subnets, if they name only
+// one.
+std::string site_of_model(Decision& decision, const Network& model) {
+  std::string site = nearest_label(decision.plan, model, site_key);
+  if (!site.empty() || !decision.rules.models_need_no_site) return site;
+  std::size_t visits = 0;
+  decision.plan.vrf(model.vrf)->tree.visit_within(model.prefix, [&](const NetworkState& state) {
+    if (state.network.status() != NetworkStatus::deprecated &&
+        names_other_label(state.network, site_key, site)) {
+      if (!std::exchange(site, "").empty()) return false;
+      site = *find_value(metadata_of(state.network), site_key);
+    }
+    return ++visits <= operations_max;
+  });
+  decision.plan.note_steps(visits);
+  return site;
+}
+
 ModelPart model_part(AddressPlan& plan, const NetworkState& state) {
   ModelPart part{state.network};
   part.inherited = inherited_values(plan, state.network.vrf, state.network.prefix);
@@ -219,7 +237,7 @@ base::Result<const Network*, Error> find_model(Decision& decision, const Network
 
 ModelLayout read_layout(Decision& decision, const Network& model) {
   AddressPlan& plan = decision.plan;
-  ModelLayout layout{.site = nearest_label(plan, model, site_key), .gateway = model.gateway()};
+  ModelLayout layout{.site = site_of_model(decision, model), .gateway = model.gateway()};
   const std::string tenant = nearest_label(plan, model, tenant_key);
   plan.vrf(model.vrf)->tree.visit_within(model.prefix, [&](const NetworkState& state) {
     const Network& one = state.network;

@@ -23,6 +23,11 @@ constexpr TimeMs time_of_change(TimeMs previous, TimeMs now) {
 // the same object as `object`.
 template <class Object>
 void note_change(Object& object, const Object& before, TimeMs now, CommandVersion version) {
+  if constexpr (std::is_same_v<Object, Network>) {
+    const bool is_kept = rules_of(version).edits_keep_scans && before.vrf == object.vrf &&
+                         before.prefix.contains(object.prefix);
+    object.same_range_since = is_kept ? last_growth_of(before) : 0;
+  }
   if (rules_of(version).changes_have_times)
     object.updated_at = time_of_change(last_change_of(before), now);
   else if constexpr (std::is_same_v<Object, Vrf> || std::is_same_v<Object, Network>)
