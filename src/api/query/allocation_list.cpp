@@ -15,6 +15,7 @@
 #include "api/query/first_hosts.hpp"
 #include "api/query/host_sources.hpp"
 #include "api/query/past_plan.hpp"
+#include "ipam/index/texts/text_index.hpp"
 
 namespace api {
 namespace {
@@ -259,10 +260,33 @@ class AllocationWalk {
       else keep(allocation);
       return !is_over;
     };
-    if (!source_.by_address) visit_candidates(id_of(from).value(), visit);
+    if (can_rule_out_hosts()) visit_possible_first_hosts(id_of(from), visit, visits);
+    else if (!source_.by_address) visit_candidates(id_of(from).value(), visit);
     else if (!source_.pinned) source_.hosts.visit(state, *source_.network_id, begin_, visit);
     else source_.hosts.visit(*source_.pinned, *source_.network_id, begin_, visit);
     return rest;
+  }
+
+  bool can_rule_out_hosts() const {
+    return body_.first_hosts() != nullptr && !descending_ && !source_.by_address &&
+           !source_.pinned && !source_.candidates.is_selective() && !source_.candidates.has_sieve();
+  }
+
+  // Skips the hosts that cannot be among the first, until they have used up the step's `visits`.
+  void visit_possible_first_hosts(ipam::AllocationId from, const Visit& visit,
+                                  std::size_t& visits) const {
+    constexpr std::size_t skipped_per_visit = 3;
+    FirstHosts& first = *body_.first_hosts();
+    ipam::Allocation unpacked;
+    std::size_t skipped = 0;
+    steps_.state().text_index().visit_hosts(from, [&](ipam::PackedAllocation host) {
+      if (visits < list_visits_max && first.rules_out(host)) {
+        if (++skipped % skipped_per_visit == 0) ++visits;
+        return true;
+      }
+      host.unpack(unpacked);
+      return visit(unpacked);
+    });
   }
 
   // A list in address order normally walks its network. If the owner or the hostname has few

@@ -59,6 +59,19 @@ FirstHosts::FirstHosts(std::string_view column, bool is_descending, std::uint64_
       is_descending_(is_descending),
       limit_(limit) {}
 
+bool FirstHosts::rules_out(ipam::PackedAllocation host) {
+  const auto column = static_cast<HostColumn>(column_);
+  const std::string_view name = host.hostname();
+  const bool is_by_name =
+      column == HostColumn::hostname || (column == HostColumn::host && !name.empty());
+  if (rows_.size() < limit_ || !is_by_name) return false;
+  const std::string& last = rows_.rbegin()->first.first;
+  if (surely_follows(name, last, is_descending_)) return true;
+  offered_.first.clear();
+  append_cell_key(offered_.first, name, is_descending_);
+  return offered_.first > last;
+}
+
 std::string* FirstHosts::offer(const ipam::Allocation& host, const Place& place) {
   std::array<char, ipam::rfc3339_bytes_max> buffer{};
   offered_.first.clear();

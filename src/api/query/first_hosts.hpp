@@ -9,6 +9,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "ipam/index/packed_allocation.hpp"
 #include "ipam/model/model.hpp"
 
 namespace api {
@@ -28,6 +29,8 @@ class FirstHosts {
   // Returns the string for the host's JSON if it is among the first so far, and otherwise nullptr.
   // A walk may offer a host more than once.
   std::string* offer(const ipam::Allocation& host, const Place& place);
+  // Returns true if offer() would certainly refuse the host. That spares unpacking most hosts.
+  bool rules_out(ipam::PackedAllocation host);
   // Removes the first row and returns it. REQUIRES: there is one.
   std::string take() { return std::move(rows_.extract(rows_.begin()).mapped()); }
   bool is_empty() const { return rows_.empty(); }

@@ -88,6 +88,20 @@ void append_cell_key(std::string& key, std::string_view text, bool is_descending
   for (std::size_t i = kind_at + 1; i < key.size(); ++i) key[i] = static_cast<char>(~key[i]);
 }
 
+bool surely_follows(std::string_view text, std::string_view key, bool is_descending) {
+  const auto kind = static_cast<SortedKind>(key.front());
+  if (kind != SortedKind::text || text.empty()) return text.empty() && kind != SortedKind::empty;
+  for (std::size_t i = 0; i < text.size() && i + 1 < key.size(); ++i) {
+    const char letter = base::lower_case(text[i]);
+    if (letter < 'a' || letter > 'z') break;
+    const auto own = static_cast<unsigned char>(is_descending ? ~letter : letter);
+    const auto other = static_cast<unsigned char>(key[i + 1]);
+    // An IPv6 address can begin with a letter too.
+    if (own != other) return own > other && !text.contains(':');
+  }
+  return false;
+}
+
 void append_text_key(std::string& key, std::string_view text) {
   for (const char c : text) append_key_byte(key, c);
   key.push_back(0);

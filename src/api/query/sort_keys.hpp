@@ -13,6 +13,9 @@ namespace api {
 // without their case. An empty cell comes last in both directions.
 void append_cell_key(std::string& key, std::string_view text, bool is_descending);
 
+// Returns true if the first letters of the text show that its key would come after `key`.
+bool surely_follows(std::string_view text, std::string_view key, bool is_descending);
+
 void append_text_key(std::string& key, std::string_view text);
 void append_address_key(std::string& key, const ipam::Address& address);
 

@@ -59,6 +59,12 @@ void TextIndex::note_write(AllocationId id, PackedAllocation host) {
     by_end_.erase(block);
 }
 
+void TextIndex::visit_hosts(AllocationId from,
+                            const std::function<bool(PackedAllocation)>& visit) const {
+  const AllocationTable::ById& all = plan_.allocations();
+  for (auto it = all.lower_bound(from); it != all.end() && visit(*it);) ++it;
+}
+
 void TextIndex::note_observation(AllocationId id) {
   const auto block = by_end_.upper_bound(id.value());
   if (block != by_end_.end() && block->second.begin() <= id.value())

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 
 #include "ipam/index/texts/text_block.hpp"
@@ -21,6 +22,8 @@ class TextIndex {
   TextReader reader() const { return TextReader(plan_); }
   // Returns the block that covers the id. REQUIRES: the id is below number_max.
   TextBlock& block_at(std::uint64_t id, TextReader& reader);
+  // Visits the active allocations from this id on without unpacking them, and builds no block.
+  void visit_hosts(AllocationId from, const std::function<bool(PackedAllocation)>& visit) const;
 
   // Must be called whenever an allocation is added, replaced or removed. `host` is its new handle,
   // which is empty after a removal.
