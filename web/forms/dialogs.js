@@ -146,6 +146,7 @@ export async function triedPreview(requestOf, adviceFor) {
       return make('div', {}, ...warningLines(warnings, warningReasons));
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
+      if (error.status === 412) return null; // The button describes the other person's change.
       return make('p', {class: 'bad refusal'}, sentence(errorText(error, [])), ' ',
           adviceFor?.(error));
     }
