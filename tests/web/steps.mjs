@@ -59,9 +59,13 @@ export async function enter(scope, values) {
   }
 }
 
-/** Fills in the open dialog, and waits until its button has closed it. */
+/**
+ * Fills in the open dialog, and waits until its button has closed it. It waits for the preview
+ * first, because a warning that the preview has not shown yet becomes a question.
+ */
 export async function submit(page, button, values = {}) {
   await enter(dialog(page), values);
+  await dialog(page).locator('.outlook[aria-busy]').waitFor({state: 'detached'});
   await press(dialog(page), button);
   await dialog(page).waitFor({state: 'detached'});
 }

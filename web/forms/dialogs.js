@@ -404,6 +404,7 @@ function livePreview(draw, inputs, drawn) {
   let shownRun = 0;
   const update = async () => {
     const run = ++runs;
+    element.ariaBusy = 'true';
     await new Promise((done) => setTimeout(done, run > 1 ? typingPauseMs : 0));
     if (run !== runs || !element.isConnected) return;
     let node;
@@ -420,6 +421,7 @@ function livePreview(draw, inputs, drawn) {
     }
     if (run !== runs) return;
     fill(element, node);
+    element.ariaBusy = null;
     drawn();
   };
   const confirm = async () => {
