@@ -72,18 +72,20 @@ endif
 
 # Hardening, because the server parses input from the network. A packager who chooses the
 # optimization `plain` brings their own flags, and so does a project that uses the Raft library.
-hardening_arguments = []
+# Every build needs the library's assertions, so that reading the missing side of a std::expected
+# ends the process. They are not part of any dependency, so other programs do not inherit them.
+hardening_arguments = ['-D_GLIBCXX_ASSERTIONS']
 if not meson.is_subproject() and get_option('optimization') not in ['plain', '0']
-  hardening_arguments = ['-D_GLIBCXX_ASSERTIONS',
-    cpp.get_supported_arguments('-fstack-protector-strong', '-fstack-clash-protection')]
+  hardening_arguments += cpp.get_supported_arguments('-fstack-protector-strong',
+    '-fstack-clash-protection')
   # AddressSanitizer has its own, more exact versions of these checks.
   if get_option('b_sanitize') == 'none'
     hardening_arguments += ['-U_FORTIFY_SOURCE', '-D_FORTIFY_SOURCE=2']
   endif
-  add_project_arguments(hardening_arguments, language: 'cpp')
   add_project_link_arguments(cpp.get_supported_link_arguments('-Wl,-z,relro', '-Wl,-z,now'),
     language: 'cpp')
 endif
+add_project_arguments(hardening_arguments, language: 'cpp')
 
 # A debugger finds the symbols of a stripped binary by its build ID, which not every g++ adds.
 add_project_link_arguments(cpp.get_supported_link_arguments('-Wl,--build-id'), language: 'cpp')

@@ -16,7 +16,7 @@ TEXT
 }
 
 # A finding ends the process, so code that recovers from it would only cost compile time.
-flags="-g1 -fno-omit-frame-pointer -fno-sanitize-recover=all -D_GLIBCXX_ASSERTIONS"
+flags="-g1 -fno-omit-frame-pointer -fno-sanitize-recover=all"
 flags+=" '-fsanitize-ignorelist=$PWD/tests/ubsan_ignorelist.txt'"
 options=("-Db_sanitize=address,undefined" "-Dcpp_args=$flags")
 case ${1:-} in

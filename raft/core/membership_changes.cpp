@@ -138,38 +138,38 @@ bool RaftCore::demote_strangers(Leader& leader) {
 
 // ---- changes by the operator ----
 
-base::Result<Index, Refusal> RaftCore::add_member(NodeId member, const std::string& address) {
+std::expected<Index, Refusal> RaftCore::add_member(NodeId member, const std::string& address) {
   const Configuration& current = membership_.current();
   // Reasons that do not pass by themselves first.
   if (leader_role() != nullptr) {
-    if (current.contains(member)) return base::fail(Refusal::already_member);
+    if (current.contains(member)) return std::unexpected(Refusal::already_member);
     for (const auto& [peer, other] : current.members)
-      if (other.address == address) return base::fail(Refusal::already_member);
-    if (current.members.size() >= members_max) return base::fail(Refusal::too_many_members);
+      if (other.address == address) return std::unexpected(Refusal::already_member);
+    if (current.members.size() >= members_max) return std::unexpected(Refusal::too_many_members);
   }
-  if (const auto refusal = refuse_change(leader_role())) return base::fail(*refusal);
+  if (const auto refusal = refuse_change(leader_role())) return std::unexpected(*refusal);
   return append_configuration(with_learner(current, member, address));
 }
 
 // Who votes does not change: no joint configuration is needed.
-base::Result<Index, Refusal> RaftCore::move_member(NodeId member, const std::string& address) {
+std::expected<Index, Refusal> RaftCore::move_member(NodeId member, const std::string& address) {
   const Configuration& current = membership_.current();
   // Reasons that do not pass by themselves first.
   if (leader_role() != nullptr) {
-    if (!current.contains(member)) return base::fail(Refusal::not_a_member);
+    if (!current.contains(member)) return std::unexpected(Refusal::not_a_member);
     if (current.members.at(member).address == address) return membership_.current_index();
     for (const auto& [peer, other] : current.members)
-      if (other.address == address) return base::fail(Refusal::already_member);
+      if (other.address == address) return std::unexpected(Refusal::already_member);
   }
-  if (const auto refusal = refuse_change(leader_role())) return base::fail(*refusal);
+  if (const auto refusal = refuse_change(leader_role())) return std::unexpected(*refusal);
   return append_configuration(with_address(current, member, address));
 }
 
-base::Result<Index, Refusal> RaftCore::remove_member(NodeId member) {
+std::expected<Index, Refusal> RaftCore::remove_member(NodeId member) {
   const auto* leader = leader_role();
-  if (const auto refusal = refuse_change(leader)) return base::fail(*refusal);
+  if (const auto refusal = refuse_change(leader)) return std::unexpected(*refusal);
   const Configuration& current = membership_.current();
-  if (!current.contains(member)) return base::fail(Refusal::not_a_member);
+  if (!current.contains(member)) return std::unexpected(Refusal::not_a_member);
   if (!current.members.at(member).voter)
     return append_configuration(without_learner(current, member));
   // Who remains must be able to go on: a majority of them has to be there now.
@@ -177,7 +177,7 @@ base::Result<Index, Refusal> RaftCore::remove_member(NodeId member) {
   remaining.members.erase(member);
   const bool quorum =
       has_quorum(remaining, [&](NodeId peer) { return is_present(*leader, peer); });
-  if (!quorum) return base::fail(Refusal::would_lose_quorum);
+  if (!quorum) return std::unexpected(Refusal::would_lose_quorum);
   return append_configuration(without_voter(current, member));
 }
 
@@ -227,19 +227,19 @@ void RaftCore::tell_if_removed(NodeId sender) {
   send(sender, NotMember{{commit_, *log_.term_at(commit_)}});
 }
 
-base::Result<base::Ok, Refusal> RaftCore::transfer_leader(NodeId target) {
+std::expected<void, Refusal> RaftCore::transfer_leader(NodeId target) {
   auto* leader = leader_role();
-  if (leader == nullptr) return base::fail(Refusal::not_leader);
-  if (leader->transfer_target) return base::fail(Refusal::transferring);
+  if (leader == nullptr) return std::unexpected(Refusal::not_leader);
+  if (leader->transfer_target) return std::unexpected(Refusal::transferring);
   const auto it = leader->progress.find(target);
   if (it == leader->progress.end() || !membership_.current().is_voter(target) ||
       !counts(*leader, target))
-    return base::fail(Refusal::not_a_member);
+    return std::unexpected(Refusal::not_a_member);
   leader->transfer_target = target;
   leader->transfer_ticks = 0;
   leader->transfer_sent = false;
   check_transfer(*leader, target);
-  return base::Ok();
+  return {};
 }
 
 // Thesis §3.10: once the target has the whole log, it need not wait for a timeout.

@@ -94,15 +94,15 @@ void RaftCore::step(const Message& message) {
       message.body);
 }
 
-base::Result<LogPosition, Refusal> RaftCore::propose(std::vector<base::SharedBytes> commands) {
+std::expected<LogPosition, Refusal> RaftCore::propose(std::vector<base::SharedBytes> commands) {
   ASSERT(!commands.empty());
   for (const base::SharedBytes& command : commands)
-    if (command->size() > entry_bytes_max) return base::fail(Refusal::too_large);
+    if (command->size() > entry_bytes_max) return std::unexpected(Refusal::too_large);
   auto* leader = leader_role();
-  if (leader == nullptr) return base::fail(Refusal::not_leader);
-  if (leader->transfer_target) return base::fail(Refusal::transferring);
+  if (leader == nullptr) return std::unexpected(Refusal::not_leader);
+  if (leader->transfer_target) return std::unexpected(Refusal::transferring);
   if (leader->uncommitted_bytes > options_.uncommitted_bytes_max)
-    return base::fail(Refusal::overloaded);
+    return std::unexpected(Refusal::overloaded);
   const LogPosition first{log_.last_index() + 1, term_};
   for (base::SharedBytes& command : commands)
     append_as_leader(EntryKind::command, std::move(command));

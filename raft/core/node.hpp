@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <expected>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,7 +15,6 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "base/result.hpp"
 #include "raft/core/log.hpp"
 #include "raft/core/membership.hpp"
 #include "raft/core/progress.hpp"
@@ -122,15 +122,15 @@ class RaftCore {
   void step(const Message& message);
   // Appends; the entries have consecutive indexes from the one returned. A refusal means that none
   // was appended.
-  base::Result<LogPosition, Refusal> propose(std::vector<base::SharedBytes> commands);
+  std::expected<LogPosition, Refusal> propose(std::vector<base::SharedBytes> commands);
   // On a leader: a request on `peer` waits for the entry at `index`. Its commit is then announced
   // to that member even before the member has acknowledged the entry.
   void on_commit_awaited(NodeId peer, Index index);
-  base::Result<Index, Refusal> add_member(NodeId id, const std::string& address);
-  base::Result<Index, Refusal> remove_member(NodeId id);
+  std::expected<Index, Refusal> add_member(NodeId id, const std::string& address);
+  std::expected<Index, Refusal> remove_member(NodeId id);
   // The member listens there now. The index is that of the configuration that says so. Not taken
   // from handshakes: what a node says of itself may be wrong from where the others are.
-  base::Result<Index, Refusal> move_member(NodeId id, const std::string& address);
+  std::expected<Index, Refusal> move_member(NodeId id, const std::string& address);
   // Returns true on a leader that hears a member which it is going to promote or demote.
   bool expects_voter_change() const;
   // Answered by a ReadState with this context; by another one for each time that the host asks the
@@ -140,7 +140,7 @@ class RaftCore {
   // not yet, or not by this node.
   std::uint64_t ask_members();
   bool has_answered(NodeId voter, std::uint64_t question) const;
-  base::Result<base::Ok, Refusal> transfer_leader(NodeId target);
+  std::expected<void, Refusal> transfer_leader(NodeId target);
   // The connection from `peer` broke: if it led, an election may start early (pre-vote keeps that
   // safe).
   void on_peer_disconnected(NodeId peer);

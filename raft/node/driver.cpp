@@ -147,7 +147,7 @@ NodeId Driver::hand_over(HandOverCause cause) {
 }
 
 NodeId Driver::transfer_to(NodeId target, HandOverCause cause) {
-  if (!target || !core_.transfer_leader(target).ok()) return NodeId();
+  if (!target || !core_.transfer_leader(target)) return NodeId();
   hand_over_cause_ = cause;
   return target;
 }
@@ -337,14 +337,14 @@ std::optional<TimeStep> Driver::wanted_time_step(const ClockReading& now) {
 
 bool Driver::step_time(const Proposal& proposal, std::int64_t by_ms, const ClockReading& now) {
   const auto position = append({proposal}, now);
-  if (position.ok()) time_.step(by_ms, position->index);
-  return position.ok();
+  if (position) time_.step(by_ms, position->index);
+  return position.has_value();
 }
 
 // ---- proposals ----
 
-base::Result<LogPosition, Refusal> Driver::append(const std::vector<Proposal>& proposals,
-                                                  const ClockReading& now) {
+std::expected<LogPosition, Refusal> Driver::append(const std::vector<Proposal>& proposals,
+                                                   const ClockReading& now) {
   const std::int64_t stamp_ms = time_.stamp(now);
   std::vector<base::SharedBytes> sealed;
   sealed.reserve(proposals.size());
@@ -372,7 +372,7 @@ void Driver::route_proposals(const ClockReading& now) {
 bool Driver::append_own(std::vector<Proposal> proposals, const ClockReading& now) {
   if (proposals.empty()) return true;
   const auto first = append(proposals, now);
-  if (first.ok()) {
+  if (first) {
     for (std::size_t i = 0; i < proposals.size(); ++i)
       proposals_.appended(proposals[i].id, first->index + i);
     return true;
@@ -401,7 +401,8 @@ void Driver::append_forwarded(const ClockReading& now) {
   if (takes_them && !time_.can_stamp()) return;
   const bool is_held = takes_them && commit_watch_.holds_proposals(core_);
   if (is_held && !commit_watch_.is_stalled()) return;
-  if (takes_them && !is_held && !host_behind_ && append(forwarded_to_us_.proposals(), now).ok())
+  if (takes_them && !is_held && !host_behind_ &&
+      append(forwarded_to_us_.proposals(), now).has_value())
     return forwarded_to_us_.appended(core_);
   if (takes_them || !forwarded_to_us_.passes_on())
     return forwarded_to_us_.refuse(output_.messages);

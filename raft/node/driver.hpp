@@ -255,8 +255,8 @@ class Driver {
   bool append_own(std::vector<Proposal> proposals, const ClockReading& now);
   void forward_own(std::vector<Proposal> proposals);
   void append_forwarded(const ClockReading& now);
-  base::Result<LogPosition, Refusal> append(const std::vector<Proposal>& proposals,
-                                            const ClockReading& now);
+  std::expected<LogPosition, Refusal> append(const std::vector<Proposal>& proposals,
+                                             const ClockReading& now);
   void ask_reads();
   void answer_reads();
   void tell_role();

@@ -13,7 +13,7 @@ std::optional<Refusal> attempt_change(RaftCore& core, RemovalCheck& removals,
                                       unsigned election_timeout_ticks,
                                       const MemberChange& change) {
   const auto refusal = [](const auto& result) {
-    return result.ok() ? std::nullopt : std::optional(result.error());
+    return result.has_value() ? std::nullopt : std::optional(result.error());
   };
   switch (change.action) {
     case MemberAction::add: return refusal(core.add_member(change.node_id, change.address));

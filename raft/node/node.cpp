@@ -90,15 +90,15 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
 
 Node::~Node() = default;
 
-base::Result<base::Ok, std::string> Node::start() {
+std::expected<void, std::string> Node::start() {
   if (transport_) {
     const bool elsewhere = !options_.listen_address.empty();
     auto listening = transport_->listen(elsewhere ? options_.listen_address : options_.address);
-    if (!listening.ok()) return listening;
+    if (!listening) return listening;
   }
   schedule_tick();
   schedule_turn();
-  return base::Ok();
+  return {};
 }
 
 std::optional<ProposalId> Node::propose(base::SharedBytes command) {

@@ -64,7 +64,7 @@ class Node : public Proposer, private HostLoop::Shell {
   ~Node() override;
 
   // Opens the raft port where there is one, and begins. The error is a text for the user.
-  base::Result<base::Ok, std::string> start();
+  std::expected<void, std::string> start();
 
   std::optional<ProposalId> propose(base::SharedBytes command) override;
   // `done(true)`: the host's state is at least as new as everything acknowledged before this call.

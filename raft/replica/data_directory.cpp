@@ -19,19 +19,19 @@ void create_durably(sqlite::FileSystem& files, const std::filesystem::path& dire
 
 }  // namespace
 
-base::Result<DataDirectory::Contents, std::string> DataDirectory::open(const Identity& identity) {
+std::expected<DataDirectory::Contents, std::string> DataDirectory::open(const Identity& identity) {
   create_durably(files_, std::filesystem::absolute(path_));
   if (!LogStore::exists(files_, path_)) {
     if (files_.exists(snapshot_path())) return damaged("raft.db is missing");
     if (auto made = LogStore::create(files_, path_, identity); !made)
-      return base::fail(made.error());
+      return std::unexpected(made.error());
   }
   TRY(auto store, LogStore::open(files_, path_));
   TRY(LoadedLog log, store->load());
   if (log.identity.node_id != identity.node_id)
-    return base::fail(fmt::format("{} belongs to node {}. Give node {} its own data directory",
-                                  path_.string(), log.identity.node_id.value(),
-                                  identity.node_id.value()));
+    return std::unexpected(fmt::format("{} belongs to node {}. Give node {} its own data directory",
+                                       path_.string(), log.identity.node_id.value(),
+                                       identity.node_id.value()));
   if (log.is_end_unknown) return damaged("raft.db-wal and raft.last are missing");
 
   std::optional<Snapshot> snapshot;
@@ -64,10 +64,11 @@ base::Bytes DataDirectory::read_snapshot() {
   return file->read_at(0, file->size());
 }
 
-base::Failure<std::string> DataDirectory::damaged(std::string_view what) const {
-  return base::fail(fmt::format("{}: {}. If the other nodes have a quorum, move this directory "
-                                "away and start the node again to receive their data",
-                                path_.string(), what));
+std::unexpected<std::string> DataDirectory::damaged(std::string_view what) const {
+  return std::unexpected(
+      fmt::format("{}: {}. If the other nodes have a quorum, move this directory "
+                  "away and start the node again to receive their data",
+                  path_.string(), what));
 }
 
 }  // namespace raft

@@ -2,6 +2,7 @@
 // protects the snapshot. All calls block, and throw std::runtime_error if the disk fails.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -9,7 +10,6 @@
 #include <string_view>
 #include <utility>
 
-#include "base/result.hpp"
 #include "raft/replica/snapshot.hpp"
 #include "raft/storage/log_store.hpp"
 #include "sqlite/posix_file_system.hpp"
@@ -27,14 +27,14 @@ class DataDirectory {
   explicit DataDirectory(std::filesystem::path path) : path_(std::move(path)) {}
 
   // A new directory gets `identity`. An existing one must have the same node id.
-  base::Result<Contents, std::string> open(const Identity& identity);
+  std::expected<Contents, std::string> open(const Identity& identity);
   // Replaces the snapshot atomically and durably.
   void write_snapshot(base::BytesView bytes);
   base::Bytes read_snapshot();
 
  private:
   std::filesystem::path snapshot_path() const { return path_ / "snapshot"; }
-  base::Failure<std::string> damaged(std::string_view what) const;
+  std::unexpected<std::string> damaged(std::string_view what) const;
 
   const std::filesystem::path path_;
   sqlite::PosixFileSystem files_;

@@ -49,20 +49,22 @@ Configuration initial_configuration(const ReplicaOptions& options) {
   return configuration;
 }
 
-base::Failure<ReplicaError> unavailable(const std::string& cause) {
-  return {{ReplicaError::unavailable, cause + ", so the request had no effect"}};
+std::unexpected<ReplicaError> unavailable(const std::string& cause) {
+  return std::unexpected(
+      ReplicaError{ReplicaError::unavailable, cause + ", so the request had no effect"});
 }
 
-base::Failure<ReplicaError> rejected(std::string cause) {
-  return {{ReplicaError::rejected, std::move(cause)}};
+std::unexpected<ReplicaError> rejected(std::string cause) {
+  return std::unexpected(ReplicaError{ReplicaError::rejected, std::move(cause)});
 }
 
-base::Failure<ReplicaError> unconfirmed() {
-  return {{ReplicaError::unknown, "the request was not confirmed, but it may still be committed"}};
+std::unexpected<ReplicaError> unconfirmed() {
+  return std::unexpected(ReplicaError{
+      ReplicaError::unknown, "the request was not confirmed, but it may still be committed"});
 }
 
-base::Failure<ReplicaError> not_running() { return unavailable("this node is shutting down"); }
-base::Failure<ReplicaError> no_leader() { return unavailable("no leader was available"); }
+std::unexpected<ReplicaError> not_running() { return unavailable("this node is shutting down"); }
+std::unexpected<ReplicaError> no_leader() { return unavailable("no leader was available"); }
 
 Outcome<std::string> outcome_of(ProposalFailure failure) {
   if (failure == ProposalFailure::refused) return no_leader();
@@ -72,7 +74,7 @@ Outcome<std::string> outcome_of(ProposalFailure failure) {
 }
 
 Outcome<> outcome_of(const MemberChangeReply& reply) {
-  if (reply.outcome == MemberChangeOutcome::committed) return base::Ok();
+  if (reply.outcome == MemberChangeOutcome::committed) return {};
   if (reply.outcome == MemberChangeOutcome::unknown) return unconfirmed();
   if (reply.outcome == MemberChangeOutcome::no_leader) return no_leader();
   switch (reply.refusal) {
@@ -87,12 +89,12 @@ Outcome<> outcome_of(const MemberChangeReply& reply) {
 }  // namespace
 
 Status check_member(std::uint64_t id, const std::string& address) {
-  if (id == 0) return base::fail("a node id must be at least 1");
+  if (id == 0) return std::unexpected("a node id must be at least 1");
   const auto parts = split_address(address);
   if (!parts || parts->port == 0 || address.size() > address_bytes_max)
-    return base::fail(fmt::format("the address of node {} must be host:port, but is \"{}\"", id,
-                                  address));
-  return base::Ok();
+    return std::unexpected(
+        fmt::format("the address of node {} must be host:port, but is \"{}\"", id, address));
+  return {};
 }
 
 MemoryHost::MemoryHost(asio::io_context& io, StateMachine& state, ReplicaOptions options)
@@ -122,7 +124,8 @@ Status MemoryHost::start() try {
   node_->on_state_durable(saved_);
   return node_->start();
 } catch (const std::exception& error) {
-  return base::fail(fmt::format("cannot load {}: {}", options_.directory.string(), error.what()));
+  return std::unexpected(
+      fmt::format("cannot load {}: {}", options_.directory.string(), error.what()));
 }
 
 // ---- requests ----
@@ -143,7 +146,7 @@ void MemoryHost::read_barrier(Reply<Outcome<>> reply) {
   node_->read([this, reply = std::move(reply)](bool is_current) mutable {
     if (phase_ != Phase::running) return reply(not_running());
     if (!is_current) return reply(unavailable("no leader confirmed that this node is up to date"));
-    reply(base::Ok());
+    reply({});
   });
 }
 
@@ -168,7 +171,7 @@ void MemoryHost::change_members(const MemberChange& change, Reply<Outcome<>> rep
   const bool leaves = change.action == MemberAction::remove && change.node_id == node_->core().id();
   const auto shared = std::make_shared<Reply<Outcome<>>>(std::move(reply));
   node_->change_members(change, [this, leaves, shared](const MemberChangeReply& result) {
-    (*shared)(leaves && is_removed_ ? base::Ok() : outcome_of(result));
+    (*shared)(leaves && is_removed_ ? Outcome<>() : outcome_of(result));
   });
 }
 
@@ -192,7 +195,7 @@ bool MemoryHost::call_state(const char* name, Call call) {
   } catch (...) {
     on_failure(fmt::format("StateMachine::{} failed", name));
   }
-  return health_.ok();
+  return health_.has_value();
 }
 
 void MemoryHost::apply(const AppliedEntry& entry) {
@@ -253,7 +256,7 @@ void MemoryHost::write_snapshot(base::SharedBytes bytes, Done done) {
       const std::string reason = fmt::format("cannot write the snapshot: {}", error.what());
       later([this, reason] { on_failure(reason); });
     }
-    later([this, done] { done(health_.ok()); });
+    later([this, done] { done(health_.has_value()); });
   });
 }
 
@@ -330,7 +333,7 @@ void MemoryHost::on_removed() {
 void MemoryHost::on_failure(const std::string& reason) {
   if (!health_) return;
   logger_.error("raft", "{}", reason);
-  health_ = base::fail(reason);
+  health_ = std::unexpected(reason);
   stop();
 }
 

@@ -17,7 +17,7 @@
 
 namespace raft {
 
-using Status = base::Result<base::Ok, std::string>;
+using Status = std::expected<void, std::string>;
 // It is called exactly once, possibly before the request returns, and must not call the host.
 template <class T>
 using Reply = std::move_only_function<void(T)>;
@@ -90,7 +90,7 @@ class MemoryHost final : public Host {
   enum class Phase : std::uint8_t { running, stopping, stopped };
   Phase phase_ = Phase::running;
   bool is_removed_ = false;
-  Status health_ = base::Ok();  // After a failure, the state is never used again.
+  Status health_ = {};  // After a failure, the state is never used again.
   std::vector<Reply<Status>> stop_waiters_;
 
   // A single thread keeps reads and writes in order. As the last member, it is joined first.

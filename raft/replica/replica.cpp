@@ -32,30 +32,31 @@ asio::awaitable<T> await_reply(MemoryHost& host, Method method, Arguments... arg
 
 Status check_options(const ReplicaOptions& options) {
   if (Status valid = check_member(options.id, options.address); !valid) return valid;
-  if (options.directory.empty()) return base::fail("the data directory is not set");
+  if (options.directory.empty()) return std::unexpected("the data directory is not set");
   if (options.snapshot_interval_entries == 0)
-    return base::fail("the snapshot interval must be at least 1");
+    return std::unexpected("the snapshot interval must be at least 1");
   if (options.initial_members.size() > members_max)
-    return base::fail(fmt::format("a cluster can have at most {} members", members_max));
+    return std::unexpected(fmt::format("a cluster can have at most {} members", members_max));
   std::set<std::string> addresses{options.address};
   for (const auto& [id, address] : options.initial_members) {
     if (Status valid = check_member(id, address); !valid) return valid;
     if (id == options.id && address != options.address)
-      return base::fail(fmt::format("node {} has the address {}, but the initial members list {}",
-                                    id, options.address, address));
+      return std::unexpected(
+          fmt::format("node {} has the address {}, but the initial members list {}", id,
+                      options.address, address));
     if (id != options.id && !addresses.insert(address).second)
-      return base::fail(fmt::format("two nodes have the address {}", address));
+      return std::unexpected(fmt::format("two nodes have the address {}", address));
   }
-  return base::Ok();
+  return {};
 }
 
 }  // namespace
 
-base::Result<Replica, std::string> Replica::open(asio::io_context& io, StateMachine& state,
-                                                 const ReplicaOptions& options) {
-  if (const Status valid = check_options(options); !valid) return base::fail(valid.error());
+std::expected<Replica, std::string> Replica::open(asio::io_context& io, StateMachine& state,
+                                                  const ReplicaOptions& options) {
+  if (const Status valid = check_options(options); !valid) return std::unexpected(valid.error());
   auto host = std::make_unique<MemoryHost>(io, state, options);
-  if (const Status started = host->start(); !started) return base::fail(started.error());
+  if (const Status started = host->start(); !started) return std::unexpected(started.error());
   return Replica(std::move(host));
 }
 

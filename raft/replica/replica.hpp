@@ -3,6 +3,7 @@
 #pragma once
 
 // Asio 1.22 needs <utility> before its own headers.
+#include <expected>
 #include <utility>
 
 #include <asio/awaitable.hpp>
@@ -15,7 +16,6 @@
 #include <string_view>
 
 #include "base/log.hpp"
-#include "base/result.hpp"
 
 namespace raft {
 
@@ -54,8 +54,8 @@ struct ReplicaError {
   bool may_be_committed() const { return kind == unknown; }
 };
 
-template <class T = base::Ok>
-using Outcome = base::Result<T, ReplicaError>;
+template <class T = void>
+using Outcome = std::expected<T, ReplicaError>;
 
 struct ReplicaStatus {
   struct Member {
@@ -73,8 +73,8 @@ class Replica {
  public:
   // Loads the latest snapshot into `state`, which must be new, and starts listening.
   // REQUIRES: `io` and `state` outlive the replica, and `io` does not run after its destruction.
-  static base::Result<Replica, std::string> open(asio::io_context& io, StateMachine& state,
-                                                 const ReplicaOptions& options);
+  static std::expected<Replica, std::string> open(asio::io_context& io, StateMachine& state,
+                                                  const ReplicaOptions& options);
   Replica(Replica&&) noexcept;
   ~Replica();
 
@@ -95,7 +95,7 @@ class Replica {
   void stop();
   // Waits until the replica has stopped. It succeeds after stop() or the removal of this node, and
   // otherwise returns the cause, such as a disk failure.
-  asio::awaitable<base::Result<base::Ok, std::string>> stopped();
+  asio::awaitable<std::expected<void, std::string>> stopped();
 
  private:
   explicit Replica(std::unique_ptr<MemoryHost> host);

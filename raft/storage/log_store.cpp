@@ -155,23 +155,25 @@ struct LogStore::Implementation {
 
 // ---- making and opening ----
 
-base::Result<base::Ok, std::string> LogStore::create(sqlite::FileSystem& files,
-                                                     const fs::path& directory,
-                                                     const Identity& identity) {
+std::expected<void, std::string> LogStore::create(sqlite::FileSystem& files,
+                                                  const fs::path& directory,
+                                                  const Identity& identity) {
   const fs::path path = path_in(directory);
   if (exists(files, directory))
-    return base::fail(fmt::format("{}: the data directory already contains the Raft log of a node, "
-                                  "or part of one. A Raft log is never overwritten. Use another "
-                                  "data directory, or move this directory away.", path.string()));
+    return std::unexpected(
+        fmt::format("{}: the data directory already contains the Raft log of a node, "
+                    "or part of one. A Raft log is never overwritten. Use another "
+                    "data directory, or move this directory away.",
+                    path.string()));
   try {
     if (!sqlite::create_database(files, path, format,
                                  schema + insert_meta(Meta{identity, {}, {}, {}})))
-      return base::fail(fmt::format("{}: already exists.", path.string()));
-    return base::Ok{};
+      return std::unexpected(fmt::format("{}: already exists.", path.string()));
+    return {};
   } catch (const sqlite::Error& error) {
-    return base::fail(sqlite::describe(path, format, error));
+    return std::unexpected(sqlite::describe(path, format, error));
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 
@@ -186,28 +188,28 @@ bool LogStore::exists(sqlite::FileSystem& files, const fs::path& directory) {
   }
 }
 
-base::Result<std::unique_ptr<LogStore>, std::string> LogStore::open(sqlite::FileSystem& files,
-                                                                    const fs::path& directory) {
+std::expected<std::unique_ptr<LogStore>, std::string> LogStore::open(sqlite::FileSystem& files,
+                                                                     const fs::path& directory) {
   const fs::path path = path_in(directory);
   try {
     if (!files.exists(path) && exists(files, directory))
-      return base::fail(sqlite::describe_damage(
-          path, format, "is missing, but other files in the data directory show that this Raft log "
-                        "existed"));
+      return std::unexpected(sqlite::describe_damage(
+          path, format,
+          "is missing, but other files in the data directory show that this Raft log "
+          "existed"));
     const fs::path wal = sqlite::with_suffix(path, "-wal");
     const bool has_only_main_file = !files.exists(SideFile::path_in(directory)) &&
                                     (!files.exists(wal) || files.file_size(wal) == 0);
     auto connection = sqlite::open_database(files, path, format);
-    if (!connection) return base::fail(connection.error());
-    auto implementation =
-        std::make_unique<Implementation>(files, path, std::move(connection).value());
+    if (!connection) return std::unexpected(connection.error());
+    auto implementation = std::make_unique<Implementation>(files, path, *std::move(connection));
     implementation->had_only_main_file = has_only_main_file;
-    if (std::string text = implementation->read_meta(); !text.empty()) return base::fail(text);
+    if (std::string text = implementation->read_meta(); !text.empty()) return std::unexpected(text);
     return std::unique_ptr<LogStore>(new LogStore(std::move(implementation)));
   } catch (const sqlite::Error& error) {
-    return base::fail(sqlite::describe(path, format, error));
+    return std::unexpected(sqlite::describe(path, format, error));
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 
@@ -263,18 +265,17 @@ std::string LogStore::Implementation::read_meta() {
 
 // ---- loading ----
 
-base::Result<LoadedLog, std::string> LogStore::load() {
+std::expected<LoadedLog, std::string> LogStore::load() {
   Implementation& self = *implementation_;
   ASSERT_MSG(!self.side_file, "load() twice");
   try {
     LoadedLog loaded;
     if (std::string text = self.read_entries(loaded.entries); !text.empty())
-      return base::fail(text);
+      return std::unexpected(text);
     if (self.meta.hard_state.commit > self.last.index)
-      return base::fail(self.damaged(fmt::format(
-          "is damaged (the log ends at entry {}, but entry {} is committed)",
-          self.last.index.value(),
-          self.meta.hard_state.commit.value())));
+      return std::unexpected(self.damaged(
+          fmt::format("is damaged (the log ends at entry {}, but entry {} is committed)",
+                      self.last.index.value(), self.meta.hard_state.commit.value())));
     self.was_in_use = self.read_in_use();
     loaded.is_end_unknown = self.was_in_use && self.had_only_main_file;
     if (loaded.is_end_unknown) {
@@ -300,9 +301,9 @@ base::Result<LoadedLog, std::string> LogStore::load() {
     loaded.clock_offset_ms = self.meta.clock_offset_ms;
     return loaded;
   } catch (const sqlite::Error& error) {
-    return base::fail(sqlite::describe(self.path, format, error));
+    return std::unexpected(sqlite::describe(self.path, format, error));
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 

@@ -5,6 +5,7 @@
 // StorageFailure and poisons the store: nothing is ever retried, the node must stop (README.md).
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -13,7 +14,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "raft/core/message.hpp"
 #include "raft/core/types.hpp"
 #include "sqlite/file_system.hpp"
@@ -77,12 +77,12 @@ class LogStore {
 
   // Makes `directory`/raft.db. Fails where one exists, with a text for the user. `files` outlives
   // the store.
-  static base::Result<base::Ok, std::string> create(sqlite::FileSystem& files,
-                                                    const std::filesystem::path& directory,
-                                                    const Identity& identity);
+  static std::expected<void, std::string> create(sqlite::FileSystem& files,
+                                                 const std::filesystem::path& directory,
+                                                 const Identity& identity);
   // Opens and checks an existing one. The text names the file, what is wrong with it and what to
   // do.
-  static base::Result<std::unique_ptr<LogStore>, std::string> open(
+  static std::expected<std::unique_ptr<LogStore>, std::string> open(
       sqlite::FileSystem& files, const std::filesystem::path& directory);
   // True also where something cannot be looked at: then it is not certain that nothing is there.
   static bool exists(sqlite::FileSystem& files, const std::filesystem::path& directory);
@@ -90,7 +90,7 @@ class LogStore {
   ~LogStore();
 
   // Reads everything; to be called once, after open() and before persist(). The same errors.
-  base::Result<LoadedLog, std::string> load();
+  std::expected<LoadedLog, std::string> load();
 
   const Identity& identity() const;
   // Returns the end of the log that load() found to be lost (LoadedLog::regressed), if any.

@@ -71,11 +71,11 @@ Listener::Inbound::Inbound(tcp::socket socket, net::TlsContext::Pointer tls,
     : name(name_of(from)), address(plain(from.address())), origin(origin_of(address)),
       connection(std::make_shared<Connection>(std::move(socket), std::move(tls))) {}
 
-base::Result<base::Ok, std::string> Listener::listen(const std::string& address) {
+std::expected<void, std::string> Listener::listen(const std::string& address) {
   ASSERT(acceptors_.empty() && !closed_);
   const std::optional<HostPort> own = split_address(address);
   if (!own)
-    return base::fail(
+    return std::unexpected(
         fmt::format("cannot listen on {}: the address is not in the form host:port", address));
   port_ = own->port;
   asio::error_code failure;
@@ -94,13 +94,13 @@ base::Result<base::Ok, std::string> Listener::listen(const std::string& address)
     acceptors_.clear();
     port_ = 0;
     if (failure == asio::error::address_in_use)
-      return base::fail(fmt::format(
+      return std::unexpected(fmt::format(
           "cannot listen on {}: address already in use; is another node running?", address));
-    return base::fail(fmt::format("cannot listen on {}: {}", address, text_of(failure)));
+    return std::unexpected(fmt::format("cannot listen on {}: {}", address, text_of(failure)));
   }
   for (const Acceptor& acceptor : acceptors_)
     spawn(io_.get_executor(), logger_, "accepting peers", accept(shared_from_this(), acceptor));
-  return base::Ok();
+  return {};
 }
 
 asio::error_code Listener::listen_at(const tcp::endpoint& endpoint) {

@@ -10,6 +10,7 @@
 #include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <list>
 #include <map>
@@ -20,7 +21,6 @@
 #include <vector>
 
 #include "base/log.hpp"
-#include "base/result.hpp"
 #include "raft/core/message.hpp"
 #include "raft/transport/connection.hpp"
 #include "raft/transport/dialer.hpp"
@@ -52,7 +52,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
            std::shared_ptr<const TransportTls> tls, ListenerEvents events);
 
   // See Transport::listen. Once.
-  base::Result<base::Ok, std::string> listen(const std::string& address);
+  std::expected<void, std::string> listen(const std::string& address);
   std::uint16_t port() const { return port_; }  // 0 where not listening
   void close();
 

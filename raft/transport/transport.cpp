@@ -172,7 +172,7 @@ Transport::Transport(asio::io_context& io, base::Logger& logger, const Handshake
 
 Transport::~Transport() { close(); }
 
-base::Result<base::Ok, std::string> Transport::listen(const std::string& address) {
+std::expected<void, std::string> Transport::listen(const std::string& address) {
   return implementation_->listener->listen(address);
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <asio/io_context.hpp>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
@@ -12,7 +13,6 @@
 #include <vector>
 
 #include "base/log.hpp"
-#include "base/result.hpp"
 #include "raft/core/message.hpp"
 #include "raft/transport/connection.hpp"
 #include "raft/transport/limits.hpp"
@@ -56,7 +56,7 @@ class Transport {
   // Listens for those who dial host:port. An address of this machine, and localhost, are listened
   // to alone; a name, and the address of a NAT, on all interfaces: where they lead is for others to
   // know. Port 0 takes a free one. The error is a text for the user. Once.
-  base::Result<base::Ok, std::string> listen(const std::string& address);
+  std::expected<void, std::string> listen(const std::string& address);
   std::uint16_t port() const;  // 0 where not listening
 
   // Dials those who are new, hangs up on those who are gone. Never contains the node itself.

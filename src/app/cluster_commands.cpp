@@ -81,47 +81,47 @@ cli::CommandSpec make_spec(CommandKind kind) {
   return spec;
 }
 
-base::Result<base::Ok, CommandError> read_ids(const cli::Arguments& arguments,
-                                              ClusterConfig& config) {
+std::expected<void, CommandError> read_ids(const cli::Arguments& arguments, ClusterConfig& config) {
   const auto node_id =
       cli::parse_number("--node-id", arguments.get("node-id").value_or("1"), 1, id_max);
-  if (!node_id) return base::fail(usage(node_id.error()));
+  if (!node_id) return std::unexpected(usage(node_id.error()));
   const auto cluster_id =
       cli::parse_number("--cluster-id", arguments.get("cluster-id").value_or("1"), 1, id_max);
-  if (!cluster_id) return base::fail(usage(cluster_id.error()));
+  if (!cluster_id) return std::unexpected(usage(cluster_id.error()));
   config.node_id = *node_id;
   config.cluster_id = *cluster_id;
-  return base::Ok{};
+  return {};
 }
 
-base::Result<base::Ok, CommandError> read_addresses(const cli::Arguments& arguments,
-                                                    ClusterConfig& config) {
+std::expected<void, CommandError> read_addresses(const cli::Arguments& arguments,
+                                                 ClusterConfig& config) {
   config.raft_addr = "localhost:5000";
   if (auto read = read_address_option(arguments, "raft-addr", config.raft_addr); !read) return read;
   return read_address_option(arguments, "api-addr", config.api_addr);
 }
 
 // What the list of founders must fulfil, in the words of the flags.
-base::Result<base::Ok, CommandError> check_members(const ClusterConfig& config) {
+std::expected<void, CommandError> check_members(const ClusterConfig& config) {
   const auto self = config.initial_members.find(config.node_id);
   if (self == config.initial_members.end()) {
-    if (config.join) return base::Ok{};  // waits until the cluster adds it
-    return base::fail(usage(fmt::format("--initial-members does not include --node-id {}; add this "
-                                        "node to the list",
-                                        config.node_id)));
+    if (config.join) return {};  // waits until the cluster adds it
+    return std::unexpected(
+        usage(fmt::format("--initial-members does not include --node-id {}; add this "
+                          "node to the list",
+                          config.node_id)));
   }
   if (self->second != config.raft_addr) {
-    return base::fail(
+    return std::unexpected(
         usage(fmt::format("--initial-members has {} for node {}, but --raft-addr is {}",
                           self->second, config.node_id, config.raft_addr)));
   }
   if (const auto checked = check_cluster_config(config); !checked)
-    return base::fail(usage("--initial-members: " + checked.error()));
-  return base::Ok{};
+    return std::unexpected(usage("--initial-members: " + checked.error()));
+  return {};
 }
 
-base::Result<ClusterConfig, CommandError> make_config(CommandKind kind,
-                                                      const cli::Arguments& arguments) {
+std::expected<ClusterConfig, CommandError> make_config(CommandKind kind,
+                                                       const cli::Arguments& arguments) {
   ClusterConfig config;
   config.join = kind == CommandKind::join;
   if (config.join) {
@@ -131,37 +131,38 @@ base::Result<ClusterConfig, CommandError> make_config(CommandKind kind,
       missing += fmt::format("{}--{}", missing.empty() ? "" : ", ", option);
     }
     if (!missing.empty())
-      return base::fail(usage(fmt::format("'ipam cluster join' needs {}", missing)));
+      return std::unexpected(usage(fmt::format("'ipam cluster join' needs {}", missing)));
   }
-  if (auto done = read_ids(arguments, config); !done) return base::fail(done.error());
-  if (auto done = read_addresses(arguments, config); !done) return base::fail(done.error());
+  if (auto done = read_ids(arguments, config); !done) return std::unexpected(done.error());
+  if (auto done = read_addresses(arguments, config); !done) return std::unexpected(done.error());
   config.data_dir = arguments.get("data-dir").value_or(std::string(cluster_data_dir_default));
-  if (config.data_dir.empty()) return base::fail(usage("--data-dir must not be empty"));
+  if (config.data_dir.empty()) return std::unexpected(usage("--data-dir must not be empty"));
   if (const auto list = arguments.get("initial-members")) {
     auto members = parse_initial_members(*list);
-    if (!members) return base::fail(usage("--initial-members: " + members.error()));
+    if (!members) return std::unexpected(usage("--initial-members: " + members.error()));
     config.initial_members = std::move(*members);
   } else {
     config.initial_members.emplace(config.node_id, config.raft_addr);
   }
   if (arguments.has("single-node") && config.initial_members.size() > 1)
-    return base::fail(usage("--single-node cannot be combined with several --initial-members"));
+    return std::unexpected(
+        usage("--single-node cannot be combined with several --initial-members"));
   config.enable_single_node =
       arguments.has("single-node") || !arguments.has("initial-members");
-  if (auto checked = check_members(config); !checked) return base::fail(checked.error());
+  if (auto checked = check_members(config); !checked) return std::unexpected(checked.error());
   return config;
 }
 
 }  // namespace
 
-base::Result<base::Ok, CommandError> prepare_directory(const std::string& directory) {
+std::expected<void, CommandError> prepare_directory(const std::string& directory) {
   namespace fs = std::filesystem;
   std::error_code error = link_state_directory(directory);
   if (error)
-    return base::fail(failed(fmt::format("cannot link {}: {}", directory, error.message())));
+    return std::unexpected(failed(fmt::format("cannot link {}: {}", directory, error.message())));
   const auto status = fs::status(directory, error);
   if (fs::exists(status) && !fs::is_directory(status)) {
-    return base::fail(failed(
+    return std::unexpected(failed(
         fmt::format("{} exists and is not a directory; choose another --data-dir", directory)));
   }
   // A write-ahead log without its database, too: it would be taken for that of a new one.
@@ -174,13 +175,13 @@ base::Result<base::Ok, CommandError> prepare_directory(const std::string& direct
         fs::exists(fs::path(directory) / cluster_config_name, error)
             ? "to replace that node, first empty it (see docs/run/membership.md), or "
             : "";
-    return base::fail(failed(fmt::format("{} already holds data ({}): {}choose another --data-dir",
-                                         directory, name, reuse)));
+    return std::unexpected(failed(fmt::format(
+        "{} already holds data ({}): {}choose another --data-dir", directory, name, reuse)));
   }
   error = make_data_directory(directory);
   if (error)
-    return base::fail(failed(fmt::format("cannot create {}: {}", directory, error.message())));
-  return base::Ok{};
+    return std::unexpected(failed(fmt::format("cannot create {}: {}", directory, error.message())));
+  return {};
 }
 
 namespace {
@@ -224,44 +225,44 @@ void print_written(const ClusterConfig& config, const std::string& file, bool ha
 
 // Puts the given secret into the data directory, or for a first node a new one. One that lies there
 // already stays: it was put there for this. Whether there is one now.
-base::Result<bool, CommandError> write_secret(const ClusterConfig& config,
-                                              const std::optional<std::string>& given) {
+std::expected<bool, CommandError> write_secret(const ClusterConfig& config,
+                                               const std::optional<std::string>& given) {
   const auto kept = kept_cluster_secret(config.data_dir);
-  if (!kept) return base::fail(failed(kept.error()));
+  if (!kept) return std::unexpected(failed(kept.error()));
   if (!given && (*kept || config.join)) return kept->has_value();
   const std::string secret = given ? *given : new_cluster_secret();
   if (const auto written = keep_cluster_secret(config.data_dir, secret); !written)
-    return base::fail(failed(written.error()));
+    return std::unexpected(failed(written.error()));
   return true;
 }
 
 cli::CommandResult write_config(CommandKind kind, const cli::Arguments& arguments, cli::Io& io,
                                 const cli::Environment& environment) {
   const auto config = make_config(kind, arguments);
-  if (!config) return base::fail(config.error());
+  if (!config) return std::unexpected(config.error());
   if (arguments.get("secret-file") == "")
-    return base::fail(usage("--secret-file must not be empty"));
+    return std::unexpected(usage("--secret-file must not be empty"));
   const auto given =
       given_cluster_secret(arguments.get("secret-file").value_or(""), environment);
-  if (!given) return base::fail(usage(given.error()));
+  if (!given) return std::unexpected(usage(given.error()));
   const std::string text = serialize_cluster_config(*config);
   // The one field that is not checked by itself; JSON holds nothing but UTF-8.
-  if (!parse_cluster_config(text, "")) return base::fail(usage("--data-dir must be UTF-8"));
+  if (!parse_cluster_config(text, "")) return std::unexpected(usage("--data-dir must be UTF-8"));
   if (const auto ready = prepare_directory(config->data_dir); !ready)
-    return base::fail(ready.error());
+    return std::unexpected(ready.error());
   // Before cluster.json, with which the directory counts as made.
   const auto has_secret = write_secret(*config, *given);
-  if (!has_secret) return base::fail(has_secret.error());
+  if (!has_secret) return std::unexpected(has_secret.error());
   const std::string file =
       (std::filesystem::path(config->data_dir) / cluster_config_name).string();
   if (const auto written = write_new_file(file, text); !written)
-    return base::fail(failed(written.error()));
+    return std::unexpected(failed(written.error()));
   if (arguments.get("output") == "json") {
     io.out << text;
   } else {
     print_written(*config, file, *has_secret, io);
   }
-  return base::Ok();
+  return {};
 }
 
 cli::CommandResult accept_invitation(const std::string& source, const cli::Arguments& arguments,
@@ -269,7 +270,7 @@ cli::CommandResult accept_invitation(const std::string& source, const cli::Argum
   for (const char* option :
        {"node-id", "cluster-id", "raft-addr", "initial-members", "secret-file"})
     if (arguments.has(option))
-      return base::fail(
+      return std::unexpected(
           usage(fmt::format("--{} cannot be combined with --invitation, which sets it", option)));
   TRY(Invitation node, read_invitation(source, io));
   ClusterConfig& config = node.config;
@@ -303,7 +304,7 @@ int cluster_join(const std::vector<std::string>& args, cli::Io& io,
   return run(CommandKind::join, args, io, environment);
 }
 
-base::Result<std::map<std::uint64_t, std::string>, std::string> parse_initial_members(
+std::expected<std::map<std::uint64_t, std::string>, std::string> parse_initial_members(
     std::string_view text) {
   std::map<std::uint64_t, std::string> members;
   const std::string_view form = "each member must be ID:HOST:PORT";
@@ -312,14 +313,14 @@ base::Result<std::map<std::uint64_t, std::string>, std::string> parse_initial_me
     const std::size_t colon = part.find(':');
     const auto id = base::parse_integer<std::uint64_t>(part.substr(0, colon));
     if (colon == std::string_view::npos || !id)
-      return base::fail(fmt::format("'{}': {}", part, form));
+      return std::unexpected(fmt::format("'{}': {}", part, form));
     if (*id == 0 || *id > id_max)
-      return base::fail(fmt::format("'{}': a node id must be from 1 to {}", part, id_max));
+      return std::unexpected(fmt::format("'{}': a node id must be from 1 to {}", part, id_max));
     const std::string_view address = part.substr(colon + 1);
     const auto endpoint = client::parse_endpoint(address);
-    if (!endpoint) return base::fail(fmt::format("'{}' {}: {}", part, endpoint.error(), form));
+    if (!endpoint) return std::unexpected(fmt::format("'{}' {}: {}", part, endpoint.error(), form));
     if (!members.emplace(*id, std::string(address)).second)
-      return base::fail(fmt::format("duplicate node id {}", *id));
+      return std::unexpected(fmt::format("duplicate node id {}", *id));
   }
   return members;
 }

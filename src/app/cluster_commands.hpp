@@ -23,10 +23,10 @@ cli::CommandSpec cluster_init_spec();
 cli::CommandSpec cluster_join_spec();
 
 // Makes the directory, unless there is one already that holds data.
-base::Result<base::Ok, cli::CommandError> prepare_directory(const std::string& directory);
+std::expected<void, cli::CommandError> prepare_directory(const std::string& directory);
 
 // "1:host:port,2:[2001:db8::1]:port" as map. The error says which part is wrong and why.
-base::Result<std::map<std::uint64_t, std::string>, std::string> parse_initial_members(
+std::expected<std::map<std::uint64_t, std::string>, std::string> parse_initial_members(
     std::string_view text);
 
 }  // namespace server

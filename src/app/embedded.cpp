@@ -42,7 +42,7 @@ struct Source {
 
 class EmbeddedConnection : public client::Connection {
  public:
-  static base::Result<std::unique_ptr<client::Connection>, std::string> create(
+  static std::expected<std::unique_ptr<client::Connection>, std::string> create(
       const NodeSpec& spec, cli::DataUse use, Source source, const SimulatedClocks& clocks = {}) {
     auto connection = std::make_unique<EmbeddedConnection>();
     connection->scratch_ = std::move(source.scratch);
@@ -62,7 +62,7 @@ class EmbeddedConnection : public client::Connection {
     };
     auto instance = Instance::open(connection->io_, connection->logger_, options,
                                    std::move(source.lock), std::move(events));
-    if (!instance.ok()) return base::fail(instance.error());
+    if (!instance) return std::unexpected(instance.error());
     connection->instance_ = std::move(*instance);
     connection->use_ = use;
     connection->server_marker_ = spec.data_dir / server_marker_name;
@@ -77,7 +77,7 @@ class EmbeddedConnection : public client::Connection {
     }
   }
 
-  base::Result<http::Response, client::ConnectionError> perform(
+  std::expected<http::Response, client::ConnectionError> perform(
       const http::Request& request) override {
     std::string body;
     auto response = stream(request, Wait::usual, [&body](std::string_view bytes) {
@@ -91,9 +91,9 @@ class EmbeddedConnection : public client::Connection {
     return response;
   }
 
-  base::Result<http::Response, client::ConnectionError> stream(const http::Request& request,
-                                                               Wait /*wait*/,
-                                                               const TakeBytes& take) override {
+  std::expected<http::Response, client::ConnectionError> stream(const http::Request& request,
+                                                                Wait /*wait*/,
+                                                                const TakeBytes& take) override {
     const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
         std::chrono::system_clock::now().time_since_epoch());
     api::Action action = api::route(request, caller_, now.count());
@@ -109,15 +109,16 @@ class EmbeddedConnection : public client::Connection {
         std::move(action), [&answer](http::Response response) { answer = std::move(response); });
     while (!answer && failure_.empty() && io_.run_one() > 0) {
     }
-    if (!answer) return base::fail(no_answer("the database failed: " + failure_));
+    if (!answer) return std::unexpected(no_answer("the database failed: " + failure_));
     if (!answer->stream) {
       if (answer->status == 200) take(std::exchange(answer->body, {}));
       return http::with_rendered_body(std::move(*answer));
     }
     if (answer->content_type.starts_with("text/event-stream")) {
       answer->stream->cancel();  // nobody else can change what this process has open
-      return base::fail(no_answer("watching requires a running server; start one with `ipam "
-                                  "server`"));
+      return std::unexpected(
+          no_answer("watching requires a running server; start one with `ipam "
+                    "server`"));
     }
     while (true) {
       std::optional<http::BodySource::Piece> piece;
@@ -125,7 +126,7 @@ class EmbeddedConnection : public client::Connection {
       while (!piece && failure_.empty() && io_.run_one() > 0) {
       }
       if (!piece || piece->after == http::BodySource::After::broken)
-        return base::fail(no_answer("the response could not be completed: " + failure_));
+        return std::unexpected(no_answer("the response could not be completed: " + failure_));
       const bool wants_more = take(piece->bytes);
       if (!wants_more || piece->after == http::BodySource::After::end) return std::move(*answer);
     }
@@ -143,7 +144,7 @@ class EmbeddedConnection : public client::Connection {
          std::filesystem::exists(server_marker_, ignored))) {
       mode_ = Mode::read_only;
       instance_->start_read_only();
-    } else if (const auto started = instance_->start(); started.ok()) {
+    } else if (const auto started = instance_->start(); started.has_value()) {
       mode_ = Mode::running;
       std::filesystem::remove(server_marker_, ignored);
     } else {
@@ -175,26 +176,28 @@ class EmbeddedConnection : public client::Connection {
 // A server has taken the directory meanwhile. nullptr: what it has published is of no use.
 std::unique_ptr<client::Connection> connect_to_holder(const cli::RunningServer& server) {
   const auto parsed = client::parse_server_url(server.url);
-  if (!parsed.ok()) return nullptr;
+  if (!parsed) return nullptr;
   net::TlsContext::Pointer context;
   if (parsed->tls) {
     net::ClientTls tls;
     tls.fingerprint = server.fingerprint;
     auto made = net::TlsContext::client(tls);
-    if (!made.ok()) return nullptr;
+    if (!made) return nullptr;
     context = std::move(*made);
   }
   return std::make_unique<client::HttpConnection>(*parsed, std::move(context), client::Timeouts{},
                                                   cli::tls_option_names);
 }
 
-base::Result<std::unique_ptr<client::Connection>, std::string> open_for_stale_backup(
+std::expected<std::unique_ptr<client::Connection>, std::string> open_for_stale_backup(
     const std::string& data_dir, const std::function<void(const std::string&)>& note) {
   constexpr cli::DataUse use = cli::DataUse::stale_backup;
   sqlite::PosixFileSystem files;
   if (!raft::LogStore::exists(files, data_dir))
-    return base::fail(fmt::format("{} has no raft.db, so nothing was saved. If it has a state.db, "
-                                  "pass that file to `ipam restore`", data_dir));
+    return std::unexpected(
+        fmt::format("{} has no raft.db, so nothing was saved. If it has a state.db, "
+                    "pass that file to `ipam restore`",
+                    data_dir));
   // Databases that a repair has moved aside have no file that marks them as a cluster node's.
   if (::access(data_dir.c_str(), X_OK) != 0 || !is_cluster_directory(files, data_dir))
     if (auto standalone = open_directory(data_dir, use)) return standalone;
@@ -206,13 +209,13 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_for_stale_ba
 
 // A reader prefers a copy on another disk, because the history can be read only after state.db has
 // stored the end of the log. If there is no other disk, the current data can still be read.
-base::Result<std::unique_ptr<client::Connection>, std::string> open_on_full_disk(
+std::expected<std::unique_ptr<client::Connection>, std::string> open_on_full_disk(
     const NodeSpec& spec, cli::DataUse use, std::unique_ptr<DirectoryLock> lock) {
   sqlite::PosixFileSystem files;
   // A copy would lack the files that make a cluster node's directory refuse the command.
   if (!is_cluster_directory(files, spec.data_dir)) {
     auto scratch = copy_databases(spec.data_dir, use);
-    if (!scratch && use != cli::DataUse::read) return base::fail(scratch.error());
+    if (!scratch && use != cli::DataUse::read) return std::unexpected(scratch.error());
     if (scratch) {
       NodeSpec of_copy = spec;
       of_copy.data_dir = (*scratch)->path();
@@ -220,7 +223,7 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_on_full_disk
       auto opened =
           EmbeddedConnection::create(of_copy, use, {std::move(own_lock), std::move(*scratch)});
       if (opened) return opened;
-      return base::fail(cli::about_source(opened.error(), of_copy.data_dir, spec.data_dir));
+      return std::unexpected(cli::about_source(opened.error(), of_copy.data_dir, spec.data_dir));
     }
   }
   return EmbeddedConnection::create(spec, use, {.lock = std::move(lock), .is_disk_full = true});
@@ -228,7 +231,7 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_on_full_disk
 
 }  // namespace
 
-base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
+std::expected<std::unique_ptr<client::Connection>, std::string> open_directory(
     const std::string& data_dir, cli::DataUse use, const SimulatedClocks& clocks) {
   std::unique_ptr<client::Connection> to_holder;
   const auto waits = [&] {
@@ -236,7 +239,7 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
     return to_holder == nullptr;
   };
   auto lock = DirectoryLock::acquire(data_dir, waits);
-  if (!lock.ok()) return base::fail(lock.error());
+  if (!lock) return std::unexpected(lock.error());
   NodeSpec spec;
   spec.data_dir = data_dir;
   spec.initial_members = {{1, ""}};
@@ -244,12 +247,13 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
     return open_on_full_disk(spec, use, std::move(*lock));
   if (*lock) return EmbeddedConnection::create(spec, use, {std::move(*lock)}, clocks);
   if (to_holder) return to_holder;
-  return base::fail(fmt::format("another ipam process has kept the data directory {} locked for {} "
-                                "seconds; try again once that process has finished",
-                                data_dir, lock_timeout.count()));
+  return std::unexpected(
+      fmt::format("another ipam process has kept the data directory {} locked for {} "
+                  "seconds; try again once that process has finished",
+                  data_dir, lock_timeout.count()));
 }
 
-base::Result<std::unique_ptr<client::Connection>, std::string> open_embedded(
+std::expected<std::unique_ptr<client::Connection>, std::string> open_embedded(
     const std::string& data_dir, cli::DataUse use, std::function<void(const std::string&)> note) {
   if (has_database(data_dir))
     return use == cli::DataUse::stale_backup ? open_for_stale_backup(data_dir, note)

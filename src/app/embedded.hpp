@@ -2,11 +2,11 @@
 // runs. A standalone node without a port, asked by the same API.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <memory>
 #include <string>
 
-#include "base/result.hpp"
 #include "cli/run.hpp"
 #include "client/connection.hpp"
 #include "raft/node/replicated_clock.hpp"
@@ -19,14 +19,14 @@ namespace server {
 // an earlier release keeps its format and its command version, so that release can still open it.
 // Nothing expires either if a server used it last, if its disk is full, or if the command saves or
 // verifies it.
-base::Result<std::unique_ptr<client::Connection>, std::string> open_embedded(
+std::expected<std::unique_ptr<client::Connection>, std::string> open_embedded(
     const std::string& data_dir, cli::DataUse use, std::function<void(const std::string&)> note);
 
 using SimulatedClocks = std::function<raft::ClockReading(raft::ClockReading real)>;
 
 // Opens the database at once, and creates it if it is missing. `clocks` lets the demo date its
 // writes in the past.
-base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
+std::expected<std::unique_ptr<client::Connection>, std::string> open_directory(
     const std::string& data_dir, cli::DataUse use, const SimulatedClocks& clocks = {});
 
 }  // namespace server

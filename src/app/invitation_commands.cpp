@@ -41,11 +41,11 @@ cli::CommandResult identify_node(const std::string& id, const std::string& addre
                                  ClusterConfig& config) {
   const auto number =
       cli::parse_number("the node's ID", id, 1, std::numeric_limits<std::int64_t>::max());
-  if (!number) return base::fail(cli::usage(number.error()));
+  if (!number) return std::unexpected(cli::usage(number.error()));
   auto endpoint = client::parse_endpoint(address);
   if (const auto host = parse_host(address)) endpoint = client::Endpoint{*host, raft_port_default};
   if (!endpoint || endpoint->host == "0.0.0.0" || endpoint->host == "::")
-    return base::fail(cli::usage(fmt::format(
+    return std::unexpected(cli::usage(fmt::format(
         "'{}' must be the HOST or HOST:PORT at which other nodes reach the node, such as "
         "node1.example.com",
         cli::printable(address))));
@@ -53,14 +53,14 @@ cli::CommandResult identify_node(const std::string& id, const std::string& addre
   config.raft_addr = client::to_string(*endpoint);
   if (config.raft_addr.starts_with('[')) config.api_addr = "[::]:8080";
   config.data_dir = ".";
-  return base::Ok();
+  return {};
 }
 
 cli::CommandResult add_new_keys(const std::string& ca_name, Invitation& node) {
   const std::time_t now = std::time(nullptr);
   const auto authority = net::create_authority(ca_name, now - authority_backdating.count(),
                                                now + authority_lifetime.count());
-  if (!authority) return base::fail(cli::failed(authority.error()));
+  if (!authority) return std::unexpected(cli::failed(authority.error()));
   node.files = {{"ca.pem", authority->certificate},
                 {"ca.key", authority->key},
                 {std::string(cluster_secret_name), new_cluster_secret() + "\n"}};
@@ -68,7 +68,7 @@ cli::CommandResult add_new_keys(const std::string& ca_name, Invitation& node) {
                                {"peer_auth", "required"},
                                {"peer_tls_ca", "ca.pem"},
                                {"peer_tls_ca_key", "ca.key"}});
-  return base::Ok();
+  return {};
 }
 
 cli::CommandResult create_cluster(const cli::Arguments& arguments, cli::OutputFormat,
@@ -100,23 +100,23 @@ cli::CommandResult create_cluster(const cli::Arguments& arguments, cli::OutputFo
 cli::CommandResult generate_keys(const cli::Arguments& arguments, cli::OutputFormat,
                                  const cli::Hooks&, cli::Io& io) {
   const std::filesystem::path directory = arguments.positional(0);
-  if (directory.empty()) return base::fail(cli::usage("the directory must not be empty"));
+  if (directory.empty()) return std::unexpected(cli::usage("the directory must not be empty"));
   std::error_code ec = make_data_directory(directory);
   if (ec || !std::filesystem::is_empty(directory, ec))
-    return base::fail(cli::failed(fmt::format("cannot write keys to {}: {}. Name a new directory",
-                                              directory.string(),
-                                              ec ? ec.message() : "it is not empty")));
+    return std::unexpected(
+        cli::failed(fmt::format("cannot write keys to {}: {}. Name a new directory",
+                                directory.string(), ec ? ec.message() : "it is not empty")));
   // Clients look up a CA by its name, so the old and the new CA get different ones.
   Invitation made;
   TRY_VOID(add_new_keys(fmt::format("ipam cluster CA {:08x}", std::random_device()()), made));
   for (const auto& [name, content] : made.files)
     if (const auto written = write_new_file(directory / name, content, base::owner_only); !written)
-      return base::fail(cli::failed(written.error()));
+      return std::unexpected(cli::failed(written.error()));
   io.out << fmt::format("Wrote ca.pem, ca.key and cluster.secret to {}\n"
                         "No node uses them yet. Copy them to each node over SSH, and install them "
                         "in the order of\n\"Change the keys\" in docs/run/tls.md.\n",
                         directory.string());
-  return base::Ok();
+  return {};
 }
 
 // Looks in the same order as cli::choose_target().
@@ -131,21 +131,21 @@ std::string find_member_config(const cli::Context& context) {
   return in(cluster_data_dir_default);
 }
 
-base::Result<Invitation, cli::CommandError> read_member_keys(cli::Context& context) {
+std::expected<Invitation, cli::CommandError> read_member_keys(cli::Context& context) {
   const std::string file = find_member_config(context);
   if (::access(file.c_str(), R_OK) != 0)
-    return base::fail(cli::failed(fmt::format(
+    return std::unexpected(cli::failed(fmt::format(
         "cannot read {}. An invitation needs the keys in a member's data directory, so run this "
         "command as root on a member, or name its directory with --db",
         file)));
   const auto member = read_cluster_config(file);
-  if (!member) return base::fail(cli::failed(member.error()));
+  if (!member) return std::unexpected(cli::failed(member.error()));
   if (!member->has_authority())
-    return base::fail(cli::failed(
+    return std::unexpected(cli::failed(
         "this cluster was not made by `ipam cluster create`, so it has no keys for an invitation. "
         "Use `ipam cluster join` and `ipam cluster add-node` (see docs/run/own-ca.md)"));
   auto invitation = draft_invitation(*member, file);
-  if (!invitation) return base::fail(cli::failed(invitation.error()));
+  if (!invitation) return std::unexpected(cli::failed(invitation.error()));
   if (member->settings.contains("tls_cert"))
     context.client.warn("the invitation lacks this node's tls_cert and tls_key, so install a "
                         "certificate for the API on the new node too (see docs/run/tls.md)");
@@ -153,12 +153,14 @@ base::Result<Invitation, cli::CommandError> read_member_keys(cli::Context& conte
 }
 
 // Lists the other members in `invited`, and returns whether the node is a member already.
-base::Result<bool, cli::CommandError> list_other_members(cli::Client& api, ClusterConfig& invited) {
+std::expected<bool, cli::CommandError> list_other_members(cli::Client& api,
+                                                          ClusterConfig& invited) {
   TRY(const std::string response, api.get("/cluster/status"));
   TRY(const auto status, api.object(response));
   if (client::whole_number_of(client::member(status, "cluster_id")) != invited.cluster_id)
-    return base::fail(cli::failed("the server and the data directory belong to different clusters; "
-                                  "run this command without --server and IPAM_SERVER"));
+    return std::unexpected(
+        cli::failed("the server and the data directory belong to different clusters; "
+                    "run this command without --server and IPAM_SERVER"));
   const auto is_local = [](const std::string& address) {
     const auto endpoint = client::parse_endpoint(address);
     return endpoint && net::is_loopback(endpoint->host);
@@ -169,7 +171,7 @@ base::Result<bool, cli::CommandError> list_other_members(cli::Client& api, Clust
     const std::uint64_t id = client::whole_number_of(client::member(member, "node_id")).value_or(0);
     const std::string address = client::string_of(client::member(member, "addr"));
     if ((id == invited.node_id) != (address == invited.raft_addr))
-      return base::fail(cli::failed(fmt::format(
+      return std::unexpected(cli::failed(fmt::format(
           "node {0} is already a member at {1}. Choose another ID and address, or first run `ipam "
           "cluster remove-node {0}`",
           id, cli::printable(address))));
@@ -189,8 +191,8 @@ cli::CommandResult make_output_private() {
   struct stat output = {};
   if (::fstat(STDOUT_FILENO, &output) != 0 || !S_ISREG(output.st_mode) ||
       ::fchmod(STDOUT_FILENO, S_IRUSR | S_IWUSR) == 0)
-    return base::Ok();
-  return base::fail(cli::failed("cannot make the output file private; use --file or a pipe"));
+    return {};
+  return std::unexpected(cli::failed("cannot make the output file private; use --file or a pipe"));
 }
 
 std::string describe_invitation(const Invitation& invitation, bool was_member,
@@ -212,10 +214,10 @@ std::string describe_invitation(const Invitation& invitation, bool was_member,
 
 cli::CommandResult check_invite(const cli::Arguments& arguments) {
   const std::string file = arguments.get("file").value_or("-");
-  if (file.empty()) return base::fail(cli::usage("--file must not be empty"));
+  if (file.empty()) return std::unexpected(cli::usage("--file must not be empty"));
   struct stat target = {};
   if (file != "-" && ::stat(file.c_str(), &target) == 0 && !S_ISREG(target.st_mode))
-    return base::fail(cli::usage(
+    return std::unexpected(cli::usage(
         fmt::format("--file '{}' is not a regular file. Name a file, or - for standard output",
                     cli::printable(file))));
   ClusterConfig config;
@@ -230,7 +232,7 @@ cli::CommandResult invite_node(cli::Context& context) {
   TRY(const bool was_member, list_other_members(context.client, config));
   const std::string text = encode_invitation(invitation);
   if (const auto usable = decode_invitation(text); !usable)
-    return base::fail(cli::failed(usable.error()));
+    return std::unexpected(cli::failed(usable.error()));
 
   // The output is prepared first, so that a wrong path adds no member.
   const std::string file = arguments.get("file").value_or(
@@ -241,18 +243,18 @@ cli::CommandResult invite_node(cli::Context& context) {
   if (file == "-") {
     TRY_VOID(make_output_private());
   } else if (!draft.emplace(file).write(text) || !draft->sync()) {
-    return base::fail(cli::failed(draft->error()));
+    return std::unexpected(cli::failed(draft->error()));
   }
   if (!was_member) {
     const boost::json::object body{{"node_id", config.node_id}, {"addr", config.raft_addr}};
     TRY_VOID(context.client.post("/cluster/nodes", body));
   }
-  if (draft && !draft->finish(true)) return base::fail(cli::failed(draft->error()));
+  if (draft && !draft->finish(true)) return std::unexpected(cli::failed(draft->error()));
   if (!draft) context.io.out << text;
   const std::string steps = describe_invitation(invitation, was_member, file);
   if (draft) context.io.print_steps(steps);
   else context.io.err << context.io.err_hints().in_steps(steps);
-  return base::Ok();
+  return {};
 }
 
 cli::PositionalSpec node_host_argument() {

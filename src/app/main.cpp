@@ -53,7 +53,7 @@ int run_server(const std::vector<std::string>& args, const cli::Environment& env
                const cli::Io& io) {
   auto options =
       server::parse_server_options(args, server::server_environment(args, environment, std::cerr));
-  if (!options.ok()) {
+  if (!options) {
     io.print_note("Error: " + io.err_hints().in_message(options.error().message));
     return static_cast<int>(options.error().code);
   }
@@ -78,12 +78,12 @@ int run_server(const std::vector<std::string>& args, const cli::Environment& env
   return server::serve(*options);
 }
 
-base::Result<cli::ClusterEndpoint, std::string> read_endpoint(const std::string& file) {
+std::expected<cli::ClusterEndpoint, std::string> read_endpoint(const std::string& file) {
   auto config = server::read_cluster_config(file);
-  if (!config.ok()) return base::fail(config.error());
+  if (!config) return std::unexpected(config.error());
   cli::ClusterEndpoint endpoint;
   endpoint.data_dir = server::data_directory(*config, file);
-  if (auto listen = client::parse_endpoint(config->api_addr); listen.ok())
+  if (auto listen = client::parse_endpoint(config->api_addr); listen.has_value())
     endpoint.url = client::local_url(
         *listen, config->has_authority() || config->settings.contains("tls_cert"));
   return endpoint;

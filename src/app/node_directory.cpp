@@ -22,11 +22,12 @@
 
 namespace server {
 
-base::Result<Invitation, cli::CommandError> read_invitation(const std::string& source,
-                                                            cli::Io& io) {
+std::expected<Invitation, cli::CommandError> read_invitation(const std::string& source,
+                                                             cli::Io& io) {
   if (source.empty() || source.find("ipam_invitation_1.") != std::string::npos)
-    return base::fail(cli::usage("--invitation takes a file, or - for standard input, because "
-                                 "other users can read a command line"));
+    return std::unexpected(
+        cli::usage("--invitation takes a file, or - for standard input, because "
+                   "other users can read a command line"));
   std::string text;
   const auto append = [&text](std::string_view piece) {
     return text.append(piece).size() <= invitation_bytes_max;
@@ -35,7 +36,7 @@ base::Result<Invitation, cli::CommandError> read_invitation(const std::string& s
     io.err << "Paste the invitation and press Enter: " << std::flush;
     std::getline(*io.in, text);
   } else if (const auto read = cli::read_pieces(source, io, append); !read) {
-    return base::fail(cli::failed(read.error()));
+    return std::unexpected(cli::failed(read.error()));
   }
   auto invitation = decode_invitation(text);
   if (invitation) {
@@ -43,7 +44,7 @@ base::Result<Invitation, cli::CommandError> read_invitation(const std::string& s
     return std::move(*invitation);
   }
   const std::string name = source == "-" ? "standard input" : source;
-  return base::fail(
+  return std::unexpected(
       cli::failed(fmt::format("{}: {}. Nothing was changed", name, invitation.error())));
 }
 
@@ -67,11 +68,11 @@ void listen_on_both_families(ClusterConfig& config) {
   if (probe.is_open() && config.api_addr == ClusterConfig().api_addr) config.api_addr = "[::]:8080";
 }
 
-base::Result<std::string, cli::CommandError> choose_directory(const cli::Arguments& arguments,
-                                                              std::string fallback) {
+std::expected<std::string, cli::CommandError> choose_directory(const cli::Arguments& arguments,
+                                                               std::string fallback) {
   std::string directory =
       arguments.get("data-dir").value_or(arguments.get("db").value_or(std::move(fallback)));
-  if (directory.empty()) return base::fail(cli::usage("--data-dir must not be empty"));
+  if (directory.empty()) return std::unexpected(cli::usage("--data-dir must not be empty"));
   return directory;
 }
 
@@ -79,18 +80,18 @@ cli::CommandResult read_address_option(const cli::Arguments& arguments, const st
                                        std::string& address) {
   address = arguments.get(option).value_or(address);
   const auto endpoint = client::parse_endpoint(address);
-  if (endpoint) return base::Ok();
-  return base::fail(cli::usage(
+  if (endpoint) return {};
+  return std::unexpected(cli::usage(
       fmt::format("--{} '{}' {}: it must be host:port", option, address, endpoint.error())));
 }
 
 cli::CommandResult check_node_ports(const ClusterConfig& config) {
   const auto peers = client::parse_endpoint(config.raft_addr);
   const auto clients = client::parse_endpoint(config.api_addr);
-  if (!peers || !clients || peers->port != clients->port) return base::Ok();
+  if (!peers || !clients || peers->port != clients->port) return {};
   if (clients->host != peers->host && clients->host != "0.0.0.0" && clients->host != "::")
-    return base::Ok();
-  return base::fail(cli::usage(
+    return {};
+  return std::unexpected(cli::usage(
       fmt::format("the Raft address {} has the same port as the API. Give the node another Raft "
                   "port, or move the API with --api-addr",
                   config.raft_addr)));
@@ -101,10 +102,10 @@ cli::CommandResult check_node_files(const Invitation& node, const std::string& d
     const std::filesystem::path file = std::filesystem::path(directory) / name;
     const auto kept = base::read_file(file, invitation_bytes_max);
     if (kept ? *kept != content : kept.error() != std::errc::no_such_file_or_directory)
-      return base::fail(cli::failed(fmt::format(
+      return std::unexpected(cli::failed(fmt::format(
           "{} already exists; move it away, or choose another --data-dir", file.string())));
   }
-  return base::Ok();
+  return {};
 }
 
 cli::CommandResult write_node_files(const Invitation& node, const std::string& directory) {
@@ -113,11 +114,11 @@ cli::CommandResult write_node_files(const Invitation& node, const std::string& d
     const auto kept = base::read_file(folder / name, invitation_bytes_max);
     if (kept && *kept == content) continue;
     if (const auto written = write_new_file(folder / name, content, base::owner_only); !written)
-      return base::fail(cli::failed(written.error()));
+      return std::unexpected(cli::failed(written.error()));
   }
   const auto written =
       write_new_file(folder / cluster_config_name, serialize_cluster_config(node.config));
-  if (!written) return base::fail(cli::failed(written.error()));
+  if (!written) return std::unexpected(cli::failed(written.error()));
   return give_files_to_owner(directory);
 }
 
@@ -129,7 +130,7 @@ cli::CommandResult create_node_directory(const Invitation& node, const std::stri
   TRY_VOID(write_node_files(node, directory));
   if (arguments.get("output") == "json") {
     io.out << serialize_cluster_config(node.config);
-    return base::Ok();
+    return {};
   }
   const std::string file = std::filesystem::path(directory) / cluster_config_name;
   io.out << fmt::format("Prepared node {} of cluster {} in {}\nRaft address: {}\n",
@@ -141,13 +142,12 @@ cli::CommandResult create_node_directory(const Invitation& node, const std::stri
                                node_selector(node.config, directory)));
   else
     io.print_steps(growth_advice(node.config, directory, false));
-  return base::Ok();
+  return {};
 }
 
 cli::CommandResult give_files_to_owner(const std::string& directory) {
   struct stat folder = {};
-  if (::geteuid() != 0 || ::stat(directory.c_str(), &folder) != 0 || folder.st_uid == 0)
-    return base::Ok();
+  if (::geteuid() != 0 || ::stat(directory.c_str(), &folder) != 0 || folder.st_uid == 0) return {};
   std::error_code ec;
   for (std::filesystem::directory_iterator entry(directory, ec), end; !ec && entry != end;
        entry.increment(ec)) {
@@ -156,11 +156,11 @@ cli::CommandResult give_files_to_owner(const std::string& directory) {
     // A link could lead to a file elsewhere, which must keep its owner.
     if (::lstat(path, &file) != 0 || !S_ISREG(file.st_mode) || file.st_nlink != 1) continue;
     if (file.st_uid == 0 && ::lchown(path, folder.st_uid, folder.st_gid) != 0)
-      return base::fail(cli::failed(fmt::format(
+      return std::unexpected(cli::failed(fmt::format(
           "cannot give {} to the owner of its directory: {}. Do that before you start the node",
           path, std::generic_category().message(errno))));
   }
-  return base::Ok();
+  return {};
 }
 
 }  // namespace server

@@ -12,7 +12,8 @@
 namespace server {
 
 // Reads the file that --invitation names, or standard input for "-".
-base::Result<Invitation, cli::CommandError> read_invitation(const std::string& source, cli::Io& io);
+std::expected<Invitation, cli::CommandError> read_invitation(const std::string& source,
+                                                             cli::Io& io);
 
 // Returns the directory of the node's systemd unit if root runs this on a machine with that unit.
 std::string default_node_directory(std::uint64_t node_id);
@@ -25,8 +26,8 @@ std::optional<std::string> named_config_file(const cli::Arguments& arguments,
 void listen_on_both_families(ClusterConfig& config);
 
 // Returns --data-dir, --db or else `fallback`.
-base::Result<std::string, cli::CommandError> choose_directory(const cli::Arguments& arguments,
-                                                              std::string fallback);
+std::expected<std::string, cli::CommandError> choose_directory(const cli::Arguments& arguments,
+                                                               std::string fallback);
 
 // Sets `address` to the option's HOST:PORT, if the option is given.
 cli::CommandResult read_address_option(const cli::Arguments& arguments, const std::string& option,

@@ -50,27 +50,28 @@ UnmadeDatabase::~UnmadeDatabase() {
   if (!empty_directory_.empty()) std::filesystem::remove_all(empty_directory_, ec);
 }
 
-base::Result<std::unique_ptr<client::Connection>, std::string> UnmadeDatabase::open_empty() {
+std::expected<std::unique_ptr<client::Connection>, std::string> UnmadeDatabase::open_empty() {
   std::error_code ec;
   std::string path = std::filesystem::temp_directory_path(ec) / "ipam-empty-XXXXXX";
   if (ec || ::mkdtemp(path.data()) == nullptr)
-    return base::fail(fmt::format("cannot create a temporary directory: {}",
-                                  ec ? ec.message() : std::strerror(errno)));
+    return std::unexpected(fmt::format("cannot create a temporary directory: {}",
+                                       ec ? ec.message() : std::strerror(errno)));
   empty_directory_ = path;
   return open_(path);
 }
 
-base::Result<client::Connection*, std::string> UnmadeDatabase::connection_for(
+std::expected<client::Connection*, std::string> UnmadeDatabase::connection_for(
     const http::Request& request) {
   const std::string where = std::filesystem::absolute(data_dir_);
   if (!is_made_ && needs_stored_data(request))
-    return base::fail(fmt::format("there is no database in {}. Name the data directory with --db "
-                                  "DIR, or a server with --server URL",
-                                  where));
+    return std::unexpected(
+        fmt::format("there is no database in {}. Name the data directory with --db "
+                    "DIR, or a server with --server URL",
+                    where));
   const bool makes_it = !is_made_ && changes_something(request);
   if (makes_it || !connection_) {
     auto opened = makes_it ? open_(data_dir_) : open_empty();
-    if (!opened.ok()) return base::fail(opened.error());
+    if (!opened) return std::unexpected(opened.error());
     connection_ = std::move(*opened);
     is_made_ = makes_it;
     note_(makes_it ? fmt::format("created a new database in {}", where)
@@ -81,18 +82,18 @@ base::Result<client::Connection*, std::string> UnmadeDatabase::connection_for(
   return connection_.get();
 }
 
-base::Result<http::Response, client::ConnectionError> UnmadeDatabase::perform(
+std::expected<http::Response, client::ConnectionError> UnmadeDatabase::perform(
     const http::Request& request) {
   const auto connection = connection_for(request);
-  if (!connection.ok())
+  if (!connection)
     return http::with_rendered_body(api::problem_for_status(500, connection.error()));
   return (*connection)->perform(request);
 }
 
-base::Result<http::Response, client::ConnectionError> UnmadeDatabase::stream(
+std::expected<http::Response, client::ConnectionError> UnmadeDatabase::stream(
     const http::Request& request, Wait wait, const TakeBytes& take) {
   const auto connection = connection_for(request);
-  if (!connection.ok())
+  if (!connection)
     return http::with_rendered_body(api::problem_for_status(500, connection.error()));
   return (*connection)->stream(request, wait, take);
 }

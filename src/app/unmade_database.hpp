@@ -3,12 +3,12 @@
 // verifications fail instead, because an empty result could be mistaken for real data.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <memory>
 #include <string>
 
-#include "base/result.hpp"
 #include "client/connection.hpp"
 
 namespace server {
@@ -22,22 +22,22 @@ bool is_hidden(const std::filesystem::path& directory);
 
 class UnmadeDatabase : public client::Connection {
  public:
-  using Open = std::function<base::Result<std::unique_ptr<client::Connection>, std::string>(
+  using Open = std::function<std::expected<std::unique_ptr<client::Connection>, std::string>(
       const std::string& data_dir)>;
   // `open` creates the database if it is missing. `note` receives a message for the user.
   UnmadeDatabase(std::string data_dir, Open open, std::function<void(const std::string&)> note)
       : data_dir_(std::move(data_dir)), open_(std::move(open)), note_(std::move(note)) {}
   ~UnmadeDatabase() override;
 
-  base::Result<http::Response, client::ConnectionError> perform(
+  std::expected<http::Response, client::ConnectionError> perform(
       const http::Request& request) override;
-  base::Result<http::Response, client::ConnectionError> stream(const http::Request& request,
-                                                               Wait wait,
-                                                               const TakeBytes& take) override;
+  std::expected<http::Response, client::ConnectionError> stream(const http::Request& request,
+                                                                Wait wait,
+                                                                const TakeBytes& take) override;
 
  private:
-  base::Result<client::Connection*, std::string> connection_for(const http::Request& request);
-  base::Result<std::unique_ptr<client::Connection>, std::string> open_empty();
+  std::expected<client::Connection*, std::string> connection_for(const http::Request& request);
+  std::expected<std::unique_ptr<client::Connection>, std::string> open_empty();
 
   const std::string data_dir_;
   const Open open_;

@@ -1,6 +1,6 @@
 // ASSERT states what must hold if our own code is right. It is on in every build, and a failure
 // ends the process: a node that is wrong about itself must not go on acknowledging writes.
-// Bad input is never an ASSERT: it is a Result (base/result.hpp).
+// Bad input is never an ASSERT: it is the error of a std::expected.
 #pragma once
 
 namespace base {

@@ -57,20 +57,20 @@ std::error_code write_and_rename(const fs::path& path, std::string_view text, Du
 
 }  // namespace
 
-Result<std::string, std::error_code> read_file(const fs::path& path, std::size_t bytes_max) {
+std::expected<std::string, std::error_code> read_file(const fs::path& path, std::size_t bytes_max) {
   const FileDescriptor file = open_file(path, O_RDONLY | O_NOCTTY);
-  if (!file.is_open()) return fail(last_error());
+  if (!file.is_open()) return std::unexpected(last_error());
   // The size that stat() reports is not used, because it is 0 for pipes and for files in /proc.
   std::string text;
   std::array<char, 16384> buffer{};
   while (true) {
     const ssize_t count = ::read(file.get(), buffer.data(), buffer.size());
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return fail(last_error());
+    if (count < 0) return std::unexpected(last_error());
     if (count == 0) return text;
     ASSERT(text.size() <= bytes_max);
     if (static_cast<std::size_t>(count) > bytes_max - text.size())
-      return fail(std::make_error_code(std::errc::file_too_large));
+      return std::unexpected(std::make_error_code(std::errc::file_too_large));
     text.append(buffer.data(), static_cast<std::size_t>(count));
   }
 }

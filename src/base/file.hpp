@@ -6,20 +6,19 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
 
-#include "base/result.hpp"
-
 namespace base {
 
 // Returns the content of a file, a pipe or a device. If there are more than `bytes_max` bytes, it
 // stops reading and fails with std::errc::file_too_large.
-Result<std::string, std::error_code> read_file(const std::filesystem::path& path,
-                                               std::size_t bytes_max);
+std::expected<std::string, std::error_code> read_file(const std::filesystem::path& path,
+                                                      std::size_t bytes_max);
 
 enum class Durability : std::uint8_t {
   synced,    // The file survives a power cut once the function has returned.

@@ -1,4 +1,4 @@
-// TRY takes the value of a Result, or returns its error from the enclosing function:
+// TRY takes the value of a std::expected, or returns its error from the enclosing function:
 //
 //   TRY(const auto id, parse_id(text));
 //   TRY(request.limit, parse_limit(text));
@@ -7,22 +7,21 @@
 // macro that is an expression would need a compiler extension.
 #pragma once
 
+#include <expected>
 #include <utility>
-
-#include "base/result.hpp"
 
 #define TRY(target, ...) TRY_WITH(TRY_NAME(__COUNTER__), target, __VA_ARGS__)
 
 // Does the same for a result whose value is not needed. It is a single statement.
-#define TRY_VOID(...)                                     \
-  do {                                                    \
-    if (auto try_result = __VA_ARGS__; !try_result)       \
-      return ::base::fail(std::move(try_result.error())); \
+#define TRY_VOID(...)                                        \
+  do {                                                       \
+    if (auto try_result = __VA_ARGS__; !try_result)          \
+      return std::unexpected(std::move(try_result.error())); \
   } while (false)
 
-#define TRY_WITH(result, target, ...)                          \
-  auto result = __VA_ARGS__;                                   \
-  if (!result) return ::base::fail(std::move(result.error())); \
+#define TRY_WITH(result, target, ...)                             \
+  auto result = __VA_ARGS__;                                      \
+  if (!result) return std::unexpected(std::move(result.error())); \
   target = *std::move(result)
 
 // The second macro makes the preprocessor expand the number before it joins the tokens.

@@ -31,7 +31,7 @@ struct Context {
   Hints hints = {};
 };
 
-using CommandResult = base::Result<base::Ok, CommandError>;
+using CommandResult = std::expected<void, CommandError>;
 
 // What a command that is not one of the CLI's own has around it: parses, shows its help, or
 // performs it and prints its failure. The result is the exit code.
@@ -99,7 +99,7 @@ CommandResult check_limit(const Arguments& arguments);
 // The file, or standard input where it is called "-". The stream lives as long as what is returned.
 class Input {
  public:
-  static base::Result<Input, CommandError> open(Context& context, const std::string& name);
+  static std::expected<Input, CommandError> open(Context& context, const std::string& name);
   std::istream& stream() { return *stream_; }
   // A read went wrong: what came before it is not the whole file.
   bool is_broken() const;
@@ -111,12 +111,12 @@ class Input {
 
 // The id of the network that the user named by net-N or its CIDR, as of --at where that is given.
 // `vrf_option` is the option that chooses among networks with the same CIDR.
-base::Result<std::string, CommandError> find_network(Context& context, const std::string& name,
-                                                     const std::string& vrf_option = "vrf");
+std::expected<std::string, CommandError> find_network(Context& context, const std::string& name,
+                                                      const std::string& vrf_option = "vrf");
 // The same in a VRF that may not come from the option.
-base::Result<std::string, CommandError> find_network_in(Context& context, const std::string& name,
-                                                        const std::optional<std::string>& vrf,
-                                                        const std::string& vrf_option);
+std::expected<std::string, CommandError> find_network_in(Context& context, const std::string& name,
+                                                         const std::optional<std::string>& vrf,
+                                                         const std::string& vrf_option);
 // The optional NETWORK argument, which is another way to give --network-id.
 PositionalSpec network_argument();
 

@@ -24,25 +24,26 @@ CommandResult add_tls_to_login(const net::ClientTls& tls, SavedLogin& login) {
   std::error_code ec;
   for (const std::string& file : {tls.ca_file, tls.certificate_file, tls.key_file})
     if (std::filesystem::is_other(file, ec))
-      return base::fail(usage(fmt::format("{} is a pipe or a device; use a regular file", file)));
+      return std::unexpected(
+          usage(fmt::format("{} is a pipe or a device; use a regular file", file)));
   if (const auto context = net::TlsContext::client(tls); !context)
-    return base::fail(failed(context.error()));
+    return std::unexpected(failed(context.error()));
   if (!tls.certificate_file.empty()) {
     login.client_certificate_file = std::filesystem::absolute(tls.certificate_file, ec).string();
     login.client_key_file = std::filesystem::absolute(tls.key_file, ec).string();
   }
-  if (tls.ca_file.empty()) return base::Ok{};
+  if (tls.ca_file.empty()) return {};
   const auto text = net::read_pem_file(tls.ca_file);
-  if (!text) return base::fail(failed(text.error()));
+  if (!text) return std::unexpected(failed(text.error()));
   login.authorities = base::without_byte_order_mark(*text);
-  return base::Ok{};
+  return {};
 }
 
 using LoginUrls = std::vector<client::ServerUrl>;
 
 // An argument defines the URLs, whereas --server and IPAM_SERVER select a saved login as usual.
-base::Result<LoginUrls, CommandError> choose_login_urls(const Arguments& arguments,
-                                                        const Environment& environment) {
+std::expected<LoginUrls, CommandError> choose_login_urls(const Arguments& arguments,
+                                                         const Environment& environment) {
   if (!arguments.positionals().empty()) return parse_server_urls("URL", arguments.positional(0));
   const auto current = read_login(environment);
   const bool has_option = arguments.has("server");
@@ -51,10 +52,10 @@ base::Result<LoginUrls, CommandError> choose_login_urls(const Arguments& argumen
     const SavedLogin* const saved = current ? current->saved_for(urls) : nullptr;
     return saved != nullptr ? saved->urls : urls;
   }
-  if (!current) return base::fail(usage("there is no login to renew. Run `ipam login URL`"));
+  if (!current) return std::unexpected(usage("there is no login to renew. Run `ipam login URL`"));
   if (current->problem.empty()) return current->urls;
-  return base::fail(failed(fmt::format("cannot renew the login in {}: {}. Run `ipam login URL`",
-                                       current->file, current->problem)));
+  return std::unexpected(failed(fmt::format(
+      "cannot renew the login in {}: {}. Run `ipam login URL`", current->file, current->problem)));
 }
 
 // Returns the saved login of this cluster, or one without URLs.
@@ -65,9 +66,9 @@ SavedLogin former_login(const LoginUrls& urls, const Environment& environment) {
 }
 
 // A secret is shown only once, so a user who replaces the CA may have no other copy than `saved`.
-base::Result<std::string, CommandError> read_login_token(const std::string& saved,
-                                                         const Arguments& arguments,
-                                                         const Environment& environment, Io& io) {
+std::expected<std::string, CommandError> read_login_token(const std::string& saved,
+                                                          const Arguments& arguments,
+                                                          const Environment& environment, Io& io) {
   if (arguments.has("token")) return choose_token(arguments, environment);
   if (environment.get("IPAM_TOKEN")) {
     io.print_note("Note: using the token in IPAM_TOKEN. To enter another one, unset that variable");
@@ -77,7 +78,7 @@ base::Result<std::string, CommandError> read_login_token(const std::string& save
   TRY(auto token, read_secret_input(io, fmt::format("Token (not shown{}): ", hint)));
   if (token.empty()) return saved;
   if (!has_only_token_characters(token))
-    return base::fail(usage("the input contains a character that is not valid in a token"));
+    return std::unexpected(usage("the input contains a character that is not valid in a token"));
   return token;
 }
 
@@ -85,7 +86,7 @@ struct TokenHolder {
   std::string name;
   std::string expires_at;  // It is empty if the token is permanent.
 };
-using HolderResult = base::Result<TokenHolder, CommandError>;
+using HolderResult = std::expected<TokenHolder, CommandError>;
 
 HolderResult user_at(const Hooks& hooks, const net::ClientTls& tls, const client::ServerUrl& url,
                      const std::string& token) {
@@ -94,7 +95,7 @@ HolderResult user_at(const Hooks& hooks, const net::ClientTls& tls, const client
   node.set_url_source("this command");
   TRY(const auto response, node.get("/whoami"));
   TRY(const auto caller, node.object(response));
-  if (!caller.contains("user")) return base::fail(node.not_ipam());
+  if (!caller.contains("user")) return std::unexpected(node.not_ipam());
   return TokenHolder{text_of(caller, "user"), text_of(caller, "expires_at")};
 }
 
@@ -117,7 +118,7 @@ HolderResult check_login(const Hooks& hooks, const net::ClientTls& tls, const Sa
     const bool is_down = error.code == ExitCode::not_reachable || error.status >= 500;
     if (!is_down || (!user && &url == &login.urls.back())) {
       error.message += ". The login was not saved";
-      return base::fail(std::move(error));
+      return std::unexpected(std::move(error));
     }
     warnings << "Warning: " << error.message << '\n';
   }
@@ -181,15 +182,15 @@ CommandResult log_in(const Arguments& arguments, const Environment& environment,
                      Io& io) {
   const auto file = login_file(environment);
   if (!file)
-    return base::fail(
+    return std::unexpected(
         failed("cannot save a login; set XDG_CONFIG_HOME or HOME to an absolute path"));
   TRY(auto urls, choose_login_urls(arguments, environment));
   const SavedLogin former = former_login(urls, environment);
   SavedLogin login{.file = *file, .urls = std::move(urls)};
   const bool renews = arguments.has("renew");
   if (renews && !former.has_urls(login.urls))
-    return base::fail(failed(fmt::format("there is no login to renew for {}. Run `ipam login URL`",
-                                         login.url_list())));
+    return std::unexpected(failed(
+        fmt::format("there is no login to renew for {}. Run `ipam login URL`", login.url_list())));
   if (renews) login = {.file = former.file, .urls = former.urls};
   net::ClientTls tls;
   if (std::ranges::any_of(login.urls, &client::ServerUrl::tls)) {
@@ -212,11 +213,11 @@ CommandResult log_in(const Arguments& arguments, const Environment& environment,
            << printable(io.is_terminal ? shown_time(user.expires_at) : user.expires_at) << '\n';
   if (renews) {
     report_default_login(environment, io);
-    return base::Ok{};
+    return {};
   }
   report_other_logins(environment, login, former, io);
   report_other_targets(environment, hooks, login, io);
-  return base::Ok{};
+  return {};
 }
 
 CommandResult log_out(const Arguments& arguments, const Environment& environment, Io& io) {
@@ -235,7 +236,7 @@ CommandResult log_out(const Arguments& arguments, const Environment& environment
     if (!login.token.empty()) io.out << "Its token remains valid until it expires or is revoked\n";
   }
   report_default_login(environment, io);
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace

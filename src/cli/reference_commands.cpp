@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "cli/command_names.hpp"
 #include "cli/commands.hpp"
 #include "cli/completion.hpp"
@@ -56,9 +57,9 @@ int run_completion(const std::vector<CommandSpec>& commands, const std::vector<s
                                       std::pair{"fish", Shell::fish}}) {
       if (name != word) continue;
       io.out << completion_script(shell, with_alias_specs(commands));
-      return base::Ok{};
+      return {};
     }
-    return base::fail(usage(fmt::format("SHELL must be bash, zsh or fish, not '{}'", name)));
+    return std::unexpected(usage(fmt::format("SHELL must be bash, zsh or fish, not '{}'", name)));
   });
 }
 
@@ -73,12 +74,12 @@ int run_man(const std::vector<CommandSpec>& commands, const CommandNames& names,
         std::find_if(commands.begin(), commands.end(),
                      [&words](const CommandSpec& command) { return command.words == words; });
     if (!words.empty() && found == commands.end())
-      return base::fail(usage(fmt::format("unknown command '{}' (see 'ipam --help')", words)));
+      return std::unexpected(usage(fmt::format("unknown command '{}' (see 'ipam --help')", words)));
     if (arguments.get("output") == "json")
       print_json(io, commands_json(words.empty() ? commands : std::vector{*found}));
     else
       io.out << (words.empty() ? man_page(commands) : man_page_of(*found));
-    return base::Ok{};
+    return {};
   });
 }
 

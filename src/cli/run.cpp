@@ -57,10 +57,10 @@ void add_at(const Arguments& arguments, Query& query) {
 
 CommandResult check_limit(const Arguments& arguments) {
   const auto text = arguments.get("limit");
-  if (!text) return base::Ok{};
+  if (!text) return {};
   const auto limit = parse_number("--limit", *text, 1, list_limit_max);
-  if (!limit) return base::fail(usage(limit.error()));
-  return base::Ok{};
+  if (!limit) return std::unexpected(usage(limit.error()));
+  return {};
 }
 
 namespace {
@@ -178,12 +178,12 @@ int fail_with(Io& io, const CommandError& error, const Hints& hints) {
 
 int fail_with(Io& io, const CommandError& error) { return fail_with(io, error, io.err_hints()); }
 
-base::Result<OutputFormat, CommandError> choose_format(const Arguments& arguments) {
+std::expected<OutputFormat, CommandError> choose_format(const Arguments& arguments) {
   const std::string name = arguments.get("output").value_or("table");
   if (name == "table" || name == "wide") return OutputFormat::table;
   if (name == "json") return OutputFormat::json;
   if (name == "csv") return OutputFormat::csv;
-  return base::fail(
+  return std::unexpected(
       usage(fmt::format("--output must be table, wide, json or csv, not '{}'", name)));
 }
 
@@ -237,11 +237,11 @@ void print_undo_hint(Context& context) {
 // Without this check, the parser would suggest a similar option, such as --status.
 CommandResult check_stale(const CommandSpec& spec, const std::vector<std::string>& rest,
                           bool is_parsed) {
-  if (is_parsed || is_read_command(spec) || std::ranges::count(rest, "--stale") == 0)
-    return base::Ok{};
-  return base::fail(usage(fmt::format(
+  if (is_parsed || is_read_command(spec) || std::ranges::count(rest, "--stale") == 0) return {};
+  return std::unexpected(usage(fmt::format(
       "'ipam {}' does not accept --stale, which is only for commands that show or save a node's "
-      "data. Changes need a cluster that has a leader", spec.words)));
+      "data. Changes need a cluster that has a leader",
+      spec.words)));
 }
 
 bool offers_option(const CommandSpec& spec, const std::string& name) {
@@ -298,7 +298,7 @@ void forget_unused_tls_options(const Arguments& arguments, const Target& target)
 int run_command(const Command& command, const std::vector<std::string>& rest,
                 const Environment& environment, const Hooks& hooks, Io io) {
   const auto arguments = parse_arguments(command.spec, rest);
-  if (const auto checked = check_stale(command.spec, rest, arguments.ok()); !checked)
+  if (const auto checked = check_stale(command.spec, rest, arguments.has_value()); !checked)
     return fail_with(io, checked.error());
   if (!arguments) return fail_with(io, usage(arguments.error()));
   const auto format = choose_format(*arguments);
@@ -352,7 +352,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   context.hints = std::move(hints);
   const auto done = command.perform(context);
   // A command that fails may have made some of its writes, such as the batches of an import.
-  for (const std::string& warning : client.take_warnings(done.ok()))
+  for (const std::string& warning : client.take_warnings(done.has_value()))
     print_message(context, "Warning: " + warning);
   if (!done) {
     CommandError error = with_stale_advice(done.error(), command, context);
@@ -415,7 +415,7 @@ int run_version(const std::vector<std::string>& args, const Hooks& hooks, Io& io
     if (!hooks.commit.empty()) io.out << " (commit " << hooks.commit << ')';
     io.out << '\n';
     if (arguments.has("verbose")) io.out << "\nLibraries:\n" << hooks.libraries;
-    return base::Ok{};
+    return {};
   });
 }
 

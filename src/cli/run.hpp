@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <iostream>
 #include <memory>
@@ -15,7 +16,6 @@
 #include <thread>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/common/arguments.hpp"
 #include "cli/common/canvas.hpp"
 #include "cli/common/hints.hpp"
@@ -112,7 +112,7 @@ struct Hooks {
   // Opens the database itself, and makes it where there is none once something is written. Errors
   // are a text for the user. Where a server or another `ipam` holds the directory it may wait a
   // while before it gives up.
-  std::function<base::Result<std::unique_ptr<client::Connection>, std::string>(
+  std::function<std::expected<std::unique_ptr<client::Connection>, std::string>(
       const std::string& data_dir, DataUse use)>
       open_embedded;
   // The running server that holds the data directory, where one does. Whoever may read that
@@ -141,15 +141,15 @@ struct Hooks {
   // How these are called, for the help, completions and man pages.
   std::vector<CommandSpec> foreign_specs = {};
   // Reads and checks all of a backup. The error names the file.
-  std::function<base::Result<BackupFacts, std::string>(const std::string& file)> check_backup;
+  std::function<std::expected<BackupFacts, std::string>(const std::string& file)> check_backup;
   // Checks a download against the CRC32C of a server that has verified so many rows of it.
-  std::function<base::Result<BackupFacts, std::string>(const std::string& file,
-                                                       std::uint32_t checksum, std::uint64_t rows)>
+  std::function<std::expected<BackupFacts, std::string>(const std::string& file,
+                                                        std::uint32_t checksum, std::uint64_t rows)>
       check_download = {};
   // Identifies the cluster of a backup. It reads only a few pages of the file.
   std::function<BackupCluster(const std::string& file)> cluster_of_backup = {};
   // The error names the file.
-  std::function<base::Result<ClusterEndpoint, std::string>(const std::string& file)>
+  std::function<std::expected<ClusterEndpoint, std::string>(const std::string& file)>
       read_cluster_config;
   // `tls` is there where the URL is https.
   std::function<std::unique_ptr<client::Connection>(const client::ServerUrl& url,

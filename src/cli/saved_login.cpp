@@ -216,31 +216,32 @@ std::optional<SavedLogin> read_login(const Environment& environment) {
   return login;
 }
 
-base::Result<base::Ok, CommandError> write_login(const SavedLogin& login,
-                                                 const Environment& environment) {
+std::expected<void, CommandError> write_login(const SavedLogin& login,
+                                              const Environment& environment) {
   const AsLoginOwner owner(login.file, environment);
   const std::error_code error = replace_default_login(login, environment);
-  if (!error) return base::Ok{};
-  return base::fail(failed(fmt::format(
+  if (!error) return {};
+  return std::unexpected(failed(fmt::format(
       "cannot save the login in {}: {}. Set XDG_CONFIG_HOME to a directory that you can write",
       login.file, error.message())));
 }
 
-base::Result<base::Ok, CommandError> renew_login(const SavedLogin& login,
-                                                 const Environment& environment) {
+std::expected<void, CommandError> renew_login(const SavedLogin& login,
+                                              const Environment& environment) {
   const AsLoginOwner owner(login.file, environment);
   const base::FileDescriptor lock = lock_logins(std::filesystem::path(login.file).parent_path());
   const auto saved = read_login_file(login.file, environment);
   if (!saved || !saved->shares_url(login.urls))
-    return base::fail(failed("the token was not saved, because another command has changed your "
-                             "logins. Try again"));
+    return std::unexpected(
+        failed("the token was not saved, because another command has changed your "
+               "logins. Try again"));
   const std::error_code error = write_login_file(login.file, login);
-  if (!error) return base::Ok{};
-  return base::fail(
+  if (!error) return {};
+  return std::unexpected(
       failed(fmt::format("cannot save the login in {}: {}", login.file, error.message())));
 }
 
-base::Result<std::vector<SavedLogin>, CommandError> remove_logins(
+std::expected<std::vector<SavedLogin>, CommandError> remove_logins(
     const std::vector<client::ServerUrl>& urls, const Environment& environment) {
   std::vector<SavedLogin> removed;
   const auto file = login_file(environment);
@@ -259,7 +260,7 @@ base::Result<std::vector<SavedLogin>, CommandError> remove_logins(
       std::filesystem::rename(login.file, *file, ec);
     }
     if (ec)
-      return base::fail(failed(fmt::format("cannot remove {}: {}", login.file, ec.message())));
+      return std::unexpected(failed(fmt::format("cannot remove {}: {}", login.file, ec.message())));
   }
   if (!removed.empty()) ::rmdir(directory.c_str());  // It may hold other files.
   return removed;

@@ -5,11 +5,11 @@
 // files could not be replaced atomically.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/common/command_error.hpp"
 #include "client/endpoint.hpp"
 #include "net/tls_context.hpp"
@@ -53,14 +53,14 @@ std::optional<SavedLogin> read_login(const Environment& environment);
 std::vector<SavedLogin> read_logins(const Environment& environment);
 // Saves the default login, and removes earlier logins of its cluster.
 // REQUIRES: `login.file` is login_file().
-base::Result<base::Ok, CommandError> write_login(const SavedLogin& login,
-                                                 const Environment& environment);
+std::expected<void, CommandError> write_login(const SavedLogin& login,
+                                              const Environment& environment);
 // Replaces the saved login of this cluster in its own file, so that the default stays the same.
-base::Result<base::Ok, CommandError> renew_login(const SavedLogin& login,
-                                                 const Environment& environment);
+std::expected<void, CommandError> renew_login(const SavedLogin& login,
+                                              const Environment& environment);
 // Removes and returns the logins that have one of the URLs, or all if `urls` is empty. The latest
 // remaining login becomes the default.
-base::Result<std::vector<SavedLogin>, CommandError> remove_logins(
+std::expected<std::vector<SavedLogin>, CommandError> remove_logins(
     const std::vector<client::ServerUrl>& urls, const Environment& environment);
 
 // RFC 6750 §2.1 allows fewer characters, but it only matters that none can end the header.

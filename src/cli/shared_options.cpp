@@ -76,11 +76,11 @@ CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arg
   TRY_VOID(check_message(arguments));
   for (const char* option : {"sort", "columns"})
     if (arguments.has(option) && names_in(arguments, option).empty())
-      return base::fail(usage(fmt::format("--{} needs at least one name", option)));
+      return std::unexpected(usage(fmt::format("--{} needs at least one name", option)));
   // An unset variable in a script must not select every VRF.
   if (arguments.get("vrf") == "" && std::ranges::count(commands_with_network, spec.words) > 0)
-    return base::fail(usage("--vrf must not be empty"));
-  return base::Ok{};
+    return std::unexpected(usage("--vrf must not be empty"));
+  return {};
 }
 
 bool is_arranged(const Arguments& arguments) {
@@ -91,10 +91,10 @@ std::vector<std::string> names_in(const Arguments& arguments, const std::string&
   return split_list(arguments.get(option).value_or(""));
 }
 
-base::Result<std::string, CommandError> unarranged_json(const Arguments& arguments,
-                                                        std::string response) {
+std::expected<std::string, CommandError> unarranged_json(const Arguments& arguments,
+                                                         std::string response) {
   if (!is_arranged(arguments)) return response;
-  return base::fail(
+  return std::unexpected(
       usage("the JSON output of this command is not a list, so --sort and "
             "--columns need --output table or --output csv"));
 }

@@ -28,7 +28,7 @@ bool is_arranged(const Arguments& arguments);
 std::vector<std::string> names_in(const Arguments& arguments, const std::string& option);
 // Returns the response of a list command whose JSON output is an object instead of an array. It
 // fails if --sort or --columns is given.
-base::Result<std::string, CommandError> unarranged_json(const Arguments& arguments,
-                                                        std::string response);
+std::expected<std::string, CommandError> unarranged_json(const Arguments& arguments,
+                                                         std::string response);
 
 }  // namespace cli

@@ -16,7 +16,7 @@ namespace cli {
 
 namespace {
 
-using TargetResult = base::Result<Target, CommandError>;
+using TargetResult = std::expected<Target, CommandError>;
 
 using Nodes = std::vector<client::FailoverConnection::Node>;
 
@@ -35,7 +35,7 @@ TargetResult connect_in_context(const Hooks& hooks, const net::ClientTls& tls,
   TRY(const auto urls, parse_server_urls(source, text));
   if (!context && std::ranges::any_of(urls, &client::ServerUrl::tls)) {
     auto made = net::TlsContext::client(tls);
-    if (!made) return base::fail(failed(made.error()));
+    if (!made) return std::unexpected(failed(made.error()));
     context = std::move(*made);
   }
   Nodes nodes;
@@ -69,7 +69,7 @@ TargetResult selected_with(std::string selector, TargetResult target) {
 TargetResult cluster_node_of_config(const Hooks& hooks, const net::ClientTls& tls,
                                     const std::string& file) {
   const auto config = hooks.read_cluster_config(file);
-  if (!config) return base::fail(failed(config.error()));
+  if (!config) return std::unexpected(failed(config.error()));
   const auto running = hooks.server_of(config->data_dir);
   // Hints cannot repeat --config, because only the cluster commands accept it.
   if (running)
@@ -84,7 +84,7 @@ TargetResult cluster_node_of_directory(const Hooks& hooks, const net::ClientTls&
   if (const auto running = hooks.server_of(data_dir)) return client_of(hooks, tls, *running);
   const auto config = hooks.read_cluster_config(data_dir + "/cluster.json");
   if (config) return connect_to(hooks, tls, "api_addr", config->url);
-  return base::fail(CommandError{
+  return std::unexpected(CommandError{
       ExitCode::not_reachable,
       fmt::format("no cluster node is running with the data directory {}; select a running cluster "
                   "with --server URL or IPAM_SERVER, or start the node with `ipam server "
@@ -96,7 +96,7 @@ TargetResult standalone(const Hooks& hooks, const net::ClientTls& tls,
                         const std::string& data_dir, bool needs_server, DataUse use) {
   if (const auto running = hooks.server_of(data_dir)) return client_of(hooks, tls, *running);
   if (needs_server) {
-    return base::fail(CommandError{
+    return std::unexpected(CommandError{
         ExitCode::not_reachable,
         fmt::format("this command requires a running server, but none is running with the data "
                     "directory {}; start one with `ipam server{}`, or choose one with --server URL",
@@ -112,7 +112,7 @@ TargetResult standalone(const Hooks& hooks, const net::ClientTls& tls,
     return target;
   }
   if (const auto running = hooks.server_of(data_dir)) return client_of(hooks, tls, *running);
-  return base::fail(failed(embedded.error()));
+  return std::unexpected(failed(embedded.error()));
 }
 
 // For whoever names nothing and has nothing of their own here. nullopt: no service runs.
@@ -127,7 +127,7 @@ std::optional<TargetResult> service_of_machine(const Hooks& hooks, const net::Cl
     return first.cluster_id == 0 || server.cluster_id != first.cluster_id;
   });
   if (other != servers.end()) {
-    return base::fail(usage(fmt::format(
+    return std::unexpected(usage(fmt::format(
         "this machine runs servers with different databases, at {} and {}; choose a server with "
         "--server URL",
         first.url, other->url)));
@@ -181,8 +181,10 @@ TargetResult saved_cluster(const Hooks& hooks, const net::ClientTls& tls, const 
                            const Environment& environment, const std::string& data_dir) {
   const std::string source = "the login in " + login.file;
   if (!login.problem.empty())
-    return base::fail(failed(fmt::format("cannot use {}: {}. Run `ipam login URL`, or `ipam "
-                                         "logout`", source, login.problem)));
+    return std::unexpected(
+        failed(fmt::format("cannot use {}: {}. Run `ipam login URL`, or `ipam "
+                           "logout`",
+                           source, login.problem)));
   auto target = connect_with_login(hooks, tls, &login, source, login.url_list());
   if (!target) return target;
   target->login_use = LoginUse::urls_and_credentials;
@@ -195,16 +197,16 @@ TargetResult saved_cluster(const Hooks& hooks, const net::ClientTls& tls, const 
 }
 
 // Returns true if the user has asked for the cluster node of this machine.
-base::Result<bool, CommandError> wants_local_node(const Arguments& arguments,
-                                                  const Environment& environment,
-                                                  bool cluster_command) {
+std::expected<bool, CommandError> wants_local_node(const Arguments& arguments,
+                                                   const Environment& environment,
+                                                   bool cluster_command) {
   if (arguments.has("cluster")) return true;
   const auto text = environment.get("IPAM_CLUSTER_MODE");
   if (!text) return false;
   const auto mode = parse_boolean("IPAM_CLUSTER_MODE", *text);
   if (mode) return *mode;
   if (cluster_command) return true;
-  return base::fail(usage(mode.error()));
+  return std::unexpected(usage(mode.error()));
 }
 
 }  // namespace
@@ -232,7 +234,7 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   if (const auto file = arguments.get("config"))
     return chosen_by("--config", cluster_node_of_config(hooks, tls, *file));
   if (const auto data_dir = arguments.get("db")) {
-    if (data_dir->empty()) return base::fail(usage("--db must not be empty"));
+    if (data_dir->empty()) return std::unexpected(usage("--db must not be empty"));
     return directory("--db", *data_dir);
   }
   if (const auto url = environment.get("IPAM_SERVER"))
@@ -253,7 +255,7 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   // A database that was created here during a restart would hide the service from then on.
   // A cluster command also gets here while a standalone service runs.
   if (const auto unit = hooks.enabled_unit(); unit && hooks.machine_servers().empty()) {
-    return base::fail(CommandError{
+    return std::unexpected(CommandError{
         ExitCode::not_reachable,
         fmt::format("the service {0} is enabled on this machine, but it is not running. Start it "
                     "with `systemctl start {0}`, or use --server URL or --db DIR",
@@ -262,23 +264,23 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   return directory(by_default, data_dir);
 }
 
-base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
+std::expected<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
     std::string_view source, const std::string& text) {
   if (text.find('@') != std::string::npos)
-    return base::fail(usage(fmt::format(
+    return std::unexpected(usage(fmt::format(
         "{} must not contain a user or a password: give a token with --token or IPAM_TOKEN",
         source)));
   const bool is_list = text.find(',') != std::string::npos;
   std::vector<client::ServerUrl> urls;
   for (const std::string& item : is_list ? split_list(text) : std::vector<std::string>{text}) {
     auto url = client::parse_server_url(item);
-    if (!url) return base::fail(usage(fmt::format("{} '{}' {}", source, item, url.error())));
+    if (!url) return std::unexpected(usage(fmt::format("{} '{}' {}", source, item, url.error())));
     // Every request adds the root of the API, which people often copy with the URL.
     constexpr std::string_view api_root = "/api/v1";
     if (url->prefix.ends_with(api_root)) url->prefix.resize(url->prefix.size() - api_root.size());
     urls.push_back(std::move(*url));
   }
-  if (urls.empty()) return base::fail(usage(fmt::format("{} '{}' has no URL", source, text)));
+  if (urls.empty()) return std::unexpected(usage(fmt::format("{} '{}' has no URL", source, text)));
   return urls;
 }
 
@@ -303,8 +305,8 @@ bool is_saved_server(const SavedLogin& login, const RunningServer& server) {
   return url && (login.has_url(*url) || std::ranges::any_of(login.urls, is_its_local_port));
 }
 
-base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments,
-                                                      const Environment& environment) {
+std::expected<net::ClientTls, CommandError> choose_tls(const Arguments& arguments,
+                                                       const Environment& environment) {
   const auto file = [&](const char* option, const char* variable) {
     const auto given = arguments.get(option);
     return given ? *given : environment.get(variable).value_or("");
@@ -315,18 +317,18 @@ base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments
   tls.key_file = file("client-key", "IPAM_CLIENT_KEY");
   tls.protocol = "http/1.1";
   if (tls.certificate_file.empty() != tls.key_file.empty())
-    return base::fail(usage("--client-cert and --client-key must be used together"));
+    return std::unexpected(usage("--client-cert and --client-key must be used together"));
   return tls;
 }
 
-base::Result<std::string, CommandError> choose_token(const Arguments& arguments,
-                                                     const Environment& environment) {
+std::expected<std::string, CommandError> choose_token(const Arguments& arguments,
+                                                      const Environment& environment) {
   const bool given = arguments.has("token");
   const std::string token =
       given ? *arguments.get("token") : environment.get("IPAM_TOKEN").value_or("");
   if (!has_only_token_characters(token)) {
-    return base::fail(usage(fmt::format("{} contains a character that is not valid in a token",
-                                        given ? "--token" : "IPAM_TOKEN")));
+    return std::unexpected(usage(fmt::format("{} contains a character that is not valid in a token",
+                                             given ? "--token" : "IPAM_TOKEN")));
   }
   return token;
 }

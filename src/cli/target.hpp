@@ -34,17 +34,17 @@ struct Target {
 // `cluster_command`: the command makes sense on a cluster only, so it never opens a database.
 // `needs_server`: the database is never opened directly.
 // --server and IPAM_SERVER may have several URLs, between which the connection fails over.
-base::Result<Target, CommandError> choose_target(const Arguments& arguments,
-                                                 const Environment& environment,
-                                                 const Hooks& hooks, const SavedLogin* login,
-                                                 bool cluster_command, bool needs_server,
-                                                 DataUse use);
+std::expected<Target, CommandError> choose_target(const Arguments& arguments,
+                                                  const Environment& environment,
+                                                  const Hooks& hooks, const SavedLogin* login,
+                                                  bool cluster_command, bool needs_server,
+                                                  DataUse use);
 
 // In both functions, `text` has URLs separated by commas, and errors call it `source`.
-base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
+std::expected<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
     std::string_view source, const std::string& text);
-base::Result<Target, CommandError> connect_to(const Hooks& hooks, const net::ClientTls& tls,
-                                              std::string_view source, const std::string& text);
+std::expected<Target, CommandError> connect_to(const Hooks& hooks, const net::ClientTls& tls,
+                                               std::string_view source, const std::string& text);
 
 // Returns a short name for notes, such as "node1:8080 and 2 other nodes".
 // REQUIRES: the login is usable.
@@ -54,12 +54,12 @@ std::string cluster_name(const SavedLogin& login);
 bool is_saved_server(const SavedLogin& login, const RunningServer& server);
 
 // Returns the CA and the client certificate that options and variables name.
-base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments,
-                                                      const Environment& environment);
+std::expected<net::ClientTls, CommandError> choose_tls(const Arguments& arguments,
+                                                       const Environment& environment);
 
 // --token or IPAM_TOKEN; empty where there is none.
-base::Result<std::string, CommandError> choose_token(const Arguments& arguments,
-                                                     const Environment& environment);
+std::expected<std::string, CommandError> choose_token(const Arguments& arguments,
+                                                      const Environment& environment);
 
 inline constexpr const char* data_dir_default = "ipam-data";
 inline constexpr const char* cluster_data_dir_default = "ipam-cluster-data";

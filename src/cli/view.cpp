@@ -27,7 +27,7 @@ CommandResult print(Io& io, OutputFormat format, const View& view) {
   TRY_VOID((is_for_people && view.for_people.is_set() ? view.for_people : view.piped).print(io));
   if (is_for_people && view.notes_for_people) view.notes_for_people();
   if (view.notes) view.notes();
-  return base::Ok{};
+  return {};
 }
 
 CommandResult print(Context& context, const View& view) {
@@ -43,33 +43,33 @@ CommandResult print(Context& context, const View& view) {
 }
 
 void print_result(Context& context, std::string_view message) {
-  print(context, {.message = std::string(message)}).value();
+  *print(context, {.message = std::string(message)});
 }
 
 Content::Content(std::string text)
-    : print_([text = std::move(text)](Io& io) {
+    : print_([text = std::move(text)](Io& io) -> CommandResult {
         io.out << text << (text.empty() || text.ends_with('\n') ? "" : "\n");
-        return base::Ok{};
+        return {};
       }) {}
 
 Content::Content(Card card)
-    : print_([card = std::move(card)](Io& io) {
+    : print_([card = std::move(card)](Io& io) -> CommandResult {
         io.out << card.render(io.canvas());
-        return base::Ok{};
+        return {};
       }) {}
 
 Content Content::sequence(std::vector<Content> parts) {
   Content all;
   all.print_ = [parts = std::move(parts)](Io& io) -> CommandResult {
     for (const Content& part : parts) TRY_VOID(part.print(io));
-    return base::Ok{};
+    return {};
   };
   return all;
 }
 
 Content Content::failure(CommandError error) {
   Content failing;
-  failing.print_ = [error = std::move(error)](Io&) { return base::fail(error); };
+  failing.print_ = [error = std::move(error)](Io&) { return std::unexpected(error); };
   return failing;
 }
 

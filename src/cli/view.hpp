@@ -20,16 +20,16 @@ class Content {
   Content() = default;
   Content(std::string text);  // A missing line break at its end is added.
   Content(Card card);
-  Content(base::Ok /*nothing*/) {}
+  Content(CommandResult result) : Content(result ? Content() : failure(result.error())) {}
   template <class T>
-  Content(base::Result<T, CommandError> result)
+  Content(std::expected<T, CommandError> result)
       : Content(result ? Content(*std::move(result)) : failure(result.error())) {}
   template <std::invocable Build>
   Content(Build build) : print_([build](Io& io) { return Content(build()).print(io); }) {}
   static Content sequence(std::vector<Content> parts);
 
   bool is_set() const { return print_ != nullptr; }
-  CommandResult print(Io& io) const { return is_set() ? print_(io) : base::Ok{}; }
+  CommandResult print(Io& io) const { return is_set() ? print_(io) : CommandResult(); }
 
  private:
   static Content failure(CommandError error);

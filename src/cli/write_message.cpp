@@ -14,8 +14,8 @@ OptionSpec message_option() {
 CommandResult check_message(const Arguments& arguments) {
   const auto complaint = api::check_text("--message", arguments.get("message").value_or(""),
                                          ipam::write_message_bytes_max);
-  if (complaint) return base::fail(usage(*complaint));
-  return base::Ok{};
+  if (complaint) return std::unexpected(usage(*complaint));
+  return {};
 }
 
 }  // namespace cli

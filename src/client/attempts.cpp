@@ -28,7 +28,7 @@ Attempts::Attempts(const http::Request& request, std::size_t node_count, RetryPo
 }
 
 Attempts::Next Attempts::note(std::size_t node, const std::string& name, Span span,
-                              const base::Result<http::Response, ConnectionError>& result) {
+                              const std::expected<http::Response, ConnectionError>& result) {
   ASSERT(node < failures_.size());
   // A write that may have been applied is repeated only if it cannot be applied twice.
   ASSERT(!is_in_doubt_ || is_safe_to_resend(request_));

@@ -30,7 +30,7 @@ class Attempts {
 
   // Records the result of an attempt, and returns what to do next.
   Next note(std::size_t node, const std::string& name, Span span,
-            const base::Result<http::Response, ConnectionError>& result);
+            const std::expected<http::Response, ConnectionError>& result);
 
   // Ends a round of attempts, one at each node. Returns whether another round should begin after
   // the retry policy's pause.

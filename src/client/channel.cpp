@@ -38,18 +38,18 @@ std::optional<std::string> wait_for(const base::FileDescriptor& socket, short ev
                               : wait.limits.wait(socket.get(), events, until);
 }
 
-base::Result<base::FileDescriptor, std::string> connect_address(
-    const addrinfo& address, const SocketWait& wait) {
+std::expected<base::FileDescriptor, std::string> connect_address(const addrinfo& address,
+                                                                 const SocketWait& wait) {
   base::FileDescriptor socket(
       ::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (socket.get() < 0) return base::fail(std::string(std::strerror(errno)));
+  if (socket.get() < 0) return std::unexpected(std::string(std::strerror(errno)));
   if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) == 0) return socket;
-  if (errno != EINPROGRESS) return base::fail(std::string(std::strerror(errno)));
-  if (auto reason = wait_for(socket, POLLOUT, wait)) return base::fail(*reason);
+  if (errno != EINPROGRESS) return std::unexpected(std::string(std::strerror(errno)));
+  if (auto reason = wait_for(socket, POLLOUT, wait)) return std::unexpected(*reason);
   int error = 0;
   socklen_t size = sizeof error;
   if (::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
-  if (error != 0) return base::fail(std::string(std::strerror(error)));
+  if (error != 0) return std::unexpected(std::string(std::strerror(error)));
   return socket;
 }
 
@@ -76,16 +76,15 @@ std::optional<std::string> send_all(const base::FileDescriptor& socket, std::str
 }
 
 // At least one byte; 0 at the end.
-base::Result<std::size_t, std::string> receive_some(const base::FileDescriptor& socket,
-                                                    std::span<char> into,
-                                                    const SocketWait& wait) {
+std::expected<std::size_t, std::string> receive_some(const base::FileDescriptor& socket,
+                                                     std::span<char> into, const SocketWait& wait) {
   while (true) {
     const ssize_t received = ::recv(socket.get(), into.data(), into.size(), 0);
     if (received >= 0) return static_cast<std::size_t>(received);
     if (errno == EAGAIN || errno == EWOULDBLOCK) {
-      if (auto reason = wait_for(socket, POLLIN, wait)) return base::fail(*reason);
+      if (auto reason = wait_for(socket, POLLIN, wait)) return std::unexpected(*reason);
     } else if (errno != EINTR) {
-      return base::fail(std::string(std::strerror(errno)));
+      return std::unexpected(std::string(std::strerror(errno)));
     }
   }
 }
@@ -115,16 +114,16 @@ std::string names_text(const std::vector<std::string>& names) {
 
 }  // namespace
 
-base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
-                                                 const net::TlsContext::Pointer& tls,
-                                                 Timeout timeout, WaitLimits limits,
-                                                 TlsSettingNames names, const Dialing& dialing) {
+std::expected<Channel, std::string> Channel::open(const Endpoint& endpoint,
+                                                  const net::TlsContext::Pointer& tls,
+                                                  Timeout timeout, WaitLimits limits,
+                                                  TlsSettingNames names, const Dialing& dialing) {
   const std::optional<Proxy>& proxy = dialing.proxy;
   const std::string hop =
       proxy ? fmt::format("through the proxy {}: ", to_string(proxy->endpoint)) : "";
   const Endpoint& peer = proxy ? proxy->endpoint : endpoint;
   const auto addresses = dialing.limits_lookup ? look_up_within(peer, limits) : look_up(peer);
-  if (!addresses) return base::fail(hop + addresses.error());
+  if (!addresses) return std::unexpected(hop + addresses.error());
   std::string connect_error = "no address";
   std::optional<std::string> handshake_error;  // It explains more than an unreachable address.
   const auto candidates = in_dialing_order(addresses->get(), dialing);
@@ -141,7 +140,7 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
         candidates.size() > 1 || (dialing.alternatives && dialing.alternatives->has_other_host);
     channel.wait_out_outages(false);
     if (proxy) {
-      if (auto reason = channel.tunnel(*proxy, timeout)) return base::fail(hop + *reason);
+      if (auto reason = channel.tunnel(*proxy, timeout)) return std::unexpected(hop + *reason);
     }
     if (!tls) return channel;
     channel.names_ = names;
@@ -151,7 +150,7 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
     if (!reason) return channel;
     if (!handshake_error || handshake_error == wait_timed_out) handshake_error = std::move(reason);
   }
-  return base::fail(handshake_error.value_or(hop + connect_error));
+  return std::unexpected(handshake_error.value_or(hop + connect_error));
 }
 
 void Channel::wait_out_outages(bool waits) {
@@ -258,14 +257,14 @@ std::optional<std::string> Channel::send(std::string_view bytes, Timeout timeout
 }
 
 // On a link with dropouts, a long response would never finish if each dropout restarted it.
-base::Result<std::size_t, std::string> Channel::receive(std::span<char> into, Timeout timeout) {
+std::expected<std::size_t, std::string> Channel::receive(std::span<char> into, Timeout timeout) {
   auto received = receive_plain(into, timeout);
   if (received && leaves_until_response_) wait_out_outages(true);
   return received;
 }
 
-base::Result<std::size_t, std::string> Channel::receive_plain(std::span<char> into,
-                                                              Timeout timeout) {
+std::expected<std::size_t, std::string> Channel::receive_plain(std::span<char> into,
+                                                               Timeout timeout) {
   if (!tls_) return receive_some(socket_, into, {timeout, limits_, checks_liveness()});
   while (true) {
     std::size_t size = 0;
@@ -276,11 +275,11 @@ base::Result<std::size_t, std::string> Channel::receive_plain(std::span<char> in
     if (step == net::TlsEngine::Step::failed) {
       // Any other failure says nothing of what became of the request.
       refused_ = !has_received_ && tls_->blames_certificate();
-      return base::fail(advice());
+      return std::unexpected(advice());
     }
     bool ended = false;
-    if (auto reason = feed(timeout, ended)) return base::fail(*reason);
-    if (ended) return base::fail(std::string("the connection was closed unexpectedly"));
+    if (auto reason = feed(timeout, ended)) return std::unexpected(*reason);
+    if (ended) return std::unexpected(std::string("the connection was closed unexpectedly"));
   }
 }
 

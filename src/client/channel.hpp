@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <span>
@@ -12,7 +13,6 @@
 #include <utility>
 
 #include "base/file_descriptor.hpp"
-#include "base/result.hpp"
 #include "client/endpoint.hpp"
 #include "client/proxy.hpp"
 #include "client/tls_setting_names.hpp"
@@ -46,18 +46,18 @@ class Channel {
   // Connects, and performs the handshake where there is a context, each within `timeout`. The
   // error says what the user can do about it where that is known. `limits` apply to every wait of
   // the channel. If either step fails, the next address of the host is tried.
-  static base::Result<Channel, std::string> open(const Endpoint& endpoint,
-                                                 const net::TlsContext::Pointer& tls,
-                                                 Timeout timeout, WaitLimits limits = {},
-                                                 TlsSettingNames names = {},
-                                                 const Dialing& dialing = {});
+  static std::expected<Channel, std::string> open(const Endpoint& endpoint,
+                                                  const net::TlsContext::Pointer& tls,
+                                                  Timeout timeout, WaitLimits limits = {},
+                                                  TlsSettingNames names = {},
+                                                  const Dialing& dialing = {});
 
   // Sends all of it, or says why not; a server may answer and close before it has read everything.
   // `timeout` is for each wait.
   std::optional<std::string> send(std::string_view bytes, Timeout timeout);
   // At least one byte; 0 at the end, which TLS tells from a connection that was cut off.
   // After the error `wait_timed_out`, it may be called again.
-  base::Result<std::size_t, std::string> receive(std::span<char> into, Timeout timeout);
+  std::expected<std::size_t, std::string> receive(std::span<char> into, Timeout timeout);
 
   // Replaces the limits, for the next request on a connection that stays open.
   void limit_waits(WaitLimits limits) { limits_ = limits; }
@@ -78,7 +78,7 @@ class Channel {
   std::optional<std::string> handshake(Timeout timeout);
   std::optional<std::string> send_output(Timeout timeout);
   std::optional<std::string> feed(Timeout timeout, bool& ended);
-  base::Result<std::size_t, std::string> receive_plain(std::span<char> into, Timeout timeout);
+  std::expected<std::size_t, std::string> receive_plain(std::span<char> into, Timeout timeout);
   std::string advice();
   bool checks_liveness() const { return alternatives_ != nullptr; }
 

@@ -11,7 +11,7 @@ namespace {
 class CompleteBodyReader : public BodyReader {
  public:
   explicit CompleteBodyReader(std::string body) : body_(std::move(body)) {}
-  base::Result<Piece, ConnectionError> read(WaitLimits::Clock::time_point /*until*/) override {
+  std::expected<Piece, ConnectionError> read(WaitLimits::Clock::time_point /*until*/) override {
     return Piece{std::move(body_), true};
   }
 
@@ -35,7 +35,7 @@ std::string describe(const ConnectionError& error,
   return text;
 }
 
-base::Result<OpenResponse, ConnectionError> Connection::open(const http::Request& request) {
+std::expected<OpenResponse, ConnectionError> Connection::open(const http::Request& request) {
   TRY(auto response, perform(request));
   OpenResponse opened{std::move(response), nullptr};
   if (opened.head.status == 200)

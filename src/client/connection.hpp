@@ -3,6 +3,7 @@
 // has opened itself (app/embedded.hpp). A connection blocks, and it is used from one thread.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -11,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "client/problem.hpp"
 #include "client/retry_policy.hpp"
 #include "client/wait_limits.hpp"
@@ -59,7 +59,7 @@ class BodyReader {
   virtual ~BodyReader() = default;
   // Returns what has arrived, and waits for it at most until `until`.
   // REQUIRES: no earlier call returned an error or the last piece.
-  virtual base::Result<Piece, ConnectionError> read(WaitLimits::Clock::time_point until) = 0;
+  virtual std::expected<Piece, ConnectionError> read(WaitLimits::Clock::time_point until) = 0;
 };
 
 struct OpenResponse {
@@ -70,22 +70,22 @@ struct OpenResponse {
 class Connection {
  public:
   virtual ~Connection() = default;
-  virtual base::Result<http::Response, ConnectionError> perform(const http::Request& request) = 0;
+  virtual std::expected<http::Response, ConnectionError> perform(const http::Request& request) = 0;
 
   // Whether the other side may say nothing for as long as it takes to make or read a whole file.
   enum class Wait : unsigned char { usual, long_work };
   // The body of a 200 goes to `take` as it comes, and is not in the response; false from it ends
   // the exchange. Here: once all of it is there.
   using TakeBytes = std::function<bool(std::string_view)>;
-  virtual base::Result<http::Response, ConnectionError> stream(const http::Request& request,
-                                                               Wait /*wait*/,
-                                                               const TakeBytes& take) {
+  virtual std::expected<http::Response, ConnectionError> stream(const http::Request& request,
+                                                                Wait /*wait*/,
+                                                                const TakeBytes& take) {
     auto response = perform(request);
     if (response && response->status == 200) take(std::exchange(response->body, {}));
     return response;
   }
   // Returns as soon as the headers of a 200 have arrived. By default, it waits for the whole body.
-  virtual base::Result<OpenResponse, ConnectionError> open(const http::Request& request);
+  virtual std::expected<OpenResponse, ConnectionError> open(const http::Request& request);
 
   // Sets whether a request may use the connection of the previous one. By default, it may not.
   virtual void keep_open(bool /*keeps*/) {}

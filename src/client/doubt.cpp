@@ -21,7 +21,7 @@ std::string cause_without_effect(const Problem& problem) {
 }  // namespace
 
 std::optional<std::string> describe_doubt(
-    const http::Request& request, const base::Result<http::Response, ConnectionError>& result) {
+    const http::Request& request, const std::expected<http::Response, ConnectionError>& result) {
   const bool is_open = result ? result->status == 500 || is_in_doubt(*result)
                               : result.error().kind == ConnectionError::Kind::no_answer;
   if (!is_open || is_read_only(request) || is_dry_run_request(request)) return std::nullopt;

@@ -13,6 +13,6 @@ namespace client {
 // begins with that fact and then gives the causes. The caller adds what to do, and must add nothing
 // that denies a change.
 std::optional<std::string> describe_doubt(
-    const http::Request& request, const base::Result<http::Response, ConnectionError>& result);
+    const http::Request& request, const std::expected<http::Response, ConnectionError>& result);
 
 }  // namespace client

@@ -23,49 +23,49 @@ bool is_host_character(char c) {
 }
 
 // Takes "[v6]" or "name" from the front; what stays in `text` is "" or ":port".
-base::Result<std::string, std::string> take_host(std::string_view& text) {
+std::expected<std::string, std::string> take_host(std::string_view& text) {
   std::string host;
   if (text.starts_with('[')) {
     const std::size_t close = text.find(']');
-    if (close == std::string_view::npos) return base::fail(std::string("has no closing ']'"));
+    if (close == std::string_view::npos) return std::unexpected(std::string("has no closing ']'"));
     host = text.substr(1, close - 1);
     text.remove_prefix(close + 1);
     const auto address = ipam::parse_address(host);
     if (!address || address->family != ipam::Family::ipv6)
-      return base::fail(std::string("has no IPv6 address in its brackets"));
+      return std::unexpected(std::string("has no IPv6 address in its brackets"));
     if (!text.empty() && !text.starts_with(':'))
-      return base::fail(std::string("has something other than ':' after ']'"));
+      return std::unexpected(std::string("has something other than ':' after ']'"));
     return host;
   }
   const std::size_t colon = std::min(text.find(':'), text.size());
   host = text.substr(0, colon);
   text.remove_prefix(colon);
   if (std::count(text.begin(), text.end(), ':') > 1)
-    return base::fail(std::string("has an IPv6 address without brackets"));
-  if (host.empty()) return base::fail(std::string("has no host"));
+    return std::unexpected(std::string("has an IPv6 address without brackets"));
+  if (host.empty()) return std::unexpected(std::string("has no host"));
   if (host.size() > host_bytes_max)
-    return base::fail(std::string("has a host name that is too long"));
+    return std::unexpected(std::string("has a host name that is too long"));
   if (!std::all_of(host.begin(), host.end(), is_host_character))
-    return base::fail(std::string("has a character that is not valid in a host name"));
+    return std::unexpected(std::string("has a character that is not valid in a host name"));
   return host;
 }
 
-base::Result<std::uint16_t, std::string> parse_port(std::string_view text, PortZero zero) {
+std::expected<std::uint16_t, std::string> parse_port(std::string_view text, PortZero zero) {
   const auto port = base::parse_integer<std::uint16_t>(text);
   if (!port || (*port == 0 && zero == PortZero::refused))
-    return base::fail(fmt::format("has a bad port '{}'", text));
+    return std::unexpected(fmt::format("has a bad port '{}'", text));
   return *port;
 }
 
 }  // namespace
 
-base::Result<Endpoint, std::string> parse_endpoint(std::string_view text, PortZero zero) {
-  if (text.empty()) return base::fail(std::string("is empty"));
+std::expected<Endpoint, std::string> parse_endpoint(std::string_view text, PortZero zero) {
+  if (text.empty()) return std::unexpected(std::string("is empty"));
   auto host = take_host(text);
-  if (!host) return base::fail(host.error());
-  if (text.empty() || text == ":") return base::fail(std::string("has no port"));
+  if (!host) return std::unexpected(host.error());
+  if (text.empty() || text == ":") return std::unexpected(std::string("has no port"));
   auto port = parse_port(text.substr(1), zero);
-  if (!port) return base::fail(port.error());
+  if (!port) return std::unexpected(port.error());
   return Endpoint{std::move(*host), *port};
 }
 
@@ -75,7 +75,7 @@ std::string to_string(const Endpoint& endpoint) {
               : fmt::format("{}:{}", endpoint.host, endpoint.port);
 }
 
-base::Result<ServerUrl, std::string> parse_server_url(std::string_view text) {
+std::expected<ServerUrl, std::string> parse_server_url(std::string_view text) {
   constexpr std::string_view plain_scheme = "http://";
   constexpr std::string_view tls_scheme = "https://";
   const auto begins_with = [text](std::string_view scheme) {
@@ -85,7 +85,7 @@ base::Result<ServerUrl, std::string> parse_server_url(std::string_view text) {
   const bool has_scheme = tls || begins_with(plain_scheme);
   if (has_scheme) text.remove_prefix(tls ? tls_scheme.size() : plain_scheme.size());
   if (!has_scheme && text.find("://") != std::string_view::npos)
-    return base::fail(std::string("has a scheme other than http and https"));
+    return std::unexpected(std::string("has a scheme other than http and https"));
 
   const std::size_t slash = std::min(text.find('/'), text.size());
   std::string prefix(text.substr(slash));
@@ -93,18 +93,18 @@ base::Result<ServerUrl, std::string> parse_server_url(std::string_view text) {
   const bool is_clean = std::all_of(prefix.begin(), prefix.end(), [](char c) {
     return is_host_character(c) || c == '/' || c == '~';
   });
-  if (!is_clean) return base::fail(std::string("has an invalid path"));
+  if (!is_clean) return std::unexpected(std::string("has an invalid path"));
 
   std::string_view authority = text.substr(0, slash);
   std::string_view rest = authority;
   auto host = take_host(rest);
-  if (!host) return base::fail(host.error());
+  if (!host) return std::unexpected(host.error());
   if (rest.empty() && has_scheme) {
     const std::uint16_t port = tls ? 443 : 80;
     return ServerUrl{{std::move(*host), port}, std::move(prefix), tls};
   }
   auto endpoint = parse_endpoint(authority);
-  if (!endpoint) return base::fail(endpoint.error());
+  if (!endpoint) return std::unexpected(endpoint.error());
   return ServerUrl{std::move(*endpoint), std::move(prefix), tls};
 }
 
@@ -118,19 +118,20 @@ std::string authority_of(const ServerUrl& url) {
   return text;
 }
 
-base::Result<Url, std::string> parse_url(std::string_view text) {
+std::expected<Url, std::string> parse_url(std::string_view text) {
   if (!text.starts_with("https://") && !text.starts_with("http://"))
-    return base::fail(std::string("does not begin with https://"));
-  if (text.size() > url_bytes_max) return base::fail(std::string("is too long"));
+    return std::unexpected(std::string("does not begin with https://"));
+  if (text.size() > url_bytes_max) return std::unexpected(std::string("is too long"));
   if (std::ranges::any_of(text, [](char c) { return c <= ' ' || c > '~' || c == '\\'; }))
-    return base::fail(std::string("has a character that is not valid in a URL"));
-  if (text.find('#') != std::string_view::npos) return base::fail(std::string("has a fragment"));
+    return std::unexpected(std::string("has a character that is not valid in a URL"));
+  if (text.find('#') != std::string_view::npos)
+    return std::unexpected(std::string("has a fragment"));
   std::string_view query = text;
   const std::string_view location = base::take_until(query, '?');
   const std::size_t path = std::min(location.find('/', location.find("//") + 2), location.size());
-  if (location.find('@') < path) return base::fail(std::string("has a user name"));
+  if (location.find('@') < path) return std::unexpected(std::string("has a user name"));
   auto server = parse_server_url(location.substr(0, path));
-  if (!server) return base::fail(std::string("has an invalid host or port"));
+  if (!server) return std::unexpected(std::string("has an invalid host or port"));
   server->prefix = path == location.size() ? "/" : location.substr(path);
   return Url{std::string(text), std::move(*server), std::string(query)};
 }

@@ -3,10 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
 
 namespace client {
 
@@ -21,8 +20,8 @@ enum class PortZero : std::uint8_t { refused, allowed };
 
 // "host:port", "[2001:db8::1]:port". The error is the reason alone, such as "has no port", so that
 // the caller can put the name of its flag or key in front.
-base::Result<Endpoint, std::string> parse_endpoint(std::string_view text,
-                                                   PortZero zero = PortZero::refused);
+std::expected<Endpoint, std::string> parse_endpoint(std::string_view text,
+                                                    PortZero zero = PortZero::refused);
 std::string to_string(const Endpoint& endpoint);  // with brackets around IPv6
 
 // A server that the client speaks to.
@@ -36,7 +35,7 @@ struct ServerUrl {
 
 // "http://host[:port][/prefix]" (port 80 where none is given), the same with https (port 443), or
 // "host:port", which is http.
-base::Result<ServerUrl, std::string> parse_server_url(std::string_view text);
+std::expected<ServerUrl, std::string> parse_server_url(std::string_view text);
 std::string to_string(const ServerUrl& url);
 // Returns the host and the port as in a Host header, which omits the scheme's default port.
 std::string authority_of(const ServerUrl& url);
@@ -50,7 +49,7 @@ struct Url {
 
 // Accepts http:// and https:// URLs without a user and a fragment. The error is a predicate, such
 // as "has no host".
-base::Result<Url, std::string> parse_url(std::string_view text);
+std::expected<Url, std::string> parse_url(std::string_view text);
 
 // The URL under which this machine reaches a server that listens on `listen`: the wildcard
 // addresses 0.0.0.0 and [::] become loopback.

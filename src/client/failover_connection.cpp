@@ -82,7 +82,7 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request, 
       if (!has_working_node_ && (was_silent || clock.now() - start < options_.probe_time))
         current_ = choose_node(untried, request);
       while (std::ranges::count(untried, current_) == 0) current_ = (current_ + 1) % nodes_.size();
-      if (limits_.are_reached()) return base::fail(attempts.error());
+      if (limits_.are_reached()) return std::unexpected(attempts.error());
       avoided_.reset();
       const Node& node = nodes_[current_];
       const Attempts::Duration began = clock.now() - start;
@@ -98,11 +98,12 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request, 
       // A healthy node may have closed an idle connection, so it gets another try in this round.
       if (answer || !answer.error().lost_kept_connection) std::erase(untried, current_);
       current_ = (current_ + 1) % nodes_.size();
-      if (next == Attempts::Next::give_up || has_delivered) return base::fail(attempts.error());
+      if (next == Attempts::Next::give_up || has_delivered)
+        return std::unexpected(attempts.error());
     }
   } while ((attempts.end_round(clock.now() - start) || clock.now() < outage_end_) &&
            clock.wait_until(limits_, clock.now() + options_.retry.pause));
-  return base::fail(attempts.error());
+  return std::unexpected(attempts.error());
 }
 
 void FailoverConnection::track_outage(const Answer& answer) {
@@ -139,7 +140,7 @@ std::size_t FailoverConnection::choose_node(std::vector<std::size_t> candidates,
   return candidates[race_probes(std::move(probed), {now + time, limits_.interrupt})];
 }
 
-base::Result<http::Response, ConnectionError> FailoverConnection::perform(
+std::expected<http::Response, ConnectionError> FailoverConnection::perform(
     const http::Request& request) {
   const auto attempt = [](Connection& node, const http::Request& sent) {
     return node.perform(sent);
@@ -147,7 +148,7 @@ base::Result<http::Response, ConnectionError> FailoverConnection::perform(
   return try_nodes(request, Wait::usual, attempt, false);
 }
 
-base::Result<http::Response, ConnectionError> FailoverConnection::stream(
+std::expected<http::Response, ConnectionError> FailoverConnection::stream(
     const http::Request& request, Wait wait, const TakeBytes& take) {
   bool has_delivered = false;
   const TakeBytes deliver = [&](std::string_view bytes) {
@@ -161,7 +162,8 @@ base::Result<http::Response, ConnectionError> FailoverConnection::stream(
   return try_nodes(request, wait, attempt, has_delivered);
 }
 
-base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http::Request& request) {
+std::expected<OpenResponse, ConnectionError> FailoverConnection::open(
+    const http::Request& request) {
   std::unique_ptr<BodyReader> body;
   const auto attempt = [&](Connection& node, const http::Request& sent) -> Answer {
     streaming_ = current_;

@@ -59,10 +59,10 @@ class FailoverConnection : public Connection {
   // Sends the request and retries it as needed. A returned error names every node that was tried.
   // The error's kind is no_answer if a write may have been applied, and not_reachable if no node
   // received the request.
-  base::Result<http::Response, ConnectionError> perform(const http::Request& request) override;
-  base::Result<http::Response, ConnectionError> stream(const http::Request& request, Wait wait,
-                                                       const TakeBytes& take) override;
-  base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
+  std::expected<http::Response, ConnectionError> perform(const http::Request& request) override;
+  std::expected<http::Response, ConnectionError> stream(const http::Request& request, Wait wait,
+                                                        const TakeBytes& take) override;
+  std::expected<OpenResponse, ConnectionError> open(const http::Request& request) override;
 
   void keep_open(bool keeps) override;
   void disconnect() override;
@@ -73,7 +73,7 @@ class FailoverConnection : public Connection {
   std::string node_in_use() const override;
 
  private:
-  using Answer = base::Result<http::Response, ConnectionError>;
+  using Answer = std::expected<http::Response, ConnectionError>;
   using Attempt = std::function<Answer(Connection&, const http::Request&)>;
   // Runs `attempt` on one node after another until it succeeds or the retries end. `has_delivered`
   // becomes true when an attempt has passed response bytes to the caller.

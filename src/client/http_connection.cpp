@@ -45,10 +45,12 @@ class HttpExchange : public BodyReader {
   }
 
   // Reads the headers and the start of the body, as PersistentConnection describes it.
-  base::Result<http::Response, ConnectionError> receive_start(WaitLimits limits) {
+  std::expected<http::Response, ConnectionError> receive_start(WaitLimits limits) {
     while (!is_complete_ && !parser_.has_head()) {
-      if (Clock::now() >= limits.deadline) return base::fail(failure(std::string(deadline_passed)));
-      if (const auto reason = receive(wait_until_deadline)) return base::fail(failure(*reason));
+      if (Clock::now() >= limits.deadline)
+        return std::unexpected(failure(std::string(deadline_passed)));
+      if (const auto reason = receive(wait_until_deadline))
+        return std::unexpected(failure(*reason));
     }
     limits.deadline = Clock::now() + PersistentConnection::body_time_max;
     channel_.limit_waits(limits);
@@ -81,7 +83,7 @@ class HttpExchange : public BodyReader {
     return std::nullopt;
   }
 
-  base::Result<Piece, ConnectionError> read(Clock::time_point until) override {
+  std::expected<Piece, ConnectionError> read(Clock::time_point until) override {
     std::string bytes = parser_.take_body_so_far();
     if (!bytes.empty() || is_complete_) return Piece{std::move(bytes), is_complete_};
     const auto now = Clock::now();
@@ -89,10 +91,10 @@ class HttpExchange : public BodyReader {
     const auto left = std::max(std::min(until, silence_end), now) - now;
     const auto reason = receive(std::chrono::ceil<std::chrono::milliseconds>(left));
     if (!reason) return Piece{parser_.take_body_so_far(), is_complete_};
-    if (*reason != wait_timed_out) return base::fail(failure(*reason));
+    if (*reason != wait_timed_out) return std::unexpected(failure(*reason));
     if (Clock::now() < silence_end) return Piece{};
-    return base::fail(failure(fmt::format("the stream was silent for {:g} seconds",
-                                          std::chrono::duration<double>(silence_).count())));
+    return std::unexpected(failure(fmt::format("the stream was silent for {:g} seconds",
+                                               std::chrono::duration<double>(silence_).count())));
   }
 
   bool is_complete() const { return is_complete_; }
@@ -153,12 +155,12 @@ std::string serialize_request(const http::Request& request, const ServerUrl& url
   return bytes + "\r\n" + request.body;
 }
 
-base::Result<std::unique_ptr<HttpExchange>, ConnectionError> HttpConnection::begin(
+std::expected<std::unique_ptr<HttpExchange>, ConnectionError> HttpConnection::begin(
     std::optional<Channel> channel, const http::Request& request, std::size_t body_bytes_max) {
   if (!channel) {
     auto opened = Channel::open(url_.endpoint, url_.tls ? tls_ : nullptr, timeouts_.connect,
                                 limits_, names_, dialing_);
-    if (!opened) return base::fail(unreachable_host(to_string(url_), opened.error()));
+    if (!opened) return std::unexpected(unreachable_host(to_string(url_), opened.error()));
     channel.emplace(*std::move(opened));
   }
   http::Limits limits;
@@ -170,13 +172,13 @@ base::Result<std::unique_ptr<HttpExchange>, ConnectionError> HttpConnection::beg
   return exchange;
 }
 
-base::Result<http::Response, ConnectionError> HttpConnection::exchange(
+std::expected<http::Response, ConnectionError> HttpConnection::exchange(
     const http::Request& request, Wait wait, const TakeBytes& take) {
   // The exchange owns the connection, so a request that `take` sends gets another one.
   std::optional<Channel> kept = idle_.take(limits_);
   const bool is_reused = kept.has_value();
   const auto begun = begin(std::move(kept), request, take ? streamed_bytes_max : body_bytes_max_);
-  if (!begun) return base::fail(begun.error());
+  if (!begun) return std::unexpected(begun.error());
   HttpExchange& current = **begun;
   const auto idle = wait == Wait::long_work ? timeouts_.idle_of_long_work : timeouts_.idle;
   const bool has_deadline = limits_.deadline != WaitLimits::Clock::time_point::max();
@@ -184,14 +186,14 @@ base::Result<http::Response, ConnectionError> HttpConnection::exchange(
   while (!current.is_complete()) {
     // A server that sends without a pause causes no wait that would notice the deadline.
     if (WaitLimits::Clock::now() >= limits_.deadline)
-      return base::fail(current.failure(std::string(deadline_passed)));
+      return std::unexpected(current.failure(std::string(deadline_passed)));
     const auto reason = current.receive(idle);
     // The idle timeout is meant for a stuck server. The liveness checks limit an outage.
     if (reason == wait_timed_out && !has_deadline && current.awaits_unreachable_machine()) continue;
     if (reason) {
       ConnectionError error = current.failure(*reason);
       error.lost_kept_connection = is_reused && reason != wait_timed_out && !error.outage;
-      return base::fail(std::move(error));
+      return std::unexpected(std::move(error));
     }
     const bool kept_node = keeps_node_;
     if (take && current.has_head_of_200() && !take(current.parser().take_body_so_far())) break;
@@ -201,19 +203,19 @@ base::Result<http::Response, ConnectionError> HttpConnection::exchange(
     // The other side was closing the idle connection as the request arrived (RFC 9110 §15.5.9).
     ConnectionError error = current.failure("the idle connection timed out");
     error.lost_kept_connection = true;
-    return base::fail(std::move(error));
+    return std::unexpected(std::move(error));
   }
   if (keeps_open_) idle_.keep(current.release_channel());
   return current.parser().take_response();
 }
 
-base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Request& request) {
+std::expected<OpenResponse, ConnectionError> HttpConnection::open(const http::Request& request) {
   auto begun = begin(std::nullopt, request, streamed_bytes_max);
-  if (!begun) return base::fail(begun.error());
+  if (!begun) return std::unexpected(begun.error());
   HttpExchange& current = **begun;
   while (!current.is_complete() && !current.has_head_of_200()) {
     if (const auto reason = current.receive(timeouts_.idle))
-      return base::fail(current.failure(*reason));
+      return std::unexpected(current.failure(*reason));
   }
   OpenResponse opened{current.parser().head(), nullptr};
   if (opened.head.status == 200) {
@@ -223,7 +225,7 @@ base::Result<OpenResponse, ConnectionError> HttpConnection::open(const http::Req
   return opened;
 }
 
-base::Result<http::Response, ConnectionError> PersistentConnection::perform(
+std::expected<http::Response, ConnectionError> PersistentConnection::perform(
     const http::Request& request, WaitLimits limits) {
   ASSERT(request.path.empty() && limits.deadline != WaitLimits::Clock::time_point::max());
   const std::string server = to_string(ServerUrl{url_.endpoint, "", url_.tls});
@@ -236,7 +238,7 @@ base::Result<http::Response, ConnectionError> PersistentConnection::perform(
     if (!channel) {
       auto opened = Channel::open(url_.endpoint, url_.tls ? tls_ : nullptr, Timeouts().connect,
                                   limits, names_, dialing_);
-      if (!opened) return base::fail(unreachable_host(server, opened.error()));
+      if (!opened) return std::unexpected(unreachable_host(server, opened.error()));
       channel.emplace(*std::move(opened));
     }
     HttpExchange exchange(*std::move(channel), server, sizes, wait_until_deadline);

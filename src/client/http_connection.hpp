@@ -50,14 +50,14 @@ class HttpConnection : public Connection {
                           Timeouts timeouts = {}, TlsSettingNames names = {})
       : url_(std::move(url)), tls_(std::move(tls)), timeouts_(timeouts), names_(names) {}
 
-  base::Result<http::Response, ConnectionError> perform(const http::Request& request) override {
+  std::expected<http::Response, ConnectionError> perform(const http::Request& request) override {
     return exchange(request, Wait::usual, nullptr);
   }
-  base::Result<http::Response, ConnectionError> stream(const http::Request& request, Wait wait,
-                                                       const TakeBytes& take) override {
+  std::expected<http::Response, ConnectionError> stream(const http::Request& request, Wait wait,
+                                                        const TakeBytes& take) override {
     return exchange(request, wait, take);
   }
-  base::Result<OpenResponse, ConnectionError> open(const http::Request& request) override;
+  std::expected<OpenResponse, ConnectionError> open(const http::Request& request) override;
   void keep_open(bool keeps) override {
     keeps_open_ = keeps;
     disconnect();
@@ -73,11 +73,10 @@ class HttpConnection : public Connection {
 
  private:
   // Sends the request on `channel`, or on a new connection if there is none.
-  base::Result<std::unique_ptr<HttpExchange>, ConnectionError> begin(std::optional<Channel> channel,
-                                                                     const http::Request& request,
-                                                                     std::size_t body_bytes_max);
-  base::Result<http::Response, ConnectionError> exchange(const http::Request& request, Wait wait,
-                                                         const TakeBytes& take);
+  std::expected<std::unique_ptr<HttpExchange>, ConnectionError> begin(
+      std::optional<Channel> channel, const http::Request& request, std::size_t body_bytes_max);
+  std::expected<http::Response, ConnectionError> exchange(const http::Request& request, Wait wait,
+                                                          const TakeBytes& take);
 
   const ServerUrl url_;
   const net::TlsContext::Pointer tls_;
@@ -107,8 +106,8 @@ class PersistentConnection {
 
   // If the host closes a reused connection without a response, the request is sent once more on a
   // new connection. REQUIRES: `limits` has a deadline, and the request has no path.
-  base::Result<http::Response, ConnectionError> perform(const http::Request& request,
-                                                        WaitLimits limits);
+  std::expected<http::Response, ConnectionError> perform(const http::Request& request,
+                                                         WaitLimits limits);
 
  private:
   const ServerUrl url_;

@@ -102,8 +102,8 @@ std::optional<std::string> wait_while_alive(int socket, short events, const Wait
   }
 }
 
-base::Result<std::size_t, std::string> wait_for_window(int socket, const WaitLimits& limits,
-                                                       WaitLimits::Clock::time_point until) {
+std::expected<std::size_t, std::string> wait_for_window(int socket, const WaitLimits& limits,
+                                                        WaitLimits::Clock::time_point until) {
   using Clock = WaitLimits::Clock;
   constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
   const Clock::time_point began = Clock::now();
@@ -112,13 +112,13 @@ base::Result<std::size_t, std::string> wait_for_window(int socket, const WaitLim
     if (!queue) return unlimited;
     if (queue->window_bytes > queue->bytes) return queue->window_bytes - queue->bytes;
     const Clock::time_point now = Clock::now();
-    if (now >= until) return base::fail(std::string(wait_timed_out));
+    if (now >= until) return std::unexpected(std::string(wait_timed_out));
     // No event reports that a window has opened. These pauses lengthen a wait by about an eighth.
     const auto pause = std::clamp<Clock::duration>((now - began) / 8, std::chrono::milliseconds(1),
                                                    liveness_check_interval);
     const auto reason = wait_while_alive(socket, POLLRDHUP, limits, now + pause);
     if (!reason) return unlimited;  // The connection has ended, and send(2) will say why.
-    if (reason != wait_timed_out) return base::fail(*reason);
+    if (reason != wait_timed_out) return std::unexpected(*reason);
   }
 }
 

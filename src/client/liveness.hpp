@@ -9,10 +9,10 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
 #include "client/wait_limits.hpp"
 
 namespace client {
@@ -37,7 +37,7 @@ std::optional<std::string> wait_while_alive(int socket, short events, const Wait
 // Waits until the peer's receive window has room, and returns how many bytes may be sent. If more
 // were queued, the kernel would replace keepalive with window probes, whose interval grows to two
 // minutes.
-base::Result<std::size_t, std::string> wait_for_window(int socket, const WaitLimits& limits,
-                                                       WaitLimits::Clock::time_point until);
+std::expected<std::size_t, std::string> wait_for_window(int socket, const WaitLimits& limits,
+                                                        WaitLimits::Clock::time_point until);
 
 }  // namespace client

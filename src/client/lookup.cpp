@@ -27,29 +27,29 @@ struct BackgroundLookup {
   ~BackgroundLookup() { --running_lookups; }
 
   base::FileDescriptor done{::eventfd(0, EFD_CLOEXEC)};
-  std::promise<base::Result<HostAddresses, std::string>> result;
+  std::promise<std::expected<HostAddresses, std::string>> result;
 };
 
 }  // namespace
 
-base::Result<HostAddresses, std::string> look_up(const Endpoint& endpoint) {
+std::expected<HostAddresses, std::string> look_up(const Endpoint& endpoint) {
   addrinfo hints{};
   hints.ai_family = AF_UNSPEC;
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   const std::string port = std::to_string(endpoint.port);
   const int error = ::getaddrinfo(endpoint.host.c_str(), port.c_str(), &hints, &found);
-  if (error != 0) return base::fail(std::string(::gai_strerror(error)));
+  if (error != 0) return std::unexpected(std::string(::gai_strerror(error)));
   return HostAddresses(found, ::freeaddrinfo);
 }
 
-base::Result<HostAddresses, std::string> look_up_within(const Endpoint& endpoint,
-                                                        const WaitLimits& limits) {
+std::expected<HostAddresses, std::string> look_up_within(const Endpoint& endpoint,
+                                                         const WaitLimits& limits) {
   if (ipam::parse_address(endpoint.host)) return look_up(endpoint);
   const auto lookup = std::make_shared<BackgroundLookup>();
-  if (lookup->done.get() < 0) return base::fail(std::string(std::strerror(errno)));
+  if (lookup->done.get() < 0) return std::unexpected(std::string(std::strerror(errno)));
   if (running_lookups > lookup_threads_max)
-    return base::fail(std::string("too many DNS lookups are still waiting for a response"));
+    return std::unexpected(std::string("too many DNS lookups are still waiting for a response"));
   auto result = lookup->result.get_future();
   try {
     std::thread([lookup, endpoint] {
@@ -57,10 +57,10 @@ base::Result<HostAddresses, std::string> look_up_within(const Endpoint& endpoint
       ::eventfd_write(lookup->done.get(), 1);
     }).detach();
   } catch (const std::system_error& error) {
-    return base::fail("cannot start a DNS lookup: " + error.code().message());
+    return std::unexpected("cannot start a DNS lookup: " + error.code().message());
   }
   if (const auto reason = limits.wait(lookup->done.get(), POLLIN, limits.deadline))
-    return base::fail("the DNS lookup did not finish: " + *reason);
+    return std::unexpected("the DNS lookup did not finish: " + *reason);
   return result.get();
 }
 

@@ -3,10 +3,10 @@
 
 #include <netdb.h>
 
+#include <expected>
 #include <memory>
 #include <string>
 
-#include "base/result.hpp"
 #include "client/endpoint.hpp"
 #include "client/wait_limits.hpp"
 
@@ -15,12 +15,12 @@ namespace client {
 using HostAddresses = std::shared_ptr<const addrinfo>;
 
 // Resolves the endpoint's host name. The call blocks until the resolver returns.
-base::Result<HostAddresses, std::string> look_up(const Endpoint& endpoint);
+std::expected<HostAddresses, std::string> look_up(const Endpoint& endpoint);
 
 // Resolves the endpoint's host name, but gives up at the deadline or interrupt of `limits`. The
 // resolver cannot be interrupted, so it runs on a detached thread. That thread delays neither the
 // caller nor the exit of the process.
-base::Result<HostAddresses, std::string> look_up_within(const Endpoint& endpoint,
-                                                        const WaitLimits& limits);
+std::expected<HostAddresses, std::string> look_up_within(const Endpoint& endpoint,
+                                                         const WaitLimits& limits);
 
 }  // namespace client

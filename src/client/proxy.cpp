@@ -48,15 +48,15 @@ std::optional<Proxy> parse_proxy_url(std::string_view text) {
 
 }  // namespace
 
-base::Result<std::optional<Proxy>, std::string> choose_proxy(std::string_view https_proxy,
-                                                             std::string_view no_proxy,
-                                                             const Endpoint& target) {
+std::expected<std::optional<Proxy>, std::string> choose_proxy(std::string_view https_proxy,
+                                                              std::string_view no_proxy,
+                                                              const Endpoint& target) {
   if (https_proxy.empty()) return std::optional<Proxy>();
   for (const std::string_view item : base::split_list(no_proxy, ", "))
     if (no_proxy_item_matches(item, target)) return std::optional<Proxy>();
   auto proxy = parse_proxy_url(base::trim(https_proxy));
   if (!proxy)
-    return base::fail(
+    return std::unexpected(
         std::string("HTTPS_PROXY must have the form http://[USER:PASSWORD@]HOST:PORT"));
   return proxy;
 }

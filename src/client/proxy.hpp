@@ -2,11 +2,11 @@
 // does no I/O.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "client/endpoint.hpp"
 
 namespace client {
@@ -20,9 +20,9 @@ struct Proxy {
 // value of HTTPS_PROXY and has the form [http://][user:password@]host:port. `no_proxy` is the value
 // of NO_PROXY. Each of its entries is a domain (including its subdomains), an address, a network, a
 // host:port pair or "*". Errors do not quote either value, because it may contain a password.
-base::Result<std::optional<Proxy>, std::string> choose_proxy(std::string_view https_proxy,
-                                                             std::string_view no_proxy,
-                                                             const Endpoint& target);
+std::expected<std::optional<Proxy>, std::string> choose_proxy(std::string_view https_proxy,
+                                                              std::string_view no_proxy,
+                                                              const Endpoint& target);
 
 // Returns the bytes of the CONNECT request.
 std::string connect_request(const Proxy& proxy, const Endpoint& target);

@@ -7,19 +7,19 @@
 
 namespace client {
 
-base::Result<std::string, std::string> read_secret_file(std::string_view what,
-                                                        const std::string& file,
-                                                        std::string_view option) {
+std::expected<std::string, std::string> read_secret_file(std::string_view what,
+                                                         const std::string& file,
+                                                         std::string_view option) {
   const std::string place = fmt::format("{} in {} ({})", what, file, option);
   const auto content = base::read_file(file, secret_file_bytes_max);
   if (!content)
-    return base::fail(fmt::format("cannot read {}: {}", place, content.error().message()));
+    return std::unexpected(fmt::format("cannot read {}: {}", place, content.error().message()));
   std::string_view secret = base::without_byte_order_mark(*content);
   if (secret.ends_with('\n')) secret.remove_suffix(1);
   if (secret.ends_with('\r')) secret.remove_suffix(1);
-  if (secret.empty()) return base::fail(place + " is empty");
+  if (secret.empty()) return std::unexpected(place + " is empty");
   if (secret.find('\0') != std::string_view::npos)
-    return base::fail(place + " has a zero byte. Save the file as UTF-8, and not as UTF-16");
+    return std::unexpected(place + " has a zero byte. Save the file as UTF-8, and not as UTF-16");
   return std::string(secret);
 }
 

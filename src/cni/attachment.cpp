@@ -42,11 +42,11 @@ Done limit_to_reservation(json::object& request, const Network& network,
   else if (reservation.contains(*requested))
     request["override"].emplace_array().emplace_back("reservation");
   else
-    return base::fail(Error{Code::invalid_configuration,
-                            "the address " + ipam::to_string(*requested) +
-                                " lies outside the reservation " + reservation.id,
-                            "Request an address of that reservation."});
-  return base::Ok{};
+    return std::unexpected(Error{Code::invalid_configuration,
+                                 "the address " + ipam::to_string(*requested) +
+                                     " lies outside the reservation " + reservation.id,
+                                 "Request an address of that reservation."});
+  return {};
 }
 
 }  // namespace
@@ -87,8 +87,8 @@ Done preview(json::object request, PlanClient& client) {
 
 Done keep(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds,
           PlanClient& client) {
-  if (!allocation.remaining_ms) return base::Ok{};
-  if (ttl_seconds && is_fresh_lease(*allocation.remaining_ms, *ttl_seconds)) return base::Ok{};
+  if (!allocation.remaining_ms) return {};
+  if (ttl_seconds && is_fresh_lease(*allocation.remaining_ms, *ttl_seconds)) return {};
   return client.renew(allocation, ttl_seconds);
 }
 
@@ -117,7 +117,7 @@ Result<ConfiguredNetworks> look_up(const std::vector<NetworkConfig>& configs, Pl
     else if (is_missing(network.error()))
       networks.missing.push_back(config);
     else
-      return base::fail(network.error());
+      return std::unexpected(network.error());
   }
   return networks;
 }

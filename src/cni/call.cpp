@@ -44,16 +44,19 @@ Result<Attachment> read_attachment(const cli::Environment& environment, Verb ver
   Attachment attachment{environment.get("CNI_CONTAINERID").value_or(""),
                         environment.get("CNI_IFNAME").value_or("")};
   if (!is_identifier(attachment.container))
-    return base::fail(bad_variable("CNI_CONTAINERID", attachment.container,
-                                   "It must begin with a letter or a digit, and may also contain "
-                                   "'_', '.' and '-'."));
+    return std::unexpected(
+        bad_variable("CNI_CONTAINERID", attachment.container,
+                     "It must begin with a letter or a digit, and may also contain "
+                     "'_', '.' and '-'."));
   const std::string& name = attachment.interface;
   if (name.empty() || name.size() > interface_bytes_max || name == "." || name == ".." ||
       name.find_first_of("/: ") != std::string::npos || !is_plain_text(name))
-    return base::fail(bad_variable("CNI_IFNAME", name, "It must be an interface name of at most 15 "
-                                                       "bytes, without '/', ':' or white space."));
+    return std::unexpected(bad_variable("CNI_IFNAME", name,
+                                        "It must be an interface name of at most 15 "
+                                        "bytes, without '/', ':' or white space."));
   if (verb != Verb::del && !environment.get("CNI_NETNS"))
-    return base::fail(bad_variable("CNI_NETNS", "", "It must be the path of a network namespace."));
+    return std::unexpected(
+        bad_variable("CNI_NETNS", "", "It must be the path of a network namespace."));
   return attachment;
 }
 
@@ -83,19 +86,20 @@ Done read_requested(const json::value& input, const std::string& of_arguments, C
                                                                       : json::array({*list})) {
       const auto address = parse_host(string_of(one));
       if (!address)
-        return base::fail(Error{Code::invalid_configuration,
-                                "ips contains an invalid address: " + json::serialize(one),
-                                "Give each address as IP or IP/length."});
+        return std::unexpected(Error{Code::invalid_configuration,
+                                     "ips contains an invalid address: " + json::serialize(one),
+                                     "Give each address as IP or IP/length."});
       call.requested.push_back(*address);
     }
   }
-  if (!call.requested.empty()) return base::Ok{};
+  if (!call.requested.empty()) return {};
   for (const std::string& text : cli::split_list(of_arguments)) {
     const auto address = parse_host(text);
-    if (!address) return base::fail(bad_variable("CNI_ARGS", "IP=" + text, "Give an IP address."));
+    if (!address)
+      return std::unexpected(bad_variable("CNI_ARGS", "IP=" + text, "Give an IP address."));
     call.requested.push_back(*address);
   }
-  return base::Ok{};
+  return {};
 }
 
 // Builds the metadata of the allocation. Values that the API would refuse are omitted, because
@@ -123,14 +127,15 @@ json::object read_metadata(const json::value& input, CniArguments& arguments) {
 Done read_add(const cli::Environment& environment, const json::value& input, Call& call) {
   if (const json::value& ranges = member(member(input, "runtimeConfig"), "ipRanges");
       !elements_of(ranges).empty())
-    return base::fail(Error{Code::unsupported_field,
-                            fmt::format("runtimeConfig.ipRanges with the value {} is not supported",
-                                        json::serialize(ranges)),
-                            "Remove the capability ipRanges, and use ipam.networks."});
+    return std::unexpected(
+        Error{Code::unsupported_field,
+              fmt::format("runtimeConfig.ipRanges with the value {} is not supported",
+                          json::serialize(ranges)),
+              "Remove the capability ipRanges, and use ipam.networks."});
   if (call.config.owner_of(call.attachment).size() > ipam::owner_bytes_max)
-    return base::fail(Error{Code::invalid_configuration,
-                            "the names of the node and the network are too long for an owner",
-                            "Use a shorter name for the network or the node."});
+    return std::unexpected(Error{Code::invalid_configuration,
+                                 "the names of the node and the network are too long for an owner",
+                                 "Use a shorter name for the network or the node."});
   CniArguments arguments = split_arguments(environment.get("CNI_ARGS").value_or(""));
   const std::string& pod = arguments["K8S_POD_NAME"];
   if (is_identifier(pod) && pod.size() <= ipam::hostname_bytes_max) call.pod = pod;
@@ -154,34 +159,35 @@ Done read_valid(const json::object& input, Call& call) {
       if (valid.back().container.empty() || valid.back().interface.empty()) is_readable = false;
     }
     if (!is_readable)
-      return base::fail(Error{Code::invalid_configuration,
-                              fmt::format("{} is invalid, so nothing was released", key),
-                              "It must be a list of objects with containerID and ifname."});
+      return std::unexpected(Error{Code::invalid_configuration,
+                                   fmt::format("{} is invalid, so nothing was released", key),
+                                   "It must be a list of objects with containerID and ifname."});
   }
-  return base::Ok{};
+  return {};
 }
 
 Done read_verb(const cli::Environment& environment, const json::value& input, Call& call) {
   const std::string command = environment.get("CNI_COMMAND").value_or("");
   const auto* const row = std::ranges::find(verb_rows, command, &VerbRow::name);
   if (row == verb_rows.end())
-    return base::fail(bad_variable("CNI_COMMAND", command,
-                                   "It must be ADD, DEL, CHECK, STATUS, GC or VERSION."));
+    return std::unexpected(
+        bad_variable("CNI_COMMAND", command, "It must be ADD, DEL, CHECK, STATUS, GC or VERSION."));
   if (!input.is_object())
-    return base::fail(Error{Code::invalid_json, "the standard input is not a JSON object",
-                            "Check the syntax of the network configuration."});
+    return std::unexpected(Error{Code::invalid_json, "the standard input is not a JSON object",
+                                 "Check the syntax of the network configuration."});
   call.verb = row->verb;
   call.version = version_of(input);
   const json::value& given = member(input, "cniVersion");
   if (!given.is_null() && given != "" && string_of(given) != call.version)
-    return base::fail(Error{Code::incompatible_version,
-                            fmt::format("cniVersion {} is not supported", json::serialize(given)),
-                            fmt::format("Use one of {}.", fmt::join(versions, ", "))});
+    return std::unexpected(
+        Error{Code::incompatible_version,
+              fmt::format("cniVersion {} is not supported", json::serialize(given)),
+              fmt::format("Use one of {}.", fmt::join(versions, ", "))});
   if (call.version < row->first_version)
-    return base::fail(Error{Code::incompatible_version,
-                            fmt::format("cniVersion {} has no {}", call.version, command),
-                            fmt::format("Use version {} or later.", row->first_version)});
-  return base::Ok{};
+    return std::unexpected(Error{Code::incompatible_version,
+                                 fmt::format("cniVersion {} has no {}", call.version, command),
+                                 fmt::format("Use version {} or later.", row->first_version)});
+  return {};
 }
 
 }  // namespace
@@ -213,12 +219,12 @@ Result<Call> read_call(const cli::Environment& environment, const json::value& i
   TRY(call.config, read_config(string_of(member(input, "name")), member(input, "ipam"), hostname));
   call.previous = addresses_of(member(input, "prevResult"));
   if (call.verb == Verb::check && !member(input, "prevResult").is_object())
-    return base::fail(Error{Code::invalid_configuration, "CHECK requires prevResult",
-                            "Pass the result of ADD."});
-  Done done = base::Ok{};
+    return std::unexpected(
+        Error{Code::invalid_configuration, "CHECK requires prevResult", "Pass the result of ADD."});
+  Done done = {};
   if (call.verb == Verb::add) done = read_add(environment, input, call);
   if (call.verb == Verb::gc) done = read_valid(input.get_object(), call);
-  if (!done) return base::fail(done.error());
+  if (!done) return std::unexpected(done.error());
   return call;
 }
 

@@ -106,7 +106,7 @@ class Collector {
       for (PluginSection& one : sections_of(entry))
         if (std::ranges::find(sections, one) == sections.end()) sections.push_back(std::move(one));
     });
-    if (!listed) return base::fail(listed.error());
+    if (!listed) return std::unexpected(listed.error());
     for (std::size_t i = 0; i < sections.size(); ++i) {
       const bool is_in_file = i < in_files.size();
       const auto config = read_config(sections[i].network, with_options(sections[i]), hostname());
@@ -121,7 +121,7 @@ class Collector {
       else
         note_error(sections[i].network, config.error());
     }
-    return base::Ok{};
+    return {};
   }
 
   json::value with_options(const PluginSection& original) const {
@@ -159,7 +159,7 @@ class Collector {
                         [&](const std::filesystem::path& file) { visit(file, read_entry(file)); });
       if (!done) return done;
     }
-    return base::Ok{};
+    return {};
   }
 
   Result<Findings> read_caches(const Group& group, const std::vector<Allocation>& held) const {
@@ -198,7 +198,7 @@ class Collector {
               ++findings.doubtful_count <= doubtful_entries_max)
             findings.containers.push_back({file, *cached, setup, liveness});
         });
-    if (!listed) return base::fail(listed.error());
+    if (!listed) return std::unexpected(listed.error());
     return findings;
   }
 
@@ -229,7 +229,7 @@ class Collector {
     // when the allocations were read.
     TRY(const auto findings, read_caches(group, held));
     if (!held.empty() && !findings.has_entry && !options_.is_forced)
-      return base::fail(
+      return std::unexpected(
           Error{Code::check_failed,
                 fmt::format("no cache has an entry of this network, so no address of node {} was "
                             "released (it holds {})",
@@ -250,7 +250,7 @@ class Collector {
     for (const Allocation& allocation : unused)
       if (const Done done = release(config, allocation, networks, client); !done)
         note_error(config.name, done.error());
-    return base::Ok{};
+    return {};
   }
 
   // Renews the allocations that are in use, and returns those that no container uses.
@@ -326,7 +326,7 @@ class Collector {
       if (!is_released) action = "too recent";
     }
     note_row(config, action, allocation.address, allocation.hostname, allocation.owner);
-    return base::Ok{};
+    return {};
   }
 
   // ---- lost addresses ----
@@ -338,8 +338,8 @@ class Collector {
     if (was_found(owner, address)) return;
     const auto is_own = is_from_plugin(config, container.cached.addresses.size(), address, client);
     if ((is_own && !*is_own) || !is_still_there(container)) return;
-    const Done done =
-        is_own ? reclaim(container, address, networks, client) : Done(base::fail(is_own.error()));
+    const Done done = is_own ? reclaim(container, address, networks, client)
+                             : Done(std::unexpected(is_own.error()));
     if (done || !is_still_there(container)) return;
     note_row(config, "lost", address, "", owner);
     if (Error error = done.error(); error.is_in_doubt) {
@@ -367,15 +367,15 @@ class Collector {
     TRY(const auto other, client.holder_of(address, network.vrf));
     if (other) {
       // The container's ADD finished a moment ago, so the address is not lost.
-      if (other->owner == owner) return base::Ok{};
-      return base::fail(
+      if (other->owner == owner) return {};
+      return std::unexpected(
           Error{Code::address_unavailable,
                 fmt::format("it now belongs to {} with the owner {:?}", other->id, other->owner)});
     }
     // Only running containers get their addresses back, because reclaiming the addresses of stale
     // cache entries could fill the network.
     if (container.liveness != Liveness::running)
-      return base::fail(Error{Code::check_failed, "it is unknown whether the container runs"});
+      return std::unexpected(Error{Code::check_failed, "it is unknown whether the container runs"});
     TRY(auto request, allocation_request(call, network, address, client));
     if (options_.is_dry_run) {
       TRY_VOID(preview(std::move(request), client));
@@ -384,14 +384,14 @@ class Collector {
       requests.emplace_back(std::move(request));
       TRY(const auto made, allocate(std::move(requests), client));
       if (!is_still_there(container)) {
-        const auto undone = client.release_unchanged(made.front());
-        return undone ? Done(base::Ok{}) : Done(base::fail(undone.error()));
+        TRY_VOID(client.release_unchanged(made.front()));
+        return {};
       }
     }
     found_.emplace(owner, address);
     note_row(call.config, options_.is_dry_run ? "would reclaim" : "reclaimed", address, call.pod,
              owner);
-    return base::Ok{};
+    return {};
   }
 
   // Reconstructs the container's ADD call from its cache entry, so that the new allocation gets the
@@ -426,7 +426,7 @@ class Collector {
       if (network.prefix.contains(address) && may_be_in_vrf_of(own.missing, network))
         candidates.emplace(network.id, network);
     if (candidates.size() == 1) return candidates.begin()->second;
-    return base::fail(
+    return std::unexpected(
         Error{Code::invalid_configuration, "no network of its configuration contains the address"});
   }
 

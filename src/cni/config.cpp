@@ -173,9 +173,10 @@ std::string Config::owner_of(const Attachment& attachment) const {
 Result<Config> read_config(std::string_view name, const json::value& section,
                            std::string_view hostname) {
   if (!is_identifier(name))
-    return base::fail(Error{Code::invalid_configuration,
-                            fmt::format("the network's name is missing or invalid: {:?}", name),
-                            "Use only letters, digits, '_', '.' and '-'."});
+    return std::unexpected(
+        Error{Code::invalid_configuration,
+              fmt::format("the network's name is missing or invalid: {:?}", name),
+              "Use only letters, digits, '_', '.' and '-'."});
   std::optional<Error> error;
   SectionReader reader(section, "ipam", error);
   reader.allow_only(section_keys);
@@ -207,7 +208,7 @@ Result<Config> read_config(std::string_view name, const json::value& section,
   config.status_asks_server = status == "server";
   if (!status.empty() && status != "server" && status != "local")
     reader.refuse("status", R"(must be "local" or "server")");
-  if (error) return base::fail(*std::move(error));
+  if (error) return std::unexpected(*std::move(error));
   return config;
 }
 

@@ -1,9 +1,8 @@
 // The errors of the CNI specification, and those that this plugin adds.
 #pragma once
 
+#include <expected>
 #include <string>
-
-#include "base/result.hpp"
 
 namespace cni {
 
@@ -33,7 +32,7 @@ struct Error {
 };
 
 template <class Value>
-using Result = base::Result<Value, Error>;
-using Done = Result<base::Ok>;
+using Result = std::expected<Value, Error>;
+using Done = Result<void>;
 
 }  // namespace cni

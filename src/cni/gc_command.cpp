@@ -37,7 +37,7 @@ Result<std::vector<fs::path>> configuration_files(const cli::Arguments& argument
           type == ".conf" || type == ".conflist" || type == ".json")
         files.push_back(file);
     });
-    if (!listed) return base::fail(listed.error());
+    if (!listed) return std::unexpected(listed.error());
   }
   std::ranges::sort(files);
   return files;
@@ -50,7 +50,7 @@ Result<std::vector<PluginSection>> sections_in_files(const cli::Arguments& argum
     TRY(const auto text, read_file(file));
     const json::value configuration = parse_or_null(text);
     if (!configuration.is_object() && text.find(plugin_name) != std::string::npos)
-      return base::fail(Error{Code::invalid_json, file.string() + " is not valid JSON"});
+      return std::unexpected(Error{Code::invalid_json, file.string() + " is not valid JSON"});
     for (PluginSection& one : sections_of(configuration)) sections.push_back(std::move(one));
   }
   return sections;
@@ -104,15 +104,16 @@ cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat
   const auto min_age = cli::parse_number(
       "--min-age", arguments.get("min-age").value_or(std::string(min_age_default)), 0,
       min_age_seconds_max);
-  if (!min_age) return base::fail(cli::usage(min_age.error()));
+  if (!min_age) return std::unexpected(cli::usage(min_age.error()));
   const auto sections = sections_in_files(arguments);
   if (!sections)
-    return base::fail(cli::failed(sections.error().message + ". Nothing was released"));
+    return std::unexpected(cli::failed(sections.error().message + ". Nothing was released"));
   if (sections->empty() && !arguments.positionals().empty())
-    return base::fail(cli::failed(fmt::format(
+    return std::unexpected(cli::failed(fmt::format(
         "no configuration has an ipam section of type {}, so nothing was released", plugin_name)));
   const auto report = collect(*sections, options_of(arguments, *min_age));
-  if (!report) return base::fail(cli::failed(report.error().message + ". Nothing was released"));
+  if (!report)
+    return std::unexpected(cli::failed(report.error().message + ". Nothing was released"));
   for (const std::string& warning : report->warnings)
     io.print_note("Warning: " + cli::printable(warning));
   std::optional<cli::CommandError> failure;
@@ -123,8 +124,8 @@ cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat
                cli::printable(fmt::format("{}. {}", error.message, error.details))};
   }
   TRY_VOID(print_report(*report, format, io));
-  if (failure) return base::fail(*std::move(failure));
-  return base::Ok{};
+  if (failure) return std::unexpected(*std::move(failure));
+  return {};
 }
 
 cli::CommandSpec gc_spec() {

@@ -39,14 +39,14 @@ Result<std::string> read_input(std::istream& in, const std::string& name) {
   while (text.size() <= input_bytes_max && (in.read(piece.data(), piece.size()) || in.gcount() > 0))
     text.append(piece.data(), static_cast<std::size_t>(in.gcount()));
   if (text.size() > input_bytes_max)
-    return base::fail(read_error(name, std::make_error_code(std::errc::file_too_large)));
-  if (!in.eof()) return base::fail(read_error(name, {errno, std::generic_category()}));
+    return std::unexpected(read_error(name, std::make_error_code(std::errc::file_too_large)));
+  if (!in.eof()) return std::unexpected(read_error(name, {errno, std::generic_category()}));
   return std::string(base::without_byte_order_mark(text));
 }
 
 Result<std::string> read_file(const std::string& path) {
   const auto text = base::read_file(path, input_bytes_max);
-  if (!text) return base::fail(read_error(path, text.error()));
+  if (!text) return std::unexpected(read_error(path, text.error()));
   return std::string(base::without_byte_order_mark(*text));
 }
 
@@ -57,16 +57,17 @@ Done for_each_file(const std::filesystem::path& directory, bool may_be_missing,
        it.increment(error))
     if (std::error_code gone; !it->is_directory(gone)) visit(it->path());
   if (error && (!may_be_missing || error != std::errc::no_such_file_or_directory))
-    return base::fail(Error{Code::io_failure, fmt::format("cannot read the directory {}: {}",
-                                                          directory.string(), error.message())});
-  return base::Ok{};
+    return std::unexpected(Error{
+        Code::io_failure,
+        fmt::format("cannot read the directory {}: {}", directory.string(), error.message())});
+  return {};
 }
 
 Result<std::string> read_token(const Config& config) {
   if (config.token_file.empty()) return std::string();
   const auto invalid = [](std::string message) {
-    return base::fail(Error{Code::invalid_configuration, std::move(message),
-                            "ipam.token_file must hold a token from `ipam token create`."});
+    return std::unexpected(Error{Code::invalid_configuration, std::move(message),
+                                 "ipam.token_file must hold a token from `ipam token create`."});
   };
   const auto text = read_file(config.token_file);
   if (!text) return invalid(text.error().message);
@@ -83,8 +84,8 @@ Result<std::unique_ptr<client::Connection>> connect(const Config& config,
     auto made = net::TlsContext::client(
         {config.ca_file, "", config.certificate_file, config.key_file, "http/1.1"});
     if (!made)
-      return base::fail(Error{Code::invalid_configuration, made.error(),
-                              "Check ipam.ca_cert, ipam.client_cert and ipam.client_key."});
+      return std::unexpected(Error{Code::invalid_configuration, made.error(),
+                                   "Check ipam.ca_cert, ipam.client_cert and ipam.client_key."});
     tls = *std::move(made);
   }
   // Each attempt gets only a part of the timeout, so that a server that does not respond leaves

@@ -37,7 +37,7 @@ Done check_networks(const Call& call, const std::vector<Network>& networks) {
   std::set<ipam::Family> families;
   for (const Network& network : networks) {
     const auto invalid = [&network](std::string_view problem, std::string details) {
-      return base::fail(Error{
+      return std::unexpected(Error{
           Code::invalid_configuration,
           fmt::format("the network {} {}", ipam::to_string(network.prefix), problem),
           std::move(details)});
@@ -54,7 +54,7 @@ Done check_networks(const Call& call, const std::vector<Network>& networks) {
                      "Set the gateway of the network in ipam, so that no container gets the "
                      "address of the bridge.");
   }
-  return base::Ok{};
+  return {};
 }
 
 // Assigns each requested address to a network that contains it. The result has one element for each
@@ -67,11 +67,12 @@ Result<std::vector<std::optional<ipam::Address>>> match_requested(
     while (at < networks.size() && (matched[at] || !networks[at].prefix.contains(address))) ++at;
     const std::string text = "the requested address " + ipam::to_string(address);
     if (at == networks.size())
-      return base::fail(Error{Code::invalid_configuration, text + " matches no network",
-                              "Request at most one address from each network of ipam.networks."});
+      return std::unexpected(
+          Error{Code::invalid_configuration, text + " matches no network",
+                "Request at most one address from each network of ipam.networks."});
     if (networks[at].gateway == address)
-      return base::fail(Error{Code::address_unavailable, text + " is the gateway",
-                              "Request another address."});
+      return std::unexpected(
+          Error{Code::address_unavailable, text + " is the gateway", "Request another address."});
     matched[at] = address;
   }
   return matched;
@@ -90,7 +91,7 @@ Result<std::vector<Allocation>> take_again(const Call& call, const std::vector<N
     if (done)
       held.push_back(one);
     else if (!has_ended(done.error()))
-      return base::fail(done.error());
+      return std::unexpected(done.error());
   }
   return held;
 }
@@ -114,9 +115,10 @@ Result<std::string> add(const Call& call, PlanClient& client) {
       TRY(auto request, allocation_request(call, networks[i], wanted, client));
       requests.emplace_back(std::move(request));
     } else if (wanted && *wanted != existing->address) {
-      return base::fail(Error{Code::address_unavailable,
-                              "the attachment already has " + ipam::to_string(existing->address),
-                              "Call DEL before you request another address."});
+      return std::unexpected(
+          Error{Code::address_unavailable,
+                "the attachment already has " + ipam::to_string(existing->address),
+                "Call DEL before you request another address."});
     }
   }
   if (!requests.empty()) {
@@ -127,7 +129,7 @@ Result<std::string> add(const Call& call, PlanClient& client) {
   for (const Network& network : networks) {
     const Allocation* const allocation = allocation_in(held, network);
     if (allocation == nullptr)
-      return base::fail(Error{Code::internal, "ipam returned no address for " + network.id});
+      return std::unexpected(Error{Code::internal, "ipam returned no address for " + network.id});
     assignments.push_back({allocation->address, network.prefix.length, network.gateway});
   }
   return result_json(call, assignments);
@@ -137,7 +139,7 @@ Result<std::string> add(const Call& call, PlanClient& client) {
 
 // Calls `step` for every allocation, even after a failure, and returns the first error.
 Done for_all(const std::vector<Allocation>& allocations, const auto& step) {
-  Done result = base::Ok{};
+  Done result = {};
   for (const Allocation& allocation : allocations)
     if (Done done = step(allocation); !done && result) result = std::move(done);
   return result;
@@ -149,16 +151,16 @@ Done del(const Call& call, PlanClient& client) {
 }
 
 Done collect_garbage(const Call& call, PlanClient& client) {
-  if (!call.valid) return base::Ok{};
+  if (!call.valid) return {};
   std::set<std::string> owners;
   for (const Attachment& attachment : *call.valid) owners.insert(call.config.owner_of(attachment));
   TRY(const auto held, client.allocations_with_prefix(call.config.owner_prefix()));
   const auto networks = look_up(call.config.networks, client);
   return for_all(held, [&](const Allocation& one) -> Done {
     if (owners.contains(one.owner)) return keep(one, call.config.ttl_seconds, client);
-    if (!networks) return base::fail(networks.error());
+    if (!networks) return std::unexpected(networks.error());
     TRY(const auto is_own, is_in_their_vrfs(*networks, one, client));
-    return is_own ? client.release(one) : Done(base::Ok{});
+    return is_own ? client.release(one) : Done();
   });
 }
 
@@ -167,8 +169,9 @@ Done collect_garbage(const Call& call, PlanClient& client) {
 Done check(const Call& call, PlanClient& client) {
   TRY(const auto held, client.allocations_of(call.config.owner_of(call.attachment)));
   const auto lost = [](const std::string& what) {
-    return base::fail(Error{Code::check_failed, "the attachment does not hold " + what,
-                            "The address was released or has expired. Restart the container."});
+    return std::unexpected(
+        Error{Code::check_failed, "the attachment does not hold " + what,
+              "The address was released or has expired. Restart the container."});
   };
   for (const ipam::Address& address : call.previous) {
     if (std::ranges::find(held, address, &Allocation::address) != held.end()) continue;
@@ -181,23 +184,24 @@ Done check(const Call& call, PlanClient& client) {
 }
 
 Done status(const Call& call, PlanClient& client) {
-  if (!call.config.status_asks_server) return base::Ok{};
+  if (!call.config.status_asks_server) return {};
   for (const NetworkConfig& network : call.config.networks) {
     TRY(const auto is_full, client.is_full(network));
     const std::string range = network.reservation.empty()
                                   ? "the network "
                                   : "the reservation " + network.reservation + " of ";
     if (is_full)
-      return base::fail(Error{Code::not_available, range + network.name + " is full",
-                              "Run `ipam cni gc` on the nodes, or enlarge the network or range."});
+      return std::unexpected(
+          Error{Code::not_available, range + network.name + " is full",
+                "Run `ipam cni gc` on the nodes, or enlarge the network or range."});
   }
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace
 
 Result<std::string> perform(const Call& call, PlanClient& client) {
-  Done done = base::Ok{};
+  Done done = {};
   switch (call.verb) {
     case Verb::add: return add(call, client);
     case Verb::del: done = del(call, client); break;
@@ -208,7 +212,7 @@ Result<std::string> perform(const Call& call, PlanClient& client) {
   if (done || (call.verb == Verb::del && call.config.is_del_best_effort &&
                done.error().code == Code::try_again_later))
     return std::string();
-  return base::fail(done.error());
+  return std::unexpected(done.error());
 }
 
 }  // namespace cni

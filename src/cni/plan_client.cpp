@@ -76,13 +76,13 @@ std::int64_t time_of(const http::Response& response) {
 }
 
 Result<std::vector<Allocation>> read_allocations(const json::value& list, std::int64_t now_ms) {
-  if (!list.is_array()) return base::fail(unexpected_response());
+  if (!list.is_array()) return std::unexpected(unexpected_response());
   std::vector<Allocation> allocations;
   for (const json::value& one : list.get_array()) {
     const auto text = [&one](std::string_view key) { return string_of(member(one, key)); };
     const auto address = ipam::parse_address(text("ip"));
     const auto allocated_at = ipam::parse_rfc3339(text("allocated_at"));
-    if (!address || !allocated_at) return base::fail(unexpected_response());
+    if (!address || !allocated_at) return std::unexpected(unexpected_response());
     const auto added_at =
         ipam::parse_rfc3339(string_of(member(member(one, "metadata"), added_at_key)));
     std::optional<std::int64_t> remaining_ms;
@@ -117,8 +117,8 @@ http::Request patch_request(const Allocation& allocation, json::object fields) {
 }
 
 Done without_body(const Result<json::value>& reply) {
-  if (!reply) return base::fail(reply.error());
-  return base::Ok{};
+  if (!reply) return std::unexpected(reply.error());
+  return {};
 }
 
 }  // namespace
@@ -144,7 +144,7 @@ Result<json::value> PlanClient::send(http::Request request) {
       error.message = *std::move(doubt);
       error.is_in_doubt = true;
     }
-    return base::fail(std::move(error));
+    return std::unexpected(std::move(error));
   }
   server_time_ms_ = time_of(*response);
   return parse_or_null(response->body);
@@ -156,10 +156,10 @@ Result<json::value> PlanClient::get(const std::string& path, const client::Query
 
 Result<Network> PlanClient::network(const NetworkConfig& config) {
   const auto reply = get("/networks/" + config.name, vrf_query(config));
-  if (!reply) return base::fail(reply.error());
+  if (!reply) return std::unexpected(reply.error());
   const auto text = [&reply](std::string_view key) { return string_of(member(*reply, key)); };
   const auto prefix = ipam::parse_prefix(text("cidr"));
-  if (!prefix) return base::fail(unexpected_response());
+  if (!prefix) return std::unexpected(unexpected_response());
   return Network{text("id"), text("vrf"), text("vrf_id"), *prefix,
                  config.gateway ? config.gateway : ipam::parse_address(text("gateway")),
                  config.reservation};
@@ -172,16 +172,17 @@ Result<Reservation> PlanClient::reservation_of(const Network& network) {
     const auto text = [&one](std::string_view key) { return string_of(member(one, key)); };
     const auto first = ipam::parse_address(text("start"));
     const auto last = ipam::parse_address(text("end"));
-    if (!first || !last) return base::fail(unexpected_response());
+    if (!first || !last) return std::unexpected(unexpected_response());
     if (text("id") == network.reservation ||
         base::equal_ignoring_case(text("reason"), network.reservation))
       found.push_back({text("id"), *first, *last});
   }
   const auto invalid = [&network](std::string_view problem, std::string details) {
-    return base::fail(Error{Code::invalid_configuration,
-                            fmt::format("the network {} {} {:?}", ipam::to_string(network.prefix),
-                                        problem, network.reservation),
-                            std::move(details)});
+    return std::unexpected(
+        Error{Code::invalid_configuration,
+              fmt::format("the network {} {} {:?}", ipam::to_string(network.prefix), problem,
+                          network.reservation),
+              std::move(details)});
   };
   if (found.size() != 1)
     return invalid(found.empty() ? "has no reservation" : "has several reservations called",
@@ -197,13 +198,13 @@ Result<bool> PlanClient::is_full(const NetworkConfig& config) {
     TRY(const auto reservation, reservation_of(found));
     const Done tried = preview({{"network_id", found.id}, {"reservation_id", reservation.id}});
     if (tried || tried.error().code == Code::network_full) return !tried;
-    return base::fail(tried.error());
+    return std::unexpected(tried.error());
   }
   client::Query query = vrf_query(config);
   query.emplace_back("consistency", "stale");
   TRY(const auto reply, get("/networks/" + config.name + "/stats", query));
   const json::value& available = member(reply, "available_ips");
-  if (available.is_null()) return base::fail(unexpected_response());
+  if (available.is_null()) return std::unexpected(unexpected_response());
   return available == 0 || available == "0";
 }
 
@@ -252,7 +253,7 @@ Result<std::vector<Allocation>> PlanClient::allocate(json::array requests) {
   body["operations"] = std::move(requests);
   TRY(const auto reply, send(json_post("/transactions", body)));
   auto made = read_allocations(reply, server_time_ms_);
-  if (made && made->size() != count) return base::fail(unexpected_response());
+  if (made && made->size() != count) return std::unexpected(unexpected_response());
   return made;
 }
 
@@ -263,8 +264,8 @@ Done PlanClient::preview(json::object request) {
 
 Done PlanClient::release(const Allocation& allocation) {
   const auto reply = send(release_request(allocation));
-  if (reply || has_ended(reply.error())) return base::Ok{};
-  return base::fail(reply.error());
+  if (reply || has_ended(reply.error())) return {};
+  return std::unexpected(reply.error());
 }
 
 Result<bool> PlanClient::release_unchanged(const Allocation& allocation) {
@@ -273,7 +274,7 @@ Result<bool> PlanClient::release_unchanged(const Allocation& allocation) {
   const auto reply = send(std::move(request));
   if (reply || has_ended(reply.error())) return true;
   if (reply.error().reason == "PRECONDITION_FAILED") return false;
-  return base::fail(reply.error());
+  return std::unexpected(reply.error());
 }
 
 Done PlanClient::renew(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds) {

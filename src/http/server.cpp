@@ -58,7 +58,7 @@ struct Server::Implementation : std::enable_shared_from_this<Server::Implementat
         patience_timer(io_context),
         stop_timer(io_context) {}
 
-  base::Result<base::Ok, std::string> listen(const std::string& host, std::uint16_t port);
+  std::expected<void, std::string> listen(const std::string& host, std::uint16_t port);
   std::error_code listen_on(tcp::endpoint endpoint);
   void start();
   void take_queue(tcp::acceptor& acceptor);
@@ -91,12 +91,12 @@ struct Server::Implementation : std::enable_shared_from_this<Server::Implementat
   bool ended = false;  // no session is left, nor will one come
 };
 
-base::Result<base::Ok, std::string> Server::Implementation::listen(const std::string& host,
-                                                                   std::uint16_t port) {
+std::expected<void, std::string> Server::Implementation::listen(const std::string& host,
+                                                                std::uint16_t port) {
   const auto failure = [&](const std::error_code& ec) {
     const bool is_ipv6 = host.find(':') != std::string::npos;
-    return base::fail(fmt::format("cannot listen on {}{}{}:{}: {}", is_ipv6 ? "[" : "", host,
-                                  is_ipv6 ? "]" : "", port, lower_first(ec.message())));
+    return std::unexpected(fmt::format("cannot listen on {}{}{}:{}: {}", is_ipv6 ? "[" : "", host,
+                                       is_ipv6 ? "]" : "", port, lower_first(ec.message())));
   };
   ASSERT(acceptors.empty());
   std::error_code ec;
@@ -124,7 +124,7 @@ base::Result<base::Ok, std::string> Server::Implementation::listen(const std::st
     return failure(ec);
   }
   start();
-  return base::Ok{};
+  return {};
 }
 
 std::error_code Server::Implementation::listen_on(tcp::endpoint endpoint) {
@@ -320,7 +320,7 @@ Server::Server(asio::io_context& io, base::Logger& logger, const Limits& limits,
 
 Server::~Server() { implementation_->close(); }
 
-base::Result<base::Ok, std::string> Server::listen(const std::string& host, std::uint16_t port) {
+std::expected<void, std::string> Server::listen(const std::string& host, std::uint16_t port) {
   return implementation_->listen(host, port);
 }
 

@@ -5,12 +5,12 @@
 #include <asio/io_context.hpp>
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <string>
 
 #include "base/log.hpp"
-#include "base/result.hpp"
 #include "http/counts.hpp"
 #include "http/handler.hpp"
 #include "http/limits.hpp"
@@ -34,7 +34,7 @@ class Server {
 
   // Listens on every address of `host`: an IP, or a name such as localhost. "::" takes IPv4 too.
   // The error is a text for the user: "cannot listen on 0.0.0.0:8080: address already in use".
-  base::Result<base::Ok, std::string> listen(const std::string& host, std::uint16_t port);
+  std::expected<void, std::string> listen(const std::string& host, std::uint16_t port);
   std::uint16_t port() const;  // the one bound, also where 0 was asked for
 
   // Stops accepting, lets requests under way finish until the deadline, then closes the rest.

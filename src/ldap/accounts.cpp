@@ -97,11 +97,11 @@ std::string with_remedy(const Connection& connection, const Reply& reply) {
   return fmt::format("{}. {}", connection.describe(reply), remedy_for(reply.code));
 }
 
-base::Failure<Failure> step_failed(std::string_view step, std::string_view cause) {
+std::unexpected<Failure> step_failed(std::string_view step, std::string_view cause) {
   return directory_failed(fmt::format("cannot {}: {}", step, cause));
 }
 
-base::Failure<Failure> attribute_missing(std::string_view step, std::string_view attribute) {
+std::unexpected<Failure> attribute_missing(std::string_view step, std::string_view attribute) {
   return step_failed(step, fmt::format("the directory returned no usable {}. Let the service "
                                        "account read that attribute",
                                        attribute));
@@ -167,7 +167,7 @@ std::string guid_bytes(const std::string& subject) {
   return guid_text(bytes) == subject ? bytes : subject;
 }
 
-Outcome<base::Ok> AccountLookup::find(std::string_view typed_name, std::int64_t now_seconds) {
+Outcome<void> AccountLookup::find(std::string_view typed_name, std::int64_t now_seconds) {
   TRY_VOID(identify_server());
   std::string_view name = base::trim(typed_name);
   if (person_.is_in_active_directory && name.find('\\') != std::string_view::npos)
@@ -180,7 +180,7 @@ Outcome<base::Ok> AccountLookup::find(std::string_view typed_name, std::int64_t 
   person_.doubt = status.doubt;
   // Otherwise, a second uid could claim the name and the POSIX groups of another person.
   if (account_names_.size() > 1) TRY_VOID(only_entry_named(account_names_));
-  return base::Ok{};
+  return {};
 }
 
 Outcome<std::vector<Entry>> AccountLookup::users_with(const Names& attributes,
@@ -218,7 +218,7 @@ Outcome<Entry> AccountLookup::only_entry_named(const Names& names) {
   return entries.front();
 }
 
-Outcome<base::Ok> AccountLookup::verify(std::string_view password) {
+Outcome<void> AccountLookup::verify(std::string_view password) {
   const std::string_view step = "check the password";
   TRY(const Reply reply, bind(step, person_.dn, password));
   // The server itself has supplied the name, so this is not the person's fault.
@@ -236,10 +236,10 @@ Outcome<Person> AccountLookup::read_person() {
   return person_;
 }
 
-Outcome<base::Ok> AccountLookup::bind_as_service() {
+Outcome<void> AccountLookup::bind_as_service() {
   const std::string_view step = "bind as the service account";
   TRY(const Reply reply, bind(step, settings_.bind_dn, service_password_));
-  if (reply.code == ResultCode::success) return base::Ok{};
+  if (reply.code == ResultCode::success) return {};
   // A restricted or empty replica responds in this way, and the next server may work.
   if (reply.code == ResultCode::unwilling_to_perform || reply.code == ResultCode::no_such_object)
     return step_failed(step, connection_.describe(reply) + ". Check --ldap-bind-dn");
@@ -254,11 +254,11 @@ Outcome<base::Ok> AccountLookup::bind_as_service() {
   if (failure.can_lock_account)
     failure.detail += ". An unknown name counts as a wrong password, so give the account's full DN "
                       "or NAME@DOMAIN";
-  return base::fail(failure);
+  return std::unexpected(failure);
 }
 
 // Only a server other than Active Directory can hide its root entry.
-Outcome<base::Ok> AccountLookup::identify_server() {
+Outcome<void> AccountLookup::identify_server() {
   const std::string_view step = "read the root entry";
   const auto reply = connection_.search(
       {"", Search::Scope::entry, any_entry(), {"supportedCapabilities", "defaultNamingContext"}});
@@ -272,10 +272,10 @@ Outcome<base::Ok> AccountLookup::identify_server() {
   // A domain's groups have unique names, and are often outside the unit that contains the people.
   if (person_.is_in_active_directory) group_base_ = root.value("defaultNamingContext");
   if (group_base_.empty()) group_base_ = settings_.search_base;
-  return base::Ok{};
+  return {};
 }
 
-Outcome<base::Ok> AccountLookup::adopt(const Entry& entry) {
+Outcome<void> AccountLookup::adopt(const Entry& entry) {
   const std::string_view step = "read the user's entry";
   const bool is_domain = person_.is_in_active_directory;
   const char* const name_key = is_domain ? "sAMAccountName" : "uid";
@@ -288,7 +288,7 @@ Outcome<base::Ok> AccountLookup::adopt(const Entry& entry) {
   if (person_.dn.empty()) return step_failed(step, "it has no distinguished name");
   if (person_.name.empty()) return attribute_missing(step, name_key);
   if (person_.subject.empty()) return attribute_missing(step, subject_key);
-  return base::Ok{};
+  return {};
 }
 
 // memberOf lacks nested groups, and the matching rule for chains lacks the primary group.

@@ -3,12 +3,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "ldap/connection.hpp"
 #include "ldap/messages.hpp"
 #include "ldap/outcome.hpp"
@@ -33,12 +33,12 @@ class AccountLookup {
         settings_(settings),
         service_password_(std::move(service_password)) {}
 
-  Outcome<base::Ok> bind_as_service();
+  Outcome<void> bind_as_service();
   // Finds the only entry with this name. REQUIRES: bind_as_service() has succeeded.
-  Outcome<base::Ok> find(std::string_view typed_name, std::int64_t now_seconds);
+  Outcome<void> find(std::string_view typed_name, std::int64_t now_seconds);
   // Binds as that entry, and then as the service account again.
   // REQUIRES: find() has succeeded, and the password is not empty.
-  Outcome<base::Ok> verify(std::string_view password);
+  Outcome<void> verify(std::string_view password);
   // Returns the person with all groups. REQUIRES: find() has succeeded.
   Outcome<Person> read_person();
 
@@ -46,11 +46,11 @@ class AccountLookup {
   friend class Surveyor;  // It repeats the steps for many people.
   using Names = std::vector<std::string>;
 
-  Outcome<base::Ok> identify_server();
+  Outcome<void> identify_server();
   Outcome<std::vector<Entry>> users_with(const Names& attributes, const Names& values,
                                          int entries_max = 2);
   Outcome<Entry> only_entry_named(const Names& names);
-  Outcome<base::Ok> adopt(const Entry& entry);
+  Outcome<void> adopt(const Entry& entry);
   Outcome<Names> active_directory_groups();
   Outcome<Names> nested_groups();
   Outcome<std::vector<Entry>> groups_with(const Names& attributes, const Names& values);

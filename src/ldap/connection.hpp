@@ -3,12 +3,12 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "client/secrets.hpp"
 #include "ldap/messages.hpp"
 
@@ -23,7 +23,7 @@ class Wire {
   // Returns the reason if it could not send all bytes.
   virtual std::optional<std::string> send(std::string_view bytes) = 0;
   // Returns an empty string at the end of the stream.
-  virtual base::Result<std::string, std::string> receive() = 0;
+  virtual std::expected<std::string, std::string> receive() = 0;
 };
 
 struct Reply {
@@ -42,9 +42,9 @@ class Connection {
 
   // REQUIRES: neither argument is empty, because a server may report success for such a bind
   // without checking anything (RFC 4513 §5.1.2).
-  base::Result<Reply, std::string> bind(std::string_view dn, std::string_view password);
+  std::expected<Reply, std::string> bind(std::string_view dn, std::string_view password);
   // References to other servers are not followed, because no password may be sent to those.
-  base::Result<Reply, std::string> search(const Search& search);
+  std::expected<Reply, std::string> search(const Search& search);
   void unbind();
   // Frees the responses so far, which then no longer count toward received_bytes_max.
   void forget_responses();
@@ -55,8 +55,8 @@ class Connection {
   std::string describe(const Reply& reply) const;
 
  private:
-  base::Result<Reply, std::string> exchange(std::string_view request, Message::Kind last_kind);
-  base::Result<Message, std::string> next_message();
+  std::expected<Reply, std::string> exchange(std::string_view request, Message::Kind last_kind);
+  std::expected<Message, std::string> next_message();
 
   Wire& wire_;
   client::Secrets secrets_;

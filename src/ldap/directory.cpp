@@ -43,8 +43,8 @@ class Visit final : public Wire {
         connection_(*this),
         account_(connection_, settings, secret.text) {}
 
-  Outcome<base::Ok> open(const client::Endpoint& server, const net::TlsContext::Pointer& tls,
-                         client::WaitLimits limits) {
+  Outcome<void> open(const client::Endpoint& server, const net::TlsContext::Pointer& tls,
+                     client::WaitLimits limits) {
     using Timeout = client::Channel::Timeout;
     const auto share = limits.deadline - std::chrono::steady_clock::now();
     const Timeout timeout =
@@ -75,7 +75,7 @@ class Visit final : public Wire {
     return channel_->send(bytes, directory_silence_seconds);
   }
 
-  base::Result<std::string, std::string> receive() override {
+  std::expected<std::string, std::string> receive() override {
     std::array<char, 16384> bytes{};
     TRY(const std::size_t size, channel_->receive(bytes, directory_silence_seconds));
     return std::string(bytes.data(), size);
@@ -114,9 +114,9 @@ Outcome<Survey> Directory::survey(const SurveyRequest& request, Deadline begun_b
   std::optional<Surveyor> surveyor;
   Survey found;
   const auto begin = [&](AccountLookup& lookup) { return surveyor.emplace(lookup).begin(); };
-  const auto finish = [&](AccountLookup&) -> Outcome<base::Ok> {
+  const auto finish = [&](AccountLookup&) -> Outcome<void> {
     TRY(found, surveyor->finish(request));
-    return base::Ok{};
+    return {};
   };
   TRY_VOID(ask(begin, begun_by, finish, finished_by));
   return found;
@@ -128,20 +128,20 @@ Outcome<Person> Directory::read_person(std::string_view name,
   Person person;
   const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::seconds(1);
   const auto begin = [name, now](AccountLookup& lookup) { return lookup.find(name, now); };
-  const auto finish = [&](AccountLookup& lookup) -> Outcome<base::Ok> {
+  const auto finish = [&](AccountLookup& lookup) -> Outcome<void> {
     if (password) TRY_VOID(lookup.verify(*password));
     TRY(person, lookup.read_person());
-    return base::Ok{};
+    return {};
   };
   TRY_VOID(ask(begin, deadline, finish, deadline));
   return person;
 }
 
-Outcome<base::Ok> Directory::ask(const Step& begin, Deadline begun_by, const Step& finish,
-                                 Deadline finished_by) {
+Outcome<void> Directory::ask(const Step& begin, Deadline begun_by, const Step& finish,
+                             Deadline finished_by) {
   const auto secret = client::read_secret_file("the service account's password",
                                                settings_.password_file, "--ldap-password-file");
-  if (!secret) return base::fail(Failure{Failure::Kind::service_password, secret.error()});
+  if (!secret) return std::unexpected(Failure{Failure::Kind::service_password, secret.error()});
   std::error_code ignored;
   const auto saved_at = std::filesystem::last_write_time(settings_.password_file, ignored);
   const ServicePassword password{*secret, saved_at};
@@ -160,9 +160,9 @@ Outcome<base::Ok> Directory::ask(const Step& begin, Deadline begun_by, const Ste
     const Deadline end_of_share = now + (begun_by - now) / static_cast<int>(count - tried);
     const client::WaitLimits share{end_of_share, stopped_.get()};
     Visit visit(settings_, password, guard_);
-    Outcome<base::Ok> result = visit.open(server, *tls, share);
+    Outcome<void> result = visit.open(server, *tls, share);
     if (result) result = begin(visit.lookup_within(share));
-    const bool has_begun = result.ok();
+    const bool has_begun = result.has_value();
     if (has_begun) result = finish(visit.lookup_within({finished_by, stopped_.get()}));
     const bool is_broken = !result && result.error().kind == Failure::Kind::directory_failed;
     if (!is_broken) visit.end();

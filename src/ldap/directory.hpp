@@ -35,13 +35,12 @@ class Directory {
   void stop();
 
  private:
-  using Step = std::function<Outcome<base::Ok>(AccountLookup&)>;
+  using Step = std::function<Outcome<void>(AccountLookup&)>;
 
   Outcome<Person> read_person(std::string_view name, std::optional<std::string_view> password,
                               Deadline deadline);
   // Tries `begin` at one server after another, and then runs `finish` at the one that worked.
-  Outcome<base::Ok> ask(const Step& begin, Deadline begun_by, const Step& finish,
-                        Deadline finished_by);
+  Outcome<void> ask(const Step& begin, Deadline begun_by, const Step& finish, Deadline finished_by);
 
   const Settings settings_;
   base::FileDescriptor stopped_;

@@ -4,12 +4,12 @@
 
 namespace ldap {
 
-Outcome<base::Ok> LockoutGuard::attempt(const ServicePassword& password, Time now, Time deadline,
-                                        const std::function<Outcome<base::Ok>()>& bind) {
+Outcome<void> LockoutGuard::attempt(const ServicePassword& password, Time now, Time deadline,
+                                    const std::function<Outcome<void>()>& bind) {
   std::unique_lock lock(mutex_);
   if (!bind_ended_.wait_until(lock, deadline, [this] { return !is_binding_; }))
     return directory_failed("cannot bind as the service account: an earlier bind has no response");
-  if (password == refused_ && now < retry_at_) return base::fail(refusal_);
+  if (password == refused_ && now < retry_at_) return std::unexpected(refusal_);
   const auto end_bind = [this, &lock] {
     lock.lock();
     is_binding_ = false;
@@ -17,7 +17,7 @@ Outcome<base::Ok> LockoutGuard::attempt(const ServicePassword& password, Time no
   };
   is_binding_ = true;
   lock.unlock();
-  Outcome<base::Ok> outcome = base::Ok{};
+  Outcome<void> outcome = {};
   try {
     outcome = bind();
   } catch (...) {
@@ -38,7 +38,7 @@ Outcome<base::Ok> LockoutGuard::attempt(const ServicePassword& password, Time no
   } else {
     retry_at_ = now + refused_secret_seconds;
   }
-  return base::fail(refusal_);
+  return std::unexpected(refusal_);
 }
 
 }  // namespace ldap

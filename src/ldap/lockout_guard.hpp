@@ -4,12 +4,12 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <mutex>
 #include <string>
 
-#include "base/result.hpp"
 #include "ldap/outcome.hpp"
 
 namespace ldap {
@@ -36,8 +36,8 @@ class LockoutGuard {
 
   // Calls `bind`, unless this password has been refused. Calls wait for each other until their
   // deadline, because simultaneous sign-ins would otherwise each send a wrong password.
-  Outcome<base::Ok> attempt(const ServicePassword& password, Time now, Time deadline,
-                            const std::function<Outcome<base::Ok>()>& bind);
+  Outcome<void> attempt(const ServicePassword& password, Time now, Time deadline,
+                        const std::function<Outcome<void>()>& bind);
 
  private:
   std::mutex mutex_;  // It guards all members, and is not held during a bind.

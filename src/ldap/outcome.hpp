@@ -2,11 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <utility>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace ldap {
 
@@ -37,14 +36,14 @@ struct Failure {
 };
 
 template <class T>
-using Outcome = base::Result<T, Failure>;
+using Outcome = std::expected<T, Failure>;
 
-inline base::Failure<Failure> directory_failed(std::string detail) {
-  return {{Failure::Kind::directory_failed, std::move(detail)}};
+inline std::unexpected<Failure> directory_failed(std::string detail) {
+  return std::unexpected(Failure{Failure::Kind::directory_failed, std::move(detail)});
 }
 
-inline base::Failure<Failure> refused(std::string detail) {
-  return {{Failure::Kind::refused, std::move(detail)}};
+inline std::unexpected<Failure> refused(std::string detail) {
+  return std::unexpected(Failure{Failure::Kind::refused, std::move(detail)});
 }
 
 }  // namespace ldap

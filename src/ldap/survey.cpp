@@ -33,7 +33,7 @@ std::string bare_name(std::string_view name) {
 
 }  // namespace
 
-Outcome<base::Ok> Surveyor::begin() {
+Outcome<void> Surveyor::begin() {
   TRY_VOID(lookup_.identify_server());
   // An account whose subject cannot be searched would look as if it had been deleted.
   const Filter any_user =
@@ -43,7 +43,7 @@ Outcome<base::Ok> Surveyor::begin() {
       lookup_.settings_.search_base, Search::Scope::subtree, any_user, {"sAMAccountName"}, 2};
   TRY(const auto users, lookup_.search("search for accounts", request));
   survey_.shows_accounts = users.size() > 1 || (!users.empty() && !is_service_account(users[0]));
-  return base::Ok{};
+  return {};
 }
 
 // An account that has lost its permissions can usually still see itself.
@@ -79,32 +79,32 @@ Outcome<Survey> Surveyor::finish(const SurveyRequest& request) {
 }
 
 // The unreadable name or groups of one person must not hide that somebody else has left.
-Outcome<base::Ok> Surveyor::read_account(const Entry& user, const SurveyRequest& request) {
+Outcome<void> Surveyor::read_account(const Entry& user, const SurveyRequest& request) {
   lookup_.connection_.forget_responses();
   const auto adopted = lookup_.adopt(user);
-  if (lookup_.person_.subject.empty()) return base::fail(adopted.error());
+  if (lookup_.person_.subject.empty()) return std::unexpected(adopted.error());
   Account& account = survey_.accounts[lookup_.person_.subject];
   const AccountStatus status = status_of(user, is_domain());
   account = {lookup_.person_.name, {}, status.is_disabled, status.expires_at_seconds};
   account.doubt = status.doubt;
-  if (account.is_disabled) return base::Ok{};
+  if (account.is_disabled) return {};
   if (const auto read = adopted ? read_groups(account) : adopted; !read) {
-    if (lookup_.connection_.is_broken()) return base::fail(read.error());
+    if (lookup_.connection_.is_broken()) return std::unexpected(read.error());
     account.failure = read.error().detail;
   }
   std::erase_if(account.groups,
                 [&request](const std::string& group) { return !request.groups.contains(group); });
-  return base::Ok{};
+  return {};
 }
 
-Outcome<base::Ok> Surveyor::read_groups(Account& account) {
+Outcome<void> Surveyor::read_groups(Account& account) {
   if (!is_domain()) {
     TRY(const auto namesakes, lookup_.users_with({"uid"}, lookup_.account_names_));
     account.shares_name = namesakes.size() > 1;
   }
   TRY(Person person, lookup_.read_person());
   account.groups = std::move(person.groups);
-  return base::Ok{};
+  return {};
 }
 
 // Nobody has a group whose members are hidden, nor a distribution group of Active Directory.

@@ -42,15 +42,15 @@ class Surveyor {
   explicit Surveyor(AccountLookup& lookup) : lookup_(lookup) {}
 
   // Checks that the server can search the base.
-  Outcome<base::Ok> begin();
+  Outcome<void> begin();
   // REQUIRES: begin() has succeeded.
   Outcome<Survey> finish(const SurveyRequest& request);
 
  private:
   bool is_domain() const { return lookup_.person_.is_in_active_directory; }
   bool is_service_account(const Entry& user) const;
-  Outcome<base::Ok> read_account(const Entry& user, const SurveyRequest& request);
-  Outcome<base::Ok> read_groups(Account& account);
+  Outcome<void> read_account(const Entry& user, const SurveyRequest& request);
+  Outcome<void> read_groups(Account& account);
   Filter any_group() const;
   // These three return the name that a grant must use, or "" if there is no such group.
   Outcome<std::string> group_like(const std::string& name);

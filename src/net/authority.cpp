@@ -55,7 +55,7 @@ class CertificateDraft {
 
   EVP_PKEY* key() const { return key_.get(); }
 
-  base::Result<CertifiedKey, std::string> sign(EVP_PKEY* signer) {
+  std::expected<CertifiedKey, std::string> sign(EVP_PKEY* signer) {
     is_intact_ = is_intact_ && X509_sign(certificate_.get(), signer, EVP_sha256()) > 0;
     CertifiedKey made;
     made.certificate =
@@ -63,7 +63,7 @@ class CertificateDraft {
     made.key = capture([this](BIO* out) {
       return PEM_write_bio_PrivateKey(out, key_.get(), nullptr, nullptr, 0, nullptr, nullptr);
     });
-    if (!is_intact_) return base::fail("cannot create a certificate: " + take_openssl_error());
+    if (!is_intact_) return std::unexpected("cannot create a certificate: " + take_openssl_error());
     return made;
   }
 
@@ -98,8 +98,8 @@ struct Authority {
   Key key;
 };
 
-base::Result<Authority, std::string> read_authority(const std::string& ca_file,
-                                                    const std::string& ca_key_file) {
+std::expected<Authority, std::string> read_authority(const std::string& ca_file,
+                                                     const std::string& ca_key_file) {
   TRY(auto authorities, read_certificates(ca_file));
   TRY(Key key, read_key(ca_key_file));
   const auto issuer = std::ranges::find_if(authorities, [&key](const Certificate& authority) {
@@ -107,29 +107,29 @@ base::Result<Authority, std::string> read_authority(const std::string& ca_file,
   });
   ERR_clear_error();
   if (issuer == authorities.end())
-    return base::fail(fmt::format("the private key in {} matches no certificate in {}",
-                                  ca_key_file, ca_file));
+    return std::unexpected(
+        fmt::format("the private key in {} matches no certificate in {}", ca_key_file, ca_file));
   return Authority{std::move(*issuer), std::move(key)};
 }
 
 }  // namespace
 
-base::Result<CertifiedKey, std::string> create_authority(const std::string& name,
-                                                         std::time_t not_before,
-                                                         std::time_t not_after) {
+std::expected<CertifiedKey, std::string> create_authority(const std::string& name,
+                                                          std::time_t not_before,
+                                                          std::time_t not_after) {
   CertificateDraft draft(name, nullptr, not_before, not_after);
   draft.extend(NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
   draft.extend(NID_key_usage, "critical,keyCertSign");
   return draft.sign(draft.key());
 }
 
-base::Result<AuthorityIdentity, std::string> identify_authority(const std::string& ca_file,
-                                                                const std::string& ca_key_file) {
+std::expected<AuthorityIdentity, std::string> identify_authority(const std::string& ca_file,
+                                                                 const std::string& ca_key_file) {
   TRY(const auto found, read_authority(ca_file, ca_key_file));
   return AuthorityIdentity{fingerprint_of(*found.certificate), not_before_of(*found.certificate)};
 }
 
-base::Result<CertifiedKey, std::string> issue_certificate(const CertificateOrder& order) {
+std::expected<CertifiedKey, std::string> issue_certificate(const CertificateOrder& order) {
   TRY(const auto issuer, read_authority(order.ca_file, order.ca_key_file));
   CertificateDraft draft(order.name, issuer.certificate.get(), not_before_of(*issuer.certificate),
                          order.not_after);

@@ -3,10 +3,9 @@
 #pragma once
 
 #include <ctime>
+#include <expected>
 #include <string>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace net {
 
@@ -16,9 +15,9 @@ struct CertifiedKey {
   std::string key;
 };
 
-base::Result<CertifiedKey, std::string> create_authority(const std::string& name,
-                                                         std::time_t not_before,
-                                                         std::time_t not_after);
+std::expected<CertifiedKey, std::string> create_authority(const std::string& name,
+                                                          std::time_t not_before,
+                                                          std::time_t not_after);
 
 struct AuthorityIdentity {
   std::string fingerprint;
@@ -26,8 +25,8 @@ struct AuthorityIdentity {
 };
 
 // Describes the CA in `ca_file` that belongs to the key.
-base::Result<AuthorityIdentity, std::string> identify_authority(const std::string& ca_file,
-                                                                const std::string& ca_key_file);
+std::expected<AuthorityIdentity, std::string> identify_authority(const std::string& ca_file,
+                                                                 const std::string& ca_key_file);
 
 struct CertificateOrder {
   std::string ca_file;  // It may hold other CAs besides the one that belongs to the key.
@@ -39,6 +38,6 @@ struct CertificateOrder {
 
 // Issues a certificate for both ends of a connection. Its validity begins with that of the CA, so
 // other machines accept it even if this machine's clock is ahead.
-base::Result<CertifiedKey, std::string> issue_certificate(const CertificateOrder& order);
+std::expected<CertifiedKey, std::string> issue_certificate(const CertificateOrder& order);
 
 }  // namespace net

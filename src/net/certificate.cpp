@@ -65,17 +65,17 @@ Lifetime lifetime_of_ca(const X509& ca, const CertificateFile& file) {
 
 }  // namespace
 
-base::Result<std::string, std::string> read_pem_file(const std::string& file) {
+std::expected<std::string, std::string> read_pem_file(const std::string& file) {
   auto text = base::read_file(file, pem_bytes_max);
   if (text) return *std::move(text);
   if (text.error() == std::errc::file_too_large)
-    return base::fail(fmt::format("{} is too large to be a PEM file", file));
-  return base::fail(fmt::format("cannot read {}: {}", file, text.error().message()));
+    return std::unexpected(fmt::format("{} is too large to be a PEM file", file));
+  return std::unexpected(fmt::format("cannot read {}: {}", file, text.error().message()));
 }
 
-base::Result<std::vector<Certificate>, std::string> read_certificates(const std::string& file) {
+std::expected<std::vector<Certificate>, std::string> read_certificates(const std::string& file) {
   const auto text = read_pem_file(file);
-  if (!text) return base::fail(text.error());
+  if (!text) return std::unexpected(text.error());
   const Bio bio(BIO_new_mem_buf(text->data(), static_cast<int>(text->size())));
   std::vector<Certificate> found;
   ERR_clear_error();
@@ -86,16 +86,16 @@ base::Result<std::vector<Certificate>, std::string> read_certificates(const std:
       ERR_GET_LIB(last) == ERR_LIB_PEM && ERR_GET_REASON(last) == PEM_R_NO_START_LINE;
   const std::string reason = take_openssl_error();
   if (found.empty() && at_end)
-    return base::fail(fmt::format("{} contains no certificate in PEM format", file));
+    return std::unexpected(fmt::format("{} contains no certificate in PEM format", file));
   if (!at_end)
-    return base::fail(
+    return std::unexpected(
         fmt::format("certificate {} in {} is malformed: {}", found.size() + 1, file, reason));
   return found;
 }
 
-base::Result<Key, std::string> read_key(const std::string& file) {
+std::expected<Key, std::string> read_key(const std::string& file) {
   const auto text = read_pem_file(file);
-  if (!text) return base::fail(text.error());
+  if (!text) return std::unexpected(text.error());
   const Bio bio(BIO_new_mem_buf(text->data(), static_cast<int>(text->size())));
   ERR_clear_error();
   bool encrypted = false;
@@ -103,11 +103,12 @@ base::Result<Key, std::string> read_key(const std::string& file) {
   ERR_clear_error();
   if (key) return key;
   if (encrypted)
-    return base::fail(fmt::format("the private key in {} is encrypted, and ipam cannot ask for a "
-                                  "password. Decrypt the key file, and make it readable only by "
-                                  "its owner",
-                                  file));
-  return base::fail(fmt::format("{} contains no private key in PEM format", file));
+    return std::unexpected(
+        fmt::format("the private key in {} is encrypted, and ipam cannot ask for a "
+                    "password. Decrypt the key file, and make it readable only by "
+                    "its owner",
+                    file));
+  return std::unexpected(fmt::format("{} contains no private key in PEM format", file));
 }
 
 std::string fingerprint_of(const X509& certificate) {

@@ -5,11 +5,11 @@
 
 #include <chrono>
 #include <ctime>
+#include <expected>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "net/lifetime.hpp"
 
 namespace net {
@@ -23,10 +23,10 @@ struct KeyDeleter {
 };
 using Key = std::unique_ptr<EVP_PKEY, KeyDeleter>;
 
-base::Result<std::string, std::string> read_pem_file(const std::string& file);
+std::expected<std::string, std::string> read_pem_file(const std::string& file);
 // All of the file, at least one. The error names the file.
-base::Result<std::vector<Certificate>, std::string> read_certificates(const std::string& file);
-base::Result<Key, std::string> read_key(const std::string& file);
+std::expected<std::vector<Certificate>, std::string> read_certificates(const std::string& file);
+std::expected<Key, std::string> read_key(const std::string& file);
 
 // The SHA-256 of the DER form in 64 lower case hexadecimal digits.
 std::string fingerprint_of(const X509& certificate);

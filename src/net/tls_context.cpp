@@ -60,14 +60,14 @@ TlsContext::TlsContext(bool is_server)
 
 TlsContext::~TlsContext() { SSL_CTX_free(native_); }
 
-base::Result<TlsContext::Pointer, std::string> TlsContext::server(const ServerTls& tls) {
+std::expected<TlsContext::Pointer, std::string> TlsContext::server(const ServerTls& tls) {
   std::shared_ptr<TlsContext> context(new TlsContext(true));
   Loaded loaded;
   if (auto done = context->load_own(tls.certificate_file, tls.key_file, loaded); !done)
-    return base::fail(done.error());
+    return std::unexpected(done.error());
   if (!tls.client_ca_file.empty()) {
     if (auto done = context->load_trusted(tls.client_ca_file, loaded); !done)
-      return base::fail(done.error());
+      return std::unexpected(done.error());
     SSL_CTX_set_verify(context->native_, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
                        nullptr);
     // Whoever resumes shows no certificate again: one that is over would go on for ever.
@@ -83,7 +83,7 @@ base::Result<TlsContext::Pointer, std::string> TlsContext::server(const ServerTl
   return Pointer(std::move(context));
 }
 
-base::Result<TlsContext::Pointer, std::string> TlsContext::client(const ClientTls& tls) {
+std::expected<TlsContext::Pointer, std::string> TlsContext::client(const ClientTls& tls) {
   std::shared_ptr<TlsContext> context(new TlsContext(false));
   Loaded loaded;
   SSL_CTX_set_verify(context->native_, SSL_VERIFY_PEER, nullptr);
@@ -92,13 +92,13 @@ base::Result<TlsContext::Pointer, std::string> TlsContext::client(const ClientTl
     context->pin();
   } else if (!tls.ca_file.empty()) {
     if (auto done = context->load_trusted(tls.ca_file, loaded); !done)
-      return base::fail(done.error());
+      return std::unexpected(done.error());
   } else if (!trust_system_cas(context->native_)) {
-    return base::fail("cannot read the system's list of CAs: " + take_openssl_error());
+    return std::unexpected("cannot read the system's list of CAs: " + take_openssl_error());
   }
   if (!tls.certificate_file.empty()) {
     if (auto done = context->load_own(tls.certificate_file, tls.key_file, loaded); !done)
-      return base::fail(done.error());
+      return std::unexpected(done.error());
   }
   if (!tls.protocol.empty()) {
     context->protocol_.push_back(static_cast<unsigned char>(tls.protocol.size()));
@@ -112,13 +112,13 @@ base::Result<TlsContext::Pointer, std::string> TlsContext::client(const ClientTl
 TlsContext::Done TlsContext::load_own(const std::string& certificate_file,
                                       const std::string& key_file, Loaded& loaded) {
   auto chain = read_certificates(certificate_file);
-  if (!chain) return base::fail(chain.error());
+  if (!chain) return std::unexpected(chain.error());
   const auto key = read_key(key_file);
-  if (!key) return base::fail(key.error());
+  if (!key) return std::unexpected(key.error());
   const Certificate& own = chain->front();
   if (X509_check_private_key(own.get(), key->get()) != 1) {
     ERR_clear_error();
-    return base::fail(
+    return std::unexpected(
         fmt::format("the private key in {} does not match the first certificate in {}", key_file,
                     certificate_file));
   }
@@ -128,28 +128,28 @@ TlsContext::Done TlsContext::load_own(const std::string& certificate_file,
   for (std::size_t i = 1; taken && i < chain->size(); ++i)
     taken = SSL_CTX_add1_chain_cert(native_, (*chain)[i].get()) == 1;
   if (!taken)
-    return base::fail(fmt::format("cannot use the certificate in {}: {}", certificate_file,
-                                  take_openssl_error()));
+    return std::unexpected(fmt::format("cannot use the certificate in {}: {}", certificate_file,
+                                       take_openssl_error()));
   fingerprint_ = fingerprint_of(*own);
   not_after_ = nearest_clock_time(not_after_of(*own));
   loaded.own = {certificate_file, std::move(*chain)};
-  return base::Ok{};
+  return {};
 }
 
 TlsContext::Done TlsContext::load_trusted(const std::string& ca_file, Loaded& loaded) {
   auto trusted = read_certificates(ca_file);
-  if (!trusted) return base::fail(trusted.error());
+  if (!trusted) return std::unexpected(trusted.error());
   X509_STORE* store = SSL_CTX_get_cert_store(native_);
   for (const Certificate& ca : *trusted) {
     ERR_clear_error();
     if (X509_STORE_add_cert(store, ca.get()) != 1)
-      return base::fail(fmt::format("cannot use {}: {}", ca_file, take_openssl_error()));
+      return std::unexpected(fmt::format("cannot use {}: {}", ca_file, take_openssl_error()));
     if (is_server_) SSL_CTX_add_client_CA(native_, ca.get());  // which certificates a client offers
   }
   // Whatever stands in the file is trusted, be it a root, one below it, or a server's own.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(native_), X509_V_FLAG_PARTIAL_CHAIN);
   loaded.trusted = {ca_file, std::move(*trusted)};
-  return base::Ok{};
+  return {};
 }
 
 // A client that asks for other protocols alone is refused, as RFC 7301 §3.2 says.

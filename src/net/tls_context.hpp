@@ -8,11 +8,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "net/lifetime.hpp"
 
 struct ssl_ctx_st;
@@ -45,8 +45,8 @@ class TlsContext {
   using Pointer = std::shared_ptr<const TlsContext>;
 
   // The error is one line that names the file and what is wrong with it.
-  static base::Result<Pointer, std::string> server(const ServerTls& tls);
-  static base::Result<Pointer, std::string> client(const ClientTls& tls);
+  static std::expected<Pointer, std::string> server(const ServerTls& tls);
+  static std::expected<Pointer, std::string> client(const ClientTls& tls);
   ~TlsContext();
   TlsContext(const TlsContext&) = delete;
   TlsContext& operator=(const TlsContext&) = delete;
@@ -62,7 +62,7 @@ class TlsContext {
 
  private:
   explicit TlsContext(bool is_server);
-  using Done = base::Result<base::Ok, std::string>;
+  using Done = std::expected<void, std::string>;
   struct Loaded;  // The certificates that were read from the files.
   Done load_own(const std::string& certificate_file, const std::string& key_file, Loaded& loaded);
   Done load_trusted(const std::string& ca_file, Loaded& loaded);

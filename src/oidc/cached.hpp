@@ -11,6 +11,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/assert.hpp"
 #include "oidc/responses.hpp"
 
 namespace oidc {
@@ -56,7 +57,7 @@ class Cached {
       renewable_at_ = now + refetch_pause_seconds;
       if (const auto result = run(lock, now, deadline, fetch); !result) failure_ = result.error();
     }
-    if (failure_) return base::fail(*failure_);
+    if (failure_) return std::unexpected(*failure_);
     return value_;
   }
 
@@ -80,7 +81,7 @@ class Cached {
     std::unique_lock<std::mutex>& lock_;
   };
 
-  static base::Failure<Failure> timed_out(std::string_view source) {
+  static std::unexpected<Failure> timed_out(std::string_view source) {
     return provider_failed("no answer from " + std::string(source) + ": timed out");
   }
 
@@ -90,7 +91,7 @@ class Cached {
       const Fetching fetching(*this, lock);
       return fetch(deadline);
     }();
-    if (!result) return base::fail(result.error());
+    if (!result) return std::unexpected(result.error());
     value_ = std::make_shared<const T>(std::move(*result));
     fetched_at_ = now;
     refresh_at_ = now + lifetime_;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "base/assert.hpp"
 #include "base/unicode.hpp"
 #include "client/json.hpp"
 
@@ -126,8 +127,8 @@ std::optional<std::string> why_unusable(const Claims& id_claims, const Claims& u
   return std::nullopt;
 }
 
-Outcome<base::Ok> check_audience(const Claims& claims, const std::string& client_id,
-                                 const Secrets& secrets) {
+Outcome<void> check_audience(const Claims& claims, const std::string& client_id,
+                             const Secrets& secrets) {
   const boost::json::value& audience = client::member(claims, "aud");
   if (client::view_of(audience) != client_id && !lists(audience, client_id))
     return refused(fmt::format("the ID token's audience (aud) is {}, not the client ID '{}'",
@@ -139,10 +140,10 @@ Outcome<base::Ok> check_audience(const Claims& claims, const std::string& client
         "the ID token is meant for another audience as well, and its authorized party (azp) is {}, "
         "not the client ID '{}'",
         secrets.quote(string_claim(claims, "azp")), client_id));
-  return base::Ok{};
+  return {};
 }
 
-Outcome<base::Ok> check_validity_period(const Claims& claims, double now) {
+Outcome<void> check_validity_period(const Claims& claims, double now) {
   constexpr std::string_view advice = "check the clocks of this node and of the provider";
   const auto expiry = time_claim(claims, "exp");
   if (!expiry) return refused("the ID token has no expiry time (exp)");
@@ -152,7 +153,7 @@ Outcome<base::Ok> check_validity_period(const Claims& claims, double now) {
         fmt::format("the ID token expired {:.6g} seconds ago (exp); {}", now - *expiry, advice));
   if (time_claim(claims, "nbf").value_or(now) - now > clock_skew_seconds_max)
     return refused(fmt::format("the ID token is not valid yet (nbf); {}", advice));
-  return base::Ok{};
+  return {};
 }
 
 std::string_view choose_name(const Claims& id_claims, const Claims& user_info,
@@ -165,9 +166,9 @@ std::string_view choose_name(const Claims& id_claims, const Claims& user_info,
 
 }  // namespace
 
-Outcome<base::Ok> check_id_claims(const Claims& claims, std::string_view issuer,
-                                  const Settings& settings, std::string_view nonce,
-                                  std::int64_t now, const Secrets& secrets) {
+Outcome<void> check_id_claims(const Claims& claims, std::string_view issuer,
+                              const Settings& settings, std::string_view nonce, std::int64_t now,
+                              const Secrets& secrets) {
   ASSERT(!issuer.empty() && !settings.client_id.empty() && !nonce.empty());
   if (string_claim(claims, "iss") != issuer)
     return refused(fmt::format("the ID token's issuer (iss) is {}, not '{}'",
@@ -190,8 +191,8 @@ bool needs_user_info(const Claims& id_claims, const Settings& settings) {
   });
 }
 
-Outcome<base::Ok> check_user_info(const Claims& user_info, const Claims& id_claims) {
-  if (string_claim(user_info, "sub") == string_claim(id_claims, "sub")) return base::Ok{};
+Outcome<void> check_user_info(const Claims& user_info, const Claims& id_claims) {
+  if (string_claim(user_info, "sub") == string_claim(id_claims, "sub")) return {};
   return refused("the subject (sub) of UserInfo differs from that of the ID token");
 }
 

@@ -14,14 +14,14 @@ using Claims = boost::json::object;
 
 // Checks that the ID token is meant for this client and this sign-in, and has not expired. `now` is
 // in seconds since 1970.
-Outcome<base::Ok> check_id_claims(const Claims& claims, std::string_view issuer,
-                                  const Settings& settings, std::string_view nonce,
-                                  std::int64_t now, const Secrets& secrets);
+Outcome<void> check_id_claims(const Claims& claims, std::string_view issuer,
+                              const Settings& settings, std::string_view nonce, std::int64_t now,
+                              const Secrets& secrets);
 
 // Returns whether the ID token lacks the person's account name or one of the groups claims.
 bool needs_user_info(const Claims& id_claims, const Settings& settings);
 
-Outcome<base::Ok> check_user_info(const Claims& user_info, const Claims& id_claims);
+Outcome<void> check_user_info(const Claims& user_info, const Claims& id_claims);
 
 // Builds the Person from the claims. A claim of the ID token takes precedence over the same claim
 // in `user_info`, which may be empty. REQUIRES: both sets of claims have passed their checks.

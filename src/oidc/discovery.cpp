@@ -18,16 +18,15 @@ Outcome<Url> parse_https_url(std::string_view text, std::string_view what) {
                                      Secrets().quote(text), url ? "uses HTTP" : url.error()));
 }
 
-Outcome<base::Ok> check_named_issuer(std::string_view named, const Url& source,
-                                     const Settings& settings) {
+Outcome<void> check_named_issuer(std::string_view named, const Url& source,
+                                 const Settings& settings) {
   if (settings.discovery_url.empty()) {
-    if (named == settings.issuer) return base::Ok{};
+    if (named == settings.issuer) return {};
     return provider_failed(
         fmt::format("{} names the issuer {}, but --oidc-issuer is '{}'; they must be identical",
                     source.text, Secrets().quote(named), settings.issuer));
   }
-  if (const auto url = parse_url(named); url && origin_of(*url) == origin_of(source))
-    return base::Ok{};
+  if (const auto url = parse_url(named); url && origin_of(*url) == origin_of(source)) return {};
   return provider_failed(fmt::format("{} names the issuer {}, which must be a URL at {}",
                                      source.text, Secrets().quote(named), origin_of(source)));
 }

@@ -75,10 +75,10 @@ class Provider::Flow {
     return person_of(claims, info, settings_);
   }
 
-  Outcome<base::Ok> check(Deadline deadline) {
+  Outcome<void> check(Deadline deadline) {
     TRY(const auto url, discovery_url(settings_));
     TRY_VOID(fetch_discovery(url, deadline));
-    return base::Ok{};
+    return {};
   }
 
   void stop() { transport_.stop(); }
@@ -107,7 +107,7 @@ class Provider::Flow {
     const auto secret =
         client::read_secret_file("the client secret", settings_.secret_file, "--oidc-secret-file");
     if (!secret)
-      return base::fail(Failure{.detail = secret.error(), .is_about_client_secret = true});
+      return std::unexpected(Failure{.detail = secret.error(), .is_about_client_secret = true});
     const auto request = token_request(settings_, discovery, {code, verifier, *secret}, secrets);
     TRY(const auto response, fetch(discovery.token, request, Resource::tokens, secrets, deadline));
     return read_tokens(response, discovery.token, secrets);
@@ -122,13 +122,13 @@ class Provider::Flow {
     };
     const auto now = Deadline::clock::now();
     auto keys = keys_.get(now, deadline, discovery.keys.text, fetch_keys);
-    if (!keys) return base::fail(keys.error());
+    if (!keys) return std::unexpected(keys.error());
     Verdict verdict = verify_signature(token, **keys);
     // The keys are fetched again after any failed verification, because a provider may replace a
     // key without changing the key's ID.
     if (verdict != Verdict::valid) {
       keys = keys_.renew(now, deadline, discovery.keys.text, fetch_keys);
-      if (!keys) return base::fail(keys.error());
+      if (!keys) return std::unexpected(keys.error());
       verdict = verify_signature(token, **keys);
     }
     if (verdict != Verdict::valid)
@@ -153,7 +153,7 @@ Outcome<Person> Provider::finish(const std::string& code, const std::string& ver
   return flow_->finish(code, verifier, deadline);
 }
 
-Outcome<base::Ok> Provider::check(Deadline deadline) { return flow_->check(deadline); }
+Outcome<void> Provider::check(Deadline deadline) { return flow_->check(deadline); }
 
 void Provider::stop() { flow_->stop(); }
 

@@ -4,10 +4,10 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <memory>
 #include <string>
 
-#include "base/result.hpp"
 #include "oidc/outcome.hpp"
 #include "oidc/settings.hpp"
 
@@ -24,13 +24,13 @@ class Provider {
   // REQUIRES: no call is running.
   ~Provider();
 
-  base::Result<Start, Failure> start(Deadline deadline);
+  std::expected<Start, Failure> start(Deadline deadline);
   // Exchanges the code for an ID token, and verifies the token. `code` and `verifier` are untrusted
   // input.
-  base::Result<Person, Failure> finish(const std::string& code, const std::string& verifier,
-                                       Deadline deadline);
+  std::expected<Person, Failure> finish(const std::string& code, const std::string& verifier,
+                                        Deadline deadline);
   // Fetches the discovery document past the cache, to see whether the provider is usable.
-  base::Result<base::Ok, Failure> check(Deadline deadline);
+  std::expected<void, Failure> check(Deadline deadline);
   // Makes running and later calls fail at once. It does not block.
   void stop();
 

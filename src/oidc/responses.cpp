@@ -38,12 +38,12 @@ bool refuses_client(const boost::json::value& body) {
 
 }  // namespace
 
-base::Failure<Failure> provider_failed(std::string detail) {
-  return {{Failure::Kind::provider_failed, std::move(detail)}};
+std::unexpected<Failure> provider_failed(std::string detail) {
+  return std::unexpected(Failure{Failure::Kind::provider_failed, std::move(detail)});
 }
 
-base::Failure<Failure> refused(std::string detail) {
-  return {{Failure::Kind::refused, std::move(detail)}};
+std::unexpected<Failure> refused(std::string detail) {
+  return std::unexpected(Failure{Failure::Kind::refused, std::move(detail)});
 }
 
 Outcome<boost::json::object> read_object(const http::Response& response, const Url& url,
@@ -63,7 +63,7 @@ Outcome<boost::json::object> read_object(const http::Response& response, const U
     const bool is_refusal = status < 500 && status != 429 && (!error.empty() || status == 401);
     if (resource == Resource::document || !is_refusal) return provider_failed(std::move(detail));
     if (resource != Resource::tokens || !refuses_client(body)) return refused(std::move(detail));
-    return base::fail(Failure{
+    return std::unexpected(Failure{
         .kind = Failure::Kind::refused,
         .detail = detail + ". An admin must check --oidc-client-id, and whether the secret in "
                            "--oidc-secret-file is wrong or has expired",

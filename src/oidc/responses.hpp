@@ -3,10 +3,10 @@
 
 #include <boost/json.hpp>
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "client/secrets.hpp"
 #include "http/message.hpp"
 #include "oidc/outcome.hpp"
@@ -17,10 +17,10 @@ namespace oidc {
 using client::Secrets;
 
 template <class T>
-using Outcome = base::Result<T, Failure>;
+using Outcome = std::expected<T, Failure>;
 
-base::Failure<Failure> provider_failed(std::string detail);
-base::Failure<Failure> refused(std::string detail);
+std::unexpected<Failure> provider_failed(std::string detail);
+std::unexpected<Failure> refused(std::string detail);
 
 // The kind of resource that was requested, which determines how an error response is classified. An
 // error for `tokens` or other `personal` data can mean that the provider refuses the sign-in. An

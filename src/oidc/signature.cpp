@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/assert.hpp"
 #include "base/text.hpp"
 #include "client/json.hpp"
 #include "net/base64.hpp"

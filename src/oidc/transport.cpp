@@ -59,7 +59,7 @@ Outcome<http::Response> Transport::send(const Url& url, http::Request request, D
         if (!context) return unreachable(context.error());
         return std::move(*context);
       });
-  if (!tls) return base::fail(tls.error());
+  if (!tls) return std::unexpected(tls.error());
 
   client::HttpConnection connection(url.server, **tls, {.connect = provider_connect_seconds},
                                     provider_tls_names);

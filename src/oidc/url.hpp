@@ -1,10 +1,10 @@
 // Helpers for the absolute URLs of the identity provider and the web UI. This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "client/endpoint.hpp"
 
 namespace oidc {

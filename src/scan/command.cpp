@@ -41,41 +41,44 @@ bool is_default_vrf(const std::string& vrf) { return vrf == "default" || vrf == 
 cli::CommandResult read_name_server(const cli::Arguments& arguments, ScanRequest& request) {
   const auto text = arguments.get("dns-server");
   if (text && !arguments.has("resolve"))
-    return base::fail(cli::usage("--dns-server requires --resolve"));
+    return std::unexpected(cli::usage("--dns-server requires --resolve"));
   if (!text && arguments.has("resolve") && !is_default_vrf(request.vrf))
-    return base::fail(cli::usage(fmt::format(
+    return std::unexpected(cli::usage(fmt::format(
         "--resolve requires --dns-server with --vrf {}, because the system's name servers would "
-        "return the names of hosts in another VRF", request.vrf)));
-  if (!text) return base::Ok{};
+        "return the names of hosts in another VRF",
+        request.vrf)));
+  if (!text) return {};
   request.name_server = parse_name_server(*text);
   if (!request.name_server)
-    return base::fail(cli::usage(fmt::format(
+    return std::unexpected(cli::usage(fmt::format(
         "--dns-server must be an IP address with an optional port, such as 192.0.2.53 or "
-        "[2001:db8::53]:5353, not '{}'", *text)));
-  return base::Ok{};
+        "[2001:db8::53]:5353, not '{}'",
+        *text)));
+  return {};
 }
 
-base::Result<ScanRequest, cli::CommandError> read_request(const cli::Arguments& arguments) {
+std::expected<ScanRequest, cli::CommandError> read_request(const cli::Arguments& arguments) {
   ScanRequest request;
   for (const std::string& text : arguments.positionals()) {
     const auto prefix = parse_network(text);
-    if (!prefix && !cli::is_network_id(text)) return base::fail(cli::usage(prefix.error()));
+    if (!prefix && !cli::is_network_id(text)) return std::unexpected(cli::usage(prefix.error()));
   }
   const auto rate = cli::parse_number(
       "--rate", arguments.get("rate").value_or(std::to_string(rate_default)), 1, rate_max);
-  if (!rate) return base::fail(cli::usage(rate.error()));
+  if (!rate) return std::unexpected(cli::usage(rate.error()));
   request.options.rate = static_cast<int>(*rate);
   request.options.interface = arguments.get("interface").value_or("");
   request.vrf = arguments.get("vrf").value_or("default");
   if (!is_default_vrf(request.vrf) && request.options.interface.empty())
-    return base::fail(cli::usage(fmt::format(
+    return std::unexpected(cli::usage(fmt::format(
         "--vrf {} requires --interface, because other VRFs can contain the same addresses. Name "
-        "the interface that is connected to this VRF", request.vrf)));
+        "the interface that is connected to this VRF",
+        request.vrf)));
   request.routers = arguments.all("router");
   // The value is not repeated, because a mistaken one may contain a community.
   for (const std::string& router : request.routers)
     if (router.empty() || router.starts_with('-') || router.find_first_of(" ,@") != router.npos)
-      return base::fail(cli::usage(
+      return std::unexpected(cli::usage(
           "--router must be one hostname or IP address with an optional port. Repeat the option "
           "for each router, and put the SNMP settings into snmp.conf"));
   TRY_VOID(read_name_server(arguments, request));
@@ -90,7 +93,7 @@ cli::CommandResult check_permission(cli::Client& client, const std::string& vrf)
   report["dry_run"] = true;
   report["hosts"] = boost::json::array();
   TRY_VOID(client.post("/observations", report));
-  return base::Ok{};
+  return {};
 }
 
 transfer::SeenHost to_seen_host(const Host& host, const Names& names, const RangeSet& partial) {
@@ -106,23 +109,23 @@ transfer::SeenHost to_seen_host(const Host& host, const Names& names, const Rang
 
 cli::CommandResult check_scan(const cli::Arguments& arguments) {
   TRY_VOID(read_request(arguments));
-  return base::Ok{};
+  return {};
 }
 
-base::Result<Findings, cli::CommandError> probe_networks(cli::Io& io, const ScanRequest& request,
-                                                         const Selection& selection) {
+std::expected<Findings, cli::CommandError> probe_networks(cli::Io& io, const ScanRequest& request,
+                                                          const Selection& selection) {
   auto findings = probe(request.options, [&io](const Progress& progress) {
     show_progress(io, fmt::format("Scanning: pass {} of 2, {} of {} addresses, {} answered",
                                   progress.pass, progress.position, progress.total,
                                   progress.answered));
   });
   show_progress(io, "");
-  if (!findings) return base::fail(cli::failed("nothing was recorded: " + findings.error()));
+  if (!findings) return std::unexpected(cli::failed("nothing was recorded: " + findings.error()));
   std::ranges::copy(selection.failures, std::back_inserter(findings->failures));
   std::ranges::copy(selection.warnings, std::back_inserter(findings->warnings));
   if (!request.routers.empty()) return *std::move(findings);
   if (!findings->has_probed && !findings->failures.empty())
-    return base::fail(
+    return std::unexpected(
         cli::failed(fmt::format("nothing was recorded: {}", fmt::join(findings->failures, "; "))));
   for (const Network& network : request.options.networks)
     if (network.candidates.empty() && std::ranges::none_of(findings->hosts, [&](const Host& host) {
@@ -194,9 +197,9 @@ struct ScanSummary {
   }
 };
 
-base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, ScanRequest request,
-                                                     const Selection& selection,
-                                                     ScanSummary& summary) {
+std::expected<Findings, cli::CommandError> find_hosts(cli::Context& context, ScanRequest request,
+                                                      const Selection& selection,
+                                                      ScanSummary& summary) {
   const std::vector<Network>& networks = selection.networks;
   request.options.networks = networks;
   TRY_VOID(check_permission(context.client, request.vrf));
@@ -245,7 +248,7 @@ cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& req
   cli::CommandError error = reported ? cli::failed("") : reported.error();
   error.message += fmt::format("{}the scan is incomplete: {}", reported ? "" : "; ",
                                fmt::join(findings.failures, "; "));
-  return base::fail(std::move(error));
+  return std::unexpected(std::move(error));
 }
 
 cli::CommandResult perform_scan(cli::Context& context) {

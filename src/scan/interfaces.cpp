@@ -45,10 +45,12 @@ LocalAddress link_of(const ifaddrs& entry) {
 
 }  // namespace
 
-base::Result<std::vector<LocalAddress>, std::string> local_addresses(const std::string& interface) {
+std::expected<std::vector<LocalAddress>, std::string> local_addresses(
+    const std::string& interface) {
   ifaddrs* first = nullptr;
   if (::getifaddrs(&first) != 0)
-    return base::fail(fmt::format("cannot list the network interfaces: {}", std::strerror(errno)));
+    return std::unexpected(
+        fmt::format("cannot list the network interfaces: {}", std::strerror(errno)));
   const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(first, ::freeifaddrs);
   std::map<std::string, LocalAddress> links;
   for (const ifaddrs* entry = first; entry != nullptr; entry = entry->ifa_next) {
@@ -58,7 +60,7 @@ base::Result<std::vector<LocalAddress>, std::string> local_addresses(const std::
       links.emplace(entry->ifa_name, link_of(*entry));
   }
   if (!interface.empty() && links.empty())
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "the interface '{}' does not exist or is down. List the interfaces with `ip link`",
         interface));
   std::vector<LocalAddress> locals;

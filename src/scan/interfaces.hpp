@@ -1,10 +1,10 @@
 // Reads the network interfaces of this machine.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "scan/targets.hpp"
 
 namespace scan {
@@ -12,6 +12,6 @@ namespace scan {
 // Returns the IP addresses of the named interface, or of all interfaces that are up if the name
 // is empty. Each interface also gets an entry with the address 0.0.0.0. The error is a message for
 // the user.
-base::Result<std::vector<LocalAddress>, std::string> local_addresses(const std::string& interface);
+std::expected<std::vector<LocalAddress>, std::string> local_addresses(const std::string& interface);
 
 }  // namespace scan

@@ -20,21 +20,22 @@ namespace scan {
 namespace {
 
 // An ID must belong to `vrf`, because another VRF needs its own --interface.
-base::Result<ipam::Prefix, cli::CommandError> find_prefix(cli::Context& context, std::string name,
-                                                          const std::string& vrf) {
+std::expected<ipam::Prefix, cli::CommandError> find_prefix(cli::Context& context, std::string name,
+                                                           const std::string& vrf) {
   if (cli::is_network_id(name)) {
     TRY(const auto id, cli::find_network_in(context, name, vrf, "vrf"));
     TRY(const auto network, cli::get_object(context, "/networks/" + id));
     name = cli::text_of(network, "cidr");
   }
   const auto prefix = parse_network(name);
-  if (!prefix) return base::fail(cli::failed(prefix.error()));
+  if (!prefix) return std::unexpected(cli::failed(prefix.error()));
   return *prefix;
 }
 
 // Returns the usable addresses of a network, which must exist in the address plan.
-base::Result<Range, cli::CommandError> find_range(cli::Context& context, const ipam::Prefix& prefix,
-                                                  const std::string& vrf) {
+std::expected<Range, cli::CommandError> find_range(cli::Context& context,
+                                                   const ipam::Prefix& prefix,
+                                                   const std::string& vrf) {
   const std::string cidr = ipam::to_string(prefix);
   TRY(const auto own, cli::find_vrf(context, cidr, vrf));
   if (!own.networks.empty()) {
@@ -44,12 +45,13 @@ base::Result<Range, cli::CommandError> find_range(cli::Context& context, const i
   }
   TRY(const auto others, cli::find_vrf(context, cidr));
   if (!others.networks.empty() && !context.arguments.has("vrf"))
-    return base::fail(cli::failed(fmt::format(
-        "{} is in the VRF {}; give --vrf and --interface", cidr,
-        cli::printable(others.networks.begin()->first))));
-  return base::fail(cli::failed(fmt::format(
+    return std::unexpected(
+        cli::failed(fmt::format("{} is in the VRF {}; give --vrf and --interface", cidr,
+                                cli::printable(others.networks.begin()->first))));
+  return std::unexpected(cli::failed(fmt::format(
       "the network {0} is not in the address plan. If it was resized or deleted, correct the "
-      "scan's list of networks. If it is new, add it with `ipam network add {0}`", cidr)));
+      "scan's list of networks. If it is new, add it with `ipam network add {0}`",
+      cidr)));
 }
 
 cli::CommandResult visit_rows(cli::Client& client, const cli::ListRequest& request,
@@ -58,8 +60,8 @@ cli::CommandResult visit_rows(cli::Client& client, const cli::ListRequest& reque
   TRY_VOID(client.read_list(
       request, [&parser](std::string_view bytes) { return parser.feed(bytes); },
       [] { return false; }));
-  if (!parser.is_complete()) return base::fail(client.not_ipam());
-  return base::Ok{};
+  if (!parser.is_complete()) return std::unexpected(client.not_ipam());
+  return {};
 }
 
 // Adds the subnets, and for IPv6 the gateways, allocations and observations in all of them.
@@ -82,21 +84,22 @@ cli::CommandResult add_known_addresses(cli::Client& client, const std::string& v
   };
   const cli::Query query = {{"within", network.cidr}, {"vrf", vrf}};
   TRY_VOID(visit_rows(client, {"/networks", query, UINT64_MAX}, add_subnet));
-  if (!is_ipv6(network.range.first)) return base::Ok{};
+  if (!is_ipv6(network.range.first)) return {};
   for (const char* const path : {"/addresses", "/observations"}) {
     TRY_VOID(visit_rows(client, {path, query, candidates_max + 1}, add_host));
     if (addresses.size() > candidates_max || client.has_more_rows())
-      return base::fail(cli::failed(fmt::format(
+      return std::unexpected(cli::failed(fmt::format(
           "{} has more than {} allocations, gateways and observations to probe. Name its subnets "
-          "instead", network.cidr, candidates_max)));
+          "instead",
+          network.cidr, candidates_max)));
   }
   for (const Address& ip : addresses) network.candidates.push_back({ip, ip});
-  return base::Ok{};
+  return {};
 }
 
-base::Result<Network, cli::CommandError> read_network(cli::Context& context,
-                                                      const std::string& name,
-                                                      const std::string& vrf) {
+std::expected<Network, cli::CommandError> read_network(cli::Context& context,
+                                                       const std::string& name,
+                                                       const std::string& vrf) {
   TRY(const auto prefix, find_prefix(context, name, vrf));
   TRY(const auto range, find_range(context, prefix, vrf));
   Network network{ipam::to_string(prefix), range};
@@ -107,13 +110,14 @@ base::Result<Network, cli::CommandError> read_network(cli::Context& context,
 
 // Returns the networks that match --where, except those with subnets. A scan of such a network
 // would also probe its unused space and the subnets that the filter excludes.
-base::Result<std::vector<std::string>, cli::CommandError> matching_cidrs(
+std::expected<std::vector<std::string>, cli::CommandError> matching_cidrs(
     cli::Context& context, const std::string& vrf, std::vector<std::string>& warnings) {
   cli::Query query;
   TRY_VOID(cli::add_where(context, "/networks", query));
   // A second value of this parameter would widen the selection.
   if (std::ranges::any_of(query, [](const auto& one) { return one.first == "vrf"; }))
-    return base::fail(cli::usage("a scan covers one VRF, so name it with --vrf, not with --where"));
+    return std::unexpected(
+        cli::usage("a scan covers one VRF, so name it with --vrf, not with --where"));
   query.emplace_back("vrf", vrf);
   std::vector<std::string> cidrs;
   std::vector<std::pair<std::string, std::string>> parents;  // Each is an ID and its CIDR.
@@ -147,22 +151,25 @@ base::Result<std::vector<std::string>, cli::CommandError> matching_cidrs(
 
 }  // namespace
 
-base::Result<ipam::Prefix, std::string> parse_network(const std::string& text) {
+std::expected<ipam::Prefix, std::string> parse_network(const std::string& text) {
   auto prefix = ipam::parse_prefix(text);
   if (!prefix) return prefix;
   const Address first = prefix->base;
   if (!is_ipv6(first) && prefix->length < prefix_length_min)
-    return base::fail(fmt::format("cannot scan {} because it is larger than a /{}. Name its "
-                                  "subnets instead", text, prefix_length_min));
+    return std::unexpected(
+        fmt::format("cannot scan {} because it is larger than a /{}. Name its "
+                    "subnets instead",
+                    text, prefix_length_min));
   const bool is_multicast = is_ipv6(first) ? first.value >> 120 == 0xff : first.value >> 28 == 0xe;
-  if (is_multicast) return base::fail(fmt::format("cannot scan the multicast network {}", text));
+  if (is_multicast)
+    return std::unexpected(fmt::format("cannot scan the multicast network {}", text));
   if (is_ipv6(first) && transfer::is_link_local(first))
-    return base::fail(fmt::format("cannot scan the link-local network {}", text));
+    return std::unexpected(fmt::format("cannot scan the link-local network {}", text));
   return prefix;
 }
 
-base::Result<Selection, cli::CommandError> select_networks(cli::Context& context,
-                                                           const std::string& vrf) {
+std::expected<Selection, cli::CommandError> select_networks(cli::Context& context,
+                                                            const std::string& vrf) {
   Selection selection;
   const cli::Query first = {{"limit", "1"}};
   const auto discard = [](std::string_view) { return true; };
@@ -180,15 +187,16 @@ base::Result<Selection, cli::CommandError> select_networks(cli::Context& context
     else if (network.error().code == cli::ExitCode::failed && !context.client.lacks_leader())
       selection.failures.push_back(network.error().message);
     else
-      return base::fail(network.error());
+      return std::unexpected(network.error());
   }
   if (!selection.networks.empty()) return selection;
   const auto& reasons = selection.failures.empty() ? selection.warnings : selection.failures;
-  return base::fail(cli::failed(fmt::format("nothing was scanned: {}", fmt::join(reasons, "; "))));
+  return std::unexpected(
+      cli::failed(fmt::format("nothing was scanned: {}", fmt::join(reasons, "; "))));
 }
 
-base::Result<std::vector<Range>, cli::CommandError> read_planned_ranges(cli::Client& client,
-                                                                        const std::string& vrf) {
+std::expected<std::vector<Range>, cli::CommandError> read_planned_ranges(cli::Client& client,
+                                                                         const std::string& vrf) {
   std::vector<Range> ranges;
   const auto add = [&ranges](const boost::json::object& row) {
     if (const auto prefix = ipam::parse_prefix(cli::text_of(row, "cidr")))

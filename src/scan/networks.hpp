@@ -3,11 +3,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/commands.hpp"
 #include "scan/targets.hpp"
 
@@ -18,7 +18,7 @@ inline constexpr int prefix_length_min = 16;  // This applies only to IPv4.
 inline constexpr std::size_t candidates_max = 65'536;
 
 // Parses a CIDR, and checks that such a network can be scanned.
-base::Result<ipam::Prefix, std::string> parse_network(const std::string& text);
+std::expected<ipam::Prefix, std::string> parse_network(const std::string& text);
 
 struct Selection {
   std::vector<Network> networks = {};
@@ -29,11 +29,11 @@ struct Selection {
 
 // Reads the networks in `vrf` that the arguments name or that match --where. Fails if none of them
 // can be scanned.
-base::Result<Selection, cli::CommandError> select_networks(cli::Context& context,
-                                                           const std::string& vrf);
+std::expected<Selection, cli::CommandError> select_networks(cli::Context& context,
+                                                            const std::string& vrf);
 
 // Returns the addresses of the VRF's top-level networks.
-base::Result<std::vector<Range>, cli::CommandError> read_planned_ranges(cli::Client& client,
-                                                                        const std::string& vrf);
+std::expected<std::vector<Range>, cli::CommandError> read_planned_ranges(cli::Client& client,
+                                                                         const std::string& vrf);
 
 }  // namespace scan

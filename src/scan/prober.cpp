@@ -89,8 +89,8 @@ bool is_own_reply(const Host& reply, const Targets& targets,
          std::ranges::count(locals, reply.mac, &LocalAddress::mac) > 0;
 }
 
-base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
-                                              const ShowProgress& show) {
+std::expected<void, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
+                                           const ShowProgress& show) {
   const auto start = std::chrono::steady_clock::now();
   Time next_progress = {};
   for (;;) {
@@ -99,7 +99,7 @@ base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
     // the process was stalled until the scan's deadline.
     sockets.receive(Time(0), sweep);
     const Sweep::Step step = sweep.next(now);
-    if (step.is_done) return base::Ok{};
+    if (step.is_done) return {};
     if (now >= next_progress) {
       show(sweep.progress());
       next_progress = now + progress_interval;
@@ -112,14 +112,14 @@ base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
     if (error == 0)
       sweep.sent(now);
     else if (!is_temporary(error) || !sweep.retry(now))
-      return base::fail(send_failure(*step.probe, error));
+      return std::unexpected(send_failure(*step.probe, error));
   }
 }
 
 // Sends the probes, and returns the hosts that replied.
-base::Result<std::vector<Host>, std::string> send_probes(const std::vector<Target>& targets,
-                                                         const Options& options, Sockets& sockets,
-                                                         const ShowProgress& show) {
+std::expected<std::vector<Host>, std::string> send_probes(const std::vector<Target>& targets,
+                                                          const Options& options, Sockets& sockets,
+                                                          const ShowProgress& show) {
   for (const Target& target : targets) {
     if (target.method == Method::neighbor && !target.retries_with_echo) continue;
     TRY_VOID(sockets.open_echo(target.ip.family, options.interface));
@@ -146,10 +146,10 @@ std::vector<Range> ranges_to_probe(const std::vector<Network>& networks, std::ve
 
 }  // namespace
 
-base::Result<Findings, std::string> probe(const Options& options, const ShowProgress& show) {
+std::expected<Findings, std::string> probe(const Options& options, const ShowProgress& show) {
   TRY(const auto locals, local_addresses(options.interface));
   const auto routes = RoutingTable::open(options.interface);
-  if (!routes) return base::fail(routes.error());
+  if (!routes) return std::unexpected(routes.error());
   Sockets sockets(std::random_device{}());
   const bool is_privileged = sockets.open_neighbor();
   TRY(const auto on_link, send_probes(choose_groups(options.networks, locals), options, sockets,

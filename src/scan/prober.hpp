@@ -1,11 +1,11 @@
 // Runs a scan with the real clock and sockets. It blocks the calling thread until the scan ends.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "scan/findings.hpp"
 #include "scan/sweep.hpp"
 
@@ -21,6 +21,6 @@ using ShowProgress = std::function<void(const Progress&)>;
 
 // Runs the scan, and calls `show` about ten times per second. An error is a message for the user,
 // and means that the scan has no result at all.
-base::Result<Findings, std::string> probe(const Options& options, const ShowProgress& show);
+std::expected<Findings, std::string> probe(const Options& options, const ShowProgress& show);
 
 }  // namespace scan

@@ -63,7 +63,8 @@ PtrResult names_in_response(const ldns_pkt* packet, std::string owner) {
   const ldns_pkt_rcode rcode = ldns_pkt_get_rcode(packet);
   if (rcode != LDNS_RCODE_NOERROR && rcode != LDNS_RCODE_NXDOMAIN) {
     const ldns_lookup_table* const known = ldns_lookup_by_id(ldns_rcodes, rcode);
-    return base::fail(fmt::format("it returned {}", known != nullptr ? known->name : "an error"));
+    return std::unexpected(
+        fmt::format("it returned {}", known != nullptr ? known->name : "an error"));
   }
   // CNAME records are followed, because the reverse zones of networks smaller than a /24 are
   // delegated with them (RFC 2317).
@@ -74,7 +75,7 @@ PtrResult names_in_response(const ldns_pkt* packet, std::string owner) {
   }
   std::vector<std::string> names = answer_values(packet, owner, LDNS_RR_TYPE_PTR);
   if (names.empty() && ldns_pkt_tc(packet))
-    return base::fail(std::string("its response was too large for UDP"));
+    return std::unexpected(std::string("its response was too large for UDP"));
   return names;
 }
 

@@ -2,12 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace scan {
 
@@ -22,7 +21,7 @@ std::string ptr_query(const PtrQuestion& question);
 // On success, the result lists the names in lower case, sorted and without the final dot. The list
 // is empty if the address has no name. The names are not validated. An error says why the lookup
 // failed.
-using PtrResult = base::Result<std::vector<std::string>, std::string>;
+using PtrResult = std::expected<std::vector<std::string>, std::string>;
 
 // Returns nullopt if the message is not a response to the question.
 std::optional<PtrResult> parse_ptr_response(std::string_view message, const PtrQuestion& question);

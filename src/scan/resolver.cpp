@@ -37,21 +37,21 @@ bool is_numeric_host(std::string_view host) {
 
 // Sends a query from a new socket and returns that socket. A separate socket for each query makes
 // the source port unpredictable, and lets the kernel report an unreachable server for that query.
-base::Result<base::FileDescriptor, std::string> send_datagram(
-    const client::Endpoint& server, const std::string& message) {
+std::expected<base::FileDescriptor, std::string> send_datagram(const client::Endpoint& server,
+                                                               const std::string& message) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
   hints.ai_socktype = SOCK_DGRAM;
   addrinfo* address = nullptr;
   const std::string port = std::to_string(server.port);
   if (const int error = ::getaddrinfo(server.host.c_str(), port.c_str(), &hints, &address))
-    return base::fail(std::string(::gai_strerror(error)));
+    return std::unexpected(std::string(::gai_strerror(error)));
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(address, ::freeaddrinfo);
   base::FileDescriptor socket(
       ::socket(address->ai_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (socket.get() < 0 || ::connect(socket.get(), address->ai_addr, address->ai_addrlen) != 0 ||
       ::send(socket.get(), message.data(), message.size(), 0) < 0)
-    return base::fail(std::string(std::strerror(errno)));
+    return std::unexpected(std::string(std::strerror(errno)));
   return socket;
 }
 

@@ -56,10 +56,10 @@ Route parse_route(std::string_view message) {
 
 }  // namespace
 
-base::Result<RoutingTable, std::string> RoutingTable::open(const std::string& interface) {
+std::expected<RoutingTable, std::string> RoutingTable::open(const std::string& interface) {
   base::FileDescriptor socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
   if (socket.get() < 0)
-    return base::fail(fmt::format("cannot read the routing table: {}", std::strerror(errno)));
+    return std::unexpected(fmt::format("cannot read the routing table: {}", std::strerror(errno)));
   return RoutingTable(std::move(socket),
                       interface.empty() ? 0 : ::if_nametoindex(interface.c_str()));
 }

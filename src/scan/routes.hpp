@@ -1,10 +1,10 @@
 // Looks up routes in the kernel of this machine, as `ip route get` does. It sends no packet.
 #pragma once
 
+#include <expected>
 #include <string>
 
 #include "base/file_descriptor.hpp"
-#include "base/result.hpp"
 #include "scan/targets.hpp"
 
 namespace scan {
@@ -13,7 +13,7 @@ class RoutingTable {
  public:
   // Opens the routing table. If `interface` is not empty, only routes through that interface are
   // considered. On failure, returns a message for the user.
-  static base::Result<RoutingTable, std::string> open(const std::string& interface);
+  static std::expected<RoutingTable, std::string> open(const std::string& interface);
 
   // Returns the route to the address. If open() was given an interface that has no route to the
   // address, the address is assumed to be on that interface's link.

@@ -119,8 +119,8 @@ bool Sockets::open_neighbor() {
   return arp_.is_open();
 }
 
-base::Result<base::Ok, std::string> Sockets::open_echo(ipam::Family family,
-                                                       const std::string& interface) {
+std::expected<void, std::string> Sockets::open_echo(ipam::Family family,
+                                                    const std::string& interface) {
   const bool is_ipv4 = family == ipam::Family::ipv4;
   std::vector<base::FileDescriptor>& sockets = is_ipv4 ? ipv4_echo_ : ipv6_echo_;
   for (bool is_raw = false; sockets.size() < echo_socket_count;) {
@@ -133,18 +133,19 @@ base::Result<base::Ok, std::string> Sockets::open_echo(ipam::Family family,
       continue;
     }
     if (socket < 0)
-      return base::fail(fmt::format(
+      return std::unexpected(fmt::format(
           "cannot open a socket for probes: {}. Run the command with `sudo -E` or the capability "
           "CAP_NET_RAW, or include your group ({}) in the sysctl net.ipv4.ping_group_range",
           std::strerror(errno), ::getegid()));
     sockets.emplace_back(socket);
     if (!interface.empty() && ::setsockopt(socket, SOL_SOCKET, SO_BINDTODEVICE, interface.data(),
                                            static_cast<socklen_t>(interface.size())) != 0)
-      return base::fail(fmt::format("cannot use the interface '{}': {}. Run the command with "
-                                    "`sudo -E` or with the capability CAP_NET_RAW",
-                                    interface, std::strerror(errno)));
+      return std::unexpected(
+          fmt::format("cannot use the interface '{}': {}. Run the command with "
+                      "`sudo -E` or with the capability CAP_NET_RAW",
+                      interface, std::strerror(errno)));
   }
-  return base::Ok{};
+  return {};
 }
 
 int Sockets::send(const Target& target) {

@@ -4,11 +4,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
 #include "base/file_descriptor.hpp"
-#include "base/result.hpp"
 #include "scan/sweep.hpp"
 
 namespace scan {
@@ -22,7 +22,7 @@ class Sockets {
   bool open_neighbor();
   // Opens the echo sockets of one family, unless they are open. If `interface` is not empty, they
   // are bound to that interface. On failure, returns a message for the user.
-  base::Result<base::Ok, std::string> open_echo(ipam::Family family, const std::string& interface);
+  std::expected<void, std::string> open_echo(ipam::Family family, const std::string& interface);
 
   // Sends one probe, and returns 0 or the errno value. REQUIRES: the sockets for the target's
   // method are open.

@@ -45,7 +45,7 @@ CertificateKeeper::Done CertificateKeeper::start() {
 CertificateKeeper::Done CertificateKeeper::issue_if_due() {
   const std::time_t now = std::time(nullptr);
   const std::string& file = options_.issued_certificate;
-  if (!options_.cluster || file.empty() || now < renewal_time_) return base::Ok();
+  if (!options_.cluster || file.empty() || now < renewal_time_) return {};
   TRY(const auto own, client::parse_endpoint(options_.cluster->raft_addr));
   std::set<std::string> hosts{own.host, "localhost", "127.0.0.1", "::1"};
   hosts.insert(options_.tls_names.begin(), options_.tls_names.end());
@@ -57,9 +57,9 @@ CertificateKeeper::Done CertificateKeeper::issue_if_due() {
   TRY(const auto issued, net::issue_certificate(order));
   if (const auto ec = base::replace_file(file, issued.certificate + issued.key,
                                          base::Durability::synced, base::owner_only))
-    return base::fail(fmt::format("cannot write {}: {}", file, ec.message()));
+    return std::unexpected(fmt::format("cannot write {}: {}", file, ec.message()));
   renewal_time_ = now + renewal_interval.count();
-  return base::Ok();
+  return {};
 }
 
 void CertificateKeeper::report_renewal(const Done& renewal) {
@@ -74,10 +74,10 @@ void CertificateKeeper::report_renewal(const Done& renewal) {
 // Reads the certificate and the CA for the connections to other nodes to come. A certificate that
 // peers would refuse does not replace another one. At the start, it only causes a warning.
 CertificateKeeper::Done CertificateKeeper::use_peer_tls() {
-  if (!options_.has_peer_tls()) return base::Ok();
+  if (!options_.has_peer_tls()) return {};
   auto loaded = load_peer_tls(options_);
-  if (!loaded.ok()) return base::fail(loaded.error());
-  if (peer_tls_.accepting && !loaded->refusal.empty()) return base::fail(loaded->refusal);
+  if (!loaded) return std::unexpected(loaded.error());
+  if (peer_tls_.accepting && !loaded->refusal.empty()) return std::unexpected(loaded->refusal);
   const net::TlsContext& context = *loaded->tls.accepting;
   logger_.info("server", "peer TLS uses the certificate in {}, sha256 {}",
                options_.peer_tls_cert, context.fingerprint());
@@ -90,24 +90,24 @@ CertificateKeeper::Done CertificateKeeper::use_peer_tls() {
                                              loaded->is_refused_for_date ? "" : loaded->refusal};
   peer_tls_ = std::move(loaded->tls);
   instance_.use_peer_tls(peer_tls_);
-  return base::Ok();
+  return {};
 }
 
 // Reads the certificate for the connections to come.
 CertificateKeeper::Done CertificateKeeper::load_tls() {
-  if (options_.tls_cert.empty()) return base::Ok();
+  if (options_.tls_cert.empty()) return {};
   auto loaded = net::TlsContext::server(
       {options_.tls_cert, options_.tls_key, options_.tls_client_ca, "http/1.1"});
-  if (!loaded.ok()) return base::fail(loaded.error());
+  if (!loaded) return std::unexpected(loaded.error());
   // Clients would refuse it, so it must not replace a certificate that they accept.
   const std::time_t now = std::time(nullptr);
   const net::Lifetime& lifetime = (*loaded)->lifetimes().front();
   if (certificate_ && certificate_->lifetimes().front().includes(now) && !lifetime.includes(now))
-    return base::fail(lifetime.describe(now));
+    return std::unexpected(lifetime.describe(now));
   certificate_ = std::move(*loaded);
   http_.use_tls(certificate_);
   instance_.status().certificates().http = {certificate_->lifetimes()};
-  return base::Ok();
+  return {};
 }
 
 // The watch begins before the files are first read, so that it misses no change.
@@ -132,7 +132,7 @@ void CertificateKeeper::reload(std::string_view cause) {
   };
   if (!options_.tls_cert.empty() && is_due(ports.http)) reload_tls(cause);
   if (is_due(ports.raft))
-    if (const auto loaded = use_peer_tls(); !loaded.ok())
+    if (const auto loaded = use_peer_tls(); !loaded)
       keep_certificate(ports.raft, cause, "peer certificate", loaded.error());
   if (!cause.empty()) instance_.log_problems();
 }
@@ -144,7 +144,7 @@ void CertificateKeeper::keep_certificate(PortCertificates& port, std::string_vie
 }
 
 void CertificateKeeper::reload_tls(std::string_view cause) {
-  if (const auto loaded = load_tls(); !loaded.ok())
+  if (const auto loaded = load_tls(); !loaded)
     return keep_certificate(instance_.status().certificates().http, cause, "certificate",
                             loaded.error());
   on_reloaded_();

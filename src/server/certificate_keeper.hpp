@@ -5,13 +5,13 @@
 
 #include <asio/io_context.hpp>
 #include <ctime>
+#include <expected>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <thread>
 
 #include "base/log.hpp"
-#include "base/result.hpp"
 #include "http/server.hpp"
 #include "net/tls_context.hpp"
 #include "server/config/options.hpp"
@@ -21,7 +21,7 @@ namespace server {
 
 class CertificateKeeper {
  public:
-  using Done = base::Result<base::Ok, std::string>;
+  using Done = std::expected<void, std::string>;
 
   // All references outlive the keeper. `on_reloaded` is called when the API has a new certificate.
   CertificateKeeper(asio::io_context& io, base::Logger& logger, const ServerOptions& options,

@@ -77,7 +77,7 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
 
 }  // namespace
 
-base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
+std::expected<std::unique_ptr<Instance>, std::string> Instance::open(
     asio::io_context& io, base::Logger& logger, InstanceOptions options,
     std::unique_ptr<DirectoryLock> lock, ReplicaEvents events) {
   std::unique_ptr<Instance> instance(new Instance(io, logger, std::move(lock)));
@@ -87,13 +87,13 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
     if (self->replica_ && !outlives) self->replica_->on_failure(reason);
   };
   auto files = open_for_use(self->file_system_, options.node, base::fresh_id(), post, failed);
-  if (!files.ok()) return base::fail(files.error());
+  if (!files) return std::unexpected(files.error());
   if (!files->may_start) {
     // `ipam restore` reads only state.db, so it recovers the remaining writes only if they are
     // applied. No other node could have overwritten the entries of a standalone server.
     if (!options.node.cluster_mode)
       static_cast<void>(apply_whole_log(logger, options.node, *files, state::Execution::thread));
-    return base::fail(files->missing_log);
+    return std::unexpected(files->missing_log);
   }
   if (options.node.only_reads) {
     const ipam::CommandVersion stored = stored_command_version(*files);
@@ -167,16 +167,16 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
 
 Instance::~Instance() = default;
 
-base::Result<base::Ok, std::string> Instance::start() {
+std::expected<void, std::string> Instance::start() {
   const bool is_auth_decided = auth_->mode() != AuthMode::undecided;
-  if (auto started = node_->start(); !started.ok()) return started;
+  if (auto started = node_->start(); !started) return started;
   if (is_auth_decided) apply_auth_mode();
   status_->start();
   replica_->store().watch_files();
   schedule_leases();
   schedule_keep_alive();
   schedule_upkeep();
-  return base::Ok();
+  return {};
 }
 
 void Instance::start_read_only() {

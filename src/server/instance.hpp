@@ -56,12 +56,12 @@ class Instance {
  public:
   // REQUIRES: `lock` is held on options.node.data_dir. The error is a text for the user, and
   // `io` must not be run after it.
-  static base::Result<std::unique_ptr<Instance>, std::string> open(
+  static std::expected<std::unique_ptr<Instance>, std::string> open(
       asio::io_context& io, base::Logger& logger, InstanceOptions options,
       std::unique_ptr<DirectoryLock> lock, ReplicaEvents events);
   ~Instance();
 
-  base::Result<base::Ok, std::string> start();
+  std::expected<void, std::string> start();
   // Replaces start() on a standalone node that will get no writes. It applies the stored log and
   // starts neither Raft nor any timer, so nothing is appended and nothing expires.
   void start_read_only();

@@ -130,7 +130,7 @@ class Process {
     });
     reload_signal_.add(SIGHUP);
     await_reload();
-    if (auto opened = open(); !opened.ok()) {
+    if (auto opened = open(); !opened) {
       logger_.write_verbatim("Error: " + opened.error() + "\n");
       return 1;
     }
@@ -143,14 +143,14 @@ class Process {
   }
 
  private:
-  base::Result<base::Ok, std::string> open() {
+  std::expected<void, std::string> open() {
     // A command of the CLI has the directory for a moment, and a server that stops until it has
     // ended: these are waited for. One that serves is not.
     const auto waits = [this] { return !server_of(options_.data_dir); };
     auto lock = DirectoryLock::acquire(options_.data_dir, waits);
-    if (!lock.ok()) return base::fail(lock.error());
-    if (!*lock) return base::fail(held_by_another());
-    if (auto moved = set_data_aside(); !moved.ok()) return moved;
+    if (!lock) return std::unexpected(lock.error());
+    if (!*lock) return std::unexpected(held_by_another());
+    if (auto moved = set_data_aside(); !moved) return moved;
     ReplicaEvents events;
     events.on_stands_aside = [this] { note_fork(note_set_back); };
     events.on_undecided_forks = [this](const std::set<raft::NodeId>& nodes) {
@@ -184,7 +184,7 @@ class Process {
     };
     auto instance = Instance::open(io_, logger_, instance_options_, std::move(*lock),
                                    std::move(events));
-    if (!instance.ok()) return base::fail(instance.error());
+    if (!instance) return std::unexpected(instance.error());
     instance_ = std::move(*instance);
     http_ = std::make_unique<http::Server>(
         io_, logger_, limits_,
@@ -198,12 +198,11 @@ class Process {
     instance_->status().count_connections([this] { return http_->counts(); });
     certificates_ = std::make_unique<CertificateKeeper>(io_, logger_, options_, *instance_, *http_,
                                                         [this] { publish(); });
-    if (auto secured = certificates_->start(); !secured.ok()) return secured;
-    if (auto listening = http_->listen(options_.host, options_.port); !listening.ok())
-      return listening;
+    if (auto secured = certificates_->start(); !secured) return secured;
+    if (auto listening = http_->listen(options_.host, options_.port); !listening) return listening;
     remember_peer_auth();
     offer_local_token(secret);
-    if (auto started = instance_->start(); !started.ok()) return started;
+    if (auto started = instance_->start(); !started) return started;
     warn_of_strangers();
     warn_of_unreadable_sign_in_files();
     instance_->log_problems();
@@ -217,11 +216,11 @@ class Process {
                                                 options_.cluster->cluster_id,
                                                 options_.cluster->raft_addr)
                                   : std::string());
-    return base::Ok();
+    return {};
   }
 
   void offer_local_token(const std::string& secret) {
-    if (auto written = write_local_token(options_.data_dir, secret); !written.ok())
+    if (auto written = write_local_token(options_.data_dir, secret); !written)
       logger_.warning("server", "{}. Without this file, ipam commands on this machine cannot "
                                 "authenticate as the server's owner",
                       written.error());
@@ -255,7 +254,7 @@ class Process {
                               "is waiting for it (see docs/run/recovery.md)");
   }
 
-  base::Result<base::Ok, std::string> set_data_aside() {
+  std::expected<void, std::string> set_data_aside() {
     try {
       sqlite::PosixFileSystem files;
       const auto folder = set_aside_if_marked(files, options_.data_dir);
@@ -266,12 +265,13 @@ class Process {
                         "into a new directory with `ipam restore {}/state.db --data-dir "
                         "NEW_DIRECTORY`",
                         folder.string(), base::shell_word(folder.string()));
-      return base::Ok();
+      return {};
     } catch (const std::system_error& error) {
-      return base::fail(fmt::format("cannot move the diverged data of this node aside: {}. Check "
-                                    "the disk and the data directory's permissions, then start the "
-                                    "node again",
-                                    error.what()));
+      return std::unexpected(
+          fmt::format("cannot move the diverged data of this node aside: {}. Check "
+                      "the disk and the data directory's permissions, then start the "
+                      "node again",
+                      error.what()));
     }
   }
 

@@ -109,48 +109,52 @@ std::string check_structure(Connection& connection, const std::function<bool()>&
   return connection.text("PRAGMA quick_check(1)");
 }
 
-base::Result<Connection, std::string> open_database(FileSystem& files, const fs::path& path,
-                                                    const Format& format, Check check) {
-  if (std::string text = look_at_file(files, path, format); !text.empty()) return base::fail(text);
+std::expected<Connection, std::string> open_database(FileSystem& files, const fs::path& path,
+                                                     const Format& format, Check check) {
+  if (std::string text = look_at_file(files, path, format); !text.empty())
+    return std::unexpected(text);
   try {
     const fs::path log = with_suffix(path, "-wal");
     Connection connection(path, OpenMode::existing, files.vfs());
     connection.checkpoint_on_close(!files.exists(log) || files.file_size(log) == 0);
     if (std::string text = set_up(connection, path, format, check); !text.empty())
-      return base::fail(text);
+      return std::unexpected(text);
     make_durable(files, path);
     return connection;
   } catch (const Error& error) {
-    return base::fail(describe(path, format, error));
+    return std::unexpected(describe(path, format, error));
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 
-base::Result<Connection, std::string> open_copy(FileSystem& files, const fs::path& path,
-                                                const Format& format) {
-  if (std::string text = look_at_file(files, path, format); !text.empty()) return base::fail(text);
+std::expected<Connection, std::string> open_copy(FileSystem& files, const fs::path& path,
+                                                 const Format& format) {
+  if (std::string text = look_at_file(files, path, format); !text.empty())
+    return std::unexpected(text);
   try {
     // SQLite's file format §1.3: the version that is needed to write it; 2 is a write-ahead log.
     constexpr std::uint64_t write_version_offset = 18;
     const std::string version =
         files.open(path, FileMode::read)->read_at(write_version_offset, 1);
     if (version == "\x02" || files.exists(with_suffix(path, "-wal")))
-      return base::fail(fmt::format("{}: is the database of a node, not a backup, so recent writes "
-                                    "may be in a separate write-ahead log. Create a backup with "
-                                    "`ipam backup`.", path.string()));
+      return std::unexpected(
+          fmt::format("{}: is the database of a node, not a backup, so recent writes "
+                      "may be in a separate write-ahead log. Create a backup with "
+                      "`ipam backup`.",
+                      path.string()));
     Connection connection(path, OpenMode::read_only, files.vfs());
     connection.execute("PRAGMA cell_size_check=ON; PRAGMA trusted_schema=OFF; PRAGMA mmap_size=0; "
                        "PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16384");
     if (std::string text =
             look_at_kind(connection, path, format, "Specify a file that `ipam backup` created.");
         !text.empty())
-      return base::fail(text);
+      return std::unexpected(text);
     return connection;
   } catch (const Error& error) {
-    return base::fail(describe(path, format, error));
+    return std::unexpected(describe(path, format, error));
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 

@@ -4,10 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <string>
 
-#include "base/result.hpp"
 #include "sqlite/file_system.hpp"
 #include "sqlite/sqlite.hpp"
 
@@ -35,10 +35,10 @@ enum class Check : std::uint8_t {
 // checkpoints. A write-ahead log that is found may come from another moment than the file, so
 // closing leaves both unchanged until the owner has read them and calls checkpoint_on_close(true).
 // The error is "FILE: what is wrong. What to do."
-base::Result<Connection, std::string> open_database(FileSystem& files,
-                                                    const std::filesystem::path& path,
-                                                    const Format& format,
-                                                    Check check = Check::now);
+std::expected<Connection, std::string> open_database(FileSystem& files,
+                                                     const std::filesystem::path& path,
+                                                     const Format& format,
+                                                     Check check = Check::now);
 
 // Whether every page is where it belongs, and every key in its order (PRAGMA quick_check): "ok" or
 // what is wrong. Throws Error. `is_cancelled` is passed to Connection::read_ahead().
@@ -46,9 +46,9 @@ std::string check_structure(Connection& connection, const std::function<bool()>&
 
 // Opens a standalone copy to be read; nothing is written, in the file or beside it. Its structure
 // is not checked. The same errors; one that has or wants a write-ahead log is refused.
-base::Result<Connection, std::string> open_copy(FileSystem& files,
-                                                const std::filesystem::path& path,
-                                                const Format& format);
+std::expected<Connection, std::string> open_copy(FileSystem& files,
+                                                 const std::filesystem::path& path,
+                                                 const Format& format);
 
 // Makes `path` by the SQL of `schema` as one step: a crash leaves all of it or nothing
 // that open_database() would see. False where one, or its write-ahead log, exists. Throws Error or

@@ -28,17 +28,14 @@ struct StateStore::Implementation {
   }
 };
 
-base::Result<std::unique_ptr<StateStore>, std::string> StateStore::open(sqlite::FileSystem& files,
-                                                                        const fs::path& directory,
-                                                                        Post post,
-                                                                        OnFailure on_failure,
-                                                                        Execution execution,
-                                                                        Migrations migrations) {
+std::expected<std::unique_ptr<StateStore>, std::string> StateStore::open(
+    sqlite::FileSystem& files, const fs::path& directory, Post post, OnFailure on_failure,
+    Execution execution, Migrations migrations) {
   const bool is_threaded = execution == Execution::thread;
   auto database = Database::open(files, directory / "state.db",
                                  is_threaded ? sqlite::Check::later : sqlite::Check::now,
                                  migrations);
-  if (!database) return base::fail(database.error());
+  if (!database) return std::unexpected(database.error());
   try {
     // Left by a crash; only now, as nobody else has the directory open.
     sqlite::remove_database(files, directory / "incoming.db");
@@ -47,14 +44,14 @@ base::Result<std::unique_ptr<StateStore>, std::string> StateStore::open(sqlite::
     for (std::size_t slot = 0; slot < backups_max; ++slot)
       sqlite::remove_database(files, backup_path(directory, slot));
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
-  auto loaded = is_threaded ? database.value()->load_and_check() : database.value()->load();
-  if (!loaded) return base::fail(loaded.error());
+  auto loaded = is_threaded ? (*database)->load_and_check() : (*database)->load();
+  if (!loaded) return std::unexpected(loaded.error());
   auto implementation = std::make_unique<Implementation>();
-  implementation->loaded = std::move(loaded).value();
-  auto worker = std::make_unique<Worker>(files, directory, std::move(database).value(),
-                                         std::move(post), std::move(on_failure), execution);
+  implementation->loaded = *std::move(loaded);
+  auto worker = std::make_unique<Worker>(files, directory, *std::move(database), std::move(post),
+                                         std::move(on_failure), execution);
   if (is_threaded)
     implementation->tasks = std::make_unique<ThreadQueue>(std::move(worker));
   else
@@ -94,7 +91,7 @@ void StateStore::flush(std::function<void(Flushed)> done) {
         worker.commit();
         return worker.database().position().index;
       },
-      [](const std::string& reason) -> Flushed { return base::fail(reason); });
+      [](const std::string& reason) -> Flushed { return std::unexpected(reason); });
 }
 
 void StateStore::on_durable(std::function<void(std::uint64_t)> listener) {
@@ -124,62 +121,60 @@ void StateStore::cancel_verifications() {
 }
 
 void StateStore::query(ipam::HistoryQuery query,
-                       std::function<void(base::Result<ipam::HistoryAnswer, std::string>)> done) {
-  using Answer = base::Result<ipam::HistoryAnswer, std::string>;
+                       std::function<void(std::expected<ipam::HistoryAnswer, std::string>)> done) {
+  using Answer = std::expected<ipam::HistoryAnswer, std::string>;
   if (std::holds_alternative<ipam::VerifyQuery>(query))
     return implementation_->push([done](Worker& worker) { worker.start_verification(done); },
                                  [done](Worker& worker, const std::string& reason) {
-                                   worker.deliver<Answer>(done, base::fail(reason));
+                                   worker.deliver<Answer>(done, std::unexpected(reason));
                                  });
   implementation_->push_result<Answer>(
-      std::move(done),
-      [query = std::move(query)](Worker& worker) { return worker.query(query); },
-      [](const std::string& reason) -> Answer { return base::fail(reason); });
+      std::move(done), [query = std::move(query)](Worker& worker) { return worker.query(query); },
+      [](const std::string& reason) -> Answer { return std::unexpected(reason); });
 }
 
 void StateStore::keep_history(ipam::TimeMs retention) {
   implementation_->push([retention](Worker& worker) { worker.keep_history(retention); });
 }
 
-void StateStore::make_snapshot(std::function<void(base::Result<SnapshotFile, std::string>)> done) {
-  using Made = base::Result<SnapshotFile, std::string>;
+void StateStore::make_snapshot(std::function<void(std::expected<SnapshotFile, std::string>)> done) {
+  using Made = std::expected<SnapshotFile, std::string>;
   implementation_->push(
       [done](Worker& worker) { worker.start_snapshot(done); },
       [done](Worker& worker, const std::string& reason) {
-        worker.deliver<Made>(done, base::fail(reason));
+        worker.deliver<Made>(done, std::unexpected(reason));
       });
 }
 
 void StateStore::read_snapshot(std::uint64_t offset, std::size_t size,
-                               std::function<void(base::Result<base::Bytes, std::string>)> done) {
-  using Read = base::Result<base::Bytes, std::string>;
+                               std::function<void(std::expected<base::Bytes, std::string>)> done) {
+  using Read = std::expected<base::Bytes, std::string>;
   implementation_->push_result<Read>(
       std::move(done),
       [offset, size](Worker& worker) { return worker.read_snapshot(offset, size); },
-      [](const std::string& reason) -> Read { return base::fail(reason); });
+      [](const std::string& reason) -> Read { return std::unexpected(reason); });
 }
 
 void StateStore::delete_snapshot() {
   implementation_->push([](Worker& worker) { worker.delete_snapshot(); });
 }
 
-void StateStore::make_backup(std::function<void(base::Result<Backup, BackupFailure>)> done) {
-  using Made = base::Result<Backup, BackupFailure>;
-  implementation_->push(
-      [done](Worker& worker) { worker.start_backup(done); },
-      [done](Worker& worker, const std::string& reason) {
-        worker.deliver<Made>(done,
-                             base::fail(BackupFailure{BackupFailure::Reason::failed, reason}));
-      });
+void StateStore::make_backup(std::function<void(std::expected<Backup, BackupFailure>)> done) {
+  using Made = std::expected<Backup, BackupFailure>;
+  implementation_->push([done](Worker& worker) { worker.start_backup(done); },
+                        [done](Worker& worker, const std::string& reason) {
+                          worker.deliver<Made>(done, std::unexpected(BackupFailure{
+                                                         BackupFailure::Reason::failed, reason}));
+                        });
 }
 
 void StateStore::read_backup(std::uint64_t number, std::uint64_t offset, std::size_t size,
-                             std::function<void(base::Result<base::Bytes, std::string>)> done) {
-  using Read = base::Result<base::Bytes, std::string>;
+                             std::function<void(std::expected<base::Bytes, std::string>)> done) {
+  using Read = std::expected<base::Bytes, std::string>;
   implementation_->push_result<Read>(
       std::move(done),
       [number, offset, size](Worker& worker) { return worker.read_backup(number, offset, size); },
-      [](const std::string& reason) -> Read { return base::fail(reason); });
+      [](const std::string& reason) -> Read { return std::unexpected(reason); });
 }
 
 void StateStore::delete_backup(std::uint64_t number) {
@@ -209,12 +204,12 @@ void StateStore::write_chunk(std::uint64_t offset, base::SharedBytes data,
 }
 
 void StateStore::install_received(Position expected,
-                                  std::function<void(base::Result<Loaded, std::string>)> done) {
-  using Installed = base::Result<Loaded, std::string>;
+                                  std::function<void(std::expected<Loaded, std::string>)> done) {
+  using Installed = std::expected<Loaded, std::string>;
   implementation_->push_result<Installed>(
       std::move(done),
       [expected = std::move(expected)](Worker& worker) { return worker.install(expected); },
-      [](const std::string& reason) -> Installed { return base::fail(reason); });
+      [](const std::string& reason) -> Installed { return std::unexpected(reason); });
 }
 
 }  // namespace state

@@ -9,6 +9,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -17,7 +18,6 @@
 #include <string_view>
 
 #include "base/log.hpp"
-#include "base/result.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/history.hpp"
 #include "ipam/state_machine.hpp"
@@ -65,7 +65,7 @@ class StateStore {
   // Opens `directory`/state.db, makes it where there is none, and reads it whole. An unfinished
   // received snapshot is deleted. The error names the file, what is wrong and what to do.
   // `files` and `migrations` outlive the store. Opening never migrates the file.
-  static base::Result<std::unique_ptr<StateStore>, std::string> open(
+  static std::expected<std::unique_ptr<StateStore>, std::string> open(
       sqlite::FileSystem& files, const std::filesystem::path& directory, Post post,
       OnFailure on_failure, Execution execution = Execution::thread,
       Migrations migrations = known_migrations());
@@ -80,7 +80,7 @@ class StateStore {
 
   // Everything below is called on the io thread, and its callbacks run there (by `post`), in the
   // order of the calls except where snapshots take their time. After a failure (OnFailure, once)
-  // those that carry a Result or a bool get the failure, the others are not called any more.
+  // those that carry a std::expected or a bool get the failure, the others are not called any more.
 
   // Queues what one entry changed, in the order of the log, each once. on_durable() says when it is
   // on disk: 250 ms later, or some seconds under load (worker.hpp), unless flush() hurries it.
@@ -93,7 +93,7 @@ class StateStore {
   // migration and the installation of a snapshot are one task each.
   std::chrono::milliseconds stall() const;
   // Commits all that was queued before it. `done` gets the durable index.
-  using Flushed = base::Result<std::uint64_t, std::string>;
+  using Flushed = std::expected<std::uint64_t, std::string>;
   void flush(std::function<void(Flushed index)> done);
   // Called (posted) after each commit with the durable index.
   void on_durable(std::function<void(std::uint64_t index)> listener);
@@ -108,7 +108,7 @@ class StateStore {
   // VerifyQuery takes its time beside the other work. A query that reads a damaged row
   // or page fails, and the store keeps running.
   void query(ipam::HistoryQuery query,
-             std::function<void(base::Result<ipam::HistoryAnswer, std::string>)> done);
+             std::function<void(std::expected<ipam::HistoryAnswer, std::string>)> done);
   // Fails every VerifyQuery that has not finished, and stops its work.
   void cancel_verifications();
 
@@ -128,10 +128,10 @@ class StateStore {
   // while one is being made another is refused. Where the disk is full only the copy fails. One
   // copy is made after the other, snapshots and backups in the order of the calls. A snapshot is
   // then verified completely, and fails if it is damaged.
-  void make_snapshot(std::function<void(base::Result<SnapshotFile, std::string>)> done);
+  void make_snapshot(std::function<void(std::expected<SnapshotFile, std::string>)> done);
   // Fewer bytes than `size` at its end, none behind it.
   void read_snapshot(std::uint64_t offset, std::size_t size,
-                     std::function<void(base::Result<base::Bytes, std::string>)> done);
+                     std::function<void(std::expected<base::Bytes, std::string>)> done);
   void delete_snapshot();
 
   // ---- backups ----
@@ -151,10 +151,10 @@ class StateStore {
   // A verified copy like a snapshot, which includes all that was appended before the call, in
   // a file that the caller deletes with delete_backup(). At most backups_max exist or are being
   // made. Installing a received snapshot fails those that are being made.
-  void make_backup(std::function<void(base::Result<Backup, BackupFailure>)> done);
+  void make_backup(std::function<void(std::expected<Backup, BackupFailure>)> done);
   // As read_snapshot().
   void read_backup(std::uint64_t number, std::uint64_t offset, std::size_t size,
-                   std::function<void(base::Result<base::Bytes, std::string>)> done);
+                   std::function<void(std::expected<base::Bytes, std::string>)> done);
   void delete_backup(std::uint64_t number);
 
   // ---- receiving ----
@@ -168,7 +168,7 @@ class StateStore {
   // the directory) and reads it. On an error the old state.db is untouched. Until `done`, no
   // append(): what was queued before is written to the old database.
   void install_received(Position expected,
-                        std::function<void(base::Result<Loaded, std::string>)> done);
+                        std::function<void(std::expected<Loaded, std::string>)> done);
 
  private:
   struct Implementation;

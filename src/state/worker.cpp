@@ -211,8 +211,8 @@ bool Worker::write_chunk(std::uint64_t offset, base::BytesView data) {
   }
 }
 
-base::Result<Loaded, std::string> Worker::install(const Position& expected) {
-  if (!receiver_) return base::fail(std::string("no snapshot is being received"));
+std::expected<Loaded, std::string> Worker::install(const Position& expected) {
+  if (!receiver_) return std::unexpected(std::string("no snapshot is being received"));
   auto loaded = receiver_->check(expected, migrations_);
   if (!loaded) {
     receiver_.reset();

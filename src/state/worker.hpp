@@ -116,24 +116,24 @@ class Worker {
   }
   void set_problem_listeners(ProblemListeners listeners) { listeners_ = std::move(listeners); }
   void watch_files(const WatchSchedule& schedule);
-  base::Result<ipam::HistoryAnswer, std::string> query(const ipam::HistoryQuery& query);
-  using Answered = std::function<void(base::Result<ipam::HistoryAnswer, std::string>)>;
+  std::expected<ipam::HistoryAnswer, std::string> query(const ipam::HistoryQuery& query);
+  using Answered = std::function<void(std::expected<ipam::HistoryAnswer, std::string>)>;
   void start_verification(Answered done);
   void cancel_verifications();
-  using SnapshotDone = std::function<void(base::Result<StateStore::SnapshotFile, std::string>)>;
+  using SnapshotDone = std::function<void(std::expected<StateStore::SnapshotFile, std::string>)>;
   void start_snapshot(SnapshotDone done);
-  base::Result<base::Bytes, std::string> read_snapshot(std::uint64_t offset, std::size_t size);
+  std::expected<base::Bytes, std::string> read_snapshot(std::uint64_t offset, std::size_t size);
   void delete_snapshot();
   using BackupDone =
-      std::function<void(base::Result<StateStore::Backup, StateStore::BackupFailure>)>;
+      std::function<void(std::expected<StateStore::Backup, StateStore::BackupFailure>)>;
   void start_backup(BackupDone done);
-  base::Result<base::Bytes, std::string> read_backup(std::uint64_t number, std::uint64_t offset,
-                                                     std::size_t size);
+  std::expected<base::Bytes, std::string> read_backup(std::uint64_t number, std::uint64_t offset,
+                                                      std::size_t size);
   void delete_backup(std::uint64_t number);
   bool begin_receive(std::uint64_t total_bytes);
   void drop_received() { receiver_.reset(); }
   bool write_chunk(std::uint64_t offset, base::BytesView data);
-  base::Result<Loaded, std::string> install(const Position& expected);
+  std::expected<Loaded, std::string> install(const Position& expected);
 
  private:
   void perform_one(Append append, Moment now);
@@ -161,7 +161,7 @@ class Worker {
   void begin_verification();
   void verify_without_copy();
   void continue_verification();
-  void finish_verification(const base::Result<ipam::Verification, std::string>& found);
+  void finish_verification(const std::expected<ipam::Verification, std::string>& found);
   void fail_verifications(const std::string& reason);
 
   static constexpr std::uint64_t verification_copy = UINT64_MAX;

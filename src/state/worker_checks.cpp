@@ -16,7 +16,7 @@ void Worker::set_damage(std::string what) {
   if (listeners_.on_damage) deliver(listeners_.on_damage, std::move(what));
 }
 
-base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::HistoryQuery& query) {
+std::expected<ipam::HistoryAnswer, std::string> Worker::query(const ipam::HistoryQuery& query) {
   if (std::holds_alternative<ipam::VerifyQuery>(query)) commit();
   // The counts come from unverified rows, whereas a walk verifies what it counts.
   if (is_damaged_ && std::holds_alternative<ipam::HostCountsQuery>(query))
@@ -30,7 +30,7 @@ base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::History
   } catch (const std::runtime_error& error) {
     if (!is_damage(error)) throw;
     survive_damage(error);
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "the request failed because it needs a damaged record in state.db on this node ({}). Send "
         "the request to another node if there is one. GET /api/v1/health explains how to repair "
         "this node",
@@ -89,7 +89,7 @@ void Worker::open_database() {
   auto database =
       Database::open(files_, directory_ / "state.db", sqlite::Check::later, migrations_);
   if (!database) throw std::runtime_error(database.error());
-  database_ = std::move(database).value();
+  database_ = *std::move(database);
 }
 
 void Worker::watch_files(const WatchSchedule& schedule) {

@@ -90,11 +90,11 @@ void Worker::fail_copy(std::size_t at, Failure failure) {
   failure.text = fmt::format("the {} failed: {}", request.number == 0 ? "snapshot" : "backup",
                              failure.text);
   if (request.number == 0)
-    return deliver(request.snapshot_done, base::Result<StateStore::SnapshotFile, std::string>(
-                                              base::fail(std::move(failure.text))));
+    return deliver(request.snapshot_done, std::expected<StateStore::SnapshotFile, std::string>(
+                                              std::unexpected(std::move(failure.text))));
   free_slot(*slot_of(request.number));
   deliver(request.backup_done,
-          base::Result<StateStore::Backup, Failure>(base::fail(std::move(failure))));
+          std::expected<StateStore::Backup, Failure>(std::unexpected(std::move(failure))));
 }
 
 void Worker::fail_copies(const std::string& reason) {
@@ -108,8 +108,8 @@ void Worker::fail_copies(const std::string& reason) {
 void Worker::start_snapshot(SnapshotDone done) {
   if (unchecked_ || std::ranges::count(copies_, std::uint64_t{0}, &CopyRequest::number) > 0)
     return deliver(std::move(done),
-                   base::Result<StateStore::SnapshotFile, std::string>(
-                       base::fail(std::string("a snapshot is already being created"))));
+                   std::expected<StateStore::SnapshotFile, std::string>(
+                       std::unexpected(std::string("a snapshot is already being created"))));
   snapshot_.reset();
   start_copy({0, directory_ / "snapshot.db", std::move(done), nullptr});
 }
@@ -126,7 +126,7 @@ void Worker::finish_snapshot_check() {
   } catch (const std::exception& error) {
     return fail_unchecked_snapshot(error.what());
   }
-  deliver(unchecked_->done, base::Result<StateStore::SnapshotFile, std::string>(unchecked_->file));
+  deliver(unchecked_->done, std::expected<StateStore::SnapshotFile, std::string>(unchecked_->file));
   unchecked_.reset();
 }
 
@@ -139,17 +139,17 @@ void Worker::fail_unchecked_snapshot(std::string_view reason) {
   } catch (const std::system_error&) {
     // The next snapshot or the next start removes it.
   }
-  deliver(done, base::Result<StateStore::SnapshotFile, std::string>(
-                    base::fail(fmt::format("the snapshot failed: {}", reason))));
+  deliver(done, std::expected<StateStore::SnapshotFile, std::string>(
+                    std::unexpected(fmt::format("the snapshot failed: {}", reason))));
 }
 
-base::Result<base::Bytes, std::string> Worker::read_snapshot(std::uint64_t offset,
-                                                             std::size_t size) {
-  if (!snapshot_) return base::fail(std::string("this node has no snapshot to send"));
+std::expected<base::Bytes, std::string> Worker::read_snapshot(std::uint64_t offset,
+                                                              std::size_t size) {
+  if (!snapshot_) return std::unexpected(std::string("this node has no snapshot to send"));
   try {
     return snapshot_->read_at(offset, size);
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 
@@ -169,11 +169,11 @@ void Worker::delete_snapshot() {
 void Worker::start_backup(BackupDone done) {
   if (is_damaged_)
     return deliver(std::move(done),
-                   base::Result<StateStore::Backup, Failure>(base::fail(damaged_source())));
+                   std::expected<StateStore::Backup, Failure>(std::unexpected(damaged_source())));
   BackupSlot* const slot = slot_of(0);
   if (slot == nullptr)
     return deliver(std::move(done),
-                   base::Result<StateStore::Backup, Failure>(base::fail(Failure{
+                   std::expected<StateStore::Backup, Failure>(std::unexpected(Failure{
                        Reason::too_many,
                        fmt::format("the limit of {} backups at a time is reached", backups_max)})));
   commit();  // what fails here poisons: the slot stays free
@@ -201,31 +201,32 @@ void Worker::finish_backup_check(BackupSlot& slot) {
   } catch (const std::exception& error) {
     return fail_unchecked_backup(slot, {Reason::failed, error.what()});
   }
-  deliver(std::exchange(slot.done, nullptr), base::Result<StateStore::Backup, Failure>(slot.made));
+  deliver(std::exchange(slot.done, nullptr), std::expected<StateStore::Backup, Failure>(slot.made));
 }
 
 void Worker::fail_unchecked_backup(BackupSlot& slot, Failure failure) {
   slot.check.reset();
   free_slot(slot);
   deliver(std::exchange(slot.done, nullptr),
-          base::Result<StateStore::Backup, Failure>(base::fail(std::move(failure))));
+          std::expected<StateStore::Backup, Failure>(std::unexpected(std::move(failure))));
 }
 
 std::filesystem::path Worker::path_of(const BackupSlot& slot) const {
   return backup_path(directory_, static_cast<std::size_t>(&slot - backups_.data()));
 }
 
-base::Result<base::Bytes, std::string> Worker::read_backup(std::uint64_t number,
-                                                           std::uint64_t offset,
-                                                           std::size_t size) {
+std::expected<base::Bytes, std::string> Worker::read_backup(std::uint64_t number,
+                                                            std::uint64_t offset,
+                                                            std::size_t size) {
   const BackupSlot* const slot = slot_of(number);
   if (slot == nullptr || !slot->file)
-    return base::fail(std::string("the backup is no longer available on the server; request a new "
-                                  "backup"));
+    return std::unexpected(
+        std::string("the backup is no longer available on the server; request a new "
+                    "backup"));
   try {
     return slot->file->read_at(offset, size);
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 

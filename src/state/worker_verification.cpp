@@ -40,7 +40,7 @@ void Worker::begin_verification() {
 
 void Worker::verify_without_copy() {
   if (!poison_.empty()) {
-    finish_verification(base::fail(poison_));
+    finish_verification(std::unexpected(poison_));
     return;
   }
   verifying_.value().scans_rows = true;
@@ -65,7 +65,7 @@ void Worker::continue_verification() {
   }
 }
 
-void Worker::finish_verification(const base::Result<ipam::Verification, std::string>& found) {
+void Worker::finish_verification(const std::expected<ipam::Verification, std::string>& found) {
   const std::vector<Answered> waiting = std::move(verifying_.value().waiting);
   verifying_.reset();
   try {
@@ -73,10 +73,11 @@ void Worker::finish_verification(const base::Result<ipam::Verification, std::str
   } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch)
     // If the copy cannot be removed now, the next verification or the next start removes it.
   }
-  using Answer = base::Result<ipam::HistoryAnswer, std::string>;
+  using Answer = std::expected<ipam::HistoryAnswer, std::string>;
   if (found && (found->has_checked_structure || !found->intact)) set_damage(found->problem);
   for (const Answered& done : waiting)
-    deliver(done, found ? Answer(ipam::HistoryAnswer(*found)) : Answer(base::fail(found.error())));
+    deliver(done,
+            found ? Answer(ipam::HistoryAnswer(*found)) : Answer(std::unexpected(found.error())));
 }
 
 void Worker::fail_verifications(const std::string& reason) {
@@ -84,7 +85,7 @@ void Worker::fail_verifications(const std::string& reason) {
   if (!verifying_) verifying_ = Verifying();
   for (Answered& done : std::exchange(next_verifiers_, {}))
     verifying_->waiting.push_back(std::move(done));
-  finish_verification(base::fail(fmt::format("the verification did not finish: {}", reason)));
+  finish_verification(std::unexpected(fmt::format("the verification did not finish: {}", reason)));
 }
 
 }  // namespace state

@@ -23,8 +23,8 @@ constexpr auto netbox_only_keys = std::to_array<std::string_view>(
 bool begins_with_network(std::string_view line) {
   const std::string_view word = line.substr(0, line.find_first_of(" \t,;"));
   const std::size_t slash = word.find('/');
-  if (slash == std::string_view::npos) return read_network(line).ok();
-  return read_address(word.substr(0, slash)).ok();
+  if (slash == std::string_view::npos) return read_network(line).has_value();
+  return read_address(word.substr(0, slash)).has_value();
 }
 
 // Returns whether the line is a table header written as a comment, such as "#cidr,description".
@@ -98,7 +98,7 @@ bool is_own_member(const SampledMember& member) {
 
 bool is_address_member(const SampledMember& member) {
   return is_place(field_of(member.key)) &&
-         read_address(member.value.substr(0, member.value.find_first_of("/ -"))).ok();
+         read_address(member.value.substr(0, member.value.find_first_of("/ -"))).has_value();
 }
 
 bool mentions_netbox_key(std::string_view head) {

@@ -134,7 +134,8 @@ struct Perform {
     return change.render(api::MemberChangeResult::done, {});
   }
   http::Response operator()(const api::MakeBackup& make) {
-    return make.render(base::fail(api::BackupFailure{api::BackupFailure::Reason::no_room, "full"}));
+    return make.render(
+        std::unexpected(api::BackupFailure{api::BackupFailure::Reason::no_room, "full"}));
   }
   http::Response operator()(const api::UseServices& use) {
     api::ServiceTable table;

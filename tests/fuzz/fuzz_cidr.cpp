@@ -14,13 +14,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ASSERT(ipam::parse_address(printed) == address);
   }
   const auto prefix = ipam::parse_prefix(text);
-  if (!prefix.ok()) {
+  if (!prefix) {
     ASSERT(prefix.error().starts_with("invalid CIDR"));
     return 0;
   }
   ASSERT(ipam::is_valid(*prefix));
   const auto again = ipam::parse_prefix(ipam::to_string(*prefix));
-  ASSERT(again.ok() && *again == *prefix);
+  ASSERT(again.has_value() && *again == *prefix);
   const ipam::UsableRange usable = ipam::usable_range(*prefix);
   ASSERT(prefix->contains(usable.first) && prefix->contains(usable.last) && usable.count > 0);
   return 0;

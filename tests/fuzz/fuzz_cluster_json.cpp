@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   ASSERT(config->node_id != 0 && config->cluster_id != 0);
   const auto again = server::parse_cluster_config(server::serialize_cluster_config(*config), "f");
-  ASSERT(again.ok());
+  ASSERT(again.has_value());
   ASSERT(*again == *config);
   return 0;
 }

@@ -20,10 +20,10 @@ namespace {
 class DistrustfulContext : public syncer::dns::SecurityContext {
  public:
   DistrustfulContext() : SecurityContext("key") {}
-  base::Result<Step, std::string> step(std::string_view token) override {
+  std::expected<Step, std::string> step(std::string_view token) override {
     return token == "ok" ? Step{"", true} : Step{std::string(token)};
   }
-  base::Result<std::string, std::string> sign(std::string_view) override { return std::string(); }
+  std::expected<std::string, std::string> sign(std::string_view) override { return std::string(); }
   bool verify(std::string_view, std::string_view) override { return false; }
 };
 
@@ -34,7 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   if (const auto key = parse_key_file(text)) {
     const auto again = parse_key_file(key->algorithm + ":" + key->name + ":" + key->secret);
-    ASSERT(again.ok() && again->name == key->name && again->secret == key->secret);
+    ASSERT(again.has_value() && again->name == key->name && again->secret == key->secret);
   }
   if (const auto account = principal_in_keytab(text))
     ASSERT(!account->name.empty() && account->text().find('\0') == std::string::npos);

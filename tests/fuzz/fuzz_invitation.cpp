@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ASSERT(read->config.join && !read->config.initial_members.contains(read->config.node_id));
     for (const auto& file : read->files) ASSERT(file.first.find('/') == std::string::npos);
     const auto again = server::decode_invitation(server::encode_invitation(*read));
-    ASSERT(again.ok() && again->config == read->config && again->files == read->files);
+    ASSERT(again.has_value() && again->config == read->config && again->files == read->files);
   }
   return 0;
 }

@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   // The result does not depend on how the network splits the bytes.
   const auto person = ldap_test::sign_in(bytes);
   const auto again = ldap_test::sign_in(bytes, 3);
-  ASSERT(person.ok() == again.ok());
+  ASSERT(person.has_value() == again.has_value());
   if (person) {
     ASSERT(!person->dn.empty() && !person->name.empty() && !person->subject.empty());
     ASSERT(person->groups == again->groups);

@@ -15,7 +15,7 @@ constexpr std::string_view client_secret = "hunter22";
 template <class T>
 bool passed(const oidc::Outcome<T>& outcome) {
   if (!outcome) ASSERT(outcome.error().detail.find(client_secret) == std::string::npos);
-  return outcome.ok();
+  return outcome.has_value();
 }
 
 void read_as_claims(const oidc::Claims& claims, oidc::Settings settings,
@@ -46,7 +46,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   oidc::Settings settings;
   settings.issuer = "https://login.test";
   settings.client_id = "ipam";
-  const oidc::Url url = oidc::discovery_url(settings).value();
+  const oidc::Url url = *oidc::discovery_url(settings);
   client::Secrets secrets;
   secrets.add(client_secret);
   http::Response response;

@@ -18,7 +18,7 @@ void check_ptr_response(std::string_view message) {
   if (!result) return;
   ASSERT(message.starts_with("\x12\x34"));
   ASSERT(!scan::parse_ptr_response(message, {0x1235, question.name}).has_value());
-  if (!result->ok()) {
+  if (!result->has_value()) {
     ASSERT(!result->error().empty());
     return;
   }

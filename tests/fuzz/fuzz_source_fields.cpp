@@ -18,9 +18,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     transfer::settle_definition(source);
     if (!source.obstacle.empty()) continue;
     const auto row = transfer::parse_document(transfer::field_row_text(source.field));
-    ASSERT(row.ok());
+    ASSERT(row.has_value());
     const auto read = transfer::read_definition(row->as_object());
-    ASSERT(read.ok() && *read == source.field);
+    ASSERT(read.has_value() && *read == source.field);
   }
   return 0;
 }

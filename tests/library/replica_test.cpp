@@ -106,7 +106,7 @@ struct Replicas {
     stop_all();
     // The restarted node compacts at once, however slowly the snapshots were written.
     REQUIRE(open(first) == "");
-    REQUIRE(wait(first->propose("")).ok());
+    REQUIRE(wait(first->propose("")).has_value());
     stop_all();
     REQUIRE(first.journal.text.size() == 100'000);
     return first.journal.text;
@@ -130,12 +130,12 @@ TEST_CASE_FIXTURE(Replicas, "a single member grows only after it can no longer b
   REQUIRE(open(first) == "");
   REQUIRE(open(second) == "");
   CHECK(wait(first->add_member(2, "no port")).error().kind == raft::ReplicaError::rejected);
-  REQUIRE(wait(first->add_member(2, second.options.address)).ok());
+  REQUIRE(wait(first->add_member(2, second.options.address)).has_value());
   while (second->voters().size() < 2) io->run_one();
   CHECK(*wait(second->propose("x")) == "100001");
   CHECK((second.journal.text == text + "x"));
-  CHECK(wait(second->remove_member(2)).ok());
-  CHECK(wait(second->stopped()).ok());
+  CHECK(wait(second->remove_member(2)).has_value());
+  CHECK(wait(second->stopped()).has_value());
 }
 
 TEST_CASE_FIXTURE(Replicas, "a new member gets the stored snapshot unless that is unreadable") {
@@ -144,14 +144,14 @@ TEST_CASE_FIXTURE(Replicas, "a new member gets the stored snapshot unless that i
   first.options.snapshot_interval_entries = 1000;
   first.journal.saves = 0;
   REQUIRE(open(first) == "");
-  REQUIRE(wait(first->propose("later")).ok());
+  REQUIRE(wait(first->propose("later")).has_value());
   const std::filesystem::path path = first.options.directory / "snapshot";
   int saves = 1;
   SUBCASE("it is intact") { saves = 0; }
   SUBCASE("it is damaged") { std::filesystem::resize_file(path, 100); }
   SUBCASE("it is missing") { std::filesystem::remove(path); }
   REQUIRE(open(second) == "");
-  REQUIRE(wait(first->add_member(2, second.options.address)).ok());
+  REQUIRE(wait(first->add_member(2, second.options.address)).has_value());
   while (second->voters().size() < 2) io->run_one();
   CHECK((second.journal.text == text + "later"));
   CHECK(first.journal.saves == saves);
@@ -163,7 +163,7 @@ TEST_CASE_FIXTURE(Replicas, "the status shows the leader, the voters and the lea
   fill();
   first.options.initial_members.clear();
   REQUIRE(open(first) == "");
-  REQUIRE(wait(first->add_member(2, second.options.address)).ok());
+  REQUIRE(wait(first->add_member(2, second.options.address)).has_value());
   const raft::ReplicaStatus status = first->status();
   CHECK(status.members.at(1).is_voter);
   CHECK_FALSE(status.members.at(2).is_voter);
@@ -173,7 +173,7 @@ TEST_CASE_FIXTURE(Replicas, "the status shows the leader, the voters and the lea
   while (!second->status().members[2].is_voter) io->run_one();
   CHECK(second->status().leader == 1);
   second->stop();
-  REQUIRE(wait(second->stopped()).ok());
+  REQUIRE(wait(second->stopped()).has_value());
   CHECK(second->status().leader == 0);
 }
 
@@ -184,8 +184,8 @@ TEST_CASE_FIXTURE(Replicas, "a failure says whether the command may be committed
   CHECK(wait(first->propose("throw")).error().may_be_committed());
   CHECK(wait(first->stopped()).error() == "StateMachine::apply failed: broken");
   CHECK(wait(first->propose("x")).error().kind == raft::ReplicaError::unavailable);
-  CHECK_FALSE(wait(first->read_barrier()).ok());
-  CHECK_FALSE(wait(first->remove_member(1)).ok());
+  CHECK_FALSE(wait(first->read_barrier()).has_value());
+  CHECK_FALSE(wait(first->remove_member(1)).has_value());
 }
 
 TEST_CASE_FIXTURE(Replicas, "a replica stops if it cannot write its snapshot") {

@@ -508,19 +508,20 @@ bool Host::read(std::uint64_t operation) {
 }
 
 bool Host::add_member(NodeId member) {
-  const bool ok = core_->add_member(member, fmt::format("node-{}:5000", member.value())).ok();
+  const bool ok =
+      core_->add_member(member, fmt::format("node-{}:5000", member.value())).has_value();
   after_input();
   return ok;
 }
 
 bool Host::remove_member(NodeId member) {
-  const bool ok = core_->remove_member(member).ok();
+  const bool ok = core_->remove_member(member).has_value();
   after_input();
   return ok;
 }
 
 bool Host::transfer_leader(NodeId target) {
-  const bool ok = core_->transfer_leader(target).ok();
+  const bool ok = core_->transfer_leader(target).has_value();
   after_input();
   return ok;
 }

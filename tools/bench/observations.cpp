@@ -50,7 +50,7 @@ class ObservedNetwork {
       throw std::runtime_error(error->detail);
   }
 
-  ipam::Prefix prefix_ = ipam::parse_prefix("10.0.0.0/8").value();
+  ipam::Prefix prefix_ = *ipam::parse_prefix("10.0.0.0/8");
   ipam::StateMachine machine_;
   std::uint64_t revision_ = 0;
 };

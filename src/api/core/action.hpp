@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -18,7 +19,6 @@
 #include "api/core/node_status.hpp"
 #include "api/core/steps/steps.hpp"
 #include "base/large_variant.hpp"
-#include "base/result.hpp"
 #include "http/message.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/command.hpp"
@@ -133,7 +133,7 @@ struct ChangeMembers {
 // As of a revision that is not before the request; stale: of what this node has.
 struct MakeBackup {
   Consistency consistency = Consistency::linearizable;
-  std::function<http::Response(const base::Result<Backup, BackupFailure>&)> render;
+  std::function<http::Response(const std::expected<Backup, BackupFailure>&)> render;
 };
 // Writes out what is applied, and cuts the log up to there.
 struct CutLog {

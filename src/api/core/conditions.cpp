@@ -68,16 +68,16 @@ std::optional<Conditions::Condition> parse_condition(std::string_view text) {
   return condition;
 }
 
-base::Result<std::optional<Conditions::Condition>, http::Response> read_condition(
+std::expected<std::optional<Conditions::Condition>, http::Response> read_condition(
     const http::Request& request, std::string_view name) {
   const auto text = combined_header(request, name);
   if (!text) return std::optional<Conditions::Condition>();
   auto condition = parse_condition(*text);
   if (condition) return condition;
-  return base::fail(problem(Problem::invalid_header,
-                            fmt::format("{} must be * or at most {} entity tags such as \"17\", "
-                                        "with the quotes, not {}",
-                                        name, ipam::precondition_revisions_max, quoted(*text))));
+  return std::unexpected(problem(
+      Problem::invalid_header, fmt::format("{} must be * or at most {} entity tags such as \"17\", "
+                                           "with the quotes, not {}",
+                                           name, ipam::precondition_revisions_max, quoted(*text))));
 }
 
 http::Response conditional(const Conditions& conditions, http::Response response) {
@@ -150,12 +150,12 @@ std::string entity_tag_for(const Conditions::Condition& if_none_match,
   return is_plain ? entity_tag(network.revision) : placed;
 }
 
-base::Result<Conditions, http::Response> Conditions::read(const http::Request& request) {
+std::expected<Conditions, http::Response> Conditions::read(const http::Request& request) {
   if (!request.header("If-Match") && !request.header("If-None-Match")) return Conditions();
   auto if_match = read_condition(request, "If-Match");
-  if (!if_match) return base::fail(std::move(if_match.error()));
+  if (!if_match) return std::unexpected(std::move(if_match.error()));
   auto if_none_match = read_condition(request, "If-None-Match");
-  if (!if_none_match) return base::fail(std::move(if_none_match.error()));
+  if (!if_none_match) return std::unexpected(std::move(if_none_match.error()));
   Conditions conditions;
   conditions.if_match = std::move(*if_match);
   conditions.if_none_match = std::move(*if_none_match);

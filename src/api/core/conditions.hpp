@@ -2,6 +2,7 @@
 // checks where it applies them; If-Match and If-None-Match on GET. Pure.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,7 +10,6 @@
 
 #include "api/core/action.hpp"
 #include "api/core/route_table.hpp"
-#include "base/result.hpp"
 #include "http/message.hpp"
 
 namespace api {
@@ -30,7 +30,7 @@ std::optional<std::string> combined_header(const http::Request& request, std::st
 class Conditions {
  public:
   // 400 INVALID_HEADER for what is neither `*` nor a list of tags.
-  static base::Result<Conditions, http::Response> read(const http::Request& request);
+  static std::expected<Conditions, http::Response> read(const http::Request& request);
 
   struct Condition {
     bool any = false;  // `*`

@@ -63,9 +63,9 @@ ipam::VrfReference parse_vrf(std::string_view text) {
   return std::string(text);
 }
 
-base::Result<ipam::Prefix, std::string> parse_cidr(std::string_view text) {
+std::expected<ipam::Prefix, std::string> parse_cidr(std::string_view text) {
   if (text.size() > quoted_bytes_max)
-    return base::fail("invalid CIDR: " + quoted(text) + " is too long");
+    return std::unexpected("invalid CIDR: " + quoted(text) + " is too long");
   return ipam::parse_prefix(text);
 }
 

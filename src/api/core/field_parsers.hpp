@@ -24,7 +24,7 @@ GatewayField read_gateway_field(Fields& fields, bool accepts_address = true);
 // Accepts the id or the name of a VRF.
 ipam::VrfReference parse_vrf(std::string_view text);
 // Parses a CIDR. On failure, returns an error message for the client.
-base::Result<ipam::Prefix, std::string> parse_cidr(std::string_view text);
+std::expected<ipam::Prefix, std::string> parse_cidr(std::string_view text);
 // Parses "10.0.0.5", "10.0.0.5-10.0.0.9" or "10.0.0.0/28".
 std::optional<ipam::AddressRange> parse_range(std::string_view text);
 

@@ -218,20 +218,20 @@ http::Response body_too_large(std::size_t bytes_max, std::size_t bytes) {
                  fmt::format("the body must be at most {} bytes long, not {}", bytes_max, bytes));
 }
 
-base::Result<json::object, http::Response> parse_body(const Route& route,
-                                                      const http::Request& request,
-                                                      const json::storage_ptr& storage) {
+std::expected<json::object, http::Response> parse_body(const Route& route,
+                                                       const http::Request& request,
+                                                       const json::storage_ptr& storage) {
   const std::size_t bytes_max = route.body_bytes_max;
   if (request.body.size() <= bytes_max && is_blank(request.body))
-    return base::fail(problem(
-        Problem::invalid_json,
-        fmt::format("the body is empty; it must be a JSON object with the fields: {}",
-                    joined(route.body))));
+    return std::unexpected(
+        problem(Problem::invalid_json,
+                fmt::format("the body is empty; it must be a JSON object with the fields: {}",
+                            joined(route.body))));
   auto parsed = read_json_body(request, bytes_max, storage);
-  if (!parsed) return base::fail(std::move(parsed.error()));
+  if (!parsed) return std::unexpected(std::move(parsed.error()));
   json::object* object = parsed->if_object();
   if (!object)
-    return base::fail(
+    return std::unexpected(
         problem(Problem::invalid_json,
                 fmt::format("the body must be a JSON object, not {}", kind_name(*parsed))));
   return std::move(*object);
@@ -252,27 +252,27 @@ std::size_t text_bytes_bound(const json::value& value) {
 }
 
 // It is as large as its text would be, which is only written where that may be too long.
-base::Result<json::object, http::Response> parsed_before(json::object& object,
-                                                         std::size_t bytes_max) {
+std::expected<json::object, http::Response> parsed_before(json::object& object,
+                                                          std::size_t bytes_max) {
   json::value whole(std::move(object));
   if (text_bytes_bound(whole) > bytes_max)
     if (const std::size_t bytes = json::serialize(whole).size(); bytes > bytes_max)
-      return base::fail(body_too_large(bytes_max, bytes));
+      return std::unexpected(body_too_large(bytes_max, bytes));
   return std::move(whole.get_object());
 }
 
 // A number as the state machine wants it, or what is wrong with it.
-base::Result<std::uint64_t, std::string> whole_number_of(const json::value& value,
-                                                         std::string_view name,
-                                                         std::uint64_t max, int min) {
+std::expected<std::uint64_t, std::string> whole_number_of(const json::value& value,
+                                                          std::string_view name, std::uint64_t max,
+                                                          int min) {
   const auto too_small = [&] {
-    return base::fail(fmt::format("{} must be at least {}", name, min));
+    return std::unexpected(fmt::format("{} must be at least {}", name, min));
   };
   const auto too_large = [&] {
-    return base::fail(fmt::format("{} must be at most {}", name, max));
+    return std::unexpected(fmt::format("{} must be at most {}", name, max));
   };
   const auto wrong = [&](std::string_view was) {
-    return base::fail(
+    return std::unexpected(
         fmt::format("\"{}\" must be a whole number of at least {}, not {}", name, min, was));
   };
   std::uint64_t number = 0;
@@ -316,46 +316,44 @@ Fields::Fields(std::unique_ptr<Memory> memory, json::object&& object)
 Fields::Fields(Fields&&) noexcept = default;
 Fields::~Fields() = default;
 
-base::Result<json::value, JsonError> parse_json(std::string_view text,
-                                                const json::storage_ptr& storage) {
+std::expected<json::value, JsonError> parse_json(std::string_view text,
+                                                 const json::storage_ptr& storage) {
   json::parse_options options;
   options.max_depth = json_depth_max;
   json::basic_parser<StrictHandler> parser(options, storage);
   ErrorCode ec;
   const std::size_t consumed = parser.write_some(false, text.data(), text.size(), ec);
   if (const auto& key = parser.handler().duplicate_key())
-    return base::fail(JsonError{.text = fmt::format("the field {} is given twice", quoted(*key)),
-                                .duplicate_key = key});
+    return std::unexpected(JsonError{
+        .text = fmt::format("the field {} is given twice", quoted(*key)), .duplicate_key = key});
   if (ec) {
     const auto limit = transfer::broken_json_limit(
         ec, {json_depth_max, json_elements_max, json_members_max, json_string_bytes_max});
-    return base::fail(
-        limit ? JsonError{fmt::format("{} (at byte {})", *limit, consumed), true}
-              : JsonError{fmt::format("{} at byte {}", ec.message(), consumed)});
+    return std::unexpected(limit ? JsonError{fmt::format("{} (at byte {})", *limit, consumed), true}
+                                 : JsonError{fmt::format("{} at byte {}", ec.message(), consumed)});
   }
   if (consumed < text.size())
-    return base::fail(
+    return std::unexpected(
         JsonError{fmt::format("unexpected data follows the JSON value at byte {}", consumed)});
   return parser.handler().release();
 }
 
-base::Result<json::value, http::Response> read_json_body(const http::Request& request,
-                                                         std::size_t bytes_max,
-                                                         const json::storage_ptr& storage) {
+std::expected<json::value, http::Response> read_json_body(const http::Request& request,
+                                                          std::size_t bytes_max,
+                                                          const json::storage_ptr& storage) {
   if (request.body.size() > bytes_max)
-    return base::fail(body_too_large(bytes_max, request.body.size()));
-  if (auto refused = check_content_type(request)) return base::fail(*std::move(refused));
+    return std::unexpected(body_too_large(bytes_max, request.body.size()));
+  if (auto refused = check_content_type(request)) return std::unexpected(*std::move(refused));
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";  // RFC 8259 §8.1: may be ignored
   std::string_view text = request.body;
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   auto parsed = parse_json(text, storage);
   if (parsed) return *std::move(parsed);
   const JsonError& error = parsed.error();
-  return base::fail(problem(
-      Problem::invalid_json,
-      error.is_limit
-          ? "the body exceeds a limit: " + error.text
-          : fmt::format("the body is not valid JSON: {}{}", error.text, likely_cause(text))));
+  return std::unexpected(problem(Problem::invalid_json,
+                                 error.is_limit ? "the body exceeds a limit: " + error.text
+                                                : fmt::format("the body is not valid JSON: {}{}",
+                                                              error.text, likely_cause(text))));
 }
 
 Fields Fields::read(const Route& route, const Call& call) {

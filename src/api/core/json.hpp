@@ -5,6 +5,7 @@
 #include <boost/json/object.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <span>
@@ -14,7 +15,6 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
-#include "base/result.hpp"
 #include "http/message.hpp"
 #include "ipam/model/command.hpp"
 
@@ -41,11 +41,11 @@ struct JsonError {
 // RFC 8259 without extensions; also refuses invalid UTF-8, a key given twice, and whatever exceeds
 // the limits above.
 // The values lie in `storage`, which has to be there as long as they are.
-base::Result<boost::json::value, JsonError> parse_json(
+std::expected<boost::json::value, JsonError> parse_json(
     std::string_view text, const boost::json::storage_ptr& storage = {});
 
 // The body of a request, of whatever kind of value. The error is the answer: 400, 413 or 415.
-base::Result<boost::json::value, http::Response> read_json_body(
+std::expected<boost::json::value, http::Response> read_json_body(
     const http::Request& request, std::size_t bytes_max,
     const boost::json::storage_ptr& storage = {});
 

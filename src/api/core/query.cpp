@@ -29,17 +29,18 @@ bool is_among(std::string_view name, std::span<const std::string_view> names) {
   return std::ranges::find(names, metadata_key_of(name) ? metadata_filter : name) != names.end();
 }
 
-base::Result<Query, http::Response> Query::parse(
+std::expected<Query, http::Response> Query::parse(
     std::string_view raw, std::span<const std::string_view> known,
     std::span<const std::string_view> filters,
     const std::function<bool(std::string_view)>& is_other_filter) {
   Query query;
   auto pairs = http::parse_query(raw);
   if (!pairs)
-    return base::fail(problem(Problem::bad_request,
-                              "the query string cannot be parsed. Check that every % starts a "
-                              "valid percent-encoding, such as %20, and that there are at most 64 "
-                              "parameters"));
+    return std::unexpected(
+        problem(Problem::bad_request,
+                "the query string cannot be parsed. Check that every % starts a "
+                "valid percent-encoding, such as %20, and that there are at most 64 "
+                "parameters"));
   query.pairs_ = *std::move(pairs);
   for (std::size_t i = 0; i < query.pairs_.size(); ++i) {
     std::string& name = query.pairs_[i].first;
@@ -52,14 +53,14 @@ base::Result<Query, http::Response> Query::parse(
     if (is_other_filter && is_other_filter(name)) continue;
     if (!is_among(name, known)) {
       const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));
-      return base::fail(problem(
+      return std::unexpected(problem(
           Problem::unknown_parameter,
           fmt::format("unknown query parameter {}; known parameters: {}", quoted(name), names)));
     }
     if (is_among(name, filters)) continue;
     for (std::size_t j = 0; j < i; ++j)
       if (query.pairs_[j].first == name)
-        return base::fail(invalid_parameter(name, fmt::format("{} is given twice", name)));
+        return std::unexpected(invalid_parameter(name, fmt::format("{} is given twice", name)));
   }
   return query;
 }
@@ -82,12 +83,12 @@ std::vector<std::string> Query::all(std::string_view name) const {
   return values;
 }
 
-base::Result<bool, http::Response> Query::boolean(std::string_view name) const {
+std::expected<bool, http::Response> Query::boolean(std::string_view name) const {
   const std::string* value = find(name);
   if (!value) return false;
   if (base::equal_ignoring_case(*value, "true") || *value == "1") return true;
   if (base::equal_ignoring_case(*value, "false") || *value == "0") return false;
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       name, fmt::format("{} must be true or false, not {}", name, quoted(*value))));
 }
 
@@ -99,33 +100,33 @@ std::optional<ipam::TimeMs> parse_query_time(std::string_view text) {
   return ipam::parse_rfc3339(moment);
 }
 
-base::Result<std::uint64_t, http::Response> Query::whole_number(std::string_view name,
-                                                                std::uint64_t max,
-                                                                std::uint64_t otherwise) const {
+std::expected<std::uint64_t, http::Response> Query::whole_number(std::string_view name,
+                                                                 std::uint64_t max,
+                                                                 std::uint64_t otherwise) const {
   const std::string* value = find(name);
   if (!value) return otherwise;
   const auto number = parse_whole_number(*value);
   if (number && *number >= 1 && *number <= max) return *number;
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       name,
       fmt::format("{} must be a whole number from 1 to {}, not {}", name, max, quoted(*value))));
 }
 
-base::Result<std::optional<ipam::TimeMs>, http::Response> Query::moment(
+std::expected<std::optional<ipam::TimeMs>, http::Response> Query::moment(
     std::string_view name) const {
   const std::string* value = find(name);
   if (!value) return std::optional<ipam::TimeMs>();
   if (const auto time = parse_query_time(*value)) return time;
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       name,
       fmt::format("{} must be a time such as 2024-01-15T10:30:00Z, not {}", name, quoted(*value))));
 }
 
-base::Result<Consistency, http::Response> Query::consistency() const {
+std::expected<Consistency, http::Response> Query::consistency() const {
   const std::string* value = find("consistency");
   if (!value || *value == "linearizable") return Consistency::linearizable;
   if (*value == "stale") return Consistency::stale;
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       "consistency",
       fmt::format("consistency must be linearizable or stale, not {}", quoted(*value))));
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <span>
@@ -11,7 +12,6 @@
 #include <vector>
 
 #include "api/core/action.hpp"
-#include "base/result.hpp"
 #include "http/message.hpp"
 
 namespace api {
@@ -39,7 +39,7 @@ class Query {
 
   // The error is a 400 that names the parameter and those that are known. Only `filters` may be
   // given several times. A name for which `is_other_filter` returns true is a known filter, too.
-  static base::Result<Query, http::Response> parse(
+  static std::expected<Query, http::Response> parse(
       std::string_view raw, std::span<const std::string_view> known,
       std::span<const std::string_view> filters = {},
       const std::function<bool(std::string_view)>& is_other_filter = {});
@@ -51,13 +51,13 @@ class Query {
   std::vector<std::string> all(std::string_view name) const;     // of a filter
 
   // ---- the usual kinds; the error is the answer ----
-  base::Result<bool, http::Response> boolean(std::string_view name) const;  // default: false
-  base::Result<std::uint64_t, http::Response> whole_number(std::string_view name,
-                                                           std::uint64_t max,
-                                                           std::uint64_t otherwise) const;
+  std::expected<bool, http::Response> boolean(std::string_view name) const;  // default: false
+  std::expected<std::uint64_t, http::Response> whole_number(std::string_view name,
+                                                            std::uint64_t max,
+                                                            std::uint64_t otherwise) const;
   // An RFC 3339 time.
-  base::Result<std::optional<ipam::TimeMs>, http::Response> moment(std::string_view name) const;
-  base::Result<Consistency, http::Response> consistency() const;
+  std::expected<std::optional<ipam::TimeMs>, http::Response> moment(std::string_view name) const;
+  std::expected<Consistency, http::Response> consistency() const;
 
  private:
   Pairs pairs_;

@@ -31,8 +31,8 @@ struct FindingFilter {
   }
 };
 
-base::Result<FindingFilter, http::Response> read_finding_filter(const Query& query,
-                                                                const PageRequest& page) {
+std::expected<FindingFilter, http::Response> read_finding_filter(const Query& query,
+                                                                 const PageRequest& page) {
   FindingFilter filter;
   TRY(filter.statuses, read_finding_statuses(query));
   for (const auto& [name, bound] : {std::pair("from", &filter.from), std::pair("to", &filter.to)}) {
@@ -40,12 +40,12 @@ base::Result<FindingFilter, http::Response> read_finding_filter(const Query& que
     if (text == nullptr) continue;
     *bound = ipam::parse_address(*text);
     if (!*bound)
-      return base::fail(invalid_parameter(
+      return std::unexpected(invalid_parameter(
           fmt::format("{} must be an IPv4 or IPv6 address, not {}", name, quoted(*text))));
   }
   if (page.cursor) {
     filter.after = ipam::parse_address(page.cursor->key);
-    if (!filter.after) return base::fail(page.refuse_cursor());
+    if (!filter.after) return std::unexpected(page.refuse_cursor());
   }
   return filter;
 }

@@ -226,7 +226,7 @@ class DhcpSource final : public http::BodySource {
 
 }  // namespace
 
-base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
+std::expected<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
     const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
     const std::string& tag, bool has_boot_settings) {
   bool is_found = false;
@@ -237,7 +237,7 @@ base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
     return !is_found;
   });
   if (!is_found)
-    return base::fail(problem(
+    return std::unexpected(problem(
         Problem::network_not_found,
         fmt::format("no IPv4 network in the VRF {} has the tag {}. Add that tag to the networks "
                     "that the DHCP server serves, or choose another tag or VRF",

@@ -2,10 +2,10 @@
 // the node does other work between two pieces. This code does no I/O and runs on the io thread.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <string>
 
-#include "base/result.hpp"
 #include "http/message.hpp"
 #include "ipam/state_machine.hpp"
 #include "transfer/export/writer.hpp"
@@ -16,7 +16,7 @@ namespace api {
 // the tag, because a mistyped tag would otherwise produce an empty file that removes every host
 // from the DHCP server.
 // REQUIRES: is_dhcp_format(format), the VRF exists, and `has_boot_settings` only for dhcpd.
-base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
+std::expected<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
     const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
     const std::string& tag, bool has_boot_settings);
 

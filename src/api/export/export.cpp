@@ -282,18 +282,18 @@ bool knows_vrfs(transfer::ExportFormat format) {
          format != transfer::ExportFormat::ansible && !transfer::is_dhcp_format(format);
 }
 
-base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& state,
-                                                     const Caller& caller, WantedExport wanted) {
+std::expected<Selection, http::Response> selection_of(const ipam::StateMachine& state,
+                                                      const Caller& caller, WantedExport wanted) {
   Selection selection{caller, std::nullopt, wanted.network, wanted.within, wanted.filter};
   selection.filter.resolve(state);
   if (wanted.network && !caller.network(state, *wanted.network))
-    return base::fail(network_not_found(ipam::to_string(*wanted.network)));
+    return std::unexpected(network_not_found(ipam::to_string(*wanted.network)));
   // For a caller who is limited to one VRF, that VRF is the default.
   if (!wanted.vrf && !knows_vrfs(wanted.format) && !wanted.network)
     wanted.vrf = caller.vrfs.size() == 1 ? caller.vrfs.front() : ipam::vrf_default;
   if (wanted.vrf) {
     const ipam::Vrf* vrf = state.vrf(*wanted.vrf);
-    if (!vrf || !caller.may_see(vrf->id)) return base::fail(vrf_not_found(*wanted.vrf));
+    if (!vrf || !caller.may_see(vrf->id)) return std::unexpected(vrf_not_found(*wanted.vrf));
     selection.vrf = vrf->id;
   }
   selection.has_fields = selection.has_catalog() && wanted.format == transfer::ExportFormat::json;
@@ -588,25 +588,27 @@ Task<http::Response> export_at(Steps& steps, Moment moment, const Caller& caller
 }
 
 // Reads the parameters that only format=zone accepts.
-base::Result<transfer::ZoneOptions, http::Response> read_zone(const Query& query, bool is_zone) {
+std::expected<transfer::ZoneOptions, http::Response> read_zone(const Query& query, bool is_zone) {
   transfer::ZoneOptions zone;
   const std::string* name = query.find("zone");
   const std::string* server = query.find("name_server");
   const std::string* domain = query.find("domain");
   if (!is_zone && (name || server || domain))
-    return base::fail(invalid_parameter("zone, name_server and domain require format=zone"));
+    return std::unexpected(invalid_parameter("zone, name_server and domain require format=zone"));
   if (!is_zone) return zone;
-  if (!name) return base::fail(invalid_parameter(
-      "format=zone needs the zone parameter, such as zone=example.com"));
+  if (!name)
+    return std::unexpected(
+        invalid_parameter("format=zone needs the zone parameter, such as zone=example.com"));
   auto parsed = transfer::parse_zone_name(*name);
-  if (!parsed) return base::fail(invalid_parameter("zone: " + parsed.error()));
+  if (!parsed) return std::unexpected(invalid_parameter("zone: " + parsed.error()));
   zone.name = *std::move(parsed);
   for (const auto& [parameter, text, member] :
        {std::tuple{"name_server", server, &transfer::ZoneOptions::name_server},
         {"domain", domain, &transfer::ZoneOptions::domain}}) {
     if (!text) continue;
     auto host = transfer::parse_host_name(*text);
-    if (!host) return base::fail(invalid_parameter(fmt::format("{}: {}", parameter, host.error())));
+    if (!host)
+      return std::unexpected(invalid_parameter(fmt::format("{}: {}", parameter, host.error())));
     zone.*member = *std::move(host);
   }
   return zone;

@@ -214,9 +214,9 @@ void add_typed_equality(const FilterScope& scope, std::string_view value, Condit
       condition.alternatives.push_back(condition_of_ranks(*field, "=", *rank));
 }
 
-base::Result<Condition, std::string> compare_by_type(
+std::expected<Condition, std::string> compare_by_type(
     const FilterScope& scope, const FilterTerm& term,
-    const base::Result<Condition, std::string>& as_numbers) {
+    const std::expected<Condition, std::string>& as_numbers) {
   const auto fields = fields_of_name(scope, term.key);
   Condition condition{.field = object_fields::metadata, .any_of = {Nothing()}, .kinds = 0};
   if (as_numbers) condition = *as_numbers;
@@ -231,8 +231,8 @@ base::Result<Condition, std::string> compare_by_type(
   const ipam::CustomField& field = *fields.front();
   if (field.type == ipam::FieldType::text || (as_numbers && field.type != ipam::FieldType::date))
     return as_numbers;
-  return base::fail(fmt::format("{} must be {}, not {}", field.key, ipam::allowed_values(field),
-                                api::quoted(term.value)));
+  return std::unexpected(fmt::format("{} must be {}, not {}", field.key,
+                                     ipam::allowed_values(field), api::quoted(term.value)));
 }
 
 bool is_misfit_term(const FilterScope& scope, const FilterTerm& term) {

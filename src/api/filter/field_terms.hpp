@@ -45,9 +45,9 @@ Condition condition_of_ranks(const ipam::CustomField& field, std::string_view op
 void add_typed_equality(const FilterScope& scope, std::string_view value, Condition& condition);
 // Returns the condition of a term with <, <=, > or >=. `as_numbers` is the condition that the term
 // would have without fields. REQUIRES: the term names a field.
-base::Result<Condition, std::string> compare_by_type(
+std::expected<Condition, std::string> compare_by_type(
     const FilterScope& scope, const FilterTerm& term,
-    const base::Result<Condition, std::string>& as_numbers);
+    const std::expected<Condition, std::string>& as_numbers);
 
 // Returns true for `invalid=KEY` and `invalid!=KEY` if any kind of object has the field KEY.
 bool is_misfit_term(const FilterScope& scope, const FilterTerm& term);

@@ -27,7 +27,7 @@ namespace {
 // ---- the syntax of values ----
 
 ParsedValue must_be(const GivenValue& given, std::string_view expected) {
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       given.name, fmt::format("{} must be {}, not {}", given.name, expected, quoted(given.text))));
 }
 
@@ -43,9 +43,10 @@ ParsedValue as_folded(const GivenValue& given) { return FilterValue(base::fold_c
 
 ParsedValue as_discovery(const GivenValue& given) {
   if (given.text == "unknown")
-    return base::fail(invalid_parameter(
-        given.name, "an unknown host has no allocation, so it is not in this list: use `ipam "
-                    "observation list --all --status unknown`"));
+    return std::unexpected(
+        invalid_parameter(given.name,
+                          "an unknown host has no allocation, so it is not in this list: use `ipam "
+                          "observation list --all --status unknown`"));
   return as_choice(given, object_fields::discovery_statuses);
 }
 
@@ -106,7 +107,7 @@ ParsedValue as_family(const GivenValue& given) {
 
 ParsedValue as_block(const GivenValue& given) {
   const auto prefix = parse_cidr_or_address(given.text);
-  if (!prefix) return base::fail(invalid_cidr(prefix.error()));
+  if (!prefix) return std::unexpected(invalid_cidr(prefix.error()));
   return FilterValue(WantedAddresses(*prefix));
 }
 
@@ -131,12 +132,12 @@ ParsedValue as_vrf(const GivenValue& given) {
 
 ParsedValue as_network_id(const GivenValue& given) {
   if (const auto id = ipam::parse_network_id(given.text)) return FilterValue(id->value());
-  return base::fail(network_not_found(given.text));
+  return std::unexpected(network_not_found(given.text));
 }
 
 ParsedValue as_vlan_id(const GivenValue& given) {
   if (const auto id = ipam::parse_vlan_id(given.text)) return FilterValue(*id);
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       given.name, fmt::format("vlan_id must be the id of a VLAN, such as vlan-3, not {}. To filter "
                               "by VID, use vlan",
                               quoted(given.text))));

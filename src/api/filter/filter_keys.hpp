@@ -37,7 +37,7 @@ struct GivenValue {
   const std::string& text;
   std::optional<ipam::Table> table;
 };
-using ParsedValue = base::Result<FilterValue, http::Response>;
+using ParsedValue = std::expected<FilterValue, http::Response>;
 
 // How the text of a filter treats the values of a key.
 enum class KeyType : std::uint8_t {

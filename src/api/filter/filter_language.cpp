@@ -20,7 +20,7 @@
 namespace api {
 namespace {
 
-using TermCondition = base::Result<Condition, std::string>;
+using TermCondition = std::expected<Condition, std::string>;
 
 // The parsers of values return the response to a query parameter. A term needs only its message.
 std::string cause_of_refusal(const http::Response& refusal) { return refusal_of(refusal)->detail; }
@@ -42,17 +42,19 @@ bool has_pattern(const Condition& one) {
 
 TermCondition compare_pattern(const FilterKey& key, const FilterTerm& term) {
   if (!key.takes_patterns())
-    return base::fail(fmt::format("{} takes no pattern, so compare it with = or !={}", key.name,
-                                  key.field == object_fields::addresses
-                                      ? ". For several addresses, write ip=FIRST-LAST or a CIDR"
-                                      : ""));
+    return std::unexpected(
+        fmt::format("{} takes no pattern, so compare it with = or !={}", key.name,
+                    key.field == object_fields::addresses
+                        ? ". For several addresses, write ip=FIRST-LAST or a CIDR"
+                        : ""));
   if (term.value.empty())
-    return base::fail(fmt::format("{}{} needs a pattern, such as web-*", term.key, term.operation));
+    return std::unexpected(
+        fmt::format("{}{} needs a pattern, such as web-*", term.key, term.operation));
   const bool is_host = key.comparison == Comparison::same_host;
   const std::string_view text = term.value;
   auto pattern = TextPattern::parse(is_host ? without_root(text) : text);
   if (!pattern)
-    return base::fail(
+    return std::unexpected(
         fmt::format("a pattern can have at most {} characters", pattern_characters_max));
   return Condition{.field = key.field,
                    .key = std::string(key.name),
@@ -77,18 +79,18 @@ TermCondition compare_key(const FilterKey& key, const FilterTerm& term, const Fi
   if (!is_equality(term)) {
     const bool is_metadata = key.field == object_fields::metadata && key.parser == nullptr;
     if (key.type != KeyType::ordered && !is_metadata)
-      return base::fail(
+      return std::unexpected(
           fmt::format("{} is not a number or a time, so compare it with = or !=", key.name));
     const ParsedValue bound = key.parse_bound(given);
-    if (!bound) return base::fail(cause_of_refusal(bound.error()));
+    if (!bound) return std::unexpected(cause_of_refusal(bound.error()));
     condition.comparison = Comparison::equal;
     condition.any_of.emplace_back(range_beside(std::get<NumberRange>(*bound), term.operation));
     return condition;
   }
   if (text.empty() && (key.type == KeyType::required || key.type == KeyType::choice))
-    return base::fail(fmt::format("{} needs a value", key.name));
+    return std::unexpected(fmt::format("{} needs a value", key.name));
   ParsedValue value = text.empty() ? ParsedValue(FilterValue(text)) : key.parse(given);
-  if (!value) return base::fail(cause_of_refusal(value.error()));
+  if (!value) return std::unexpected(cause_of_refusal(value.error()));
   if (key.type == KeyType::text) condition.comparison = Comparison::equal_folded;
   condition.any_of.push_back(*std::move(value));
   return condition;
@@ -122,8 +124,8 @@ TermCondition comparison_of(const FilterTerm& term, const FilterScope& scope) {
     if (scope.is_search || (term.operation == "=" && !term.value.empty()))
       return compare_metadata(term.key, KeyType::text);
     if (std::string cause = hint_at_network_field(scope, term.key); !cause.empty())
-      return base::fail(std::move(cause));
-    return base::fail(fmt::format("{} is not a field. {}", api::quoted(term.key), hint));
+      return std::unexpected(std::move(cause));
+    return std::unexpected(fmt::format("{} is not a field. {}", api::quoted(term.key), hint));
   }
   // Scripts use names such as `group` for their own metadata in --where and in searches.
   const bool is_also_metadata = !is_filter_name(base::fold_case(term.key));
@@ -131,16 +133,16 @@ TermCondition comparison_of(const FilterTerm& term, const FilterScope& scope) {
   if ((key->types & scope.types) == 0) {
     if (is_also_metadata && (term.operation == "=" || scope.is_search))
       return compare_metadata(term.key, metadata_type);
-    return base::fail(fmt::format("the objects of this list have no {}. {}", key->name, hint));
+    return std::unexpected(fmt::format("the objects of this list have no {}. {}", key->name, hint));
   }
   if (scope.is_past && object_fields::reads_present(key->field))
-    return base::fail(fmt::format("{} has no history, so a point-in-time read cannot filter by it",
-                                  key->name));
+    return std::unexpected(
+        fmt::format("{} has no history, so a point-in-time read cannot filter by it", key->name));
   TermCondition condition = compare_key(*key, term, scope);
   if (!is_also_metadata && !condition)
-    return base::fail(condition.error() + hint_at_hidden_field(scope, key->name));
+    return std::unexpected(condition.error() + hint_at_hidden_field(scope, key->name));
   if (!is_also_metadata) return condition;
-  if (!condition) return base::fail(fmt::format("{}. {}", condition.error(), hint));
+  if (!condition) return std::unexpected(fmt::format("{}. {}", condition.error(), hint));
   if (is_equality(term) && !term.value.empty())
     condition->alternatives.push_back(*compare_metadata(term.key, metadata_type));
   return condition;
@@ -169,11 +171,13 @@ Clue clue_of_filter_word(const TextMatch& word) {
 
 TermCondition condition_of_word(const FilterTerm& term, const FilterScope& scope) {
   const std::string& word = term.value;
-  if (word.empty()) return base::fail(std::string("the filter has an empty word"));
+  if (word.empty()) return std::unexpected(std::string("the filter has an empty word"));
   constexpr std::array<std::string_view, 5> connectives = {"AND", "OR", "NOT", "&&", "||"};
   if (!term.is_quoted && std::ranges::count(connectives, word) > 0)
-    return base::fail(fmt::format("{} is not an operator. All terms must match. Repeat a field to "
-                                  "allow several values, and use != to exclude one", word));
+    return std::unexpected(
+        fmt::format("{} is not an operator. All terms must match. Repeat a field to "
+                    "allow several values, and use != to exclude one",
+                    word));
   const std::size_t slash = word.find('/');
   if (!term.is_quoted && (scope.types & listed::addressed) != 0 &&
       ipam::parse_address(word.substr(0, slash)))

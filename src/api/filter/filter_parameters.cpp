@@ -64,7 +64,7 @@ std::optional<std::string> add_filter_texts(const Query::Pairs& pairs, FilterSco
   return add_filter_terms(terms, scope, filter);
 }
 
-base::Result<Filter, http::Response> read_filter_in(
+std::expected<Filter, http::Response> read_filter_in(
     const Query::Pairs& pairs, const FilterScope& scope,
     std::initializer_list<std::string_view> others) {
   Filter filter;
@@ -72,10 +72,10 @@ base::Result<Filter, http::Response> read_filter_in(
     for (const FilterKey& row : rows) {
       if (std::ranges::find(others, row.name) != others.end()) continue;
       if (auto refusal = add_conditions(row, pairs, scope, filter))
-        return base::fail(*std::move(refusal));
+        return std::unexpected(*std::move(refusal));
     }
   if (auto cause = add_filter_texts(pairs, scope, filter))
-    return base::fail(invalid_parameter(filter_parameter, *std::move(cause)));
+    return std::unexpected(invalid_parameter(filter_parameter, *std::move(cause)));
   return filter;
 }
 
@@ -111,15 +111,15 @@ std::string filter_name_of_term(std::string_view key) {
   return fmt::format("{}{}", is_filter_name(key) ? "" : "metadata.", key);
 }
 
-base::Result<Filter, http::Response> read_filter(const Query::Pairs& pairs,
-                                                 const ipam::Catalog* catalog,
-                                                 std::optional<ipam::Table> table,
-                                                 std::initializer_list<std::string_view> others) {
+std::expected<Filter, http::Response> read_filter(const Query::Pairs& pairs,
+                                                  const ipam::Catalog* catalog,
+                                                  std::optional<ipam::Table> table,
+                                                  std::initializer_list<std::string_view> others) {
   const FilterScope scope{.types = types_in_table(table), .table = table, .catalog = catalog};
   return read_filter_in(pairs, scope, others);
 }
 
-base::Result<Filter, http::Response> read_label_filter(const Query::Pairs& pairs) {
+std::expected<Filter, http::Response> read_label_filter(const Query::Pairs& pairs) {
   return read_filter_in(pairs, {listed::labels}, {});
 }
 
@@ -139,7 +139,7 @@ std::pair<std::string, std::string> parameter_of_where(const std::string& text,
           value.empty() ? text : fmt::format("{}=\"{}\"", key, value)};
 }
 
-base::Result<ipam::Prefix, std::string> parse_cidr_or_address(std::string_view text) {
+std::expected<ipam::Prefix, std::string> parse_cidr_or_address(std::string_view text) {
   if (const auto address = ipam::parse_address(text))
     return ipam::Prefix{*address, ipam::bits_of(address->family)};
   return parse_cidr(text);

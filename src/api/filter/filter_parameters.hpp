@@ -21,15 +21,15 @@ namespace api {
 // `others` are skipped too, because the caller handles them. If `table` is given, `status` must be
 // valid for that table. `catalog` has the custom fields, and may be nullptr. On failure, returns
 // the HTTP error response.
-base::Result<Filter, http::Response> read_filter(
+std::expected<Filter, http::Response> read_filter(
     const Query::Pairs& pairs, const ipam::Catalog* catalog,
     std::optional<ipam::Table> table = std::nullopt,
     std::initializer_list<std::string_view> others = {});
 // Like read_filter(), for the list of labels.
-base::Result<Filter, http::Response> read_label_filter(const Query::Pairs& pairs);
+std::expected<Filter, http::Response> read_label_filter(const Query::Pairs& pairs);
 
 // Reads the value of a filter such as `within`. An address stands for the prefix that holds only
 // that address. On failure, it returns an error message for the client.
-base::Result<ipam::Prefix, std::string> parse_cidr_or_address(std::string_view text);
+std::expected<ipam::Prefix, std::string> parse_cidr_or_address(std::string_view text);
 
 }  // namespace api

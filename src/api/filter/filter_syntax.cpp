@@ -72,10 +72,10 @@ FilterTerms split_filter_parts(std::string_view text, bool only_equals, const Is
 
 }  // namespace
 
-base::Result<FilterTerms, std::string> split_filter(std::string_view text,
-                                                    const IsField& is_field) {
+std::expected<FilterTerms, std::string> split_filter(std::string_view text,
+                                                     const IsField& is_field) {
   if (std::ranges::count(text, '"') % 2 != 0)
-    return base::fail(std::string("the filter lacks a closing quote"));
+    return std::unexpected(std::string("the filter lacks a closing quote"));
   FilterTerms terms;
   bool awaits_value = false;
   for (FilterTerm& part : split_filter_parts(text, false, is_field)) {
@@ -86,8 +86,9 @@ base::Result<FilterTerms, std::string> split_filter(std::string_view text,
     }
     if (!part.is_word()) {
       if (std::ranges::count(filter_operators, part.operation) == 0)
-        return base::fail(fmt::format("{} is not an operator. Use =, !=, ~, !~, <, <=, > or >=",
-                                      api::quoted(part.operation)));
+        return std::unexpected(
+            fmt::format("{} is not an operator. Use =, !=, ~, !~, <, <=, > or >=",
+                        api::quoted(part.operation)));
       // In `site= printer`, the value is empty. Elsewhere, spaces may surround an operator.
       awaits_value =
           part.value.empty() && !part.is_quoted && (part.key.empty() || part.operation != "=");
@@ -96,7 +97,8 @@ base::Result<FilterTerms, std::string> split_filter(std::string_view text,
         terms.pop_back();
       }
       if (part.key.empty())
-        return base::fail(fmt::format("{} needs the name of a field before it", part.operation));
+        return std::unexpected(
+            fmt::format("{} needs the name of a field before it", part.operation));
     }
     terms.push_back(std::move(part));
   }

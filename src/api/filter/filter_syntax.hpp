@@ -2,12 +2,12 @@
 // does no I/O.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "api/filter/filter_names.hpp"
-#include "base/result.hpp"
 
 namespace api {
 
@@ -25,8 +25,8 @@ struct FilterTerm {
 using FilterTerms = std::vector<FilterTerm>;
 
 // On failure, returns an error message for the client.
-base::Result<FilterTerms, std::string> split_filter(std::string_view text,
-                                                    const IsField& is_field = {});
+std::expected<FilterTerms, std::string> split_filter(std::string_view text,
+                                                     const IsField& is_field = {});
 
 // Returns the text of a filter with these terms.
 std::string filter_text_of(const FilterTerms& terms);

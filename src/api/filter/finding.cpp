@@ -14,7 +14,7 @@
 
 namespace api {
 
-base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query& query) {
+std::expected<FindingStatuses, http::Response> read_finding_statuses(const Query& query) {
   FindingStatuses wanted;
   const std::string* const statuses = query.find("status");
   if (statuses == nullptr) wanted.set();
@@ -23,9 +23,9 @@ base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query&
     const std::string_view name = std::string_view(*statuses).substr(begin, end - begin);
     const auto* const known = std::ranges::find(finding_status_names, name);
     if (known == finding_status_names.end())
-      return base::fail(invalid_parameter(fmt::format(
-          "status must be one or more of {}, separated by commas, not {}",
-          fmt::join(finding_status_names, ", "), quoted(name))));
+      return std::unexpected(invalid_parameter(
+          fmt::format("status must be one or more of {}, separated by commas, not {}",
+                      fmt::join(finding_status_names, ", "), quoted(name))));
     wanted.set(static_cast<std::size_t>(known - finding_status_names.begin()));
     begin = end + 1;
   }

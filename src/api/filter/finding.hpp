@@ -29,7 +29,7 @@ inline bool is_unanswered(FindingStatus status) {
 
 // Reads the parameter `status`, which selects all statuses by default. On failure, returns the HTTP
 // error response.
-base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query& query);
+std::expected<FindingStatuses, http::Response> read_finding_statuses(const Query& query);
 
 // What the observations and the address plan say about one address.
 struct Finding {

@@ -328,12 +328,12 @@ class HistoryPage {
 
 // Reads a parameter with two allowed values. Returns true for `other`, and false for `usual`, which
 // is the default.
-base::Result<bool, http::Response> is_chosen(const Query& query, std::string_view name,
-                                             std::string_view usual, std::string_view other) {
+std::expected<bool, http::Response> is_chosen(const Query& query, std::string_view name,
+                                              std::string_view usual, std::string_view other) {
   const std::string* const value = query.find(name);
   if (value == nullptr || *value == usual || *value == other)
     return value != nullptr && *value == other;
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       fmt::format("{} must be {} or {}, not {}", name, usual, other, quoted(*value))));
 }
 
@@ -357,7 +357,7 @@ Body list_history(const Call& call) {
     return Answer{invalid_parameter("until cannot be combined with order=oldest")};
   if (*is_oldest_first && filter->with_shared)
     return Answer{invalid_parameter("shared cannot be combined with order=oldest")};
-  HistoryRequest wanted{std::move(filter).value(), *limit, {}, *with_objects, call.request};
+  HistoryRequest wanted{*std::move(filter), *limit, {}, *with_objects, call.request};
   const bool starts_now = *is_oldest_first && query.text("since") == "now";
   if (!starts_now) {
     const auto since = query.moment("since");

@@ -89,15 +89,16 @@ std::optional<http::Response> read_history_actions(const Query& query, HistoryFi
 
 }  // namespace
 
-base::Result<HistoryFilter, http::Response> HistoryFilter::read(const Query& query,
-                                                                const Caller& caller) {
+std::expected<HistoryFilter, http::Response> HistoryFilter::read(const Query& query,
+                                                                 const Caller& caller) {
   HistoryFilter filter;
   filter.caller = caller;
   filter.actor = query.text("actor");
   filter.message_texts = folded_spellings(query.text("q").value_or(""));
   std::erase(filter.message_texts, "");
-  if (auto refusal = read_history_place(query, filter)) return base::fail(*std::move(refusal));
-  if (auto refusal = read_history_actions(query, filter)) return base::fail(*std::move(refusal));
+  if (auto refusal = read_history_place(query, filter)) return std::unexpected(*std::move(refusal));
+  if (auto refusal = read_history_actions(query, filter))
+    return std::unexpected(*std::move(refusal));
   TRY(const auto revision, query.whole_number("revision", ipam::number_max, 0));
   if (revision != 0) filter.revision = ipam::Revision(revision);
   Query::Pairs pairs = query.pairs();
@@ -105,8 +106,8 @@ base::Result<HistoryFilter, http::Response> HistoryFilter::read(const Query& que
     return one.first != ipam::site_key && one.first != ipam::tenant_key;
   });
   auto labels = read_filter(pairs, nullptr);
-  if (!labels) return base::fail(labels.error());
-  filter.labels = std::move(labels).value();
+  if (!labels) return std::unexpected(labels.error());
+  filter.labels = *std::move(labels);
   return filter;
 }
 

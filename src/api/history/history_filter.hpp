@@ -58,7 +58,8 @@ struct HistoryFilter {
   Caller caller;
 
   // Reads the filters from the query string. On failure, returns the HTTP error response.
-  static base::Result<HistoryFilter, http::Response> read(const Query& query, const Caller& caller);
+  static std::expected<HistoryFilter, http::Response> read(const Query& query,
+                                                           const Caller& caller);
   // Looks up the VRF, and returns an error response if it is unknown. Call this before the
   // functions below.
   std::optional<http::Response> resolve(const ipam::StateMachine& state);

@@ -32,51 +32,51 @@ constexpr std::size_t import_rows_bytes_max = 16u << 20;
 // A preview lets other requests run after this much text, because unused rows have no limit.
 constexpr std::size_t preview_part_bytes = 64u << 10;
 
-base::Result<transfer::Format, http::Response> format_of(const Query& query) {
+std::expected<transfer::Format, http::Response> format_of(const Query& query) {
   const std::string* text = query.find("format");
   if (!text) return transfer::Format::json;
   if (const auto format = transfer::parse_format(*text)) return *format;
-  return base::fail(problem(Problem::invalid_parameter,
-                            fmt::format("format must be {}, not {}", transfer::format_names(),
-                                        quoted(*text))));
+  return std::unexpected(
+      problem(Problem::invalid_parameter,
+              fmt::format("format must be {}, not {}", transfer::format_names(), quoted(*text))));
 }
 
-base::Result<std::optional<transfer::Encoding>, http::Response> encoding_of(const Query& query) {
+std::expected<std::optional<transfer::Encoding>, http::Response> encoding_of(const Query& query) {
   const std::string* text = query.find("encoding");
   if (!text) return std::optional<transfer::Encoding>();
   if (auto encoding = transfer::find_encoding(*text)) return encoding;
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       fmt::format("encoding must be {}, not {}", transfer::encoding_advice, quoted(*text))));
 }
 
-base::Result<transfer::ReadOptions, http::Response> read_options_of(const Call& call) {
+std::expected<transfer::ReadOptions, http::Response> read_options_of(const Call& call) {
   transfer::ReadOptions options{.now = call.now, .is_upload = true};
   for (const std::string& text : call.query.all("column")) {
     auto column = transfer::parse_column_use(text);
-    if (!column) return base::fail(invalid_parameter("column " + column.error()));
+    if (!column) return std::unexpected(invalid_parameter("column " + column.error()));
     options.columns.push_back(*std::move(column));
   }
   auto omitted = transfer::OmittedRows::parse(call.query.all("omit"));
-  if (!omitted) return base::fail(invalid_parameter("omit " + omitted.error()));
+  if (!omitted) return std::unexpected(invalid_parameter("omit " + omitted.error()));
   options.omitted = *std::move(omitted);
   return options;
 }
 
-base::Result<ipam::OnConflict, http::Response> on_conflict_of(const Query& query) {
+std::expected<ipam::OnConflict, http::Response> on_conflict_of(const Query& query) {
   const std::string* text = query.find("on_conflict");
   if (!text || *text == "fail") return ipam::OnConflict::fail;
   if (*text == "skip") return ipam::OnConflict::skip;
   if (*text == "update") return ipam::OnConflict::update;
-  return base::fail(
+  return std::unexpected(
       problem(Problem::invalid_parameter,
               fmt::format("on_conflict must be fail, skip or update, not {}", quoted(*text))));
 }
 
-base::Result<SubnetLengths, http::Response> subnet_lengths_of(const Query& query) {
+std::expected<SubnetLengths, http::Response> subnet_lengths_of(const Query& query) {
   const std::string* text = query.find("create_subnets");
   if (!text) return SubnetLengths();
   if (auto lengths = parse_subnet_lengths(*text)) return *std::move(lengths);
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       fmt::format("create_subnets must be {}, not {}", subnet_lengths_syntax, quoted(*text))));
 }
 

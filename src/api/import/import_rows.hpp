@@ -3,11 +3,11 @@
 // code does no I/O.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "ipam/model/command.hpp"
 #include "transfer/rows/row.hpp"
 

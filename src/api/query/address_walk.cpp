@@ -30,7 +30,7 @@ std::optional<AddressPlace> parse_address_place(std::string_view key) {
 
 }  // namespace
 
-base::Result<AddressWalkRequest, http::Response> AddressWalkRequest::read(
+std::expected<AddressWalkRequest, http::Response> AddressWalkRequest::read(
     const Call& call, std::initializer_list<std::string_view> others) {
   TRY(auto filter, read_filter(call.query.pairs(), call.catalog, ipam::Table::allocations, others));
   TRY(auto page, PageRequest::read_for_hosts(call, {}));
@@ -43,7 +43,7 @@ base::Result<AddressWalkRequest, http::Response> AddressWalkRequest::read(
     if (text == nullptr) continue;
     const auto bound = ipam::parse_address(*text);
     if (!bound)
-      return base::fail(invalid_parameter(
+      return std::unexpected(invalid_parameter(
           name, fmt::format("{} must be an IPv4 or IPv6 address, not {}", name, quoted(*text))));
     if (name == "from")
       range.first = std::max(range.first, *bound);
@@ -51,7 +51,7 @@ base::Result<AddressWalkRequest, http::Response> AddressWalkRequest::read(
       range.last = std::min(range.last, *bound);
   }
   if (page.cursor && !parse_address_place(page.cursor->key))
-    return base::fail(page.refuse_cursor());
+    return std::unexpected(page.refuse_cursor());
   return AddressWalkRequest{call.caller, std::move(filter), std::move(page), range};
 }
 

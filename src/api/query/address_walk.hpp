@@ -29,7 +29,7 @@ struct AddressWalkRequest {
 
   // Reads the request. `others` names the parameters that must not be treated as filters. On
   // failure, returns the HTTP error response.
-  static base::Result<AddressWalkRequest, http::Response> read(
+  static std::expected<AddressWalkRequest, http::Response> read(
       const Call& call, std::initializer_list<std::string_view> others = {});
 };
 

@@ -8,7 +8,7 @@ namespace api {
 Refusable<bool> read_expansion(const Query& query) {
   const std::string* const text = query.find("expand");
   if (text == nullptr || *text == "network") return text != nullptr;
-  return base::fail(invalid_parameter(
+  return std::unexpected(invalid_parameter(
       "expand", "the expand parameter must be network, not " + api::quoted(*text)));
 }
 

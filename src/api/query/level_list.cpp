@@ -49,18 +49,19 @@ Refusable<ipam::Address> start_of_level(const ipam::StateMachine& plan, const Le
   const ipam::Network* parent = nullptr;
   if (level.parent) {
     parent = caller.network(plan, *level.parent);
-    if (!parent) return base::fail(network_not_found(ipam::to_string(*level.parent)));
+    if (!parent) return std::unexpected(network_not_found(ipam::to_string(*level.parent)));
   } else if (const ipam::Vrf* const vrf = plan.vrf(level.vrf); !vrf || !caller.may_see(vrf->id)) {
-    return base::fail(vrf_not_found(level.vrf));
+    return std::unexpected(vrf_not_found(level.vrf));
   }
   const ipam::Address first = parent ? parent->prefix.base : ipam::Address();
   if (parent && level.from && level.from->family != first.family)
-    return base::fail(invalid_parameter(
+    return std::unexpected(invalid_parameter(
         "the from parameter must be an address of the same IP version as the network"));
   if (!page.cursor) return std::max(first, level.from.value_or(first));
   const auto shown = ipam::parse_address(page.cursor->key);
   const auto next = shown ? after(*shown) : std::nullopt;
-  if (!next || (parent && !parent->prefix.contains(*next))) return base::fail(page.refuse_cursor());
+  if (!next || (parent && !parent->prefix.contains(*next)))
+    return std::unexpected(page.refuse_cursor());
   return *next;
 }
 

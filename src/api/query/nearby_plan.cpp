@@ -22,7 +22,7 @@ Task<Refusable<std::vector<Record>>> find_by_ids_at(Steps& steps, ipam::Revision
     } else if (id.value() < ipam::number_max) {
       const ipam::AtQuery<Record> query{.at = at, .from = id, .to = id + 1};
       const auto piece = co_await steps.ask<ipam::PieceAt<Record>>(query);
-      if (piece.oldest > at) co_return base::fail(history_compacted(at, piece.oldest));
+      if (piece.oldest > at) co_return std::unexpected(history_compacted(at, piece.oldest));
       found.insert(found.end(), piece.objects.begin(), piece.objects.end());
     }
   }
@@ -53,7 +53,7 @@ bool overlaps_a_block(const ipam::Network& network, const std::vector<ipam::Netw
 Task<Refusable<PlanAt>> read_plan(Steps& steps, std::optional<Moment> moment,
                                   std::optional<WantedNetworks> wanted) {
   const Refusable<PointInTime> when = co_await try_revision_at(steps, moment);
-  if (!when) co_return base::fail(when.error());
+  if (!when) co_return std::unexpected(when.error());
   if (wanted) co_return co_await nearby_plan_at(steps, when->revision, *wanted);
   co_return co_await try_plan_at(steps, when->revision);
 }
@@ -62,11 +62,11 @@ Task<Refusable<PlanAt>> nearby_plan_at(Steps& steps, ipam::Revision at,
                                        const WantedNetworks& wanted) {
   if (steps.view().plan_changed <= at) co_return co_await try_plan_at(steps, at);
   const auto networks = co_await find_by_ids_at<ipam::Network>(steps, at, wanted.ids);
-  if (!networks) co_return base::fail(networks.error());
+  if (!networks) co_return std::unexpected(networks.error());
   std::set<ipam::VrfId> vrf_ids = wanted.whole_vrfs;
   for (const ipam::Network& network : *networks) vrf_ids.insert(network.vrf);
   const auto vrfs = co_await find_by_ids_at<ipam::Vrf>(steps, at, vrf_ids);
-  if (!vrfs) co_return base::fail(vrfs.error());
+  if (!vrfs) co_return std::unexpected(vrfs.error());
 
   const std::vector<ipam::NetworkPlace> blocks = wanted_blocks(wanted, *networks);
   std::size_t count = 0;
@@ -91,7 +91,7 @@ Task<Refusable<PlanAt>> nearby_plan_at(Steps& steps, ipam::Revision at,
       .at = at, .visits_max = list_visits_max, .only_superseded = true};
   while (!blocks.empty() && changed.from < changed.to) {
     const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Network>>(changed);
-    if (piece.oldest > at) co_return base::fail(history_compacted(at, piece.oldest));
+    if (piece.oldest > at) co_return std::unexpected(history_compacted(at, piece.oldest));
     for (const ipam::Network& network : piece.objects)
       if (overlaps_a_block(network, blocks)) load(network);
     changed.from = piece.next;

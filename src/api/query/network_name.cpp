@@ -6,20 +6,20 @@
 
 namespace api {
 
-base::Result<NetworkName, http::Response> NetworkName::read(const Call& call) {
+std::expected<NetworkName, http::Response> NetworkName::read(const Call& call) {
   NetworkName name;
   name.caller_ = call.caller;
   name.id_ = ipam::parse_network_id(call.id);
-  if (!name.id_) return base::fail(network_not_found(call.id));
+  if (!name.id_) return std::unexpected(network_not_found(call.id));
   return name;
 }
 
-base::Result<const ipam::Network*, http::Response> NetworkName::find(
+std::expected<const ipam::Network*, http::Response> NetworkName::find(
     const ipam::StateMachine& plan, std::string_view vrf_source,
     std::optional<std::uint32_t> operation) const {
   if (id_) {
     if (const ipam::Network* const network = caller_.network(plan, *id_)) return network;
-    return base::fail(network_not_found(ipam::to_string(*id_)));
+    return std::unexpected(network_not_found(ipam::to_string(*id_)));
   }
   std::vector<const ipam::Network*> found;
   const auto look_in = [&](const ipam::Vrf& vrf) {
@@ -29,7 +29,7 @@ base::Result<const ipam::Network*, http::Response> NetworkName::find(
   if (vrf_) {
     const ipam::Vrf* const vrf = plan.vrf(*vrf_);
     const bool is_known = vrf != nullptr && caller_.may_see(vrf->id);
-    if (!is_known && !operation) return base::fail(vrf_not_found(*vrf_));
+    if (!is_known && !operation) return std::unexpected(vrf_not_found(*vrf_));
     if (is_known) look_in(*vrf);
   } else {
     plan.for_each_vrf(look_in);
@@ -37,12 +37,13 @@ base::Result<const ipam::Network*, http::Response> NetworkName::find(
   if (found.size() == 1) return found.front();
   const std::string cidr = ipam::to_string(prefix_);
   if (found.empty())
-    return base::fail(problem(Problem::network_not_found, "network not found: " + cidr, operation));
+    return std::unexpected(
+        problem(Problem::network_not_found, "network not found: " + cidr, operation));
   const std::string detail = fmt::format(
       "{} VRFs have the network {}. Two of these VRFs are {} and {}: choose one with {}",
       found.size(), cidr, quoted(plan.vrf(found[0]->vrf)->name),
       quoted(plan.vrf(found[1]->vrf)->name), vrf_source);
-  return base::fail(problem(Problem::invalid_parameter, detail, operation));
+  return std::unexpected(problem(Problem::invalid_parameter, detail, operation));
 }
 
 }  // namespace api

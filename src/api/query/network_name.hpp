@@ -16,11 +16,11 @@ class NetworkName {
   NetworkName(Caller caller, ipam::NetworkId id) : caller_(std::move(caller)), id_(id) {}
   // Reads the network id from the path. If the client gave a CIDR, the router has already replaced
   // it by an id.
-  static base::Result<NetworkName, http::Response> read(const Call& call);
+  static std::expected<NetworkName, http::Response> read(const Call& call);
   // Finds the network among those that the caller may see. If the CIDR exists in several VRFs, the
   // error message tells the client to choose one with `vrf_source`. `operation` is the index of the
   // transaction operation to name in the error.
-  base::Result<const ipam::Network*, http::Response> find(
+  std::expected<const ipam::Network*, http::Response> find(
       const ipam::StateMachine& plan, std::string_view vrf_source = "?vrf=",
       std::optional<std::uint32_t> operation = std::nullopt) const;
 

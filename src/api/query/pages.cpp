@@ -42,7 +42,7 @@ Refusable<PageRequest> PageRequest::read(const Call& call,
     const std::size_t dot = cursor->find('.');
     const auto revision = parse_whole_number(cursor->substr(0, dot));
     if (!revision || *revision > ipam::number_max || dot == std::string::npos)
-      return base::fail(invalid_cursor(*cursor));
+      return std::unexpected(invalid_cursor(*cursor));
     page.cursor = {ipam::Revision(*revision), cursor->substr(dot + 1)};
   }
   if (const std::string* sort = call.query.find("sort")) {
@@ -50,7 +50,7 @@ Refusable<PageRequest> PageRequest::read(const Call& call,
     const std::string_view wanted = std::string_view(*sort).substr(page.descending ? 1 : 0);
     const auto known = std::find(sorts.begin(), sorts.end(), wanted);
     if (known == sorts.end())
-      return base::fail(problem(
+      return std::unexpected(problem(
           Problem::invalid_parameter,
           fmt::format("sort must be one of {}, with a leading '-' for descending order, not {}",
                       fmt::join(sorts, ", "), quoted(*sort))));
@@ -66,7 +66,7 @@ Refusable<PageRequest> PageRequest::read_for_hosts(const Call& call,
   TRY(auto page, read(call, all));
   if (!page.is_sorted_by_column()) return page;
   if (!page.limit || page.cursor)
-    return base::fail(invalid_parameter(
+    return std::unexpected(invalid_parameter(
         "sort", fmt::format("sort={} returns only one page, so it requires limit and takes no "
                             "cursor",
                             page.sort)));
@@ -74,7 +74,7 @@ Refusable<PageRequest> PageRequest::read_for_hosts(const Call& call,
       call.catalog != nullptr ? call.catalog->custom_field(ipam::ObjectKind::allocation, page.sort)
                               : nullptr;
   if (field != nullptr && !field->choices.empty())
-    return base::fail(invalid_parameter(
+    return std::unexpected(invalid_parameter(
         "sort", fmt::format("sort={} is not available, because a custom field orders its choices",
                             page.sort)));
   return page;

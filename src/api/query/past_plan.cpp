@@ -90,7 +90,7 @@ Task<Refusable<PlanAt>> try_plan_at(Steps& steps, ipam::Revision at) {
   while (past->vrfs.from != past->vrfs.to) {
     const ipam::VrfId from = past->vrfs.from;
     const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Vrf>>(past->vrfs);
-    if (piece.oldest > at) co_return base::fail(history_compacted(at, piece.oldest));
+    if (piece.oldest > at) co_return std::unexpected(history_compacted(at, piece.oldest));
     if (past->vrfs.from != from) continue;
     for (const ipam::Vrf& vrf : piece.objects) past->state.load_vrf(vrf);
     past->vrfs.from = piece.next;
@@ -100,7 +100,7 @@ Task<Refusable<PlanAt>> try_plan_at(Steps& steps, ipam::Revision at) {
   while (past->networks.from != past->networks.to) {
     const ipam::NetworkId from = past->networks.from;
     const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Network>>(past->networks);
-    if (piece.oldest > at) co_return base::fail(history_compacted(at, piece.oldest));
+    if (piece.oldest > at) co_return std::unexpected(history_compacted(at, piece.oldest));
     if (past->networks.from != from) continue;
     for (const ipam::Network& network : piece.objects) past->load(network);
     past->networks.from = piece.next;

@@ -165,8 +165,9 @@ Body network_list(const Call& call, const Filter& filter, NetworkDetails details
 Refusable<bool> read_has_stats(const Query& query) {
   auto has_stats = query.boolean("stats");
   if (has_stats && *has_stats && query.find("at"))
-    return base::fail(invalid_parameter("stats are available only for the current state: omit "
-                                        "either the stats or the at parameter"));
+    return std::unexpected(
+        invalid_parameter("stats are available only for the current state: omit "
+                          "either the stats or the at parameter"));
   return has_stats;
 }
 
@@ -177,7 +178,7 @@ Refusable<NetworkDetails> read_network_details(const Query& query) {
   // Free blocks have no history, and only the default order ends a step after a number of bytes.
   for (const char* const other : {"at", "sort", "parent"})
     if (details.free_blocks_max > 0 && query.find(other))
-      return base::fail(
+      return std::unexpected(
           invalid_parameter(fmt::format("free_blocks and {} cannot be used together", other)));
   return details;
 }

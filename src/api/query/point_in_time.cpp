@@ -18,7 +18,7 @@ Refusable<std::optional<Moment>> read_moment(const Query& query) {
   // A date means the end of that day, so that the result includes the changes of that day.
   if (const auto time = ipam::parse_rfc3339(*text + "T23:59:59.999Z"))
     return std::optional<Moment>(*time);
-  return base::fail(
+  return std::unexpected(
       problem(Problem::invalid_parameter,
               fmt::format("the at parameter must be a revision or a time such as "
                           "2024-01-15T10:30:00Z or 2024-01-15, not {}",
@@ -36,7 +36,7 @@ Task<Refusable<PointInTime>> try_revision_at(Steps& steps, std::optional<Moment>
   const auto* const wanted = moment ? std::get_if<ipam::Revision>(&*moment) : &applied;
   if (wanted != nullptr && *wanted == applied) co_return PointInTime{applied};
   if (wanted != nullptr && *wanted > applied)
-    co_return base::fail(
+    co_return std::unexpected(
         problem(Problem::invalid_parameter,
                 fmt::format("the at parameter must not be in the future: revision {} does not "
                             "exist yet; the latest revision is {}",
@@ -44,13 +44,13 @@ Task<Refusable<PointInTime>> try_revision_at(Steps& steps, std::optional<Moment>
   const ipam::RevisionQuery query{*moment};
   const auto known = co_await steps.ask<ipam::KnownRevision>(query);
   if (known.is_in_gap)
-    co_return base::fail(
+    co_return std::unexpected(
         problem(Problem::revision_compacted,
                 fmt::format("revision {} belongs to history that was lost in a restore or a "
                             "forced recovery. Read the current state instead",
                             known.revision.value())));
   if (known.revision < known.oldest)
-    co_return base::fail(history_compacted(known.revision, known.oldest));
+    co_return std::unexpected(history_compacted(known.revision, known.oldest));
   co_return PointInTime{known.revision, known.time};
 }
 

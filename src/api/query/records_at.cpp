@@ -74,14 +74,14 @@ Task<Refusable<ReservationsByAddress>> find_reservations_at(
     ipam::AtQuery<ipam::Reservation> query) {
   const PlanAt plan = co_await plan_at(steps, query.at);
   if (!caller.network(*plan, network_id))
-    co_return base::fail(network_not_found(ipam::to_string(network_id)));
+    co_return std::unexpected(network_not_found(ipam::to_string(network_id)));
   const ipam::Network network = *plan->network(network_id);
   co_await filter.resolve_at(steps, *plan, query.at);
   ReservationsByAddress found;
   while (query.from < query.to) {
     const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Reservation>>(query);
     if (piece.oldest > query.at)
-      co_return base::fail(history_begins_later("reservations", piece.oldest));
+      co_return std::unexpected(history_begins_later("reservations", piece.oldest));
     for (const ipam::Reservation& one : piece.objects) {
       if (is_step_spent()) co_await steps.yield();
       if (one.network_id == network_id && filter.admits(one, &network))

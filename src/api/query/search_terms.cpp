@@ -13,8 +13,8 @@ namespace api {
 namespace {
 
 // On failure, returns an error message, which only a broad search has.
-base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& terms, bool is_broad,
-                                                           const FilterScope& scope) {
+std::expected<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& terms, bool is_broad,
+                                                            const FilterScope& scope) {
   SearchTerms::Meaning meaning;
   FilterTerms comparisons;
   for (const FilterTerm& term : terms) {
@@ -29,7 +29,7 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
     // A search for only a site finds its networks, because their hosts would bury other results.
     meaning.inherits = terms.size() > 1;
     if (auto cause = add_filter_terms(comparisons, scope, meaning.filter))
-      return base::fail(*std::move(cause));
+      return std::unexpected(*std::move(cause));
     return meaning;
   }
   Query::Pairs pairs;
@@ -38,7 +38,7 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
     if (is_misfit_term(scope, term)) pairs.emplace_back(filter_parameter, filter_text_of({term}));
     else pairs.emplace_back(filter_name_of_term(term.key), term.value);
   auto filter = read_filter(pairs, scope.catalog);
-  if (!filter) return base::fail(std::string());
+  if (!filter) return std::unexpected(std::string());
   meaning.filter = *std::move(filter);
   return meaning;
 }

@@ -60,11 +60,11 @@ std::optional<http::Response> refuse_without_access(const Route& route,
   return std::nullopt;
 }
 
-base::Result<std::uint64_t, http::Response> min_revision(const http::Request& request) {
+std::expected<std::uint64_t, http::Response> min_revision(const http::Request& request) {
   const std::string* const header = request.header("X-Ipam-Min-Revision");
   if (header == nullptr) return std::uint64_t{0};
   if (const auto revision = parse_whole_number(*header)) return *revision;
-  return base::fail(
+  return std::unexpected(
       problem(Problem::invalid_header,
               fmt::format("X-Ipam-Min-Revision must be a whole number, not {}", quoted(*header))));
 }
@@ -85,7 +85,7 @@ std::optional<http::Response> refuse_compressed(const http::Request& request) {
   return response;
 }
 
-base::Result<Query, http::Response> read_query(const Route& route, const http::Request& request) {
+std::expected<Query, http::Response> read_query(const Route& route, const http::Request& request) {
   if (request.query.empty()) return Query();
   std::vector<std::string_view> known;
   known.reserve(route.parameters.size() + 2);

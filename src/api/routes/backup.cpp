@@ -23,7 +23,7 @@ http::Response refusal(const BackupFailure& failure) {
   return problem(Problem::internal_error, failure.detail);
 }
 
-http::Response render_backup(const base::Result<Backup, BackupFailure>& made) {
+http::Response render_backup(const std::expected<Backup, BackupFailure>& made) {
   if (!made) return refusal(made.error());
   http::Response response;
   response.content_type = "application/vnd.sqlite3";

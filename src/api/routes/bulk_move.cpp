@@ -106,10 +106,10 @@ std::optional<HostMove> HostMove::read(Fields& fields, bool is_move) {
   return move;
 }
 
-base::Result<ipam::Allocate, http::Response> HostMove::allocation_for(
+std::expected<ipam::Allocate, http::Response> HostMove::allocation_for(
     const ipam::StateMachine& state, const Caller& caller, const ipam::Allocation& host) const {
   const ipam::Network* const target = caller.network(state, destination);
-  if (target == nullptr) return base::fail(network_not_found(ipam::to_string(destination)));
+  if (target == nullptr) return std::unexpected(network_not_found(ipam::to_string(destination)));
   ipam::AllocateOptions options;
   static_cast<ipam::AllocationExtras&>(options) = host.extras.value_or_default();
   const ipam::Network* const source = state.network(host.network_id);
@@ -122,7 +122,7 @@ base::Result<ipam::Allocate, http::Response> HostMove::allocation_for(
     const ipam::U128 offset = host.first.value - source->prefix.base.value;
     const ipam::Address& base = target->prefix.base;
     if (offset > target->prefix.last().value - base.value)
-      return base::fail(problem(
+      return std::unexpected(problem(
           Problem::invalid_argument,
           fmt::format("nothing was moved, because {} is too small for {} to keep its offset. Move "
                       "the hosts to the next free addresses, or choose a larger network",
@@ -131,7 +131,7 @@ base::Result<ipam::Allocate, http::Response> HostMove::allocation_for(
     const ipam::Address last{base.family, first.value + (host.last.value - host.first.value)};
     if (!force)
       if (auto refusal = check_computed_range(state, host, *target, {first, last}))
-        return base::fail(*std::move(refusal));
+        return std::unexpected(*std::move(refusal));
     options.ip = first;
   }
   ipam::Allocate command;

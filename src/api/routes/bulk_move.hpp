@@ -22,9 +22,9 @@ struct HostMove {
   // Returns the command that allocates the new address. On failure, returns the HTTP error
   // response.
   // REQUIRES: the allocation is active.
-  base::Result<ipam::Allocate, http::Response> allocation_for(const ipam::StateMachine& state,
-                                                              const Caller& caller,
-                                                              const ipam::Allocation& host) const;
+  std::expected<ipam::Allocate, http::Response> allocation_for(const ipam::StateMachine& state,
+                                                               const Caller& caller,
+                                                               const ipam::Allocation& host) const;
 };
 
 }  // namespace api

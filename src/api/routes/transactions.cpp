@@ -66,20 +66,21 @@ constexpr std::pair<std::string_view, ipam::ResultField> result_fields[] = {
 };
 
 // "$3.id", as the operation `index` may say it; the error is the sentence for the user.
-base::Result<ipam::Reference, std::string> parse_reference(std::string_view text,
-                                                           std::size_t index) {
+std::expected<ipam::Reference, std::string> parse_reference(std::string_view text,
+                                                            std::size_t index) {
   const std::size_t dot = text.find('.');
   const auto number = parse_whole_number(text.substr(1, dot - 1));
   const std::string_view name = dot == std::string_view::npos ? "" : text.substr(dot + 1);
   const auto field = std::find_if(std::begin(result_fields), std::end(result_fields),
                                   [&](const auto& known) { return known.first == name; });
   if (dot == std::string_view::npos || !number || field == std::end(result_fields))
-    return base::fail(fmt::format("{} is not a valid reference: write an operation number and a "
-                                  "field, such as $0.id. The field must be id, network_id, cidr, "
-                                  "ip or end_ip",
-                                  quoted(text)));
+    return std::unexpected(
+        fmt::format("{} is not a valid reference: write an operation number and a "
+                    "field, such as $0.id. The field must be id, network_id, cidr, "
+                    "ip or end_ip",
+                    quoted(text)));
   if (*number >= index)
-    return base::fail(fmt::format("{} must refer to an earlier operation", quoted(text)));
+    return std::unexpected(fmt::format("{} must refer to an earlier operation", quoted(text)));
   ipam::Reference reference;
   reference.operation = static_cast<std::uint32_t>(*number);
   reference.field = field->second;
@@ -92,7 +93,7 @@ class OperationReader {
   explicit OperationReader(std::optional<std::uint32_t> index) : index_(index) {}
 
   // Takes the fields out of it.
-  base::Result<ipam::Operation, http::Response> read(json::value& value) {
+  std::expected<ipam::Operation, http::Response> read(json::value& value) {
     json::object* const given = value.if_object();
     if (!given) return fail(Problem::invalid_field, "an operation must be an object");
     json::object& object = *given;
@@ -132,10 +133,9 @@ class OperationReader {
   }
 
  private:
-  base::Result<ipam::Operation, http::Response> handled(const Route& route,
-                                                        std::string_view id,
-                                                        json::object& fields,
-                                                        ipam::Operation operation) const {
+  std::expected<ipam::Operation, http::Response> handled(const Route& route, std::string_view id,
+                                                         json::object& fields,
+                                                         ipam::Operation operation) const {
     http::Request request;
     request.method = http::Method::post;
     const Query query;
@@ -170,15 +170,16 @@ class OperationReader {
     return std::nullopt;
   }
 
-  decltype(base::fail(http::Response())) fail(Problem problem, std::string_view detail) const {
-    return base::fail(api::problem(problem, detail, index_));
+  decltype(std::unexpected(http::Response())) fail(Problem problem, std::string_view detail) const {
+    return std::unexpected(api::problem(problem, detail, index_));
   }
 
   // The handler's own problem, with the number of the operation.
-  decltype(base::fail(http::Response())) refused(const http::Response& response) const {
+  decltype(std::unexpected(http::Response())) refused(const http::Response& response) const {
     const Refusal* const refusal = refusal_of(response);
     ASSERT(refusal != nullptr && !refusal->operation);
-    return base::fail(api::problem({refusal->problem, refusal->detail, refusal->field, index_}));
+    return std::unexpected(
+        api::problem({refusal->problem, refusal->detail, refusal->field, index_}));
   }
 
   std::optional<std::uint32_t> index_;
@@ -238,7 +239,7 @@ http::Response render_transaction(const ipam::Outcome& outcome) {
 
 }  // namespace
 
-base::Result<ipam::Operation, http::Response> read_operation(json::value& value) {
+std::expected<ipam::Operation, http::Response> read_operation(json::value& value) {
   return OperationReader(std::nullopt).read(value);
 }
 

@@ -7,6 +7,6 @@ namespace api {
 
 // Reads one operation without references, such as {"op": "network.update", "id": "net-1"}. On
 // failure, returns the HTTP error response.
-base::Result<ipam::Operation, http::Response> read_operation(boost::json::value& value);
+std::expected<ipam::Operation, http::Response> read_operation(boost::json::value& value);
 
 }  // namespace api

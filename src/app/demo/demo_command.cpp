@@ -29,11 +29,11 @@ void mask_stop_signals(int how) {
   pthread_sigmask(how, &signals, nullptr);
 }
 
-base::Result<std::string, cli::CommandError> make_demo_directory() {
+std::expected<std::string, cli::CommandError> make_demo_directory() {
   std::error_code error;
   std::string path = std::filesystem::temp_directory_path(error) / "ipam-demo-XXXXXX";
   if (!error && ::mkdtemp(path.data()) != nullptr) return path;
-  return base::fail(cli::failed(
+  return std::unexpected(cli::failed(
       fmt::format("cannot create a temporary directory for the demo: {}. Set TMPDIR to a "
                   "directory that you can write to",
                   error ? error.message() : std::strerror(errno))));
@@ -49,14 +49,14 @@ cli::CommandResult create_demo_plan(const std::string& directory) {
     return real;
   };
   auto database = open_directory(directory, cli::DataUse::write, clocks);
-  if (!database) return base::fail(cli::failed(database.error()));
+  if (!database) return std::unexpected(cli::failed(database.error()));
   cli::Client client(**database, directory, "");
   for (const api::DemoRequest& request : api::demo_requests()) {
     days_ago = request.days_ago;
     if (const auto done = client.post(request.path, request.body); !done)
-      return base::fail(cli::failed("cannot create the sample data: " + done.error().message));
+      return std::unexpected(cli::failed("cannot create the sample data: " + done.error().message));
   }
-  return base::Ok();
+  return {};
 }
 
 cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, cli::Io& io) {
@@ -85,19 +85,19 @@ cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, 
            << std::flush;
     mask_stop_signals(SIG_UNBLOCK);
   });
-  if (exit_code == 0) return base::Ok();
-  return base::fail(cli::failed("the demo stopped because of the error above"));
+  if (exit_code == 0) return {};
+  return std::unexpected(cli::failed("the demo stopped because of the error above"));
 }
 
 cli::CommandResult run_demo(const cli::Arguments& arguments, cli::OutputFormat, const cli::Hooks&,
                             cli::Io& io) {
   for (const char* const option : {"db", "server", "cluster"}) {
     if (arguments.has(option))
-      return base::fail(cli::usage(fmt::format(
+      return std::unexpected(cli::usage(fmt::format(
           "--{} cannot be used here, because the demo always has its own temporary data", option)));
   }
   const auto port = cli::parse_number("--port", arguments.get("port").value_or("0"), 0, 65535);
-  if (!port) return base::fail(cli::usage(port.error()));
+  if (!port) return std::unexpected(cli::usage(port.error()));
   mask_stop_signals(SIG_BLOCK);
   TRY(const auto directory, make_demo_directory());
   auto result = serve_demo(directory, static_cast<std::uint16_t>(*port), io);

@@ -22,19 +22,19 @@ cli::BackupFacts facts_of(const state::CheckedBackup& backup) {
   return facts;
 }
 
-base::Result<cli::BackupFacts, std::string> check_backup(const std::string& file) {
+std::expected<cli::BackupFacts, std::string> check_backup(const std::string& file) {
   sqlite::PosixFileSystem files;
   const auto checked = state::check_backup(files, file);
-  if (!checked) return base::fail(checked.error());
+  if (!checked) return std::unexpected(checked.error());
   return facts_of(*checked);
 }
 
-base::Result<cli::BackupFacts, std::string> check_download(const std::string& file,
-                                                           std::uint32_t checksum,
-                                                           std::uint64_t rows) {
+std::expected<cli::BackupFacts, std::string> check_download(const std::string& file,
+                                                            std::uint32_t checksum,
+                                                            std::uint64_t rows) {
   sqlite::PosixFileSystem files;
   const auto checked = state::check_download(files, file, checksum, rows);
-  if (!checked) return base::fail(checked.error());
+  if (!checked) return std::unexpected(checked.error());
   return facts_of(*checked);
 }
 

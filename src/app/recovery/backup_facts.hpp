@@ -10,10 +10,10 @@ namespace server {
 
 cli::BackupFacts facts_of(const state::CheckedBackup& backup);
 // The error names the file.
-base::Result<cli::BackupFacts, std::string> check_backup(const std::string& file);
-base::Result<cli::BackupFacts, std::string> check_download(const std::string& file,
-                                                           std::uint32_t checksum,
-                                                           std::uint64_t rows);
+std::expected<cli::BackupFacts, std::string> check_backup(const std::string& file);
+std::expected<cli::BackupFacts, std::string> check_download(const std::string& file,
+                                                            std::uint32_t checksum,
+                                                            std::uint64_t rows);
 cli::BackupCluster cluster_of_backup(const std::string& file);
 
 }  // namespace server

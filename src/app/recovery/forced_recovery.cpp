@@ -11,10 +11,10 @@
 
 namespace server {
 
-base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& files,
-                                                            const NodeSpec& spec, NodeFiles node,
-                                                            const raft::Recovery& plan,
-                                                            state::GapOptions gap) {
+std::expected<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& files,
+                                                             const NodeSpec& spec, NodeFiles node,
+                                                             const raft::Recovery& plan,
+                                                             state::GapOptions gap) {
   const std::filesystem::path marker = spec.data_dir / recovery_marker_name;
   // Add the saved clock offset if it is positive. After the restart, the node's time is the wall
   // clock plus this offset, so ignoring it would shorten the grace period.
@@ -39,9 +39,9 @@ base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& 
     files.remove(marker);
     forget_set_back(files, spec.data_dir);  // This also syncs the directory.
   } catch (const raft::StorageFailure& failure) {
-    return base::fail(std::string(failure.what()));
+    return std::unexpected(std::string(failure.what()));
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
   return written;
 }

@@ -17,9 +17,9 @@ namespace server {
 // message for the user.
 // REQUIRES: the directory is locked, and `node` was opened with state::Execution::caller and a
 // state::Post that calls its argument at once.
-base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& files,
-                                                            const NodeSpec& spec, NodeFiles node,
-                                                            const raft::Recovery& plan,
-                                                            state::GapOptions gap);
+std::expected<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& files,
+                                                             const NodeSpec& spec, NodeFiles node,
+                                                             const raft::Recovery& plan,
+                                                             state::GapOptions gap);
 
 }  // namespace server

@@ -35,16 +35,16 @@ inline cli::OptionSpec grace_option() {
                       ipam::grace_seconds_default / 3600)};
 }
 
-inline base::Result<state::GapOptions, cli::CommandError> read_gap(
+inline std::expected<state::GapOptions, cli::CommandError> read_gap(
     const cli::Arguments& arguments) {
   const auto read = [&](const std::string& name, std::uint64_t by_default, std::uint64_t most) {
     return cli::parse_number("--" + name, arguments.get(name).value_or(std::to_string(by_default)),
                              0, most);
   };
   const auto size = read("gap", ipam::gap_default, ipam::gap_max);
-  if (!size) return base::fail(cli::usage(size.error()));
+  if (!size) return std::unexpected(cli::usage(size.error()));
   const auto seconds = read("grace", ipam::grace_seconds_default, ipam::grace_seconds_max);
-  if (!seconds) return base::fail(cli::usage(seconds.error()));
+  if (!seconds) return std::unexpected(cli::usage(seconds.error()));
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   return state::GapOptions{*size, static_cast<std::uint32_t>(*seconds), now.count()};

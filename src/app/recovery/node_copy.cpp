@@ -43,7 +43,7 @@ std::optional<sqlite::Space> known_space(const std::filesystem::path& directory)
 }
 
 // A backup copies state.db once more, next to the database.
-base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> make_scratch_with_room(
+std::expected<std::unique_ptr<cli::ScratchDirectory>, std::string> make_scratch_with_room(
     const std::filesystem::path& directory, cli::DataUse use) {
   TRY(auto scratch, cli::ScratchDirectory::make());
   const std::uint64_t bytes =
@@ -51,38 +51,37 @@ base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> make_scratch_w
       (use == cli::DataUse::read ? 1 : 2) * size_of_existing(directory, state_files);
   const auto space = known_space(scratch->path());
   if (!space || sqlite::has_room(*space, bytes)) return scratch;
-  return base::fail(fmt::format(
+  return std::unexpected(fmt::format(
       "{} has too little free disk space for a temporary copy of {}, so nothing was saved. Set "
       "TMPDIR to a directory with at least {} MiB free",
       std::filesystem::path(scratch->path()).parent_path().string(), directory.string(),
       ((bytes + sqlite::reserve_bytes_max) >> 20) + 1));
 }
 
-base::Result<base::Ok, std::string> copy_existing(const std::filesystem::path& from,
-                                                  const std::filesystem::path& to,
-                                                  FileNames names) {
+std::expected<void, std::string> copy_existing(const std::filesystem::path& from,
+                                               const std::filesystem::path& to, FileNames names) {
   using std::filesystem::perms;
   for (const char* name : names) {
     std::error_code ec;
     if (std::filesystem::copy_file(from / name, to / name, ec))
       std::filesystem::permissions(to / name, perms::owner_read | perms::owner_write, ec);
     if (ec && ec != std::errc::no_such_file_or_directory)
-      return base::fail(fmt::format(
+      return std::unexpected(fmt::format(
           "cannot copy {} to {}: {}. Run the command as a user who may read it, and set TMPDIR to "
           "a directory with room for two copies of the node's data",
           (from / name).string(), to.parent_path().string(), ec.message()));
   }
-  return base::Ok();
+  return {};
 }
 
-base::Result<raft::LoadedLog, std::string> copy_log(const std::filesystem::path& from,
-                                                    const std::filesystem::path& to) {
+std::expected<raft::LoadedLog, std::string> copy_log(const std::filesystem::path& from,
+                                                     const std::filesystem::path& to) {
   TRY_VOID(copy_existing(from, to, log_files));
   sqlite::PosixFileSystem files;
   const auto store = raft::LogStore::open(files, to);
-  auto log = store ? (*store)->load() : base::fail(store.error());
+  auto log = store ? (*store)->load() : std::unexpected(store.error());
   if (log) return log;
-  return base::fail(fmt::format(
+  return std::unexpected(fmt::format(
       "{} is damaged, so nothing was saved. To rescue the remaining data, run `ipam restore {} "
       "--data-dir NEW_DIRECTORY`",
       (from / "raft.db").string(), base::shell_word((from / "state.db").string())));
@@ -119,7 +118,7 @@ bool has_room_to_read(const std::filesystem::path& directory, cli::DataUse use) 
   return sqlite::has_room(*space, size_of_existing(directory, state_files));
 }
 
-base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> copy_databases(
+std::expected<std::unique_ptr<cli::ScratchDirectory>, std::string> copy_databases(
     const std::filesystem::path& directory, cli::DataUse use) {
   TRY(auto scratch, make_scratch_with_room(directory, use));
   TRY_VOID(copy_existing(directory, scratch->path(), log_files));
@@ -127,13 +126,14 @@ base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> copy_databases
   return scratch;
 }
 
-base::Result<NodeCopy, std::string> copy_stopped_node(const std::filesystem::path& directory) {
+std::expected<NodeCopy, std::string> copy_stopped_node(const std::filesystem::path& directory) {
   // A directory on a read-only disk cannot be locked, but no node can start in it either.
   const auto lock = DirectoryLock::acquire(directory, [] { return true; });
   if (lock && !*lock)
-    return base::fail(fmt::format("another ipam process is using {}; try again when it has "
-                                  "finished",
-                                  directory.string()));
+    return std::unexpected(
+        fmt::format("another ipam process is using {}; try again when it has "
+                    "finished",
+                    directory.string()));
   NodeCopy copy;
   TRY(copy.scratch, make_scratch_with_room(directory, cli::DataUse::stale_backup));
   NodeSpec& spec = copy.spec;
@@ -151,14 +151,15 @@ base::Result<NodeCopy, std::string> copy_stopped_node(const std::filesystem::pat
   const auto node = open_node_files(
       files, spec, 0, [](const std::function<void()>& work) { work(); }, [](const std::string&) {},
       state::Execution::caller);
-  if (!node) return base::fail(cli::about_source(node.error(), spec.data_dir, directory));
+  if (!node) return std::unexpected(cli::about_source(node.error(), spec.data_dir, directory));
   if (!node->may_start)
-    return base::fail(cli::about_source(node->missing_log, spec.data_dir, directory));
+    return std::unexpected(cli::about_source(node->missing_log, spec.data_dir, directory));
   const raft::DurableState& durable = node->durable;
   if (durable.entries.empty() && durable.applied.last.index == raft::Index())
-    return base::fail(fmt::format("the node in {} has never received any data, so nothing was "
-                                  "saved. Back up another node",
-                                  directory.string()));
+    return std::unexpected(
+        fmt::format("the node in {} has never received any data, so nothing was "
+                    "saved. Back up another node",
+                    directory.string()));
   copy.notes.push_back(fmt::format(
       "node {} is stopped, so the backup lacks the writes that it never received", spec.node_id));
   if (!node->missing_log.empty())

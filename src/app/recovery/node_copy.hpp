@@ -25,7 +25,7 @@ bool has_room_to_read(const std::filesystem::path& directory, cli::DataUse use);
 
 // Copies the databases to TMPDIR, for a command that lacks the room to read them in place. The
 // error is a message for the user. REQUIRES: the caller holds the directory's lock.
-base::Result<std::unique_ptr<cli::ScratchDirectory>, std::string> copy_databases(
+std::expected<std::unique_ptr<cli::ScratchDirectory>, std::string> copy_databases(
     const std::filesystem::path& directory, cli::DataUse use);
 
 struct NodeCopy {
@@ -35,6 +35,6 @@ struct NodeCopy {
 };
 
 // The error is a message for the user.
-base::Result<NodeCopy, std::string> copy_stopped_node(const std::filesystem::path& directory);
+std::expected<NodeCopy, std::string> copy_stopped_node(const std::filesystem::path& directory);
 
 }  // namespace server

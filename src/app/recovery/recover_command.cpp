@@ -68,10 +68,10 @@ net::TlsContext::Pointer dialing_context(const std::string& file, const cli::Env
   return loaded ? loaded->tls.dialling : nullptr;
 }
 
-base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSystem& files,
-                                        bool only_reads) {
+std::expected<Opened, CommandError> open(const std::string& file, sqlite::FileSystem& files,
+                                         bool only_reads) {
   auto config = read_cluster_config(file);
-  if (!config) return base::fail(failed(config.error()));
+  if (!config) return std::unexpected(failed(config.error()));
   NodeSpec spec;
   spec.data_dir = data_directory(*config, file);
   spec.cluster_mode = true;
@@ -84,23 +84,24 @@ base::Result<Opened, CommandError> open(const std::string& file, sqlite::FileSys
   std::error_code ec;
   if (raft::LogStore::exists(files, beside) &&
       !std::filesystem::equivalent(beside, spec.data_dir, ec))
-    return base::fail(failed(fmt::format(
+    return std::unexpected(failed(fmt::format(
         "{0} lies beside a raft.db, but its data_dir names another directory, {1}. Nothing was "
         "changed. To recover the data beside the file, set data_dir to {2}",
         file, spec.data_dir.string(), beside.string())));
   if (!raft::LogStore::exists(files, spec.data_dir))
-    return base::fail(failed(fmt::format("{} holds no data to recover; run this command on another "
-                                         "surviving node",
-                                         spec.data_dir.string())));
+    return std::unexpected(
+        failed(fmt::format("{} holds no data to recover; run this command on another "
+                           "surviving node",
+                           spec.data_dir.string())));
   auto lock = DirectoryLock::try_acquire(spec.data_dir);
-  if (!lock) return base::fail(failed(lock.error()));
+  if (!lock) return std::unexpected(failed(lock.error()));
   if (!*lock)
-    return base::fail(failed(fmt::format("the node that uses {} is running; stop it first",
-                                         spec.data_dir.string())));
+    return std::unexpected(failed(
+        fmt::format("the node that uses {} is running; stop it first", spec.data_dir.string())));
   auto opened = open_node_files(
       files, spec, 0, [](const std::function<void()>& work) { work(); }, [](const std::string&) {},
       state::Execution::caller);
-  if (!opened) return base::fail(failed(opened.error()));
+  if (!opened) return std::unexpected(failed(opened.error()));
   const raft::Index applied = opened->durable.applied.last.index;
   std::string digest = api::digest_text(opened->state_machine.counters().digest);
   const bool is_secured = stores_auth_requirement(*opened) || was_secured(opened->state_machine);
@@ -203,15 +204,15 @@ void print_json(const Opened& node, const raft::Recovery& plan, const state::Gap
   io.out << boost::json::serialize(text) << '\n';
 }
 
-base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cli::Io& io,
-                                             const cli::Environment& environment) {
+std::expected<void, CommandError> recover(const cli::Arguments& arguments, cli::Io& io,
+                                          const cli::Environment& environment) {
   const auto file = arguments.get("config");
-  if (!file) return base::fail(usage("'ipam cluster recover' needs --config"));
+  if (!file) return std::unexpected(usage("'ipam cluster recover' needs --config"));
   auto gap = read_gap(arguments);
-  if (!gap) return base::fail(gap.error());
+  if (!gap) return std::unexpected(gap.error());
   sqlite::PosixFileSystem files;
   auto node = open(*file, files, !arguments.has("yes"));
-  if (!node) return base::fail(node.error());
+  if (!node) return std::unexpected(node.error());
   widen_gap(*gap, arguments, node->files.state_machine.counters().now);
   const std::uint64_t epochs =
       raft::epochs_for_recovery(raft::latest_configuration(node->files.durable).epoch) +
@@ -219,29 +220,31 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
   const auto plan = raft::plan_recovery(node->files.durable, raft::NodeId(node->config.node_id),
                                         epochs, node->config.raft_addr);
   if (!plan)
-    return base::fail(failed(fmt::format("node {} is not a member of the cluster according to its "
-                                         "own log; run this command on a node that is a "
-                                         "member", node->config.node_id)));
+    return std::unexpected(
+        failed(fmt::format("node {} is not a member of the cluster according to its "
+                           "own log; run this command on a node that is a "
+                           "member",
+                           node->config.node_id)));
   node->survey = survey_members(node->spec, node->files, dialing_context(*file, environment));
   const bool is_allowed = arguments.has("force") || !node->survey.forbids_recovery();
   std::optional<state::WrittenGap> done;
   if (arguments.has("yes") && is_allowed) {
     const auto forced = force_recovery(files, node->spec, std::move(node->files), *plan, *gap);
     if (!forced)
-      return base::fail(failed(fmt::format(
-          "the recovery is incomplete. Fix this error, then run the command again: {}",
-          forced.error())));
+      return std::unexpected(failed(
+          fmt::format("the recovery is incomplete. Fix this error, then run the command again: {}",
+                      forced.error())));
     done = *forced;
   }
   if (auto given = give_files_to_owner(node->spec.data_dir); !given) return given;
   if (arguments.has("yes") && !done)
-    return base::fail(failed(fmt::format("nothing was changed. {}{}", next_step(node->survey),
-                                         describe_members(*node, *plan))));
+    return std::unexpected(failed(fmt::format("nothing was changed. {}{}", next_step(node->survey),
+                                              describe_members(*node, *plan))));
   if (arguments.get("output") == "json")
     print_json(*node, *plan, *gap, done, io);
   else
     print_table(*node, *plan, *file, *gap, done, io);
-  return base::Ok();
+  return {};
 }
 
 }  // namespace

@@ -39,37 +39,38 @@ using cli::usage;
 
 constexpr std::uint64_t restored_id_max = std::numeric_limits<std::int64_t>::max();
 
-base::Result<std::uint64_t, CommandError> read_id(const cli::Arguments& arguments,
-                                                  const std::string& option,
-                                                  std::uint64_t fallback) {
+std::expected<std::uint64_t, CommandError> read_id(const cli::Arguments& arguments,
+                                                   const std::string& option,
+                                                   std::uint64_t fallback) {
   const auto id = cli::parse_number(
       "--" + option, arguments.get(option).value_or(std::to_string(fallback)), 1, restored_id_max);
-  if (!id) return base::fail(usage(id.error()));
+  if (!id) return std::unexpected(usage(id.error()));
   return *id;
 }
 
 // Returns nullopt for a standalone server.
-base::Result<std::optional<Invitation>, CommandError> read_restored_node(
+std::expected<std::optional<Invitation>, CommandError> read_restored_node(
     const cli::Arguments& arguments, cli::Io& io) {
   Invitation node;
   ClusterConfig& config = node.config;
   config.node_id = config.cluster_id = 1;
   if (const auto source = arguments.get("invitation")) {
     if (*source == "-" && arguments.positional(0) == "-")
-      return base::fail(usage("the backup and the invitation cannot both be on standard input"));
+      return std::unexpected(
+          usage("the backup and the invitation cannot both be on standard input"));
     TRY(node, read_invitation(*source, io));
   } else if (!arguments.has("raft-addr")) {
     for (const char* option : {"node-id", "cluster-id", "api-addr", "cluster"})
       if (arguments.has(option))
-        return base::fail(usage(fmt::format("--{} requires --raft-addr", option)));
+        return std::unexpected(usage(fmt::format("--{} requires --raft-addr", option)));
     return std::optional<Invitation>();
   }
   TRY(config.node_id, read_id(arguments, "node-id", config.node_id));
   TRY(config.cluster_id, read_id(arguments, "cluster-id", config.cluster_id));
   if (auto read = read_address_option(arguments, "raft-addr", config.raft_addr); !read)
-    return base::fail(read.error());
+    return std::unexpected(read.error());
   if (auto read = read_address_option(arguments, "api-addr", config.api_addr); !read)
-    return base::fail(read.error());
+    return std::unexpected(read.error());
   return std::optional(std::move(node));
 }
 
@@ -137,20 +138,20 @@ void print_json(const Restoration& done, const std::optional<ClusterConfig>& clu
   io.out << boost::json::serialize(text) << '\n';
 }
 
-base::Result<base::Ok, CommandError> undo_cut_off(sqlite::FileSystem& files,
-                                                  const std::string& directory, cli::Io& io) {
+std::expected<void, CommandError> undo_cut_off(sqlite::FileSystem& files,
+                                               const std::string& directory, cli::Io& io) {
   try {
-    if (!files.exists(directory)) return base::Ok();
+    if (!files.exists(directory)) return {};
     auto lock = DirectoryLock::try_acquire(directory);
-    if (!lock) return base::fail(failed(lock.error()));
-    if (!*lock) return base::fail(failed(directory + " is in use by another ipam process"));
+    if (!lock) return std::unexpected(failed(lock.error()));
+    if (!*lock) return std::unexpected(failed(directory + " is in use by another ipam process"));
     if (undo_cut_off_restoration(files, directory))
       io.err << fmt::format("{} contains an interrupted restore; starting the restore again\n",
                             directory);
   } catch (const std::system_error& error) {
-    return base::fail(failed(error.what()));
+    return std::unexpected(failed(error.what()));
   }
-  return base::Ok();
+  return {};
 }
 
 struct FilledDirectory {
@@ -161,22 +162,23 @@ struct FilledDirectory {
 
 // The copy in the new directory is checked, not the source, which may be readable only once.
 // REQUIRES: the directory holds no data, and is locked.
-base::Result<FilledDirectory, std::string> fill_directory(
+std::expected<FilledDirectory, std::string> fill_directory(
     sqlite::FileSystem& files, const std::string& source, const NodeSpec& spec,
     ClusterConfig* cluster, state::GapOptions& gap, const cli::Arguments& arguments, cli::Io& io) {
   const std::filesystem::path draft = restoration_draft(spec.data_dir);
   try {
     if (!spec.cluster_mode && is_cluster_directory(files, spec.data_dir))
-      return base::fail(fmt::format("{} is prepared for a cluster node. Add --raft-addr to restore "
-                                    "a cluster, or choose another --data-dir",
-                                    spec.data_dir.string()));
+      return std::unexpected(
+          fmt::format("{} is prepared for a cluster node. Add --raft-addr to restore "
+                      "a cluster, or choose another --data-dir",
+                      spec.data_dir.string()));
     if (auto copied = copy_restore_source(files, source, draft, io); !copied)
-      return base::fail(copied.error());
+      return std::unexpected(copied.error());
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
   auto checked = state::check_backup(files, draft);
-  if (!checked) return base::fail(checked.error());
+  if (!checked) return std::unexpected(checked.error());
   TRY(auto provenance, take_provenance(files, source, draft));
   TRY_VOID(state::vacuum_copy(files, draft));
   // This comes first, so that an interruption leaves no data without its retention.
@@ -204,7 +206,7 @@ void discard_attempt(const std::filesystem::path& directory, bool was_created) {
   std::filesystem::remove(directory, ec);  // only if it is empty
 }
 
-base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cli::Io& io) {
+std::expected<void, CommandError> restore(const cli::Arguments& arguments, cli::Io& io) {
   TRY(auto node, read_restored_node(arguments, io));
   std::string fallback = node ? cli::cluster_data_dir_default : cli::data_dir_default;
   if (node && arguments.has("invitation")) fallback = default_node_directory(node->config.node_id);
@@ -219,7 +221,7 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
                                   const std::string& directory, const cli::Arguments& arguments,
                                   cli::Io& io) {
   auto gap = read_gap(arguments);
-  if (!gap) return base::fail(gap.error());
+  if (!gap) return std::unexpected(gap.error());
   const bool is_invited = node && node->config.join;
   std::optional<ClusterConfig> cluster;
   if (node) {
@@ -232,7 +234,7 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
     if (auto checked = check_node_ports(*cluster); !checked) return checked;
   sqlite::PosixFileSystem files;
   if (auto usable = check_restore_source(file, directory); !usable)
-    return base::fail(failed(usable.error()));
+    return std::unexpected(failed(usable.error()));
   std::error_code ec;
   const bool is_new = !std::filesystem::exists(directory, ec);
   if (auto undone = undo_cut_off(files, directory, io); !undone) return undone;
@@ -240,13 +242,14 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
   if (node)
     if (auto checked = check_node_files(*node, directory); !checked) return checked;
   auto lock = DirectoryLock::try_acquire(directory);
-  if (!lock) return base::fail(failed(lock.error()));
-  if (!*lock) return base::fail(failed(directory + " is in use by another ipam process"));
+  if (!lock) return std::unexpected(failed(lock.error()));
+  if (!*lock) return std::unexpected(failed(directory + " is in use by another ipam process"));
   const auto done = fill_directory(files, file, spec_of(cluster, directory),
                                    node ? &node->config : nullptr, *gap, arguments, io);
   if (!done) {
     discard_attempt(directory, is_new);
-    return base::fail(failed(cli::about_source(done.error(), restoration_draft(directory), file)));
+    return std::unexpected(
+        failed(cli::about_source(done.error(), restoration_draft(directory), file)));
   }
   TRY_VOID(node ? write_node_files(*node, directory) : give_files_to_owner(directory));
   if (arguments.get("output") == "json")
@@ -256,7 +259,7 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
   io.err << cli::reflowed(done->notes, io.is_err_terminal ? io.canvas() : cli::Canvas());
   if (const auto& source = done->provenance; source && node && is_invited)
     io.err << compare_authorities(*source, node->config, directory);
-  return base::Ok();
+  return {};
 }
 
 std::vector<cli::OptionSpec> restoration_options() {

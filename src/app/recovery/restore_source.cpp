@@ -26,8 +26,8 @@ bool lies_within(const std::filesystem::path& file, const std::filesystem::path&
   return !relative.empty() && *relative.begin() != "..";
 }
 
-base::Result<base::Ok, std::string> copy_bytes(sqlite::FileSystem& files, const std::string& source,
-                                               const std::filesystem::path& to, cli::Io& io) {
+std::expected<void, std::string> copy_bytes(sqlite::FileSystem& files, const std::string& source,
+                                            const std::filesystem::path& to, cli::Io& io) {
   const auto target = files.open(to, sqlite::FileMode::create_new);
   std::uint64_t size = 0;
   bool has_room = true;
@@ -38,9 +38,10 @@ base::Result<base::Ok, std::string> copy_bytes(sqlite::FileSystem& files, const 
     return has_room;
   });
   if (has_room) return read;
-  return base::fail(fmt::format("{}: too little free disk space for the backup. Free some disk "
-                                "space, or choose another --data-dir",
-                                to.parent_path().string()));
+  return std::unexpected(
+      fmt::format("{}: too little free disk space for the backup. Free some disk "
+                  "space, or choose another --data-dir",
+                  to.parent_path().string()));
 }
 
 std::string stale_backup_command(const std::string& directory) {
@@ -60,38 +61,41 @@ bool is_node_database(const std::string& source) {
          std::filesystem::exists(sqlite::with_suffix(resolved(source), "-wal"), ec);
 }
 
-base::Result<base::Ok, std::string> check_restore_source(const std::string& source,
-                                                         const std::filesystem::path& directory) {
-  if (cli::is_stream(source)) return base::Ok();
+std::expected<void, std::string> check_restore_source(const std::string& source,
+                                                      const std::filesystem::path& directory) {
+  if (cli::is_stream(source)) return {};
   std::error_code ec;
   const auto type = std::filesystem::status(source, ec).type();
   if (type == std::filesystem::file_type::not_found)
-    return base::fail(fmt::format("{}: there is no such file", source));
+    return std::unexpected(fmt::format("{}: there is no such file", source));
   if (type == std::filesystem::file_type::directory)
-    return base::fail(fmt::format("{} is a directory. Give the path of a backup file. To make one "
-                                  "from a stopped node, run {}. If its raft.db is lost, give the "
-                                  "path {}",
-                                  source, stale_backup_command(source),
-                                  (std::filesystem::path(source) / "state.db").string()));
+    return std::unexpected(
+        fmt::format("{} is a directory. Give the path of a backup file. To make one "
+                    "from a stopped node, run {}. If its raft.db is lost, give the "
+                    "path {}",
+                    source, stale_backup_command(source),
+                    (std::filesystem::path(source) / "state.db").string()));
   if (lies_within(source, directory))
-    return base::fail(fmt::format("{} is inside the data directory that the restore would create. "
-                                  "Choose another --data-dir, or move the file elsewhere",
-                                  source));
-  if (!is_node_database(source)) return base::Ok();
+    return std::unexpected(
+        fmt::format("{} is inside the data directory that the restore would create. "
+                    "Choose another --data-dir, or move the file elsewhere",
+                    source));
+  if (!is_node_database(source)) return {};
   if (const auto server = server_of(resolved(source).parent_path()))
-    return base::fail(fmt::format("{} is in use by the server at {}. Stop the server first, or "
-                                  "create a backup with `ipam backup` and restore from that file",
-                                  source, server->url));
-  return base::Ok();
+    return std::unexpected(
+        fmt::format("{} is in use by the server at {}. Stop the server first, or "
+                    "create a backup with `ipam backup` and restore from that file",
+                    source, server->url));
+  return {};
 }
 
-base::Result<base::Ok, std::string> copy_restore_source(sqlite::FileSystem& files,
-                                                        const std::string& source,
-                                                        const std::filesystem::path& draft,
-                                                        cli::Io& io) {
+std::expected<void, std::string> copy_restore_source(sqlite::FileSystem& files,
+                                                     const std::string& source,
+                                                     const std::filesystem::path& draft,
+                                                     cli::Io& io) {
   sqlite::remove_database(files, draft);
   if (auto copied = copy_bytes(files, source, draft, io); !copied) return copied;
-  if (!is_node_database(source)) return base::Ok();
+  if (!is_node_database(source)) return {};
   const std::filesystem::path log = sqlite::with_suffix(resolved(source), "-wal");
   if (files.exists(log)) {
     auto copied = copy_bytes(files, log, sqlite::with_suffix(draft, "-wal"), io);
@@ -113,7 +117,7 @@ std::string describe_missing_writes(const std::string& source, std::uint64_t rev
                      source);
 }
 
-base::Result<std::optional<state::Provenance>, std::string> take_provenance(
+std::expected<std::optional<state::Provenance>, std::string> take_provenance(
     sqlite::FileSystem& files, const std::string& source, const std::filesystem::path& draft) {
   if (is_node_database(source))
     return state::provenance_of_directory(files, resolved(source).parent_path());
@@ -122,7 +126,7 @@ base::Result<std::optional<state::Provenance>, std::string> take_provenance(
     std::filesystem::resize_file(draft, trailer.offset);
     return trailer.provenance;
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 

@@ -12,14 +12,14 @@
 namespace server {
 namespace {
 
-base::Result<state::Retention, std::string> configured_retention(const ClusterConfig& config) {
+std::expected<state::Retention, std::string> configured_retention(const ClusterConfig& config) {
   ServerOptions options;
   for (const char* option : {"history-retention", "audit-retention"}) {
     const Setting& setting = server_setting(option);
     const auto given = config.settings.find(std::string(setting.file_key));
     if (given == config.settings.end()) continue;
     if (const auto done = apply_setting(setting, given->first, given->second, options); !done)
-      return base::fail(done.error().message);
+      return std::unexpected(done.error().message);
   }
   return state::Retention{options.history_days, options.audit_days};
 }
@@ -43,16 +43,16 @@ std::string retention_note(const std::optional<state::Provenance>& source, state
                      describe_retention(source->retention), describe_retention(kept));
 }
 
-base::Result<base::Ok, std::string> write_restored_file(const std::filesystem::path& file,
-                                                        std::string_view text) {
+std::expected<void, std::string> write_restored_file(const std::filesystem::path& file,
+                                                     std::string_view text) {
   if (const auto ec = base::replace_file(file, text, base::Durability::synced, base::owner_only))
-    return base::fail(fmt::format("cannot write {}: {}", file.string(), ec.message()));
-  return base::Ok();
+    return std::unexpected(fmt::format("cannot write {}: {}", file.string(), ec.message()));
+  return {};
 }
 
 }  // namespace
 
-base::Result<std::string, std::string> inherit_retention(
+std::expected<std::string, std::string> inherit_retention(
     const std::optional<state::Provenance>& source, ClusterConfig* cluster,
     const std::filesystem::path& directory) {
   const bool is_cluster = cluster != nullptr;

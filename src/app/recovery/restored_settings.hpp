@@ -2,11 +2,11 @@
 // cluster create --from` is filling.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
 #include "server/config/cluster_config.hpp"
 #include "state/copies/provenance.hpp"
 
@@ -15,7 +15,7 @@ namespace server {
 // Lengthens the retention so that nothing is deleted earlier than at the source. The caller writes
 // `cluster`, which is null for a standalone server. Returns a note for the user, or an empty string
 // if the source's retention applied anyway.
-base::Result<std::string, std::string> inherit_retention(
+std::expected<std::string, std::string> inherit_retention(
     const std::optional<state::Provenance>& source, ClusterConfig* cluster,
     const std::filesystem::path& directory);
 

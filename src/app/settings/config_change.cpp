@@ -21,7 +21,7 @@
 namespace server {
 namespace {
 
-using StartWarnings = base::Result<std::vector<std::string>, std::string>;
+using StartWarnings = std::expected<std::vector<std::string>, std::string>;
 
 // New files wait beside their targets with their final owner, so a running node can read each one
 // from the moment at which it is renamed.
@@ -39,10 +39,10 @@ class StagedFiles {
   }
 
   // The file gets the owner of `model`, and also its mode unless that is a directory.
-  base::Result<base::Ok, std::string> stage(const std::string& target, const std::string& source,
-                                            std::string_view content, const std::string& model) {
+  std::expected<void, std::string> stage(const std::string& target, const std::string& source,
+                                         std::string_view content, const std::string& model) {
     struct stat like = {};
-    if (::stat(model.c_str(), &like) != 0) return base::fail("cannot find " + model);
+    if (::stat(model.c_str(), &like) != 0) return std::unexpected("cannot find " + model);
     std::erase_if(files_, [&target](const File& file) { return file.target == target; });
     files_.push_back({target, source});
     const auto draft = draft_of(target);
@@ -52,8 +52,8 @@ class StagedFiles {
     const bool needs_owner = ::geteuid() == 0 || ::geteuid() != like.st_uid;
     if (!ec && needs_owner && ::lchown(draft.c_str(), like.st_uid, like.st_gid) != 0)
       ec.assign(errno, std::generic_category());
-    if (ec) return base::fail(fmt::format("cannot write {}: {}", target, ec.message()));
-    return base::Ok();
+    if (ec) return std::unexpected(fmt::format("cannot write {}: {}", target, ec.message()));
+    return {};
   }
 
   std::string with_source_names(std::string message) const {
@@ -62,17 +62,17 @@ class StagedFiles {
     return message;
   }
 
-  base::Result<base::Ok, cli::CommandError> install() const {
+  std::expected<void, cli::CommandError> install() const {
     for (const auto& file : files_) {
       std::error_code ec;
       std::filesystem::rename(draft_of(file.target), file.target, ec);
       if (!ec) ec = base::sync_parent_directory(file.target);
       if (ec)
-        return base::fail(cli::failed(fmt::format(
+        return std::unexpected(cli::failed(fmt::format(
             "cannot replace {}: {}. The change may be incomplete, so repeat it before a restart",
             file.target, ec.message())));
     }
-    return base::Ok();
+    return {};
   }
 
  private:
@@ -110,8 +110,9 @@ StartWarnings stage_and_check(const ConfigChange& change, const cli::Environment
   for (const auto& [key, source] : change.sources) {
     const auto content = base::read_file(source, invitation_bytes_max);
     if (!content)
-      return base::fail(fmt::format("cannot read {}: {}", source, content.error().message()));
-    if (base::trim(*content, base::white_space).empty()) return base::fail(source + " is empty");
+      return std::unexpected(fmt::format("cannot read {}: {}", source, content.error().message()));
+    if (base::trim(*content, base::white_space).empty())
+      return std::unexpected(source + " is empty");
     std::string& name = trial.settings[key];
     TRY_VOID(staged.stage(std::filesystem::path(file).replace_filename(name), source, *content,
                           data_directory(trial, file)));
@@ -120,19 +121,19 @@ StartWarnings stage_and_check(const ConfigChange& change, const cli::Environment
   TRY_VOID(staged.stage(file, file, serialize_cluster_config(trial), file));
   const auto options =
       parse_server_options({"--cluster", "--config", StagedFiles::draft_of(file)}, environment);
-  if (!options) return base::fail(options.error().message);
+  if (!options) return std::unexpected(options.error().message);
   TRY_VOID(staged.stage(file, file, serialize_cluster_config(change.config), file));
   return check_start(*options);
 }
 
 }  // namespace
 
-base::Result<std::vector<std::string>, cli::CommandError> apply_config_change(
+std::expected<std::vector<std::string>, cli::CommandError> apply_config_change(
     const ConfigChange& change, const cli::Environment& environment) {
   StagedFiles staged;
   auto warnings = stage_and_check(change, environment, staged);
   if (!warnings)
-    return base::fail(
+    return std::unexpected(
         cli::failed(staged.with_source_names(warnings.error()) + ". Nothing was changed"));
   TRY_VOID(staged.install());
   for (std::string& warning : *warnings) warning = staged.with_source_names(warning);

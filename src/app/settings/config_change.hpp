@@ -1,11 +1,11 @@
 // Checks a new cluster.json and the files that it names as a start would, and then installs them.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/common/command_error.hpp"
 #include "server/config/cluster_config.hpp"
 
@@ -20,7 +20,7 @@ struct ConfigChange {
 
 // Changes nothing unless all checks pass, and returns their warnings. `environment` is that of the
 // node. REQUIRES: no other process is changing the same file.
-base::Result<std::vector<std::string>, cli::CommandError> apply_config_change(
+std::expected<std::vector<std::string>, cli::CommandError> apply_config_change(
     const ConfigChange& change, const cli::Environment& environment);
 
 }  // namespace server

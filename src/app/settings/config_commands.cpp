@@ -45,7 +45,7 @@ const Setting* setting_of_key(const std::string& key) {
 
 cli::CommandResult check_config_key(const std::string& key) {
   if (std::ranges::count(keys_of_identity, key) > 0)
-    return base::fail(cli::usage(fmt::format(
+    return std::unexpected(cli::usage(fmt::format(
         "{} is fixed when the node is created. To replace a node, see docs/run/membership.md",
         key)));
   std::vector<std::string> known{"raft_addr"};
@@ -54,29 +54,30 @@ cli::CommandResult check_config_key(const std::string& key) {
   for (const Setting& setting : server_settings()) {
     if (!setting.file_key.empty()) known.emplace_back(setting.file_key);
     if (setting.option != option || setting.file_key == key || setting.variable.empty()) continue;
-    return base::fail(cli::usage(
+    return std::unexpected(cli::usage(
         setting.file_key.empty()
             ? fmt::format("cluster.json cannot hold {}; set {} in the node's environment", key,
                           setting.variable)
             : fmt::format("the key for --{} is {}", option, setting.file_key)));
   }
-  if (std::ranges::count(known, key) > 0) return base::Ok();
+  if (std::ranges::count(known, key) > 0) return {};
   const std::string similar = cli::nearest(key, known);
-  return base::fail(cli::usage(fmt::format(
+  return std::unexpected(cli::usage(fmt::format(
       "unknown setting '{}'; {}", cli::printable(key),
       similar.empty() ? "see docs/reference/cli.md" : "did you mean " + similar + "?")));
 }
 
-base::Result<ConfigEdits, cli::CommandError> read_config_edits(const cli::Arguments& arguments,
-                                                               bool has_values) {
+std::expected<ConfigEdits, cli::CommandError> read_config_edits(const cli::Arguments& arguments,
+                                                                bool has_values) {
   ConfigEdits edits;
   for (std::string_view value : arguments.positionals()) {
     const std::string key(base::take_until(value, '='));
     TRY_VOID(check_config_key(key));
     if (value.empty() == has_values)
-      return base::fail(cli::usage(
+      return std::unexpected(cli::usage(
           fmt::format("use either `ipam config set {0}=VALUE` or `ipam config unset {0}`", key)));
-    if (!edits.emplace(key, value).second) return base::fail(cli::usage(key + " is given twice"));
+    if (!edits.emplace(key, value).second)
+      return std::unexpected(cli::usage(key + " is given twice"));
     // A start does not check a value for as long as a variable overrides it.
     ServerOptions checked;
     if (const Setting* const setting = setting_of_key(key); setting != nullptr && has_values)
@@ -86,11 +87,11 @@ base::Result<ConfigEdits, cli::CommandError> read_config_edits(const cli::Argume
 }
 
 // The node may be stopped, and may never have run.
-base::Result<std::string, cli::CommandError> find_local_config(
+std::expected<std::string, cli::CommandError> find_local_config(
     const cli::Arguments& arguments, const cli::Environment& environment) {
   std::ignore = arguments.has("cluster");  // It is implied, so it deserves no warning.
   if (arguments.has("server"))
-    return base::fail(
+    return std::unexpected(
         cli::usage("settings are local to a node, so run this command on its machine "
                    "and without --server"));
   if (const auto file = named_config_file(arguments, environment)) return *file;
@@ -103,7 +104,7 @@ base::Result<std::string, cli::CommandError> find_local_config(
     return !std::filesystem::exists(directory / cluster_config_name, ec);
   });
   if (directories.size() == 1) return (directories[0] / cluster_config_name).string();
-  return base::fail(cli::failed(
+  return std::unexpected(cli::failed(
       directories.empty()
           ? "found no cluster.json. Run this command as root on a node, or name the node's "
             "directory with --db. A standalone server takes only options and environment variables"
@@ -214,17 +215,18 @@ cli::CommandResult change_config(const cli::Arguments& arguments, const cli::Env
   const auto folder = std::filesystem::path(file).replace_filename(".");
   const base::FileDescriptor lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!lock.is_open() || ::flock(lock.get(), LOCK_EX) != 0)
-    return base::fail(cli::failed(
+    return std::unexpected(cli::failed(
         fmt::format("cannot change {}: {}", file, std::generic_category().message(errno))));
   if (std::error_code ec; std::filesystem::is_symlink(file, ec))
-    return base::fail(cli::failed(file + " is a symbolic link; edit the file that it leads to"));
+    return std::unexpected(
+        cli::failed(file + " is a symbolic link; edit the file that it leads to"));
   const auto before = read_cluster_config(file);
-  if (!before) return base::fail(cli::failed(before.error()));
+  if (!before) return std::unexpected(cli::failed(before.error()));
   ConfigChange change{file, *before};
   for (const auto& [key, value] : edits) edit_config(key, value, change);
   if (edits.contains("raft_addr") || edits.contains("api_addr"))
     if (!check_node_ports(change.config))
-      return base::fail(cli::usage("raft_addr and api_addr need different ports"));
+      return std::unexpected(cli::usage("raft_addr and api_addr need different ports"));
 
   const auto unit = unit_of_directory(before->node_id, data_directory(*before, file));
   const cli::Environment environment = unit ? service_environment(before->node_id) : own;
@@ -235,7 +237,7 @@ cli::CommandResult change_config(const cli::Arguments& arguments, const cli::Env
   print_remaining_steps(edits, *before, change.config, unit, steps);
   io.print_steps(steps.str());
   for (const std::string& text : warnings) io.print_note("Warning: " + cli::printable(text));
-  return base::Ok();
+  return {};
 }
 
 template <bool has_values>

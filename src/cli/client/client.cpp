@@ -61,46 +61,46 @@ void Client::complete(http::Request& request) const {
     request.query += request.query.empty() ? "consistency=stale" : "&consistency=stale";
 }
 
-base::Result<http::Response, CommandError> Client::perform(http::Request request) {
+std::expected<http::Response, CommandError> Client::perform(http::Request request) {
   complete(request);
   auto response = take_result(request, connection_.perform(request));
   if (response) note_warning(*response);
   return response;
 }
 
-base::Result<std::string, CommandError> Client::get(std::string_view path, const Query& query) {
+std::expected<std::string, CommandError> Client::get(std::string_view path, const Query& query) {
   return send(make_get(path, query));
 }
 
-base::Result<std::string, CommandError> Client::get_after_work(std::string_view path) {
+std::expected<std::string, CommandError> Client::get_after_work(std::string_view path) {
   std::string body;
   const auto take = [&body](std::string_view bytes) {
     body += bytes;
     return true;
   };
   auto answer = exchange(make_get(path, {}), take, Wait::long_work);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   return body;
 }
 
-base::Result<http::Response, CommandError> Client::stream(
+std::expected<http::Response, CommandError> Client::stream(
     std::string_view path, const Query& query, const client::Connection::TakeBytes& take) {
   auto response = exchange(make_get(path, query), take);
   if (response) note_warning(*response);
   return response;
 }
 
-base::Result<std::unique_ptr<client::BodyReader>, CommandError> Client::open(std::string_view path,
-                                                                             const Query& query) {
+std::expected<std::unique_ptr<client::BodyReader>, CommandError> Client::open(std::string_view path,
+                                                                              const Query& query) {
   http::Request request = make_get(path, query);
   complete(request);
   auto opened = connection_.open(request);
-  if (!opened) return base::fail(error_of(request, opened.error()));
-  if (!opened->body) return base::fail(refused(opened->head));
+  if (!opened) return std::unexpected(error_of(request, opened.error()));
+  if (!opened->body) return std::unexpected(refused(opened->head));
   return std::move(opened->body);
 }
 
-base::Result<http::Response, CommandError> Client::stream_post(
+std::expected<http::Response, CommandError> Client::stream_post(
     std::string_view path, const Query& query, const client::Connection::TakeBytes& take) {
   const auto receive = [&](std::string_view bytes) {
     if (!bytes.empty() && connection_.node_in_use().empty()) connection_.keep_streaming_node();
@@ -109,40 +109,39 @@ base::Result<http::Response, CommandError> Client::stream_post(
   return exchange(client::api_request(http::Method::post, path, query), receive, Wait::long_work);
 }
 
-base::Result<std::string, CommandError> Client::post(std::string_view path,
-                                                     const boost::json::object& body) {
+std::expected<std::string, CommandError> Client::post(std::string_view path,
+                                                      const boost::json::object& body) {
   http::Request request = client::api_request(http::Method::post, path);
   if (body.empty()) return send(std::move(request));
   return send(
       client::with_body(std::move(request), "application/json", boost::json::serialize(body)));
 }
 
-base::Result<std::string, CommandError> Client::patch(std::string_view path,
-                                                      const boost::json::object& body) {
+std::expected<std::string, CommandError> Client::patch(std::string_view path,
+                                                       const boost::json::object& body) {
   return send(client::with_body(client::api_request(http::Method::patch, path),
                                 "application/merge-patch+json", boost::json::serialize(body)));
 }
 
-base::Result<std::string, CommandError> Client::remove(std::string_view path,
-                                                       const Query& query) {
+std::expected<std::string, CommandError> Client::remove(std::string_view path, const Query& query) {
   return send(client::api_request(http::Method::delete_, path, query));
 }
 
-base::Result<std::string, CommandError> Client::get_first(std::string_view path,
-                                                          const Query& query,
-                                                          std::uint64_t limit) {
+std::expected<std::string, CommandError> Client::get_first(std::string_view path,
+                                                           const Query& query,
+                                                           std::uint64_t limit) {
   std::string list;
   const auto read = read_pages({std::string(path), query}, limit, [&list](std::string_view bytes) {
     list += bytes;
     return true;
   });
-  if (!read) return base::fail(read.error());
+  if (!read) return std::unexpected(read.error());
   return list;
 }
 
-base::Result<base::Ok, CommandError> Client::read_pages(const ListRequest& request,
-                                                        std::uint64_t limit,
-                                                        const client::Connection::TakeBytes& take) {
+std::expected<void, CommandError> Client::read_pages(const ListRequest& request,
+                                                     std::uint64_t limit,
+                                                     const client::Connection::TakeBytes& take) {
   std::string cursor;
   bool is_empty = true;
   do {
@@ -151,24 +150,24 @@ base::Result<base::Ok, CommandError> Client::read_pages(const ListRequest& reque
     page.emplace_back("limit", fmt::format_int(count).str());
     if (!cursor.empty()) page.emplace_back("cursor", cursor);
     auto answer = exchange(make_get(request.path, page));
-    if (!answer) return base::fail(answer.error());
+    if (!answer) return std::unexpected(answer.error());
     note_warning(*answer);
     const std::string& body = answer->body;
-    if (!body.starts_with('[') || !body.ends_with(']')) return base::fail(not_ipam());
+    if (!body.starts_with('[') || !body.ends_with(']')) return std::unexpected(not_ipam());
     const std::string_view objects = std::string_view(body).substr(1, body.size() - 2);
-    if (!objects.empty() && !(take(is_empty ? "[" : ",") && take(objects))) return base::Ok{};
+    if (!objects.empty() && !(take(is_empty ? "[" : ",") && take(objects))) return {};
     is_empty = is_empty && objects.empty();
     limit -= count;
     cursor = client::next_cursor(*answer);
   } while (limit > 0 && !cursor.empty());
   has_more_rows_ = !cursor.empty();
   take(is_empty ? "[]" : "]");
-  return base::Ok{};
+  return {};
 }
 
-base::Result<base::Ok, CommandError> Client::read_list(const ListRequest& request,
-                                                       const client::Connection::TakeBytes& take,
-                                                       const std::function<bool()>& restart) {
+std::expected<void, CommandError> Client::read_list(const ListRequest& request,
+                                                    const client::Connection::TakeBytes& take,
+                                                    const std::function<bool()>& restart) {
   has_more_rows_ = false;
   if (request.paged_limit) return read_pages(request, *request.paged_limit, take);
   const bool has_other_node = !connection_.node_in_use().empty();
@@ -182,17 +181,17 @@ base::Result<base::Ok, CommandError> Client::read_list(const ListRequest& reques
     if (answer) {
       note_warning(*answer);
       if (answer->status != 200) take(answer->body);
-      return base::Ok{};
+      return {};
     }
     // The connection tries the other nodes itself until the first byte of the list arrives.
     if (!has_begun || !has_other_node || attempt == list_attempts_max || !restart())
-      return base::fail(answer.error());
+      return std::unexpected(answer.error());
   }
 }
 
-base::Result<std::string, CommandError> Client::send(http::Request request) {
+std::expected<std::string, CommandError> Client::send(http::Request request) {
   auto answer = exchange(std::move(request));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   note_warning(*answer);
   return std::move(answer->body);
 }
@@ -223,7 +222,7 @@ std::vector<std::string> Client::take_warnings(bool has_succeeded) {
   return all;
 }
 
-base::Result<http::Response, CommandError> Client::exchange(
+std::expected<http::Response, CommandError> Client::exchange(
     http::Request request, const client::Connection::TakeBytes& take, Wait wait) {
   complete(request);
   auto response = take_result(
@@ -241,7 +240,7 @@ base::Result<http::Response, CommandError> Client::exchange(
   const std::string& id = problem.holder;
   if (ipam::parse_allocation_id(id) && problem.reason != "HOSTNAME_IN_USE")
     error.message = with_host(std::move(error.message), id, printable(host_of(id)));
-  return base::fail(std::move(error));
+  return std::unexpected(std::move(error));
 }
 
 // The stored text of an error has only the id, because it must be the same in every retry.
@@ -258,8 +257,8 @@ std::string Client::host_of(const std::string& allocation_id) {
   return {};
 }
 
-base::Result<http::Response, CommandError> Client::take_result(
-    const http::Request& request, base::Result<http::Response, client::ConnectionError> result) {
+std::expected<http::Response, CommandError> Client::take_result(
+    const http::Request& request, std::expected<http::Response, client::ConnectionError> result) {
   lacks_leader_ = !result && result.error().lacks_leader &&
                   (client::is_read_only(request) ||
                    result.error().kind != client::ConnectionError::Kind::no_answer);
@@ -272,9 +271,9 @@ base::Result<http::Response, CommandError> Client::take_result(
     error.is_in_doubt = true;
     if (!result) error.message += raft_port_hint(request, result.error());
     error.message += fmt::format(". {}", advice_in_doubt(request));
-    return base::fail(std::move(error));
+    return std::unexpected(std::move(error));
   }
-  if (!result) return base::fail(error_of(request, result.error()));
+  if (!result) return std::unexpected(error_of(request, result.error()));
   note_write(request, *result);
   return std::move(*result);
 }
@@ -352,19 +351,19 @@ CommandError Client::not_ipam() const {
                   server_name(), url_source_));
 }
 
-base::Result<boost::json::array, CommandError> Client::list(std::string_view body) const {
+std::expected<boost::json::array, CommandError> Client::list(std::string_view body) const {
   boost::json::value value = client::parse_or_null(body);
-  if (!value.is_array()) return base::fail(not_ipam());
+  if (!value.is_array()) return std::unexpected(not_ipam());
   const boost::json::array& items = value.as_array();
   const bool objects = std::all_of(items.begin(), items.end(),
                                    [](const boost::json::value& item) { return item.is_object(); });
-  if (!objects) return base::fail(not_ipam());
+  if (!objects) return std::unexpected(not_ipam());
   return std::move(value.as_array());
 }
 
-base::Result<boost::json::object, CommandError> Client::object(std::string_view body) const {
+std::expected<boost::json::object, CommandError> Client::object(std::string_view body) const {
   boost::json::value value = client::parse_or_null(body);
-  if (!value.is_object()) return base::fail(not_ipam());
+  if (!value.is_object()) return std::unexpected(not_ipam());
   return std::move(value.as_object());
 }
 

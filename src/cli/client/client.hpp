@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -13,7 +14,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/common/command_error.hpp"
 #include "client/connection.hpp"
 #include "client/request.hpp"
@@ -36,42 +36,42 @@ class Client {
       : connection_(connection), server_(std::move(server)), token_(std::move(token)) {}
 
   // `path` is what follows /api/v1, decoded. The body of a 2xx answer; all else is an error.
-  base::Result<std::string, CommandError> get(std::string_view path, const Query& query = {});
+  std::expected<std::string, CommandError> get(std::string_view path, const Query& query = {});
   // The same where the server reads all that it has before it says something.
-  base::Result<std::string, CommandError> get_after_work(std::string_view path);
+  std::expected<std::string, CommandError> get_after_work(std::string_view path);
   // The first `limit` objects of a list, as one array: page after page.
-  base::Result<std::string, CommandError> get_first(std::string_view path, const Query& query,
-                                                    std::uint64_t limit);
+  std::expected<std::string, CommandError> get_first(std::string_view path, const Query& query,
+                                                     std::uint64_t limit);
   // Passes a list to `take` as one JSON array, in pieces, until it ends or `take` returns false. If
   // a node fails during its response and there are other nodes, `restart` is called. If it returns
   // true, the caller has discarded the pieces and receives the list from its beginning.
-  base::Result<base::Ok, CommandError> read_list(const ListRequest& request,
-                                                 const client::Connection::TakeBytes& take,
-                                                 const std::function<bool()>& restart);
+  std::expected<void, CommandError> read_list(const ListRequest& request,
+                                              const client::Connection::TakeBytes& take,
+                                              const std::function<bool()>& restart);
   // Returns true if the latest read_list() stopped at its limit although the server had more.
   bool has_more_rows() const { return has_more_rows_; }
   // Hands the body of a 200 over as it comes, until it ends or `take` gives false.
   // Returns the status and the headers.
-  base::Result<http::Response, CommandError> stream(std::string_view path, const Query& query,
-                                                    const client::Connection::TakeBytes& take);
+  std::expected<http::Response, CommandError> stream(std::string_view path, const Query& query,
+                                                     const client::Connection::TakeBytes& take);
   // Returns as soon as the headers of a 200 have arrived. The caller reads the body when it likes.
-  base::Result<std::unique_ptr<client::BodyReader>, CommandError> open(std::string_view path,
-                                                                       const Query& query);
+  std::expected<std::unique_ptr<client::BodyReader>, CommandError> open(std::string_view path,
+                                                                        const Query& query);
   // Like stream(), for a POST without a body that changes nothing and makes a file first.
-  base::Result<http::Response, CommandError> stream_post(std::string_view path, const Query& query,
-                                                         const client::Connection::TakeBytes& take);
-  base::Result<std::string, CommandError> post(std::string_view path,
-                                               const boost::json::object& body);
-  base::Result<std::string, CommandError> patch(std::string_view path,
+  std::expected<http::Response, CommandError> stream_post(
+      std::string_view path, const Query& query, const client::Connection::TakeBytes& take);
+  std::expected<std::string, CommandError> post(std::string_view path,
                                                 const boost::json::object& body);
-  base::Result<std::string, CommandError> remove(std::string_view path, const Query& query = {});
+  std::expected<std::string, CommandError> patch(std::string_view path,
+                                                 const boost::json::object& body);
+  std::expected<std::string, CommandError> remove(std::string_view path, const Query& query = {});
 
   // Reads a body that get() or post() gave. A list must hold objects alone.
-  base::Result<boost::json::array, CommandError> list(std::string_view body) const;
-  base::Result<boost::json::object, CommandError> object(std::string_view body) const;
+  std::expected<boost::json::array, CommandError> list(std::string_view body) const;
+  std::expected<boost::json::object, CommandError> object(std::string_view body) const;
 
   // Returns the response whatever its status is. refused() makes an error of it.
-  base::Result<http::Response, CommandError> perform(http::Request request);
+  std::expected<http::Response, CommandError> perform(http::Request request);
   CommandError refused(const http::Response& response) const;
   // The error for a response that does not have the expected form.
   CommandError not_ipam() const;
@@ -112,11 +112,11 @@ class Client {
 
  private:
   using Wait = client::Connection::Wait;
-  base::Result<http::Response, CommandError> exchange(
+  std::expected<http::Response, CommandError> exchange(
       http::Request request, const client::Connection::TakeBytes& take = nullptr,
       Wait wait = Wait::usual);
-  base::Result<http::Response, CommandError> take_result(
-      const http::Request& request, base::Result<http::Response, client::ConnectionError> result);
+  std::expected<http::Response, CommandError> take_result(
+      const http::Request& request, std::expected<http::Response, client::ConnectionError> result);
   CommandError error_of(const http::Request& request, const client::ConnectionError& error) const;
   CommandError error_of(const client::Problem& problem) const;
   std::string raft_port_hint(const http::Request& request,
@@ -126,9 +126,9 @@ class Client {
   std::string reworded(const client::Problem& problem) const;
   // Adds the token, the message and the consistency.
   void complete(http::Request& request) const;
-  base::Result<std::string, CommandError> send(http::Request request);
-  base::Result<base::Ok, CommandError> read_pages(const ListRequest& request, std::uint64_t limit,
-                                                  const client::Connection::TakeBytes& take);
+  std::expected<std::string, CommandError> send(http::Request request);
+  std::expected<void, CommandError> read_pages(const ListRequest& request, std::uint64_t limit,
+                                               const client::Connection::TakeBytes& take);
   void note_warning(const http::Response& response);
   std::string server_name() const;
   void note_write(const http::Request& request, const http::Response& response);

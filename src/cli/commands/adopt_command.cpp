@@ -30,15 +30,17 @@ CommandResult check_adopt(const Arguments& arguments) {
   const std::string& target = arguments.positional(0);
   const bool is_address = ipam::parse_address(target).has_value();
   if (!arguments.has("all") && !is_address && !is_host_with_length(target))
-    return base::fail(usage(fmt::format("'{}' is not an IP address; to adopt every unknown host of "
-                                        "a network, add --all", target)));
+    return std::unexpected(
+        usage(fmt::format("'{}' is not an IP address; to adopt every unknown host of "
+                          "a network, add --all",
+                          target)));
   if (arguments.has("all") && (is_address || target.empty()))
-    return base::fail(usage("--all requires a network, such as 10.0.0.0/24 or net-1"));
+    return std::unexpected(usage("--all requires a network, such as 10.0.0.0/24 or net-1"));
   if (arguments.has("all") && arguments.has("hostname"))
-    return base::fail(usage("--hostname cannot be combined with --all"));
+    return std::unexpected(usage("--hostname cannot be combined with --all"));
   if (const auto pairs = arguments.get("metadata"))
     TRY_VOID(read_metadata(*pairs, false));
-  return base::Ok{};
+  return {};
 }
 
 boost::json::object adoption_of(const boost::json::object& seen, const std::string& network_id,
@@ -66,9 +68,9 @@ bool is_in_dhcp_pool(const boost::json::object& address) {
          text_of(client::member(address, "network"), "gateway") != text_of(address, "ip");
 }
 
-base::Result<boost::json::array, CommandError> complete_list(Context& context,
-                                                             const std::string& path,
-                                                             const Query& query) {
+std::expected<boost::json::array, CommandError> complete_list(Context& context,
+                                                              const std::string& path,
+                                                              const Query& query) {
   TRY(const auto body, context.client.get_first(path, query, UINT64_MAX));
   return context.client.list(body);
 }
@@ -82,18 +84,19 @@ CommandResult adopt_one(Context& context) {
   TRY(const auto found, context.client.get("/addresses/" + ip, query));
   TRY(const auto address, context.client.object(found));
   if (const auto holder = client::object_of(client::member(address, "allocation")); !holder.empty())
-    return base::fail(failed(fmt::format(
-        "{0} is already allocated as {1}; to change it, use `ipam allocation edit {1}`", ip,
-        printable(text_of(holder, "id")))));
+    return std::unexpected(failed(
+        fmt::format("{0} is already allocated as {1}; to change it, use `ipam allocation edit {1}`",
+                    ip, printable(text_of(holder, "id")))));
   std::string network_id = text_of(client::member(address, "network"), "id");
   if (network_id.empty()) {
     TRY(network_id, find_network_of_address(context, ip));  // This explains why there is none.
   }
   const boost::json::object seen = client::object_of(client::member(address, "observation"));
   if (text_of(seen, "last_seen").empty())
-    return base::fail(failed(fmt::format("{0} has not been seen, so it was not adopted; scan its "
-                                         "network first, or use `ipam allocate {1} --ip {0}`",
-                                         ip, printable(network_id))));
+    return std::unexpected(
+        failed(fmt::format("{0} has not been seen, so it was not adopted; scan its "
+                           "network first, or use `ipam allocate {1} --ip {0}`",
+                           ip, printable(network_id))));
   boost::json::object body = adoption_of(seen, network_id, context);
   if (is_in_dhcp_pool(address)) body["override"] = boost::json::array{"reservation"};
   if (arguments.has("dry-run")) body["dry_run"] = true;
@@ -101,9 +104,10 @@ CommandResult adopt_one(Context& context) {
   if (created) name_new_records(context, *created);
   if (!created && created.error().can_force) {
     const std::string& message = created.error().message;
-    return base::fail(failed(fmt::format(
+    return std::unexpected(failed(fmt::format(
         "{}; give the host another address or, to record it there, run `ipam allocate {} --ip {} "
-        "--force`", message.substr(0, message.rfind("; ")), printable(network_id), ip)));
+        "--force`",
+        message.substr(0, message.rfind("; ")), printable(network_id), ip)));
   }
   if (created && text_of(seen, "status") == "conflict")
     context.io.print_note(printable(fmt::format("Warning: {} also used {}. Check both hosts.",
@@ -127,9 +131,9 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
   const auto tried = post_adoptions(context, operations, true);
   if (tried) {
     accepted.insert(accepted.end(), operations.begin(), operations.end());
-    return base::Ok{};
+    return {};
   }
-  if (tried.error().status != 409) return base::fail(tried.error());
+  if (tried.error().status != 409) return std::unexpected(tried.error());
   if (operations.size() == 1) {
     // Repeat the request outside a transaction, so that its error message refers to command-line
     // options.
@@ -139,7 +143,7 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
     const auto alone = context.client.post("/allocations", body);
     print_message(context, fmt::format("{} was not adopted: {}", text_of(body, "ip"),
                                        (alone ? tried : alone).error().message));
-    return base::Ok{};
+    return {};
   }
   const std::size_t half = operations.size() / 2;
   TRY_VOID(select_adoptable(context, operations.first(half), accepted));
@@ -149,13 +153,13 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
 CommandResult adopt_batch(Context& context, Adoptions operations, boost::json::array& adopted) {
   boost::json::array accepted;
   TRY_VOID(select_adoptable(context, operations, accepted));
-  if (accepted.empty()) return base::Ok{};
+  if (accepted.empty()) return {};
   TRY(const auto body, post_adoptions(context, Adoptions(accepted.data(), accepted.size()),
                                       context.arguments.has("dry-run")));
   name_new_records(context, body);
   TRY(const auto results, context.client.list(body));
   adopted.insert(adopted.end(), results.begin(), results.end());
-  return base::Ok{};
+  return {};
 }
 
 CommandResult print_adopted(Context& context, const boost::json::array& adopted) {
@@ -196,8 +200,8 @@ CommandResult adopt_all(Context& context) {
     rest = rest.subspan(size);
   }
   TRY_VOID(print_adopted(context, adopted));
-  if (adopted.size() == operations.size()) return base::Ok{};
-  return base::fail(failed(fmt::format(
+  if (adopted.size() == operations.size()) return {};
+  return std::unexpected(failed(fmt::format(
       "{} of {} unknown hosts cannot be adopted; use `ipam allocate {} --ip ADDRESS` for each",
       operations.size() - adopted.size(), operations.size(), id)));
 }

@@ -34,43 +34,43 @@ bool has_address_argument(const Arguments& arguments) {
 CommandResult check_allocate(const Arguments& arguments) {
   const bool has_network = arguments.has("network-id") || arguments.has("cidr");
   if (arguments.has("where") && has_network)
-    return base::fail(usage("--where cannot be combined with --network-id or --cidr"));
+    return std::unexpected(usage("--where cannot be combined with --network-id or --cidr"));
   if (arguments.has("network-id") && arguments.has("cidr"))
-    return base::fail(usage("--network-id and --cidr cannot be combined"));
+    return std::unexpected(usage("--network-id and --cidr cannot be combined"));
   if (!has_network && !arguments.has("where") && !arguments.has("ip"))
-    return base::fail(usage("'ipam allocate' needs a network, such as 10.0.0.0/24 or net-1"));
+    return std::unexpected(usage("'ipam allocate' needs a network, such as 10.0.0.0/24 or net-1"));
   if (has_address_argument(arguments) && arguments.has("ip"))
-    return base::fail(usage("give the address either as the argument or with --ip, not both"));
+    return std::unexpected(usage("give the address either as the argument or with --ip, not both"));
   if (const auto name = arguments.get("network-id");
       name && arguments.positionals().empty() && ipam::parse_address(*name))
-    return base::fail(failed(
+    return std::unexpected(failed(
         fmt::format("network not found: {0}; to allocate this address, use --ip {0}", *name)));
   if (const auto range = transfer::read_range(arguments.get("network-id").value_or(""));
       range && range->first < range->last && !arguments.positionals().empty() &&
       arguments.positional(0).find('/') == std::string::npos)
-    return base::fail(failed(fmt::format(
-        "{} is a range; to allocate it as one block, give {} --count {} instead",
-        printable(arguments.positional(0)), ipam::to_string(range->first),
-        range->last.value - range->first.value + 1)));
+    return std::unexpected(
+        failed(fmt::format("{} is a range; to allocate it as one block, give {} --count {} instead",
+                           printable(arguments.positional(0)), ipam::to_string(range->first),
+                           range->last.value - range->first.value + 1)));
   if (!has_network && arguments.has("reservation"))
-    return base::fail(usage("--reservation requires the network that has the reservation"));
+    return std::unexpected(usage("--reservation requires the network that has the reservation"));
   if (const auto count = arguments.get("count")) {
     const bool negative = count->starts_with('-') && count->size() > 1 &&
                           count->find_first_not_of("0123456789", 1) == std::string::npos;
     const bool zero =
         !count->empty() && count->find_first_not_of('0') == std::string::npos;
-    if (negative || zero) return base::fail(usage("count must be at least 1"));
+    if (negative || zero) return std::unexpected(usage("count must be at least 1"));
     const auto number = parse_number("--count", *count, 1, number_max);
-    if (!number) return base::fail(usage(number.error()));
+    if (!number) return std::unexpected(usage(number.error()));
   }
   if (auto numbers = check_numbers(arguments, {"ttl", "align"}); !numbers) return numbers;
   if (const auto pairs = arguments.get("metadata"))
-    if (auto read = read_metadata(*pairs, false); !read) return base::fail(read.error());
+    if (auto read = read_metadata(*pairs, false); !read) return std::unexpected(read.error());
   for (const char* option : {"network-id", "cidr", "reservation"}) {
     if (arguments.get(option) == "")
-      return base::fail(usage(fmt::format("--{} must not be empty", option)));
+      return std::unexpected(usage(fmt::format("--{} must not be empty", option)));
   }
-  return base::Ok{};
+  return {};
 }
 
 // Adds the fields that choose the network and the reservation.
@@ -85,7 +85,7 @@ CommandResult put_allocation_source(Context& context, boost::json::object& body)
     if (!reservation) {
       body["cidr"] = *name;
       if (vrf) body["vrf"] = *vrf;
-      return base::Ok{};
+      return {};
     }
     if (!vrf) vrf = "default";
   }
@@ -97,32 +97,32 @@ CommandResult put_allocation_source(Context& context, boost::json::object& body)
   const auto network = name && !is_address ? find_network_in(context, *name, vrf, "vrf")
                                            : find_network_of_address(context, ip);
   if (is_address) body["ip"] = ip;
-  if (!network) return base::fail(network.error());
+  if (!network) return std::unexpected(network.error());
   body["network_id"] = *network;
-  if (!reservation) return base::Ok{};
+  if (!reservation) return {};
   const auto id = find_reservation(context, *network, *reservation);
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   body["reservation_id"] = *id;
-  return base::Ok{};
+  return {};
 }
 
 CommandResult make_addresses_plain(Context& context, boost::json::object& body) {
   const AddressScope scope{text_of(body, body.contains("cidr") ? "cidr" : "network_id")};
   for (const char* field : {"ip", "range_start", "range_end"})
     TRY_VOID(make_address_plain(context, body, field, scope));
-  if (!body.contains("exclude")) return base::Ok{};
+  if (!body.contains("exclude")) return {};
   for (boost::json::value& item : body["exclude"].as_array()) {
     const std::string text(client::view_of(item));
     TRY(const auto bounds, plain_range(context, split_range(text), scope));
     item = fmt::format("{}", fmt::join(bounds, "-"));
   }
-  return base::Ok{};
+  return {};
 }
 
-base::Result<boost::json::object, CommandError> allocation_body(Context& context) {
+std::expected<boost::json::object, CommandError> allocation_body(Context& context) {
   const Arguments& arguments = context.arguments;
   boost::json::object body;
-  if (auto put = put_allocation_source(context, body); !put) return base::fail(put.error());
+  if (auto put = put_allocation_source(context, body); !put) return std::unexpected(put.error());
   if (const auto host = arguments.get("hostname")) put_host(context.client, *host, body);
   for (const char* option : {"description", "ip", "strategy"}) {
     if (const auto text = arguments.get(option)) body[option] = *text;
@@ -138,7 +138,7 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
   for (const char* option : {"count", "ttl", "align"}) {
     if (const auto text = arguments.get(option)) {
       const auto number = parse_number(option, *text, 1, number_max);
-      if (!number) return base::fail(usage(number.error()));
+      if (!number) return std::unexpected(usage(number.error()));
       body[option] = *number;
     }
   }
@@ -147,7 +147,7 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
   }
   if (const auto pairs = arguments.get("metadata")) {
     auto metadata = read_metadata(*pairs, false);
-    if (!metadata) return base::fail(metadata.error());
+    if (!metadata) return std::unexpected(metadata.error());
     body["metadata"] = *std::move(metadata);
   }
   TRY_VOID(make_addresses_plain(context, body));
@@ -301,7 +301,7 @@ CommandError with_better_advice(Context& context, const boost::json::object& bod
   return error;
 }
 
-base::Result<View, CommandError> new_hosts_view(Context& context, const std::string& answer) {
+std::expected<View, CommandError> new_hosts_view(Context& context, const std::string& answer) {
   View view{.json = answer};
   boost::json::array hosts;
   if (context.arguments.has("scattered")) {
@@ -326,11 +326,11 @@ base::Result<View, CommandError> new_hosts_view(Context& context, const std::str
 
 CommandResult allocate(Context& context) {
   auto body = allocation_body(context);
-  if (!body) return base::fail(body.error());
+  if (!body) return std::unexpected(body.error());
   auto answer = context.client.post("/allocations", with_dry_run(context.arguments, *body));
   if (!answer && answer.error().can_force)
-    return base::fail(with_better_advice(context, *body, answer.error()));
-  if (!answer) return base::fail(with_reservation_advice(context, answer.error()));
+    return std::unexpected(with_better_advice(context, *body, answer.error()));
+  if (!answer) return std::unexpected(with_reservation_advice(context, answer.error()));
   name_new_records(context, *answer);
   TRY(const View view, new_hosts_view(context, *answer));
   return print(context, view);

@@ -76,20 +76,20 @@ bool is_there(const std::string& file) {
   return ::lstat(file.c_str(), &status) == 0;
 }
 
-base::Result<std::uint64_t, UsageError> backups_to_keep(const Arguments& arguments) {
+std::expected<std::uint64_t, UsageError> backups_to_keep(const Arguments& arguments) {
   return parse_number("--keep", *arguments.get("keep"), 1, kept_backups_max);
 }
 
 // A missing directory is not created, because it may be on a disk that is not mounted.
 CommandResult check_series(const Arguments& arguments) {
   if (const auto count = backups_to_keep(arguments); !count)
-    return base::fail(usage(count.error()));
+    return std::unexpected(usage(count.error()));
   if (arguments.has("force"))
-    return base::fail(usage("--keep and --force cannot be combined"));
+    return std::unexpected(usage("--keep and --force cannot be combined"));
   std::error_code ec;
-  if (std::filesystem::is_directory(arguments.positional(0), ec)) return base::Ok{};
-  return base::fail(usage(fmt::format("--keep needs an existing directory, but {} is not one",
-                                      arguments.positional(0))));
+  if (std::filesystem::is_directory(arguments.positional(0), ec)) return {};
+  return std::unexpected(usage(fmt::format("--keep needs an existing directory, but {} is not one",
+                                           arguments.positional(0))));
 }
 
 CommandResult check_backup(const Arguments& arguments) {
@@ -97,16 +97,19 @@ CommandResult check_backup(const Arguments& arguments) {
   const std::string& file = arguments.positional(0);
   std::error_code ec;
   if (file != "-" && std::filesystem::is_directory(file, ec))
-    return base::fail(failed(fmt::format("{} is a directory. Give the path of a file "
-                                         "instead, or add --keep N", file)));
+    return std::unexpected(
+        failed(fmt::format("{} is a directory. Give the path of a file "
+                           "instead, or add --keep N",
+                           file)));
   // Writing to a disk destroys its contents, just like replacing a file.
   const bool holds_data = is_stream(file) ? file != "-" && std::filesystem::is_block_file(file, ec)
                                           : is_there(file);
   if (holds_data && !arguments.has("force"))
-    return base::fail(failed(fmt::format("{} already exists; choose another file, or replace it "
-                                         "with --force",
-                                         file)));
-  return base::Ok{};
+    return std::unexpected(
+        failed(fmt::format("{} already exists; choose another file, or replace it "
+                           "with --force",
+                           file)));
+  return {};
 }
 
 template <class Number>
@@ -120,29 +123,29 @@ CommandResult check_received(Context& context, const DraftFile& draft,
                              const http::Response& head, BackupFacts& facts) {
   const auto checksum = number_in_header<std::uint32_t>(head, "X-Ipam-Crc32c");
   const auto rows = number_in_header<std::uint64_t>(head, "X-Ipam-Verified-Rows");
-  if (!checksum || !rows) return base::fail(context.client.not_ipam());
+  if (!checksum || !rows) return std::unexpected(context.client.not_ipam());
   auto checked = context.hooks.check_download(draft.draft(), *checksum, *rows);
-  if (!checked) return base::fail(failed("the downloaded backup failed its check: " +
-                                         checked.error()));
+  if (!checked)
+    return std::unexpected(failed("the downloaded backup failed its check: " + checked.error()));
   facts = std::move(*checked);
   const std::string* const revision = head.header("X-Ipam-Revision");
   const std::string* const digest = head.header("X-Ipam-Digest");
   if (revision == nullptr || digest == nullptr ||
       *revision != fmt::format_int(facts.revision).str() || *digest != facts.digest)
-    return base::fail(failed(fmt::format(
+    return std::unexpected(failed(fmt::format(
         "the downloaded backup does not match what the server sent: the backup has revision {} and "
         "digest (data checksum) {}, but the server reported revision {} and digest {}. Run `ipam "
         "backup` again",
         facts.revision, facts.digest, revision ? printable(*revision) : "none",
         digest ? printable(*digest) : "none")));
-  return base::Ok{};
+  return {};
 }
 
 // Downloads the backup into `draft` and checks it. `sender` stays unset if nothing has arrived.
 CommandResult receive_from_one_node(Context& context, DraftFile& draft, BackupFacts& facts,
                                     std::optional<std::string>& sender) {
-  if (!draft.error().empty()) return base::fail(failed(draft.error()));
-  base::Result<http::Response, CommandError> head = http::Response();
+  if (!draft.error().empty()) return std::unexpected(failed(draft.error()));
+  std::expected<http::Response, CommandError> head = http::Response();
   {
     Progress progress(context.io);
     const auto take = [&](std::string_view bytes) {
@@ -152,9 +155,9 @@ CommandResult receive_from_one_node(Context& context, DraftFile& draft, BackupFa
     };
     head = context.client.stream_post("/cluster/backup", {}, take);
   }
-  if (!draft.error().empty()) return base::fail(failed(draft.error()));
-  if (!head) return base::fail(head.error());
-  if (!draft.sync()) return base::fail(failed(draft.error()));
+  if (!draft.error().empty()) return std::unexpected(failed(draft.error()));
+  if (!head) return std::unexpected(head.error());
+  if (!draft.sync()) return std::unexpected(failed(draft.error()));
   return check_received(context, draft, *head, facts);
 }
 
@@ -179,33 +182,35 @@ CommandResult back_up_to_file(Context& context, const std::string& file) {
   const std::filesystem::path folder = std::filesystem::absolute(file).parent_path();
   std::error_code unknown;
   if (std::filesystem::exists(folder / "raft.db", unknown))
-    return base::fail(failed(fmt::format("{} is the data directory of a node, and the node deletes "
-                                         "unknown files there; choose a file elsewhere",
-                                         folder.string())));
+    return std::unexpected(
+        failed(fmt::format("{} is the data directory of a node, and the node deletes "
+                           "unknown files there; choose a file elsewhere",
+                           folder.string())));
   std::optional<DraftFile> draft;
   BackupFacts facts;
   if (auto received = receive_backup(context, file, draft, facts); !received) return received;
-  if (!draft->finish(context.arguments.has("force"))) return base::fail(failed(draft->error()));
+  if (!draft->finish(context.arguments.has("force")))
+    return std::unexpected(failed(draft->error()));
   return print(context, backup_view(file, facts));
 }
 
 // Nothing is written to the stream before the complete backup has been checked.
 CommandResult back_up_to_stream(Context& context, const std::string& name) {
   const auto output = OutputStream::open(name, context.io);
-  if (!output) return base::fail(failed(output.error()));
+  if (!output) return std::unexpected(failed(output.error()));
   BackupFacts facts;
   std::ifstream checked;
   {
     // The file is deleted while it is open, so that killing a blocked command leaves no copy.
     const auto scratch = ScratchDirectory::make();
-    if (!scratch) return base::fail(failed(scratch.error()));
+    if (!scratch) return std::unexpected(failed(scratch.error()));
     std::optional<DraftFile> draft;
     if (auto received = receive_backup(context, (*scratch)->file(), draft, facts); !received)
       return received;
     checked.open(draft->draft(), std::ios::binary);
   }
   if (const auto copied = (*output)->copy_from(checked); !copied)
-    return base::fail(failed(copied.error()));
+    return std::unexpected(failed(copied.error()));
   Io report{(*output)->is_standard_output() ? context.io.err : context.io.out, context.io.err};
   return print(report, context.format, backup_view(name, facts));
 }
@@ -213,7 +218,7 @@ CommandResult back_up_to_stream(Context& context, const std::string& name) {
 // Nothing is deleted before the new backup is verified and durable.
 CommandResult back_up_to_series(Context& context, const std::string& directory) {
   const auto series = BackupSeries::open(directory);
-  if (!series) return base::fail(failed(series.error()));
+  if (!series) return std::unexpected(failed(series.error()));
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   const std::string file = (*series)->next_file(now.count());
@@ -238,8 +243,8 @@ CommandResult back_up_to_series(Context& context, const std::string& directory) 
         "and then move those files away",
         directory, later));
   const auto kept = (*series)->keep_earlier(*backups_to_keep(context.arguments) - 1);
-  if (!kept) return base::fail(failed(kept.error()));
-  return base::Ok{};
+  if (!kept) return std::unexpected(failed(kept.error()));
+  return {};
 }
 
 CommandResult make_backup(Context& context) {
@@ -248,17 +253,17 @@ CommandResult make_backup(Context& context) {
   return is_stream(name) ? back_up_to_stream(context, name) : back_up_to_file(context, name);
 }
 
-base::Result<BackupFacts, std::string> check_stream(const std::string& name, const Hooks& hooks,
-                                                    Io& io) {
+std::expected<BackupFacts, std::string> check_stream(const std::string& name, const Hooks& hooks,
+                                                     Io& io) {
   const auto scratch = ScratchDirectory::make();
-  if (!scratch) return base::fail(scratch.error());
+  if (!scratch) return std::unexpected(scratch.error());
   DraftFile draft((*scratch)->file());
   const auto read =
       read_pieces(name, io, [&draft](std::string_view bytes) { return draft.write(bytes); });
-  if (!read) return base::fail(read.error());
-  if (!draft.error().empty()) return base::fail(draft.error());
+  if (!read) return std::unexpected(read.error());
+  if (!draft.error().empty()) return std::unexpected(draft.error());
   auto facts = hooks.check_backup(draft.draft());
-  if (!facts) return base::fail(about_source(facts.error(), draft.draft(), name));
+  if (!facts) return std::unexpected(about_source(facts.error(), draft.draft(), name));
   return facts;
 }
 
@@ -266,7 +271,7 @@ CommandResult verify_backup(const Arguments& arguments, OutputFormat format, con
                             Io& io) {
   const std::string& file = arguments.positional(0);
   const auto facts = is_stream(file) ? check_stream(file, hooks, io) : hooks.check_backup(file);
-  if (!facts) return base::fail(failed(facts.error()));
+  if (!facts) return std::unexpected(failed(facts.error()));
   return print(io, format, backup_view(file, *facts));
 }
 

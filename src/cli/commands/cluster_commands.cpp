@@ -23,18 +23,18 @@ const OptionSpec config_option = {"config", 0, "FILE",
 CommandResult check_node_id(const Arguments& arguments) {
   const auto id = parse_number("ID", arguments.positional(0), 1,
                                std::numeric_limits<std::int64_t>::max());
-  if (!id) return base::fail(usage(id.error()));
-  return base::Ok{};
+  if (!id) return std::unexpected(usage(id.error()));
+  return {};
 }
 
 CommandResult check_add_node(const Arguments& arguments) {
   if (auto checked = check_node_id(arguments); !checked) return checked;
   const auto address = client::parse_endpoint(arguments.positional(1));
   if (!address) {
-    return base::fail(usage(fmt::format("ADDR '{}' {}: it must be host:port",
-                                        arguments.positional(1), address.error())));
+    return std::unexpected(usage(fmt::format("ADDR '{}' {}: it must be host:port",
+                                             arguments.positional(1), address.error())));
   }
-  return base::Ok{};
+  return {};
 }
 
 // A cluster that was begun as `localhost` is found by nobody elsewhere, whoever is added.
@@ -94,26 +94,26 @@ void await_voter(Context& context, std::uint64_t id) {
 CommandResult add_node(Context& context) {
   const auto id = parse_number("ID", context.arguments.positional(0), 1,
                                std::numeric_limits<std::int64_t>::max());
-  if (!id) return base::fail(usage(id.error()));
+  if (!id) return std::unexpected(usage(id.error()));
   boost::json::object body;
   body["node_id"] = *id;
   body["addr"] = context.arguments.positional(1);
   auto answer = context.client.post("/cluster/nodes", body);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   print_result(context, fmt::format("Node {} added successfully", *id));
   context.io.out.flush();
   await_voter(context, *id);
-  return base::Ok{};
+  return {};
 }
 
 CommandResult set_address(Context& context) {
   const auto id = parse_number("ID", context.arguments.positional(0), 1,
                                std::numeric_limits<std::int64_t>::max());
-  if (!id) return base::fail(usage(id.error()));
+  if (!id) return std::unexpected(usage(id.error()));
   boost::json::object body;
   body["addr"] = context.arguments.positional(1);
   auto answer = context.client.patch(fmt::format("/cluster/nodes/{}", *id), body);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   const std::string address = printable(context.arguments.positional(1));
   return print(context, {.message = fmt::format("Node {} is at {} now", *id, address)});
 }
@@ -121,21 +121,21 @@ CommandResult set_address(Context& context) {
 CommandResult remove_node(Context& context) {
   const auto id = parse_number("ID", context.arguments.positional(0), 1,
                                std::numeric_limits<std::int64_t>::max());
-  if (!id) return base::fail(usage(id.error()));
+  if (!id) return std::unexpected(usage(id.error()));
   auto answer = context.client.remove(fmt::format("/cluster/nodes/{}", *id));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   print_result(context, fmt::format("Node {} removed successfully", *id));
   context.io.print_note("Note: any keys on the removed node and in its invitation remain valid. "
                         "Erase them, or change the cluster's keys (see docs/run/tls.md)");
-  return base::Ok{};
+  return {};
 }
 
 CommandResult check_transfer_leader(const Arguments& arguments) {
   const auto text = arguments.get("node-id");
-  if (!text) return base::Ok{};
+  if (!text) return {};
   const auto id = parse_number("--node-id", *text, 1, std::numeric_limits<std::int64_t>::max());
-  if (!id) return base::fail(usage(id.error()));
-  return base::Ok{};
+  if (!id) return std::unexpected(usage(id.error()));
+  return {};
 }
 
 CommandResult transfer_leader(Context& context) {
@@ -144,8 +144,8 @@ CommandResult transfer_leader(Context& context) {
     body["node_id"] = *parse_number("--node-id", *text, 1,
                                     std::numeric_limits<std::int64_t>::max());
   auto answer = context.client.post("/cluster/transfer-leader", body);
-  if (!answer) return base::fail(answer.error());
-  const auto new_leader = [&]() -> base::Result<std::string, CommandError> {
+  if (!answer) return std::unexpected(answer.error());
+  const auto new_leader = [&]() -> std::expected<std::string, CommandError> {
     TRY(const auto status, get_object(context, "/cluster/status"));
     return fmt::format("Node {} leads now", printable(text_of(status, "leader_id")));
   };
@@ -154,7 +154,7 @@ CommandResult transfer_leader(Context& context) {
 
 CommandResult cut_log(Context& context) {
   auto answer = context.client.post("/cluster/snapshot", {});
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   TRY(const auto cut, context.client.object(*answer));
   const std::string text = piped::compacted_log(cut);
   return print(context, {.json = *answer, .csv = text, .piped = text});

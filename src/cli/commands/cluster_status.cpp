@@ -144,11 +144,11 @@ CommandResult show_cluster_status(Context& context) {
                            .csv = render_csv(piped::member_columns(), members),
                            .piped = piped::cluster_status(status),
                            .for_people = cluster_card(context, status)}));
-  if (!context.arguments.has("check")) return base::Ok{};
+  if (!context.arguments.has("check")) return {};
   const std::string obstacle = obstacle_to_a_stop(status);
-  if (obstacle.empty()) return base::Ok{};
+  if (obstacle.empty()) return {};
   context.io.out.flush();
-  return base::fail(failed(obstacle));
+  return std::unexpected(failed(obstacle));
 }
 
 }  // namespace cli

@@ -22,19 +22,19 @@ CommandResult check_export(const Arguments& arguments) {
   const std::string format = export_format_of(arguments);
   const auto parsed = transfer::parse_export_format(format);
   if (!parsed)
-    return base::fail(usage("--format must be " + std::string(transfer::export_format_names) +
-                            ", not '" + format + "'"));
+    return std::unexpected(usage("--format must be " + std::string(transfer::export_format_names) +
+                                 ", not '" + format + "'"));
   const bool is_zone = *parsed == transfer::ExportFormat::zone;
   if (is_zone != arguments.has("zone"))
-    return base::fail(usage("--format zone and --zone NAME must be used together"));
+    return std::unexpected(usage("--format zone and --zone NAME must be used together"));
   for (const char* const option : {"name-server", "domain"})
     if (!is_zone && arguments.has(option))
-      return base::fail(usage(std::string("--") + option + " requires --format zone"));
+      return std::unexpected(usage(std::string("--") + option + " requires --format zone"));
   if (arguments.has("raw") && *parsed != transfer::ExportFormat::csv)
-    return base::fail(usage("--raw requires --format csv"));
+    return std::unexpected(usage("--raw requires --format csv"));
   if (arguments.has("boot-settings") && *parsed != transfer::ExportFormat::dhcpd)
-    return base::fail(usage("--boot-settings requires --format dhcpd"));
-  return base::Ok{};
+    return std::unexpected(usage("--boot-settings requires --format dhcpd"));
+  return {};
 }
 
 // What the last comments of a zone file say of all of it: in a file, nobody would see them.
@@ -53,15 +53,16 @@ std::string_view remarks_of(std::string_view tail) {
 CommandResult export_rows(Context& context) {
   const Arguments& arguments = context.arguments;
   if (arguments.get("format") == "xlsx" && context.io.width > 0)
-    return base::fail(usage("a workbook cannot be shown in a terminal: redirect the output to a "
-                            "file, as in `ipam export --format xlsx > ipam.xlsx`"));
+    return std::unexpected(
+        usage("a workbook cannot be shown in a terminal: redirect the output to a "
+              "file, as in `ipam export --format xlsx > ipam.xlsx`"));
   const std::string format = export_format_of(arguments);
   if (arguments.get("output").value_or(format) != format)
     context.client.warn("--output had no effect, because the export's --format is " + format);
   Query query{{"format", format}};
   if (const auto name = arguments.get("network")) {
     const auto id = find_network(context, *name);
-    if (!id) return base::fail(id.error());
+    if (!id) return std::unexpected(id.error());
     query.emplace_back("network_id", *id);
   }
   for (const auto& [option, parameter] : {std::pair{"vrf", "vrf"},
@@ -85,15 +86,15 @@ CommandResult export_rows(Context& context) {
     tail.erase(0, tail.size() - std::min(tail.size(), tail_bytes));
     return out.good();
   });
-  if (!streamed) return base::fail(streamed.error());
+  if (!streamed) return std::unexpected(streamed.error());
   out.flush();
-  if (!out.good()) return base::fail(failed("cannot write to standard output"));
+  if (!out.good()) return std::unexpected(failed("cannot write to standard output"));
   if (const auto warning = streamed->header("X-Ipam-Warning"))
     context.io.err << "warning: " << printable(*warning) << "\n";
   if (arguments.has("zone")) context.io.err << remarks_of(tail);
   if (const std::size_t at = tail.rfind("\n# warning: "); format == "ansible" && at != tail.npos)
     context.io.err << tail.substr(tail.find("warning", at));
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace

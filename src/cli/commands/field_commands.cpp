@@ -50,20 +50,21 @@ RecordPath definition_path(Context& context) {
   TRY(const auto found, context.client.list(body));
   if (found.size() == 1) return "/custom-fields/" + text_of(found.front().as_object(), "id");
   if (found.empty())
-    return base::fail(failed(fmt::format("field not found: {}; see `ipam field list`", name)));
+    return std::unexpected(failed(fmt::format("field not found: {}; see `ipam field list`", name)));
   std::vector<std::string> ids;
   for (const boost::json::value& one : found)
     ids.push_back(text_of(one.as_object(), "id") + " (" + text_of(one.as_object(), "kinds") + ")");
-  return base::fail(failed(
-      fmt::format("several fields have the key {}; use {}", name, fmt::join(ids, " or "))));
+  return std::unexpected(
+      failed(fmt::format("several fields have the key {}; use {}", name, fmt::join(ids, " or "))));
 }
 
-base::Result<boost::json::object, CommandError> definition_body(const Arguments& arguments) {
+std::expected<boost::json::object, CommandError> definition_body(const Arguments& arguments) {
   boost::json::object body;
   if (const auto kinds = arguments.get("for")) body["kinds"] = json_list(*kinds);
   if (const auto text = arguments.get("choices")) {
     const auto choices = split_quoted_list(*text);
-    if (!choices) return base::fail(usage("double quotes in --choices must enclose one choice"));
+    if (!choices)
+      return std::unexpected(usage("double quotes in --choices must enclose one choice"));
     boost::json::array& list = body["choices"].emplace_array();
     for (const std::string& choice : *choices) list.emplace_back(choice);
   }
@@ -76,8 +77,8 @@ base::Result<boost::json::object, CommandError> definition_body(const Arguments&
 
 CommandResult check_field_add(const Arguments& arguments) {
   TRY_VOID(definition_body(arguments));
-  if (arguments.has("for")) return base::Ok{};
-  return base::fail(usage("say which objects have the field, as in --for network,allocation"));
+  if (arguments.has("for")) return {};
+  return std::unexpected(usage("say which objects have the field, as in --for network,allocation"));
 }
 
 CommandResult field_add(Context& context) {
@@ -117,7 +118,7 @@ CommandResult field_show(Context& context) {
     return piped::misfits_line(misfits);
   };
   view.piped = Content::sequence({view.piped, count});
-  view.for_people = [&]() -> base::Result<Card, CommandError> {
+  view.for_people = [&]() -> std::expected<Card, CommandError> {
     TRY(const auto misfits, read_misfits(context, path));
     Card card = definition_card(context, client::object_of(client::parse_or_null(answer)));
     if (const std::string total = text_of(misfits, "total"); total != "0")
@@ -132,10 +133,10 @@ CommandResult field_show(Context& context) {
 CommandResult check_field_edit(const Arguments& arguments) {
   for (const auto& [on, off] : definition_flags)
     if (arguments.has(on) && arguments.has(off))
-      return base::fail(usage(fmt::format("--{} cannot be combined with --{}", on, off)));
+      return std::unexpected(usage(fmt::format("--{} cannot be combined with --{}", on, off)));
   TRY(const auto body, definition_body(arguments));
-  if (!body.empty()) return base::Ok{};
-  return base::fail(usage("'ipam field edit' needs something to change, such as --label"));
+  if (!body.empty()) return {};
+  return std::unexpected(usage("'ipam field edit' needs something to change, such as --label"));
 }
 
 CommandResult field_edit(Context& context) {

@@ -60,7 +60,7 @@ Card caller_card(const Context& context, const boost::json::object& caller, cons
 }
 
 // The server looks up a CIDR itself, but accepts no VRF beside an ID.
-base::Result<Query, CommandError> network_query(Context& context) {
+std::expected<Query, CommandError> network_query(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
   if (const auto network = arguments.get("network"); network && is_network_id(*network)) {
@@ -75,10 +75,11 @@ base::Result<Query, CommandError> network_query(Context& context) {
 
 CommandResult check_grant_add(const Arguments& arguments) {
   if (!arguments.has("role"))
-    return base::fail(usage("--role is required and must be viewer, allocator, editor or admin"));
+    return std::unexpected(
+        usage("--role is required and must be viewer, allocator, editor or admin"));
   if (const auto vrfs = arguments.get("vrf"); vrfs && split_list(*vrfs).empty())
-    return base::fail(usage("--vrf must name a VRF; omit it to use the default"));
-  return base::Ok{};
+    return std::unexpected(usage("--vrf must name a VRF; omit it to use the default"));
+  return {};
 }
 
 CommandResult grant_add(Context& context) {

@@ -132,18 +132,19 @@ FoundId find_host(Context& context, const std::string& name) {
   for (const boost::json::value& one : active)
     hosts.push_back(fmt::format("{} ({})", text_of(one, "ip"), text_of(one, "id")));
   if (!hosts.empty())
-    return base::fail(failed(fmt::format("several hosts have the hostname {}: {}. Give one "
-                                         "of these IDs with --whole-host",
-                                         printable(name), joined(hosts, ", "))));
+    return std::unexpected(
+        failed(fmt::format("several hosts have the hostname {}: {}. Give one "
+                           "of these IDs with --whole-host",
+                           printable(name), joined(hosts, ", "))));
   query.insert(query.end(), {{"all", "true"}, {"sort", "-id"}});
   TRY(const auto former, context.client.get_first("/allocations", query, 1));
   TRY(const auto ended, context.client.list(former));
   if (!ended.empty()) return text_of(ended.front(), "id");
-  return base::fail(failed(fmt::format("no active or ended allocation has the hostname {}{}",
-                                       printable(name), search_advice(name))));
+  return std::unexpected(failed(fmt::format("no active or ended allocation has the hostname {}{}",
+                                            printable(name), search_advice(name))));
 }
 
-base::Result<Query, CommandError> subject_query(Context& context, std::string subject) {
+std::expected<Query, CommandError> subject_query(Context& context, std::string subject) {
   if (has_host_bits(subject)) {
     TRY(subject, plain_address(context, subject));
   }
@@ -154,7 +155,7 @@ base::Result<Query, CommandError> subject_query(Context& context, std::string su
   const bool is_like_address = subject.find(':') != std::string::npos ||
                                subject.find_first_not_of("0123456789.") == std::string::npos;
   if (is_like_address && !ipam::parse_address(subject))
-    return base::fail(failed(
+    return std::unexpected(failed(
         fmt::format("invalid IP address '{}'{}", printable(subject), search_advice(subject))));
   if (is_like_address) return Query{{"ip", subject}};
   TRY(const std::string id, find_host(context, subject));
@@ -181,7 +182,7 @@ CommandResult show_history(Context& context) {
   return print_list(context, request, history_layout(context, with_networks, vrfs));
 }
 
-base::Result<std::string, CommandError> last_own_revision(Client& client) {
+std::expected<std::string, CommandError> last_own_revision(Client& client) {
   TRY(const auto whoami, client.get("/whoami"));
   TRY(const auto caller, client.object(whoami));
   const std::string user = text_of(caller, "user");
@@ -191,9 +192,10 @@ base::Result<std::string, CommandError> last_own_revision(Client& client) {
   for (const boost::json::value& item : items)
     if (text_of(item.get_object(), "undoable") == "true")
       return text_of(item.get_object(), "revision");
-  return base::fail(failed(fmt::format("nothing was undone, because {} has made no recent write; "
-                                       "`ipam history` lists the revisions",
-                                       printable(user))));
+  return std::unexpected(
+      failed(fmt::format("nothing was undone, because {} has made no recent write; "
+                         "`ipam history` lists the revisions",
+                         printable(user))));
 }
 
 CommandResult send_undo(Context& context, const std::string& revision, bool dry_run, bool force) {
@@ -207,11 +209,11 @@ CommandResult send_undo(Context& context, const std::string& revision, bool dry_
   boost::json::array shown = rows;
   if (context.io.has_user) shown.resize(std::min(rows.size(), undo_rows_on_terminal_max));
   const std::size_t more = rows.size() - shown.size();
-  const auto print_warnings = [&] {
+  const auto print_warnings = [&]() -> CommandResult {
     for (const boost::json::value& warning :
          client::elements_of(client::member(report, "warnings")))
       print_message(context, "Warning: " + client::string_of(warning) + ".");
-    return base::Ok{};
+    return {};
   };
   const Content table = table_of(context, {piped::undo_columns()}, shown);
   return print(
@@ -252,10 +254,10 @@ CommandResult undo_write(Context& context) {
 }
 
 CommandResult check_undo(const Arguments& arguments) {
-  if (arguments.positionals().empty()) return base::Ok{};
+  if (arguments.positionals().empty()) return {};
   const auto revision = parse_number("REVISION", arguments.positional(0), 1, ipam::number_max);
-  if (!revision) return base::fail(usage(revision.error()));
-  return base::Ok{};
+  if (!revision) return std::unexpected(usage(revision.error()));
+  return {};
 }
 
 }  // namespace

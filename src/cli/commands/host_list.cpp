@@ -21,21 +21,22 @@ namespace {
 CommandResult check_list(const Arguments& arguments) {
   if (auto checked = check_network_option(arguments); !checked) return checked;
   if (arguments.has("network-id") && arguments.has("cidr"))
-    return base::fail(usage("--network-id and --cidr cannot be combined"));
-  if (arguments.get("cidr") == "") return base::fail(usage("--cidr must not be empty"));
+    return std::unexpected(usage("--network-id and --cidr cannot be combined"));
+  if (arguments.get("cidr") == "") return std::unexpected(usage("--cidr must not be empty"));
   for (const char* const option : {"all", "status", "at", "within"})
     if (arguments.has("subnets") && arguments.has(option))
-      return base::fail(usage(fmt::format("--subnets cannot be combined with --{}", option)));
+      return std::unexpected(usage(fmt::format("--subnets cannot be combined with --{}", option)));
   for (const char* const option : {"columns", "sort"})
     for (const std::string& name : names_in(arguments, option))
       if (arguments.has("at") && (name == "last_seen" || name == "-last_seen"))
-        return base::fail(usage("last_seen has no history, so it cannot be combined with --at"));
+        return std::unexpected(
+            usage("last_seen has no history, so it cannot be combined with --at"));
   // The server would list the union of the network's block and that of the filter.
   const bool has_network = arguments.has("network-id") || arguments.has("cidr");
   for (const std::string& filter : arguments.all("where"))
     if (arguments.has("subnets") && has_network &&
         (filter.starts_with("within=") || filter.starts_with("vrf=")))
-      return base::fail(
+      return std::unexpected(
           usage(fmt::format("--where {} cannot be combined with a network and --subnets", filter)));
   return check_limit(arguments);
 }
@@ -122,7 +123,7 @@ CommandResult list_allocations(Context& context) {
   if (const auto name =
           context.arguments.get(context.arguments.has("cidr") ? "cidr" : "network-id")) {
     auto id = find_network(context, *name);
-    if (!id) return base::fail(id.error());
+    if (!id) return std::unexpected(id.error());
     network_id = *id;
     if (!has_subnets)
       query.emplace_back("network_id", *id);
@@ -133,7 +134,7 @@ CommandResult list_allocations(Context& context) {
     Query probe{{"vrf", *vrf}, {"limit", "1"}};
     add_at(context.arguments, probe);
     if (auto known = context.client.get("/networks", probe); !known)
-      return base::fail(known.error());
+      return std::unexpected(known.error());
     query.emplace_back("vrf", *vrf);
   }
   add_place_filters(context.arguments, query);

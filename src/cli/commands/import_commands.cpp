@@ -106,7 +106,7 @@ class Importer {
     progress_.clear();
     if (!read) return read;
     if (auto checked = report_errors(); !checked) return checked;
-    if (fields_error_) return base::fail(*fields_error_);
+    if (fields_error_) return std::unexpected(*fields_error_);
     if (spool_.count() == 0) context_.io.err << "the file has no rows\n";
     totals_.advice = names_.advice(reader_.findings());
     auto sent = send_rows();
@@ -118,7 +118,7 @@ class Importer {
 
   CommandResult import(ImportSource& source, const SourceProgram& program) {
     auto download = program.download(source, reader_.findings());
-    if (!download) return base::fail(failed("nothing was imported: " + download.error()));
+    if (!download) return std::unexpected(failed("nothing was imported: " + download.error()));
     reader_.findings().warn_about_skipped();
     FieldImport fields(context_, std::move(download->fields), reader_.findings());
     fields.leave_out_secrets();
@@ -139,7 +139,7 @@ class Importer {
     if (SourceList list = fields.report(); list.count > 0)
       totals_.source_lists.push_back(std::move(list));
     totals_.only_in_ipam = *std::move(differences);
-    return base::Ok{};
+    return {};
   }
 
   const ImportTotals& totals() const { return totals_; }
@@ -153,7 +153,7 @@ class Importer {
 
   static CommandResult fail_before_sending(CommandError error) {
     error.message.insert(0, "nothing was imported: ");
-    return base::fail(std::move(error));
+    return std::unexpected(std::move(error));
   }
 
   const std::vector<ipam::CustomField>& custom_fields() {
@@ -198,7 +198,7 @@ class Importer {
 
   CommandResult read_file(ImportedFile& input) {
     reader_.options().workbook = {transfer::workbook::local_unpacked_bytes_max, read_xls_cells,
-                                  [this] { return keep_rows().ok(); }};
+                                  [this] { return keep_rows().has_value(); }};
     std::istream& stream = input.stream();
     std::string bytes(read_bytes, '\0');
     while (stream && !reader_.findings().is_over() && !has_too_many_errors()) {
@@ -210,7 +210,8 @@ class Importer {
         progress_.log(
             fmt::format("{} rows read so far; nothing has been sent yet", spool_.count()));
     }
-    if (input.is_broken()) return base::fail(failed("cannot read the file: nothing was imported"));
+    if (input.is_broken())
+      return std::unexpected(failed("cannot read the file: nothing was imported"));
     if (!has_too_many_errors()) reader_.finish();
     if (auto kept = keep_rows(); !kept) return kept;
     repeated_.warn_of_lost_ids(reader_.findings());
@@ -249,16 +250,15 @@ class Importer {
     errors_.insert(errors_.end(), findings.errors().begin(), findings.errors().end());
     for (const transfer::ReadError& warning : findings.warnings())
       if (is_strict_ && !warning.reason.empty()) errors_.push_back(warning);
-    if (errors_.empty()) return base::Ok{};
+    if (errors_.empty()) return {};
     base::stable_sort(errors_, std::cref(findings.source_order()));
     context_.io.print_notes(how_read_text(context_.hints, reader_) +
                             import_errors_text(context_.hints, reader_, errors_));
     totals_.has_printed_warnings = true;
     totals_.bad_rows = api::rows_with(errors_);
-    return base::fail(failed(fmt::format("nothing was imported: the {} has {}{} error{}",
-                                         is_file_ ? "file" : "source",
-                                         is_incomplete ? "at least " : "", errors_.size(),
-                                         errors_.size() == 1 ? "" : "s")));
+    return std::unexpected(failed(fmt::format(
+        "nothing was imported: the {} has {}{} error{}", is_file_ ? "file" : "source",
+        is_incomplete ? "at least " : "", errors_.size(), errors_.size() == 1 ? "" : "s")));
   }
 
   // Rows are compared with as many others as one request holds, which bounds the memory.
@@ -274,7 +274,7 @@ class Importer {
       if (repeated_.count() > whole_rows_max || repeated_.text_bytes() > whole_bytes_max)
         if (auto spooled = spool_rows(repeated_.take_batch()); !spooled) return spooled;
     }
-    return base::Ok{};
+    return {};
   }
 
   CommandResult spool_rows(const std::vector<transfer::Row>& rows) {
@@ -282,10 +282,11 @@ class Importer {
       names_.add(row);
       totals_.location_sites.add(row);
       if (errors_.empty() && !spool_.add(row))
-        return base::fail(failed("not enough disk space for temporary files: nothing was "
-                                 "imported"));
+        return std::unexpected(
+            failed("not enough disk space for temporary files: nothing was "
+                   "imported"));
     }
-    return base::Ok{};
+    return {};
   }
 
   std::string so_far() const {
@@ -333,9 +334,11 @@ class Importer {
       totals_.rows = rows;
     }
     if (spool_.is_broken())
-      return base::fail(failed("the import stopped because its temporary file could not be read or "
-                               "written" + so_far()));
-    return base::Ok{};
+      return std::unexpected(
+          failed("the import stopped because its temporary file could not be read or "
+                 "written" +
+                 so_far()));
+    return {};
   }
 
   // Sends a dry run of every batch. This reads all rows into memory.
@@ -373,7 +376,7 @@ class Importer {
       }
       begin = end;
     }
-    return base::Ok{};
+    return {};
   }
 
   // Returns whether unsent_[index] exists, and reads it from the spool if necessary.
@@ -395,7 +398,7 @@ class Importer {
     return body;
   }
 
-  CommandResult take_answer(base::Result<http::Response, CommandError> answer,
+  CommandResult take_answer(std::expected<http::Response, CommandError> answer,
                             const std::string& body) {
     if (!answer) {
       CommandError& error = answer.error();
@@ -404,14 +407,17 @@ class Importer {
                                      totals_.rows == 0 ? ", which was the first" : so_far());
       else if (!is_whole_)
         error.message += so_far();
-      return base::fail(error);
+      return std::unexpected(error);
     }
     const boost::json::value value = masked_report(*answer);
     const boost::json::object* report = value.if_object();
     if (report) totals_.add_advice(*report);
-    if (answer->status != 200) return base::fail(refusal(*answer, report, body));
-    if (!report) return base::fail(failed("the import stopped because the server sent an "
-                                          "unexpected response" + so_far()));
+    if (answer->status != 200) return std::unexpected(refusal(*answer, report, body));
+    if (!report)
+      return std::unexpected(
+          failed("the import stopped because the server sent an "
+                 "unexpected response" +
+                 so_far()));
     totals_.created += number_of(*report, "created");
     totals_.updated += number_of(*report, "updated");
     totals_.unchanged += number_of(*report, "unchanged");
@@ -425,7 +431,7 @@ class Importer {
     add_rows(*report, "changes", totals_.changes);
     add_rows(*report, "rows", totals_.outcomes);
     add_warnings(*report);
-    return base::Ok{};
+    return {};
   }
 
   void add_warnings(const boost::json::object& report) {
@@ -454,8 +460,8 @@ class Importer {
     }
   }
 
-  base::Result<http::Response, CommandError> post(const std::string& body,
-                                                  std::string_view on_conflict, bool is_dry_run) {
+  std::expected<http::Response, CommandError> post(const std::string& body,
+                                                   std::string_view on_conflict, bool is_dry_run) {
     Query query{{"format", "json"}, {"on_conflict", std::string(on_conflict)}};
     if (is_dry_run) query.emplace_back("dry_run", "true");
     if (is_strict_) query.emplace_back("strict", "true");
@@ -672,15 +678,15 @@ CommandResult report_import(Context& context, const Importer& importer, const Co
     print_message(context, "Warning: " + secrets.masked(warning));
   if (!done) return done;
   const std::size_t refused = totals.refused.size();
-  if (refused == 0) return base::Ok{};
-  return base::fail(
+  if (refused == 0) return {};
+  return std::unexpected(
       failed(fmt::format("{} {} refused", refused, refused == 1 ? "row was" : "rows were")));
 }
 
 CommandResult import_file(Context& context) {
   const std::string name = context.arguments.positional(0);
   auto input = ImportedFile::open(context, name);
-  if (!input) return base::fail(input.error());
+  if (!input) return std::unexpected(input.error());
   const auto format = context.arguments.get("format").value_or("auto");
   const auto encoding = transfer::find_encoding(context.arguments.get("encoding").value_or(""));
   Importer importer(context, *transfer::parse_format(format), encoding ? &*encoding : nullptr);
@@ -692,7 +698,7 @@ CommandResult import_file_or_source(Context& context) {
   if (program == nullptr) return import_file(context);
   const auto source = ImportSource::open(*parse_source_url(*context.arguments.get(program->option)),
                                          context.arguments, context.environment, context.io.err);
-  if (!source) return base::fail(failed("nothing was imported: " + source.error()));
+  if (!source) return std::unexpected(failed("nothing was imported: " + source.error()));
   Importer importer(context, program->format, nullptr);
   return report_import(context, importer, importer.import(**source, *program));
 }

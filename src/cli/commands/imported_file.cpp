@@ -70,14 +70,14 @@ struct JoinedLeases {
 
 // Joins the lease files into one CSV text. Newer versions of Kea have additional columns, so the
 // rows of files from before an upgrade are padded with empty values.
-base::Result<JoinedLeases, std::string> join_lease_files(const std::vector<LeaseFile>& files) {
+std::expected<JoinedLeases, std::string> join_lease_files(const std::vector<LeaseFile>& files) {
   std::vector<std::string> texts;
   std::string header;
   std::size_t bytes_left = transfer::sightings::input_bytes_max;
   for (const LeaseFile& file : files) {
     auto text = base::read_file(file.path, bytes_left);
     if (!text)
-      return base::fail(fmt::format("cannot read {}: {}", file.path, text.error().message()));
+      return std::unexpected(fmt::format("cannot read {}: {}", file.path, text.error().message()));
     bytes_left -= text->size();
     const std::string_view own = lease_header(*text);
     if (own.size() > header.size() && own.size() <= lease_header_bytes_max) header = own;
@@ -89,7 +89,7 @@ base::Result<JoinedLeases, std::string> join_lease_files(const std::vector<Lease
     std::string_view rest = texts[i];
     const std::string_view own = take_lease_line(rest);
     if (!transfer::sightings::is_kea_lease_file(own) || !header.starts_with(own))
-      return base::fail(
+      return std::unexpected(
           fmt::format("{} does not have the same columns as the other lease files", files[i].path));
     const auto missing = std::ranges::count(header.substr(own.size()), ',');
     joined.parts.push_back(fmt::format("{} (from line {})", files[i].path, ++lines));
@@ -103,13 +103,13 @@ base::Result<JoinedLeases, std::string> join_lease_files(const std::vector<Lease
   return joined;
 }
 
-base::Result<JoinedLeases, std::string> read_lease_files(const std::string& path) {
+std::expected<JoinedLeases, std::string> read_lease_files(const std::string& path) {
   for (int attempt = 0; attempt < lease_read_attempts_max; ++attempt) {
     const std::vector<LeaseFile> files = find_lease_files(path);
     auto joined = join_lease_files(files);
     if (find_lease_files(path) == files) return joined;
   }
-  return base::fail(std::string("Kea kept renaming the files while they were read"));
+  return std::unexpected(std::string("Kea kept renaming the files while they were read"));
 }
 
 void warn_if_cleanup_file(Io& io, const std::filesystem::path& path) {
@@ -124,8 +124,8 @@ void warn_if_cleanup_file(Io& io, const std::filesystem::path& path) {
 
 }  // namespace
 
-base::Result<ImportedFile, CommandError> ImportedFile::open(Context& context,
-                                                            const std::string& name) {
+std::expected<ImportedFile, CommandError> ImportedFile::open(Context& context,
+                                                             const std::string& name) {
   TRY(auto input, Input::open(context, name));
   ImportedFile file(std::move(input));
   std::error_code error;
@@ -142,7 +142,7 @@ base::Result<ImportedFile, CommandError> ImportedFile::open(Context& context,
   if (files.front().path == path) return file;
   auto joined = read_lease_files(path);
   if (!joined)
-    return base::fail(failed(printable(fmt::format(
+    return std::unexpected(failed(printable(fmt::format(
         "nothing was imported, because Kea keeps its leases in several files and {}. Check the "
         "files, or pass {} on standard input to read only that file",
         joined.error(), name))));

@@ -18,7 +18,7 @@ class ImportedFile {
  public:
   // Opens the file. The name "-" means standard input. If several Kea lease files are joined, this
   // prints a note that lists them.
-  static base::Result<ImportedFile, CommandError> open(Context& context, const std::string& name);
+  static std::expected<ImportedFile, CommandError> open(Context& context, const std::string& name);
 
   std::istream& stream() { return joined_ ? *joined_ : input_.stream(); }
   // Returns true if a read failed, so that the stream did not deliver the complete file.

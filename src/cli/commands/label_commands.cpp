@@ -55,43 +55,44 @@ Card label_merge_card(Context& /*context*/, const boost::json::object& merge) {
 RecordLayout label_layout() { return {"label", piped::label_columns(), label_card}; }
 
 CommandResult check_label_kind(const Arguments& arguments) {
-  if (arguments.positionals().empty() || ipam::parse_label_kind(arguments.positional(0)))
-    return base::Ok{};
-  return base::fail(usage(
-      fmt::format("KIND must be {}, not '{}'", label_kind_names, arguments.positional(0))));
+  if (arguments.positionals().empty() || ipam::parse_label_kind(arguments.positional(0))) return {};
+  return std::unexpected(
+      usage(fmt::format("KIND must be {}, not '{}'", label_kind_names, arguments.positional(0))));
 }
 
 CommandResult check_label_name(const Arguments& arguments) {
   if (arguments.positionals().size() > 1) return check_label_kind(arguments);
-  if (ipam::parse_label_id(arguments.positional(0))) return base::Ok{};
-  return base::fail(usage("name the label by its kind and name, such as 'site London', or by its "
-                          "id, such as label-7"));
+  if (ipam::parse_label_id(arguments.positional(0))) return {};
+  return std::unexpected(
+      usage("name the label by its kind and name, such as 'site London', or by its "
+            "id, such as label-7"));
 }
 
-base::Result<std::string, CommandError> find_label_id(Client& client, const std::string& kind,
-                                                      const std::string& name) {
+std::expected<std::string, CommandError> find_label_id(Client& client, const std::string& kind,
+                                                       const std::string& name) {
   for (const char* key : {"name", "slug"}) {
     TRY(auto answer, client.get("/labels", {{"kind", kind}, {key, name}}));
     TRY(auto labels, client.list(answer));
     if (!labels.empty()) return text_of(labels.front().as_object(), "id");
   }
-  return base::fail(failed(fmt::format("{} not found: {}", kind, name)));
+  return std::unexpected(failed(fmt::format("{} not found: {}", kind, name)));
 }
 
 // Returns the path of the label that the user named by its id, or by its kind and name or slug.
-base::Result<std::string, CommandError> label_path(Context& context) {
+std::expected<std::string, CommandError> label_path(Context& context) {
   const std::vector<std::string>& words = context.arguments.positionals();
   if (words.size() == 1) return "/labels/" + words[0];
   TRY(const auto id, find_label_id(context.client, words[0], words[1]));
   return "/labels/" + id;
 }
 
-base::Result<boost::json::object, CommandError> label_body(const Arguments& arguments, bool edits) {
+std::expected<boost::json::object, CommandError> label_body(const Arguments& arguments,
+                                                            bool edits) {
   auto body = record_body<ipam::Label>(arguments, edits);
   const auto ranges = arguments.get("vid-ranges");
   if (!body || !ranges) return body;
   if (arguments.get("metadata") == "")
-    return base::fail(
+    return std::unexpected(
         usage("--vid-ranges cannot be combined with an empty --metadata, which removes all keys"));
   put_metadata_key("vid_ranges", *ranges, edits, *body);
   return body;
@@ -154,7 +155,7 @@ CommandResult label_edit(Context& context) {
   error.message += printable(fmt::format("; to combine the two, run `ipam label merge {} {} {}`",
                                          context.arguments.positional(0), base::shell_word(name),
                                          base::shell_word(new_name)));
-  return base::fail(std::move(error));
+  return std::unexpected(std::move(error));
 }
 
 CommandResult label_merge(Context& context) {

@@ -31,7 +31,8 @@ RecordLayout host_layout() {
 CommandResult check_release(const Arguments& arguments) {
   if (auto checked = check_network_option(arguments); !checked) return checked;
   if (arguments.has("fence") && arguments.positionals().size() > 1)
-    return base::fail(usage("--fence belongs to one allocation, so release each one separately"));
+    return std::unexpected(
+        usage("--fence belongs to one allocation, so release each one separately"));
   return check_numbers(arguments, {"fence"});
 }
 
@@ -57,11 +58,11 @@ FoundObject find_allocation_to_release(Context& context, const std::string& name
   auto holder = find_allocation(context, name, /*is_release=*/true);
   const auto address = ipam::parse_address(name.substr(0, name.find('/')));
   if (!holder || !address || ipam::parse_address(text_of(*holder, "ip")) == address) return holder;
-  return base::fail(failed(
-      fmt::format("IP {} is inside the block {} ({}): release its first address {}, which "
-                  "releases the whole block",
-                  ipam::to_string(*address), address_text(*holder), text_of(*holder, "id"),
-                  text_of(*holder, "ip"))));
+  return std::unexpected(
+      failed(fmt::format("IP {} is inside the block {} ({}): release its first address {}, which "
+                         "releases the whole block",
+                         ipam::to_string(*address), address_text(*holder), text_of(*holder, "id"),
+                         text_of(*holder, "ip"))));
 }
 
 // One write releases all of them or none, and one undo restores them.
@@ -74,7 +75,7 @@ CommandResult release_several(Context& context) {
     if (!holder) {
       CommandError error = holder.error();
       error.message = "nothing was released: " + error.message;
-      return base::fail(std::move(error));
+      return std::unexpected(std::move(error));
     }
     if (const std::string id = text_of(*holder, "id"); seen.insert(id).second) ids.emplace_back(id);
   }
@@ -86,13 +87,13 @@ CommandResult release(Context& context) {
     return change_matching(context, "allocation.release", fence_body(context.arguments));
   if (context.arguments.positionals().size() > 1) return release_several(context);
   auto found = find_allocation_to_release(context, context.arguments.positional(0));
-  if (!found) return base::fail(found.error());
+  if (!found) return std::unexpected(found.error());
   const boost::json::object& holder = *found;
   const std::string id = text_of(holder, "id");
   auto released =
       context.client.post("/allocations/" + id + "/release",
                           with_dry_run(context.arguments, fence_body(context.arguments)));
-  if (!released) return base::fail(released.error());
+  if (!released) return std::unexpected(released.error());
   const bool is_dry_run = context.arguments.has("dry-run");
   const auto card = [&] {
     if (is_dry_run) return host_card(context, holder);
@@ -109,12 +110,12 @@ CommandResult release(Context& context) {
 }
 
 // What is still to be released, by a dry run, or was.
-base::Result<boost::json::object, CommandError> release_all(Context& context,
-                                                            const std::string& id, bool dry_run) {
+std::expected<boost::json::object, CommandError> release_all(Context& context,
+                                                             const std::string& id, bool dry_run) {
   boost::json::object body;
   if (dry_run) body["dry_run"] = true;
   auto answer = context.client.post("/networks/" + id + "/release", body);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   return context.client.object(*answer);
 }
 
@@ -134,11 +135,11 @@ CommandResult print_released(Context& context, const std::string& id, std::uint6
 CommandResult release_network(Context& context) {
   const std::string& name = context.arguments.positional(0);
   auto id = find_network(context, name);
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   const bool is_dry_run = context.arguments.has("dry-run");
   if (is_dry_run || !context.arguments.has("yes")) {
     auto found = release_all(context, *id, true);
-    if (!found) return base::fail(found.error());
+    if (!found) return std::unexpected(found.error());
     const std::uint64_t count = count_of(*found, "released") + count_of(*found, "remaining");
     if (is_dry_run) return print_released(context, *id, count);
     TRY_VOID(
@@ -151,7 +152,7 @@ CommandResult release_network(Context& context) {
   std::uint64_t released = 0;
   while (true) {  // one entry of the log ends so many only
     auto report = release_all(context, *id, false);
-    if (!report) return base::fail(report.error());
+    if (!report) return std::unexpected(report.error());
     released += count_of(*report, "released");
     if (count_of(*report, "remaining") == 0 || count_of(*report, "released") == 0) break;
   }
@@ -160,7 +161,7 @@ CommandResult release_network(Context& context) {
 
 CommandResult show(Context& context) {
   auto id = find_allocation_id(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   return show_record(context, host_layout(), "/allocations/" + *id);
 }
 
@@ -170,12 +171,13 @@ CommandResult check_allocation_edit(const Arguments& arguments) {
   if (!put_attributes(arguments, attributes) && !arguments.has("hostname") &&
       !arguments.has("description") && !arguments.has("tags") && !arguments.has("metadata") &&
       !changes_tags(arguments) && !arguments.has("permanent") && !arguments.has("ttl"))
-    return base::fail(usage("'ipam allocation edit' needs something to change, such as "
-                            "--hostname, --description or --tags"));
+    return std::unexpected(
+        usage("'ipam allocation edit' needs something to change, such as "
+              "--hostname, --description or --tags"));
   if (const auto pairs = arguments.get("metadata"))
-    if (auto read = read_metadata(*pairs, true); !read) return base::fail(read.error());
+    if (auto read = read_metadata(*pairs, true); !read) return std::unexpected(read.error());
   if (arguments.has("permanent") && arguments.has("ttl"))
-    return base::fail(usage("--ttl cannot be combined with --permanent"));
+    return std::unexpected(usage("--ttl cannot be combined with --permanent"));
   return check_numbers(arguments, {"ttl"});
 }
 
@@ -188,7 +190,7 @@ CommandResult edit(Context& context) {
   if (const auto tags = arguments.get("tags")) body["tags"] = json_list(*tags);
   if (const auto pairs = arguments.get("metadata")) {
     auto metadata = read_metadata(*pairs, true);
-    if (!metadata) return base::fail(metadata.error());
+    if (!metadata) return std::unexpected(metadata.error());
     body["metadata"] = *std::move(metadata);
   }
   if (arguments.has("permanent")) body["expires_at"] = nullptr;
@@ -197,11 +199,11 @@ CommandResult edit(Context& context) {
   if (arguments.has("unique-hostname")) body["unique_hostname"] = true;
   if (arguments.has("where")) return change_matching(context, "allocation.update", body);
   auto id = find_allocation_id(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   warn_of_missing_keys(context, "/allocations/" + *id);
   if (changes_tags(arguments)) return change_tags(context, "allocation.update", *id, body);
   auto answer = context.client.patch("/allocations/" + *id, with_dry_run(arguments, body));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   name_new_records(context, *answer);
   return print_record(context, answer, host_layout(), "Allocation changed successfully");
 }
@@ -212,20 +214,20 @@ bool names_network(const std::string& word) {
 
 CommandResult check_move(const Arguments& arguments) {
   if (arguments.get("to").value_or("").empty())
-    return base::fail(usage("'ipam move' needs --to with a network or an address"));
+    return std::unexpected(usage("'ipam move' needs --to with a network or an address"));
   const std::vector<std::string>& hosts = arguments.positionals();
   if (hosts.size() > 1 && std::ranges::any_of(hosts, names_network))
-    return base::fail(usage("give either one network or the addresses of hosts, not both"));
+    return std::unexpected(usage("give either one network or the addresses of hosts, not both"));
   const bool has_address = !names_network(*arguments.get("to"));
   if (has_address && arguments.has("keep-offset") && !has_host_bits(*arguments.get("to")))
-    return base::fail(usage("--keep-offset requires a network in --to, not an address"));
+    return std::unexpected(usage("--keep-offset requires a network in --to, not an address"));
   if (arguments.has("force") && !has_address && !arguments.has("keep-offset"))
-    return base::fail(usage("--force requires --keep-offset or an address in --to"));
-  return base::Ok{};
+    return std::unexpected(usage("--force requires --keep-offset or an address in --to"));
+  return {};
 }
 
 // Returns the response of GET /addresses/{ip}.
-base::Result<boost::json::object, CommandError> look_up_address(
+std::expected<boost::json::object, CommandError> look_up_address(
     Context& context, const std::string& ip, const std::optional<std::string>& vrf) {
   Query query;
   if (vrf) query.emplace_back("vrf", *vrf);
@@ -233,7 +235,7 @@ base::Result<boost::json::object, CommandError> look_up_address(
 }
 
 // Returns the ids of the networks of the hosts that put_moved_hosts() has selected in `body`.
-base::Result<std::set<std::string>, CommandError> networks_of_moved_hosts(
+std::expected<std::set<std::string>, CommandError> networks_of_moved_hosts(
     Context& context, const boost::json::object& body) {
   std::set<std::string> networks;
   if (context.arguments.has("where")) {
@@ -241,9 +243,9 @@ base::Result<std::set<std::string>, CommandError> networks_of_moved_hosts(
     TRY_VOID(add_where(context, "/allocations", query));
     if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
     const auto answer = context.client.get("/allocations", query);
-    if (!answer) return base::fail(answer.error());
+    if (!answer) return std::unexpected(answer.error());
     const auto hosts = context.client.list(*answer);
-    if (!hosts) return base::fail(hosts.error());
+    if (!hosts) return std::unexpected(hosts.error());
     for (const boost::json::value& host : *hosts)
       networks.insert(text_of(host.as_object(), "network_id"));
   } else if (body.contains("where")) {
@@ -251,7 +253,7 @@ base::Result<std::set<std::string>, CommandError> networks_of_moved_hosts(
   } else {
     for (const boost::json::value& id : body.at("ids").as_array()) {
       const auto host = get_object(context, "/allocations/" + std::string(id.as_string()));
-      if (!host) return base::fail(host.error());
+      if (!host) return std::unexpected(host.error());
       networks.insert(text_of(*host, "network_id"));
     }
   }
@@ -259,18 +261,19 @@ base::Result<std::set<std::string>, CommandError> networks_of_moved_hosts(
 }
 
 // Returns the VRF in which --to is looked up. It is unknown only if no host matches.
-base::Result<std::optional<std::string>, CommandError> destination_vrf(
+std::expected<std::optional<std::string>, CommandError> destination_vrf(
     Context& context, const boost::json::object& body) {
   std::optional<std::string> vrf = context.arguments.get("to-vrf");
   if (vrf) return vrf;
   const auto networks = networks_of_moved_hosts(context, body);
-  if (!networks) return base::fail(networks.error());
+  if (!networks) return std::unexpected(networks.error());
   for (const std::string& id : *networks) {
     const auto network = get_object(context, "/networks/" + id);
-    if (!network) return base::fail(network.error());
+    if (!network) return std::unexpected(network.error());
     if (vrf && *vrf != text_of(*network, "vrf"))
-      return base::fail(failed("nothing was moved, because the hosts are in several VRFs; select "
-                               "those of one VRF, or give --to-vrf"));
+      return std::unexpected(
+          failed("nothing was moved, because the hosts are in several VRFs; select "
+                 "those of one VRF, or give --to-vrf"));
     vrf = text_of(*network, "vrf");
   }
   return vrf ? vrf : context.arguments.get("vrf");
@@ -284,10 +287,10 @@ FoundId find_moved_host(Context& context, const std::string& typed) {
   TRY(const VrfMatch match, find_vrf(context, name));
   if (match.vrf != "default") return find_allocation_id(context, name);
   const auto address = look_up_address(context, name, std::nullopt);
-  if (!address) return base::fail(address.error());
+  if (!address) return std::unexpected(address.error());
   const boost::json::value& holder = client::member(*address, "allocation");
   if (holder.is_object()) return text_of(holder.as_object(), "id");
-  return base::fail(failed(fmt::format(
+  return std::unexpected(failed(fmt::format(
       "nothing was moved, because {} is not allocated in the VRF default; check it and --vrf",
       printable(name))));
 }
@@ -296,10 +299,10 @@ FoundId find_moved_host(Context& context, const std::string& typed) {
 CommandResult check_has_own_hosts(Context& context, const std::string& id) {
   TRY(const auto network, known_network(context, id));
   if (client::whole_number_of(client::member(network, "children_count")).value_or(0) == 0)
-    return base::Ok{};
+    return {};
   TRY(const auto hosts, context.client.get("/allocations", {{"network_id", id}, {"limit", "1"}}));
-  if (!client::elements_of(client::parse_or_null(hosts)).empty()) return base::Ok{};
-  return base::fail(failed(fmt::format(
+  if (!client::elements_of(client::parse_or_null(hosts)).empty()) return {};
+  return std::unexpected(failed(fmt::format(
       "nothing was moved, because {0} has subnets, but no hosts of its own: name one subnet, or "
       "move the hosts of all subnets with --where within={0}",
       text_of(network, "cidr"))));
@@ -310,45 +313,45 @@ CommandResult put_moved_hosts(Context& context, boost::json::object& body) {
   if (arguments.has("where")) return put_where(context, body);
   if (names_network(arguments.positional(0))) {
     const auto id = find_network(context, arguments.positional(0));
-    if (!id) return base::fail(id.error());
+    if (!id) return std::unexpected(id.error());
     TRY_VOID(check_has_own_hosts(context, *id));
     body["where"].emplace_object()["network_id"] = *id;
-    return base::Ok{};
+    return {};
   }
   boost::json::array& ids = body["ids"].emplace_array();
   for (const std::string& host : arguments.positionals()) {
     const auto id = find_moved_host(context, host);
-    if (!id) return base::fail(id.error());
+    if (!id) return std::unexpected(id.error());
     ids.emplace_back(*id);
   }
-  return base::Ok{};
+  return {};
 }
 
 CommandResult put_destination(Context& context, boost::json::object& body) {
   const std::string destination = *context.arguments.get("to");
   if (is_network_id(destination) && !context.arguments.has("to-vrf")) {
     body["network_id"] = destination;
-    return base::Ok{};
+    return {};
   }
   const auto vrf = destination_vrf(context, body);
-  if (!vrf) return base::fail(vrf.error());
+  if (!vrf) return std::unexpected(vrf.error());
   if (names_network(destination)) {
     const auto id = find_network_in(context, destination, *vrf, "to-vrf");
-    if (!id) return base::fail(id.error());
+    if (!id) return std::unexpected(id.error());
     body["network_id"] = *id;
-    return base::Ok{};
+    return {};
   }
   const AddressScope scope{.vrf = vrf->value_or("default"), .vrf_option = "to-vrf"};
   TRY(const auto ip, plain_address(context, destination, scope));
   const auto address = look_up_address(context, ip, *vrf);
-  if (!address) return base::fail(address.error());
+  if (!address) return std::unexpected(address.error());
   body["network_id"] = client::member(client::member(*address, "network"), "id");
   if (!body["network_id"].is_string())
-    return base::fail(failed(fmt::format(
+    return std::unexpected(failed(fmt::format(
         "nothing was moved, because no network contains {} in the VRF {}; check it and --to-vrf",
         destination, printable(vrf->value_or("default")))));
   body["ip"] = ip;
-  return base::Ok{};
+  return {};
 }
 
 CommandResult move_hosts(Context& context) {
@@ -382,13 +385,13 @@ std::vector<OptionSpec> move_options() {
 
 CommandResult check_renew(const Arguments& arguments) {
   if (auto checked = check_release(arguments); !checked) return checked;
-  if (!arguments.has("ttl")) return base::fail(usage("'ipam lease renew' needs --ttl"));
+  if (!arguments.has("ttl")) return std::unexpected(usage("'ipam lease renew' needs --ttl"));
   return check_numbers(arguments, {"ttl"});
 }
 
 CommandResult renew(Context& context) {
   auto id = find_allocation_id(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   boost::json::object body = fence_body(context.arguments);
   body["ttl"] = *parse_number("--ttl", context.arguments.get("ttl").value_or(""), 1, number_max);
   auto answer =

@@ -74,10 +74,10 @@ CommandResult check_attributes(const Arguments& arguments, bool edits) {
         std::string_view(option) == "quarantine"
             ? parse_number("--quarantine (seconds)", *text, 0, number_max)
             : parse_number("--threshold (percent)", *text, minimum, number_max);
-    if (!number) return base::fail(usage(number.error()));
+    if (!number) return std::unexpected(usage(number.error()));
   }
   const auto metadata = read_metadata(arguments.get("metadata").value_or(""), edits);
-  if (!metadata) return base::fail(metadata.error());
+  if (!metadata) return std::unexpected(metadata.error());
   return check_place_options(arguments);
 }
 
@@ -121,13 +121,13 @@ std::vector<OptionSpec> with_vrf_and_model(std::vector<OptionSpec> options) {
 // The API takes only the VID or the ID of a VLAN.
 CommandResult put_named_vlan(Context& context, boost::json::object& body) {
   const std::string name = context.arguments.get("vlan").value_or("");
-  if (!is_vlan_name(name)) return base::Ok{};
+  if (!is_vlan_name(name)) return {};
   Query query;
   if (const auto group = context.arguments.get("vlan-group")) query.emplace_back("group", *group);
   const auto id = find_vlan_by_name(context, name, query);
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   body["vlan"] = *id;
-  return base::Ok{};
+  return {};
 }
 
 // Returns the site of the nearest enclosing network that has one.
@@ -183,14 +183,14 @@ CommandResult network_add(Context& context) {
   if (const auto vrf = context.arguments.get("vrf")) body["vrf"] = *vrf;
   if (auto put = put_named_vlan(context, body); !put) return put;
   auto answer = post_networks(context, "/networks", body);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   report_placement(context, body, *answer);
   TRY(View view, record_view(context, answer, network_record(), "Network added successfully"));
   const std::string copies = draw_copies(*answer, context.io.canvas());
   if (!copies.empty()) view.for_people = copies;
   TRY_VOID(print(context, view));
   TRY(const auto network, context.client.object(*answer));
-  if (warn_of_vlan_without_site(context, network)) return base::Ok{};
+  if (warn_of_vlan_without_site(context, network)) return {};
   return print(context, {.notes = [&] { note_missing_site(context, network); }});
 }
 
@@ -222,18 +222,19 @@ CommandResult network_list(Context& context) {
 
 CommandResult network_children(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   return print_networks(context, {"/networks/" + *id + "/children"});
 }
 
 CommandResult check_network_edit(const Arguments& arguments) {
   if (arguments.has("pool") && arguments.has("no-pool"))
-    return base::fail(usage("--pool and --no-pool cannot be combined"));
+    return std::unexpected(usage("--pool and --no-pool cannot be combined"));
   for (const char* option : {"cidr", "vrf", "no-pool", "add-tag", "remove-tag"})
     if (arguments.has(option)) return check_attributes(arguments, true);
   for (const OptionSpec& option : attribute_options())
     if (arguments.has(option.name)) return check_attributes(arguments, true);
-  return base::fail(usage("'ipam network edit' needs a field to change, such as --description"));
+  return std::unexpected(
+      usage("'ipam network edit' needs a field to change, such as --description"));
 }
 
 CommandResult network_edit(Context& context) {
@@ -243,13 +244,13 @@ CommandResult network_edit(Context& context) {
   if (auto put = put_named_vlan(context, body); !put) return put;
   if (context.arguments.has("where")) return change_matching(context, "network.update", body);
   auto id = find_network(context, context.arguments.positional(0), "from-vrf");
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   const AddressScope scope{context.arguments.get("cidr").value_or(*id)};
   TRY_VOID(make_address_plain(context, body, "gateway", scope));
   warn_of_missing_keys(context, "/networks/" + *id);
   if (changes_tags(context.arguments)) return change_tags(context, "network.update", *id, body);
   auto answer = context.client.patch("/networks/" + *id, with_dry_run(context.arguments, body));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   warn_of_vlan_without_site(context, client::object_of(client::parse_or_null(*answer)));
   report_placement(context, body, *answer);
   return print_record(context, answer, network_record(), "Network updated successfully");
@@ -263,14 +264,14 @@ CommandResult check_blocks(const Arguments& arguments) {
     const auto text = arguments.get(option);
     if (!text) continue;
     const auto number = parse_number(fmt::format("--{}", option), *text, 1, max);
-    if (!number) return base::fail(usage(number.error()));
+    if (!number) return std::unexpected(usage(number.error()));
   }
-  return base::Ok{};
+  return {};
 }
 
 CommandResult network_free(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   Query query;
   if (const auto length = context.arguments.get("prefix-length"))
     query.emplace_back("prefix_length", *length);
@@ -293,7 +294,7 @@ CommandResult network_free(Context& context) {
 
 CommandResult check_carve(const Arguments& arguments) {
   if (!arguments.has("prefix-length") && !arguments.has("like"))
-    return base::fail(usage("'ipam network carve' needs --prefix-length or --like"));
+    return std::unexpected(usage("'ipam network carve' needs --prefix-length or --like"));
   if (auto checked = check_attributes(arguments, false); !checked) return checked;
   return check_blocks(arguments);
 }
@@ -312,11 +313,11 @@ CommandResult network_carve(Context& context) {
     if (auto put = put_where(context, body); !put) return put;
   } else {
     auto id = find_network(context, context.arguments.positional(0));
-    if (!id) return base::fail(id.error());
+    if (!id) return std::unexpected(id.error());
     path = "/networks/" + *id + "/subnets";
   }
   auto answer = post_networks(context, path, body);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   const char* message = "Networks added successfully";
   if (const auto subnets = context.client.list(*answer); subnets && !subnets->empty()) {
     report_placement(context, body, *answer);
@@ -333,7 +334,7 @@ CommandResult network_carve(Context& context) {
 
 CommandResult check_split(const Arguments& arguments) {
   if (!arguments.has("prefix-length"))
-    return base::fail(usage("'ipam network split' needs --prefix-length"));
+    return std::unexpected(usage("'ipam network split' needs --prefix-length"));
   return check_blocks(arguments);
 }
 
@@ -341,10 +342,10 @@ CommandResult network_split(Context& context) {
   boost::json::object body;
   body["prefix_length"] = std::stoull(*context.arguments.get("prefix-length"));
   auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   auto answer =
       context.client.post("/networks/" + *id + "/split", with_dry_run(context.arguments, body));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   print_result(context, result_heading(context.arguments, "Network split successfully"));
   return print_returned_list(context, *answer, network_layout());
 }
@@ -353,13 +354,13 @@ CommandResult network_merge(Context& context) {
   boost::json::array ids;
   for (const std::string& name : context.arguments.positionals()) {
     auto id = find_network(context, name);
-    if (!id) return base::fail(id.error());
+    if (!id) return std::unexpected(id.error());
     ids.emplace_back(*id);
   }
   boost::json::object body;
   body["ids"] = std::move(ids);
   auto answer = context.client.post("/networks/merge", with_dry_run(context.arguments, body));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   return print_record(context, answer, network_record(), "Networks merged successfully");
 }
 
@@ -378,10 +379,10 @@ std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
 
 CommandResult network_show(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   TRY(auto network, known_network(context, *id));
   TRY(View view, record_view(context, boost::json::serialize(network), network_record(), ""));
-  view.for_people = [&]() -> base::Result<Card, CommandError> {
+  view.for_people = [&]() -> std::expected<Card, CommandError> {
     if (!context.arguments.has("at")) {
       TRY(network["stats"], get_object(context, "/networks/" + *id + "/stats"));
     }
@@ -406,11 +407,11 @@ CommandResult network_delete(Context& context) {
     return change_matching(context, "network.delete", fields);
   }
   auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   Query query = dry_run_query(context.arguments);
   if (context.arguments.has("keep-allocations")) query.emplace_back("allocations", "to_parent");
   auto answer = context.client.remove("/networks/" + *id, query);
-  if (!answer) return base::fail(with_emptying_advice(context, *id, answer.error()));
+  if (!answer) return std::unexpected(with_emptying_advice(context, *id, answer.error()));
   return print(context, {.message = context.arguments.has("dry-run")
                                         ? "Nothing was changed; the network would be deleted"
                                         : "Network deleted successfully"});

@@ -27,19 +27,19 @@ CommandResult check_observation_import(const Arguments& arguments) {
   const std::vector<std::string> formats = transfer::sightings::seen_formats();
   const std::string format = arguments.get("format").value_or("auto");
   if (std::ranges::count(formats, format) == 0)
-    return base::fail(usage(fmt::format("--format must be one of {}, not '{}'",
-                                        fmt::join(formats, ", "), format)));
+    return std::unexpected(usage(
+        fmt::format("--format must be one of {}, not '{}'", fmt::join(formats, ", "), format)));
   if (const auto name = arguments.get("encoding"); name && !transfer::find_encoding(*name))
-    return base::fail(
+    return std::unexpected(
         usage(fmt::format("--encoding must be {}, not '{}'", transfer::encoding_advice, *name)));
   if (arguments.has("partial") && arguments.has("complete"))
-    return base::fail(usage("give either --partial or --complete, not both"));
-  return base::Ok{};
+    return std::unexpected(usage("give either --partial or --complete, not both"));
+  return {};
 }
 
 // Reads the file, but stops just beyond the size limit. The parser then reports that the file is
 // too large.
-base::Result<std::string, CommandError> read_observed_bytes(Context& context) {
+std::expected<std::string, CommandError> read_observed_bytes(Context& context) {
   const std::string name = context.arguments.positional(0);
   TRY(auto input, ImportedFile::open(context, name));
   std::string bytes, piece(std::size_t{64} << 10, '\0');
@@ -48,7 +48,7 @@ base::Result<std::string, CommandError> read_observed_bytes(Context& context) {
     bytes.append(piece, 0, static_cast<std::size_t>(input.stream().gcount()));
   }
   if (input.is_broken())
-    return base::fail(failed(fmt::format("cannot read {}: nothing was recorded", name)));
+    return std::unexpected(failed(fmt::format("cannot read {}: nothing was recorded", name)));
   return bytes;
 }
 
@@ -67,10 +67,12 @@ CommandResult observation_import(Context& context) {
       bytes, arguments.get("format").value_or("auto"), now.count(),
       encoding ? &*encoding : nullptr);
   if (file.errors.size() == 1)
-    return base::fail(failed("nothing was recorded: " + with_line_number(file.errors.front())));
+    return std::unexpected(
+        failed("nothing was recorded: " + with_line_number(file.errors.front())));
   for (const transfer::ReadError& error : file.errors)
     context.io.print_note(with_line_number(error));
-  if (!file.errors.empty()) return base::fail(failed("nothing was recorded: the file has errors"));
+  if (!file.errors.empty())
+    return std::unexpected(failed("nothing was recorded: the file has errors"));
   for (const transfer::ReadError& warning : file.warnings)
     context.io.print_note("Warning: " + with_line_number(warning));
   std::string summary = piped::line("Format", file.format);
@@ -84,11 +86,11 @@ CommandResult observation_import(Context& context) {
 
 CommandResult check_observation_list(const Arguments& arguments) {
   if (!arguments.positionals().empty() && arguments.positional(0).empty())
-    return base::fail(usage("NETWORK must not be empty"));
+    return std::unexpected(usage("NETWORK must not be empty"));
   for (const std::string& status : split_list(arguments.get("status").value_or("")))
     if (std::ranges::count(observation_statuses, status) == 0)
-      return base::fail(usage(fmt::format("--status must be one of {}, not '{}'",
-                                          fmt::join(observation_statuses, ", "), status)));
+      return std::unexpected(usage(fmt::format("--status must be one of {}, not '{}'",
+                                               fmt::join(observation_statuses, ", "), status)));
   return check_limit(arguments);
 }
 
@@ -140,10 +142,11 @@ CommandResult observation_list(Context& context) {
 }
 
 // Returns the query that names one argument of `observation forget`.
-base::Result<Query, CommandError> forgotten_place(Context& context, std::string subject) {
+std::expected<Query, CommandError> forgotten_place(Context& context, std::string subject) {
   const bool is_range = !is_network_id(subject) && split_range(subject).size() == 2;
   if (is_range && !context.arguments.has("vacated"))
-    return base::fail(usage("a range of addresses requires --vacated; give an address or a CIDR"));
+    return std::unexpected(
+        usage("a range of addresses requires --vacated; give an address or a CIDR"));
   if (!is_range && has_host_bits(subject)) {
     TRY(subject, plain_address(context, subject));
   }
@@ -154,7 +157,7 @@ base::Result<Query, CommandError> forgotten_place(Context& context, std::string 
     within = bounds.front() + '-' + bounds.back();
   } else if (!ipam::parse_address(within) && !is_network_id(within)) {
     if (const auto prefix = ipam::parse_prefix(within); !prefix)
-      return base::fail(failed(prefix.error()));
+      return std::unexpected(failed(prefix.error()));
   }
   Query query;
   TRY_VOID(add_block(context, within, query));
@@ -197,8 +200,8 @@ CommandResult observation_forget(Context& context) {
 
 }  // namespace
 
-base::Result<std::string, CommandError> find_observed_network(Context& context,
-                                                              const std::string& name) {
+std::expected<std::string, CommandError> find_observed_network(Context& context,
+                                                               const std::string& name) {
   if (name.find('/') != std::string::npos && !context.arguments.has("vrf")) {
     TRY(const VrfMatch match, find_vrf(context, name));
     if (match.vrf) return find_network_in(context, name, match.vrf, "vrf");

@@ -13,7 +13,7 @@ std::vector<Command> adopt_commands();
 
 // Like find_network(), but a CIDR that several VRFs have means the one in the VRF 'default'. That
 // matches the commands that record hosts, which use this VRF if --vrf is omitted.
-base::Result<std::string, CommandError> find_observed_network(Context& context,
-                                                              const std::string& name);
+std::expected<std::string, CommandError> find_observed_network(Context& context,
+                                                               const std::string& name);
 
 }  // namespace cli

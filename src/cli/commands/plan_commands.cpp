@@ -17,8 +17,8 @@ namespace cli {
 
 namespace {
 
-base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
-                                                const boost::json::object& answer) {
+std::expected<AddressMap, CommandError> read_map(const ipam::Prefix& network,
+                                                 const boost::json::object& answer) {
   AddressMap map{network, text_of(answer, "states")};
   const auto parts = [&answer](std::string_view key) {
     return client::elements_of(client::member(answer, key));
@@ -31,8 +31,9 @@ base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
   const std::size_t count = map.states.empty() ? allocated.size() : map.states.size();
   const bool is_whole = delegated.size() == allocated.size() && reserved.size() == allocated.size();
   if (!std::has_single_bit(count) || !is_whole)
-    return base::fail(failed("cannot draw the map that the server sent; check that the CLI and the "
-                             "server have the same version"));
+    return std::unexpected(
+        failed("cannot draw the map that the server sent; check that the CLI and the "
+               "server have the same version"));
   for (std::size_t i = 0; i < allocated.size(); ++i)
     map.cells.push_back({part(allocated[i]), part(delegated[i]), part(reserved[i])});
   const auto observed = parts("observed");
@@ -69,15 +70,15 @@ CommandResult map(Context& context) {
   TRY(auto found, context.client.get("/networks/" + id));
   TRY(const auto record, context.client.object(found));
   const auto network = ipam::parse_prefix(text_of(record, "cidr"));
-  if (!network) return base::fail(failed(network.error()));
+  if (!network) return std::unexpected(failed(network.error()));
   const std::string path = "/networks/" + id + "/map";
-  const auto csv = [&]() -> base::Result<std::string, CommandError> {
+  const auto csv = [&]() -> std::expected<std::string, CommandError> {
     TRY(const auto cells, get_object(context, path));
     TRY(const auto drawn, read_map(*network, cells));
     const auto columns = piped::map_columns(!drawn.states.empty(), cells.contains("observed"));
     return render_csv(columns, map_rows(drawn));
   };
-  const auto drawing = [&]() -> base::Result<std::string, CommandError> {
+  const auto drawing = [&]() -> std::expected<std::string, CommandError> {
     const Canvas canvas = context.io.canvas();
     TRY(const auto cells,
         get_object(context, path, {{"cells", std::to_string(map_cells(*network, canvas))}}));

@@ -40,14 +40,14 @@ ListLayout stats_layout(const Arguments& arguments) {
 }
 
 // One network's statistics; where they do not name its CIDR, the network itself is asked for it.
-base::Result<boost::json::object, CommandError> with_cidr(Client& client, const std::string& id,
-                                                          const std::string& body) {
+std::expected<boost::json::object, CommandError> with_cidr(Client& client, const std::string& id,
+                                                           const std::string& body) {
   auto stats = client.object(body);
   if (!stats || stats->contains("cidr")) return stats;
   auto answer = client.get("/networks/" + id);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   auto network = client.object(*answer);
-  if (!network) return base::fail(network.error());
+  if (!network) return std::unexpected(network.error());
   (*stats)["cidr"] = text_of(*network, "cidr");
   return stats;
 }
@@ -106,11 +106,11 @@ CommandResult stats(Context& context) {
   const auto name = context.arguments.get("network-id");
   if (!name) return stats_of_all_networks(context);
   const auto id = find_network(context, *name);
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   const auto answer = context.client.get("/networks/" + *id + "/stats");
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   boost::json::object row;
-  const Content table = [&]() -> base::Result<Content, CommandError> {
+  const Content table = [&]() -> std::expected<Content, CommandError> {
     TRY(row, with_cidr(context.client, *id, *answer));
     return table_of(context, stats_layout(context.arguments), boost::json::array(1, row));
   };
@@ -122,10 +122,10 @@ CommandResult stats(Context& context) {
 
 CommandResult check_stats(const Arguments& arguments) {
   if (arguments.has("vrf") && !arguments.has("network-id"))
-    return base::fail(usage("--vrf requires a network"));
+    return std::unexpected(usage("--vrf requires a network"));
   if (arguments.get("network-id") == "")
-    return base::fail(usage("--network-id must not be empty"));
-  return base::Ok{};
+    return std::unexpected(usage("--network-id must not be empty"));
+  return {};
 }
 
 constexpr std::uint64_t audit_limit_default = 100;
@@ -133,9 +133,10 @@ constexpr std::uint64_t audit_limit_default = 100;
 CommandResult audit(Context& context) {
   if (const std::string resource = context.arguments.get("resource").value_or("");
       ipam::parse_address(resource.substr(0, resource.find('/'))))
-    return base::fail(failed(printable(
-        fmt::format("--resource takes an ID such as net-1. To see the changes to {}, run "
-                    "`ipam history {}`", resource, base::shell_word(resource)))));
+    return std::unexpected(failed(
+        printable(fmt::format("--resource takes an ID such as net-1. To see the changes to {}, run "
+                              "`ipam history {}`",
+                              resource, base::shell_word(resource)))));
   Query query;
   for (const char* filter : {"resource", "actor", "action", "since", "until"})
     if (const auto value = context.arguments.get(filter)) query.emplace_back(filter, *value);
@@ -156,9 +157,9 @@ CommandResult audit(Context& context) {
 
 CommandResult verify_audit(Context& context) {
   auto answer = context.client.get_after_work("/audit/verify");
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   auto found = context.client.object(*answer);
-  if (!found) return base::fail(found.error());
+  if (!found) return std::unexpected(found.error());
   const bool whole = client::member(*found, "intact") == true;
   Card card({.subject = "Audit log and database", .state = whole ? "intact" : "damaged"});
   card.fact("Audit entries", text_of(*found, "entries"));
@@ -168,8 +169,8 @@ CommandResult verify_audit(Context& context) {
   TRY_VOID(print(context, {.json = *answer, .csv = text, .piped = text, .for_people = card}));
   if (const std::string warning = text_of(*found, "warning"); !warning.empty())
     print_message(context, fmt::format("Warning: {}.", warning));
-  if (whole) return base::Ok{};
-  return base::fail(failed("state.db failed verification: " + text_of(*found, "problem")));
+  if (whole) return {};
+  return std::unexpected(failed("state.db failed verification: " + text_of(*found, "problem")));
 }
 
 }  // namespace

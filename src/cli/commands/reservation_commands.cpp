@@ -23,17 +23,17 @@ RecordLayout reservation_layout() {
 }
 
 // Of the network that the user named.
-base::Result<std::string, CommandError> path_of(Context& context) {
+std::expected<std::string, CommandError> path_of(Context& context) {
   auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   return "/networks/" + *id + "/reservations";
 }
 
 RecordPath path_of_reservation(Context& context) {
   const auto network = find_network(context, context.arguments.positional(0));
-  if (!network) return base::fail(network.error());
+  if (!network) return std::unexpected(network.error());
   const auto id = find_reservation(context, *network, context.arguments.positional(1));
-  if (!id) return base::fail(id.error());
+  if (!id) return std::unexpected(id.error());
   return "/networks/" + *network + "/reservations/" + *id;
 }
 
@@ -65,8 +65,8 @@ std::vector<OptionSpec> reservation_edit_options() {
 
 CommandResult check_texts(const Arguments& arguments, bool edits) {
   const auto metadata = read_metadata(arguments.get("metadata").value_or(""), edits);
-  if (!metadata) return base::fail(metadata.error());
-  return base::Ok{};
+  if (!metadata) return std::unexpected(metadata.error());
+  return {};
 }
 
 // REQUIRES: check_texts() has no complaint.
@@ -92,9 +92,9 @@ std::vector<std::string> reserved_bounds(const Arguments& arguments) {
 CommandResult check_reservation_add(const Arguments& arguments) {
   const std::size_t count = reserved_bounds(arguments).size();
   if (count == 0)
-    return base::fail(
+    return std::unexpected(
         usage("'ipam reservation add' needs START (see 'ipam reservation add --help')"));
-  if (count > 2) return base::fail(usage("NETWORK must be a CIDR or an id, not an address"));
+  if (count > 2) return std::unexpected(usage("NETWORK must be a CIDR or an id, not an address"));
   return check_texts(arguments, false);
 }
 
@@ -116,7 +116,7 @@ CommandResult reservation_add(Context& context) {
 
 CommandResult reservation_list(Context& context) {
   auto path = path_of(context);
-  if (!path) return base::fail(path.error());
+  if (!path) return std::unexpected(path.error());
   Query query;
   add_at(context.arguments, query);
   TRY_VOID(add_where(context, "/networks/{id}/reservations", query));
@@ -134,7 +134,7 @@ CommandResult reservation_list(Context& context) {
 CommandResult check_reservation_edit(const Arguments& arguments) {
   for (const OptionSpec& option : reservation_edit_options())
     if (arguments.has(option.name) || changes_tags(arguments)) return check_texts(arguments, true);
-  return base::fail(
+  return std::unexpected(
       usage("'ipam reservation edit' needs --reason, --tags, --metadata, --start or --end"));
 }
 
@@ -143,12 +143,12 @@ CommandResult reservation_edit(Context& context) {
   boost::json::object body = with_force(arguments, texts_of(arguments, true));
   if (arguments.has("where")) return change_matching(context, "reservation.update", body);
   const auto path = path_of_reservation(context);
-  if (!path) return base::fail(path.error());
+  if (!path) return std::unexpected(path.error());
   for (const char* field : {"start", "end"})
     TRY_VOID(make_address_plain(context, body, field, {arguments.positional(0)}));
   if (changes_tags(arguments)) {
     // The bulk request names no network, so this request checks it.
-    if (auto found = context.client.get(*path); !found) return base::fail(found.error());
+    if (auto found = context.client.get(*path); !found) return std::unexpected(found.error());
     return change_tags(context, "reservation.update", path->substr(path->rfind('/') + 1), body);
   }
   return edit_record(context, reservation_layout(), path, body);

@@ -66,7 +66,7 @@ CommandResult address_show(Context& context) {
   if (vrf) query.emplace_back("vrf", *vrf);
   add_at(context.arguments, query);
   auto answer = context.client.get("/addresses/" + ip, query);
-  if (!answer) return base::fail(with_search_advice(answer.error(), ip));
+  if (!answer) return std::unexpected(with_search_advice(answer.error(), ip));
   context.hints.vrf = vrf.value_or("");
   warn_of_older_holders(context, client::parse_or_null(*answer));
   TRY(const auto address, context.client.object(*answer));
@@ -86,14 +86,14 @@ constexpr std::uint64_t search_limit_max = 1000;
 
 CommandResult check_search(const Arguments& arguments) {
   if (arguments.positionals().empty() && !arguments.has("where"))
-    return base::fail(
+    return std::unexpected(
         usage("give an address, a name or --where to search for (see 'ipam search --help')"));
   if (arguments.has("broad") && arguments.has("exact"))
-    return base::fail(usage("--broad and --exact cannot be combined"));
+    return std::unexpected(usage("--broad and --exact cannot be combined"));
   const auto limit =
       parse_number("--limit", arguments.get("limit").value_or("100"), 1, search_limit_max);
-  if (!limit) return base::fail(usage(limit.error()));
-  return base::Ok{};
+  if (!limit) return std::unexpected(usage(limit.error()));
+  return {};
 }
 
 // A result of the search as one row: its object, with what all kinds have in a table.
@@ -270,8 +270,8 @@ ListLayout search_layout() {
   return layout;
 }
 
-base::Result<Content, CommandError> search_table(Context& context, const Query& query,
-                                                 bool is_ranked) {
+std::expected<Content, CommandError> search_table(Context& context, const Query& query,
+                                                  bool is_ranked) {
   TRY(const auto answer, search_broadly(context, query));
   TRY(const auto found, context.client.object(answer));
   const std::string cursor = text_of(found, "next_cursor");
@@ -295,7 +295,7 @@ CommandResult search(Context& context) {
     TRY(const auto answer, search_for_program(context, query, /*is_csv=*/false));
     return unarranged_json(arguments, answer);
   };
-  const auto csv = [&]() -> base::Result<Content, CommandError> {
+  const auto csv = [&]() -> std::expected<Content, CommandError> {
     TRY(const auto answer, search_for_program(context, query, /*is_csv=*/true));
     const auto rows = found_rows(context, client::parse_or_null(answer), arguments.has("broad"));
     return table_of(context, search_layout(), rows);

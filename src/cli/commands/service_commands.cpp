@@ -47,14 +47,14 @@ CommandResult list_services(Context& context, std::string_view kind) {
     if (state == "failing" || state == "silent")
       faults.push_back(fmt::format("{} is {}", text_of(service.as_object(), "name"), state));
   }
-  if (faults.empty()) return base::Ok{};
+  if (faults.empty()) return {};
   context.io.out.flush();
-  return base::fail(failed(printable(fmt::to_string(fmt::join(faults, ", ")))));
+  return std::unexpected(failed(printable(fmt::to_string(fmt::join(faults, ", ")))));
 }
 
 // Finds a service by ID or by name. A matching ID takes precedence, so that every service can be
 // selected even if another service has that ID as its name.
-base::Result<std::string, CommandError> find_service(Client& client, const std::string& wanted) {
+std::expected<std::string, CommandError> find_service(Client& client, const std::string& wanted) {
   TRY(const auto body, client.get("/services"));
   TRY(const auto services, client.list(body));
   std::string id;
@@ -69,7 +69,7 @@ base::Result<std::string, CommandError> find_service(Client& client, const std::
                                   text_of(service, "state")));
   }
   if (matches.size() == 1) return id;
-  return base::fail(failed(printable(
+  return std::unexpected(failed(printable(
       matches.empty()
           ? fmt::format("no service has the name or ID '{}'. See `ipam service list`", wanted)
           : fmt::format("several services have the name '{}', so nothing was removed. Give one of "

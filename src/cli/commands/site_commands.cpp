@@ -17,8 +17,8 @@ namespace {
 
 CommandResult check_totals(const Arguments& arguments) {
   const std::string key = arguments.get("by").value_or("site");
-  if (key == "site" || key == "tenant" || key == "role") return base::Ok{};
-  return base::fail(usage(fmt::format("--by must be site, tenant or role, not '{}'", key)));
+  if (key == "site" || key == "tenant" || key == "role") return {};
+  return std::unexpected(usage(fmt::format("--by must be site, tenant or role, not '{}'", key)));
 }
 
 CommandResult list_totals(Context& context) {
@@ -38,14 +38,15 @@ CommandResult list_totals(Context& context) {
   return print_list(context, {"/stats/totals", query}, layout);
 }
 
-base::Result<boost::json::array, CommandError> get_site_list(Client& client, const char* path,
-                                                             const Query& query) {
+std::expected<boost::json::array, CommandError> get_site_list(Client& client, const char* path,
+                                                              const Query& query) {
   TRY(const auto body, client.get(path, query));
   return client.list(body);
 }
 
 // Returns the label, the totals, the networks and the VLANs of a site.
-base::Result<boost::json::object, CommandError> read_site(Client& client, const std::string& name) {
+std::expected<boost::json::object, CommandError> read_site(Client& client,
+                                                           const std::string& name) {
   boost::json::object site;
   for (const char* const key : {"name", "like", "slug"}) {
     TRY(const auto labels, get_site_list(client, "/labels", {{"kind", "site"}, {key, name}}));
@@ -54,7 +55,7 @@ base::Result<boost::json::object, CommandError> read_site(Client& client, const 
     break;
   }
   if (site.empty())
-    return base::fail(
+    return std::unexpected(
         failed(fmt::format("site not found: {}; see `ipam label list site`", printable(name))));
   const Query of_site = {{"site", text_of(site, "name")}};
   TRY(const auto totals, get_site_list(client, "/stats/totals", of_site));

@@ -64,18 +64,19 @@ std::vector<std::string> split_group_names(const std::string& text) {
 
 CommandResult check_token_create(const Arguments& arguments) {
   if (!arguments.has("role"))
-    return base::fail(
+    return std::unexpected(
         usage("--role is required and must be viewer, allocator, editor, admin or backup"));
   if (arguments.has("ttl") && arguments.has("expires"))
-    return base::fail(usage("give --ttl or --expires, not both"));
+    return std::unexpected(usage("give --ttl or --expires, not both"));
   // Without any it would be of all VRFs.
   if (const auto vrfs = arguments.get("vrf"); vrfs && split_list(*vrfs).empty())
-    return base::fail(usage("--vrf must name a VRF; omit it to give the token access to all VRFs"));
+    return std::unexpected(
+        usage("--vrf must name a VRF; omit it to give the token access to all VRFs"));
   const auto ttl = arguments.get("ttl");
-  if (!ttl) return base::Ok{};
+  if (!ttl) return {};
   const auto seconds = parse_number("--ttl (seconds)", *ttl, 1, ipam::ttl_seconds_max);
-  if (!seconds) return base::fail(usage(seconds.error()));
-  return base::Ok{};
+  if (!seconds) return std::unexpected(usage(seconds.error()));
+  return {};
 }
 
 // The token exists by now, so a failure to read the grants must not hide its secret.
@@ -120,7 +121,7 @@ CommandResult token_create(Context& context) {
     body["ttl"] = *parse_number("--ttl", *ttl, 1, ipam::ttl_seconds_max);
   if (const auto time = arguments.get("expires")) body["expires_at"] = *time;
   auto answer = context.client.post("/tokens", body);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   warn_about_groups(context, groups);
   return print_record(context, answer,
                       {"token", piped::new_token_columns(), new_token_card, piped::new_token},
@@ -129,8 +130,8 @@ CommandResult token_create(Context& context) {
 
 CommandResult check_token_list(const Arguments& arguments) {
   if (arguments.has("all") && arguments.has("user"))
-    return base::fail(usage("give --all or --user, not both"));
-  return base::Ok{};
+    return std::unexpected(usage("give --all or --user, not both"));
+  return {};
 }
 
 // A team without an identity provider names ordinary tokens after its people. Returns the ID of
@@ -172,11 +173,11 @@ CommandResult token_list(Context& context) {
 
 CommandResult check_token_revoke(const Arguments& arguments) {
   if (arguments.has("user") != arguments.positionals().empty())
-    return base::fail(usage("give either a token's name or id, or --user NAME"));
+    return std::unexpected(usage("give either a token's name or id, or --user NAME"));
   // The server refuses this too, but a proxy would log the secret.
   if (api::has_secret(arguments.has("user") ? *arguments.get("user") : arguments.positional(0)))
-    return base::fail(failed(api::secret_refusal(/*is_revocation=*/true, "`ipam whoami`")));
-  return base::Ok{};
+    return std::unexpected(failed(api::secret_refusal(/*is_revocation=*/true, "`ipam whoami`")));
+  return {};
 }
 
 CommandError with_ordinary_token(Context& context, const std::string& user, CommandError error) {
@@ -191,7 +192,7 @@ CommandError with_ordinary_token(Context& context, const std::string& user, Comm
 
 CommandResult revoke_tokens_of(Context& context, const std::string& user) {
   auto answer = context.client.remove("/people/tokens", {{"user", user}});
-  if (!answer) return base::fail(with_ordinary_token(context, user, answer.error()));
+  if (!answer) return std::unexpected(with_ordinary_token(context, user, answer.error()));
   return print(context,
                {.message = "All sessions and personal tokens of this person were revoked"});
 }
@@ -199,7 +200,7 @@ CommandResult revoke_tokens_of(Context& context, const std::string& user) {
 CommandResult token_revoke(Context& context) {
   if (const auto user = context.arguments.get("user")) return revoke_tokens_of(context, *user);
   auto answer = context.client.remove("/tokens/" + context.arguments.positional(0));
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   return print(context, {.message = "Token revoked successfully"});
 }
 

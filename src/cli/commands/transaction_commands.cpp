@@ -14,14 +14,14 @@
 
 namespace cli {
 
-base::Result<Input, CommandError> Input::open(Context& context, const std::string& name) {
+std::expected<Input, CommandError> Input::open(Context& context, const std::string& name) {
   Input input;
   if (name == "-") {
     input.stream_ = context.io.in;
     return input;
   }
   input.file_ = std::make_unique<std::ifstream>(name, std::ios::binary);
-  if (!input.file_->is_open()) return base::fail(failed(fmt::format("cannot open {}", name)));
+  if (!input.file_->is_open()) return std::unexpected(failed(fmt::format("cannot open {}", name)));
   input.stream_ = input.file_.get();
   return input;
 }
@@ -34,28 +34,30 @@ bool Input::is_broken() const {
 namespace {
 
 // {"operations":[…]}, or the operations alone.
-base::Result<boost::json::object, CommandError> read_transaction(Context& context) {
+std::expected<boost::json::object, CommandError> read_transaction(Context& context) {
   const std::string name = context.arguments.positional(0);
   auto input = Input::open(context, name);
-  if (!input) return base::fail(input.error());
+  if (!input) return std::unexpected(input.error());
   std::ostringstream text;
   while (input->stream() && !text.fail()) {
     std::array<char, 4096> bytes;
     input->stream().read(bytes.data(), bytes.size());
     text.write(bytes.data(), input->stream().gcount());
   }
-  if (input->is_broken()) return base::fail(failed(fmt::format("cannot read {}", name)));
+  if (input->is_broken()) return std::unexpected(failed(fmt::format("cannot read {}", name)));
   boost::system::error_code error;
   boost::json::value value =
       boost::json::parse(base::without_byte_order_mark(text.view()), error);
   if (const auto limit = transfer::broken_json_limit(error))
-    return base::fail(failed(fmt::format("{} exceeds a limit: {}", name, *limit)));
-  if (error) return base::fail(failed(fmt::format("{} is not JSON: {}", name, error.message())));
+    return std::unexpected(failed(fmt::format("{} exceeds a limit: {}", name, *limit)));
+  if (error)
+    return std::unexpected(failed(fmt::format("{} is not JSON: {}", name, error.message())));
   if (value.is_object()) return std::move(value.as_object());
   if (!value.is_array())
-    return base::fail(failed(fmt::format("{} must contain a JSON array of operations, or an object "
-                                         "with the field \"operations\"",
-                                         name)));
+    return std::unexpected(
+        failed(fmt::format("{} must contain a JSON array of operations, or an object "
+                           "with the field \"operations\"",
+                           name)));
   boost::json::object body;
   body["operations"] = std::move(value);
   return body;
@@ -108,12 +110,12 @@ View transaction_view(Context& context, const std::string& answer, bool is_dry_r
 
 CommandResult apply_transaction(Context& context) {
   auto body = read_transaction(context);
-  if (!body) return base::fail(body.error());
+  if (!body) return std::unexpected(body.error());
   if (context.arguments.has("dry-run")) (*body)["dry_run"] = true;
   const auto* flag = body->if_contains("dry_run");
   const bool dry_run = flag && flag->is_bool() && flag->as_bool();
   auto answer = context.client.post("/transactions", *body);
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   name_new_records(context, *answer);
   return print(context, transaction_view(context, *answer, dry_run));
 }

@@ -85,11 +85,11 @@ struct FreeBlocks {
   bool are_all = true;  // False if the network has more free blocks than were requested.
 };
 
-base::Result<FreeBlocks, CommandError> choose_free_blocks(const boost::json::array& cidrs) {
+std::expected<FreeBlocks, CommandError> choose_free_blocks(const boost::json::array& cidrs) {
   FreeBlocks free;
   for (const boost::json::value& cidr : cidrs) {
     const auto prefix = ipam::parse_prefix(client::view_of(cidr));
-    if (!prefix) return base::fail(failed(prefix.error()));
+    if (!prefix) return std::unexpected(failed(prefix.error()));
     free.shown.push_back(*prefix);
   }
   free.are_all = free.shown.size() < free_blocks_asked;
@@ -167,9 +167,9 @@ class SortedPlan {
     };
     auto done = read_rows(client, request, [this](boost::json::object& row) { add(row); }, discard);
     if (!done) return done;
-    if (!error_.empty()) return base::fail(failed(error_));
+    if (!error_.empty()) return std::unexpected(failed(error_));
     advance();
-    return base::Ok{};
+    return {};
   }
 
   // Returns the network that take() returns next, or nullptr at the end.
@@ -257,14 +257,14 @@ class TreePrinter {
       context_.io.out << line;
       line.clear();
     }
-    if (rows.has_failed()) return base::fail(unreadable_spool());
+    if (rows.has_failed()) return std::unexpected(unreadable_spool());
     drawing_.append_legend(line);
     if (omits_blocks_)
       line +=
           wrapped("", context_.hints.in_message("`ipam network free CIDR` lists all free blocks."),
                   0, context_.io.canvas());
     context_.io.out << line;
-    return base::Ok{};
+    return {};
   }
 
  private:
@@ -346,9 +346,9 @@ CommandResult draw_tree(Context& context, const ListRequest& request, bool is_fo
   TRY_VOID(plan.read_with_free_blocks(context.client, request));
   const bool is_empty = plan.peek() == nullptr;
   if (!is_empty) TRY_VOID(TreePrinter(context, plan, is_for_people).print());
-  if (plan.has_failed()) return base::fail(unreadable_spool());
+  if (plan.has_failed()) return std::unexpected(unreadable_spool());
   if (is_empty) context.io.out << "No networks found\n";
-  return base::Ok{};
+  return {};
 }
 
 // How JSON or CSV writes the networks.
@@ -369,17 +369,17 @@ CommandResult print_plan_records(Context& context, const ListRequest& request,
     out << plan.take().output;
     if (plan.peek() != nullptr) out << syntax.separator;
   }
-  if (plan.has_failed()) return base::fail(unreadable_spool());
+  if (plan.has_failed()) return std::unexpected(unreadable_spool());
   out << syntax.closing;
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace
 
 CommandResult check_tree(const Arguments& arguments) {
   const auto depth = parse_number("--depth", arguments.get("depth").value_or("1"), 1, depth_max);
-  if (!depth) return base::fail(usage(depth.error()));
-  return base::Ok{};
+  if (!depth) return std::unexpected(usage(depth.error()));
+  return {};
 }
 
 CommandResult print_tree(Context& context) {

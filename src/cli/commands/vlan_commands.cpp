@@ -77,13 +77,13 @@ ListLayout vlan_list_layout() {
 
 CommandResult check_vlan_name(const Arguments& arguments) {
   const std::string& name = arguments.positional(0);
-  if (ipam::parse_vid(name) || ipam::parse_vlan_id(name) || is_vlan_name(name)) return base::Ok{};
-  return base::fail(usage(fmt::format(
+  if (ipam::parse_vid(name) || ipam::parse_vlan_id(name) || is_vlan_name(name)) return {};
+  return std::unexpected(usage(fmt::format(
       "VLAN must be a VID from 1 to 4094, a name or an id such as vlan-7, not '{}'", name)));
 }
 
 // Returns the path of the VLAN given by its id, or by its VID or name, --group and --site.
-base::Result<std::string, CommandError> vlan_path(Context& context) {
+std::expected<std::string, CommandError> vlan_path(Context& context) {
   const std::string& name = context.arguments.positional(0);
   const auto vid = ipam::parse_vid(name);
   if (!vid && !is_vlan_name(name)) return "/vlans/" + name;
@@ -101,35 +101,37 @@ base::Result<std::string, CommandError> vlan_path(Context& context) {
   }
   TRY(auto answer, context.client.get("/vlans", query));
   TRY(auto vlans, context.client.list(answer));
-  if (vlans.empty()) return base::fail(failed(title + " was not found"));
+  if (vlans.empty()) return std::unexpected(failed(title + " was not found"));
   if (vlans.size() == 1) return "/vlans/" + text_of(vlans.front().as_object(), "id");
   constexpr std::size_t named_max = 10;
   std::vector<std::string> groups;
   for (const boost::json::value& vlan : vlans)
     if (groups.size() < named_max)
       groups.push_back("'" + printable(text_of(vlan.as_object(), "group")) + "'");
-  return base::fail(failed(fmt::format("{} exists in {} groups ({}{}); choose one with --group",
-                                       title, vlans.size(), fmt::join(groups, ", "),
-                                       vlans.size() > named_max ? ", ..." : "")));
+  return std::unexpected(failed(
+      fmt::format("{} exists in {} groups ({}{}); choose one with --group", title, vlans.size(),
+                  fmt::join(groups, ", "), vlans.size() > named_max ? ", ..." : "")));
 }
 
 bool is_vid_list(const std::string& word) { return word.find_first_of("-,", 1) != word.npos; }
 
 CommandResult check_vlan_add(const Arguments& arguments) {
   TRY_VOID(record_body<ipam::Vlan>(arguments, false));
-  if (arguments.positionals().empty()) return base::Ok{};
+  if (arguments.positionals().empty()) return {};
   for (const char* const option : {"range", "skip-vlan-1"})
     if (arguments.has(option))
-      return base::fail(usage(
+      return std::unexpected(usage(
           fmt::format("--{} chooses a free VID, so it cannot be combined with a VID", option)));
   if (is_vid_list(arguments.positional(0))) {
-    if (ipam::parse_vid_ranges(arguments.positional(0))) return base::Ok{};
-    return base::fail(usage(fmt::format("VID must be ranges of VIDs from 1 to 4094, such as "
-                                        "3100-3110,3200, not '{}'", arguments.positional(0))));
+    if (ipam::parse_vid_ranges(arguments.positional(0))) return {};
+    return std::unexpected(
+        usage(fmt::format("VID must be ranges of VIDs from 1 to 4094, such as "
+                          "3100-3110,3200, not '{}'",
+                          arguments.positional(0))));
   }
   const auto vid = parse_number("VID", arguments.positional(0), ipam::vid_min, ipam::vid_max);
-  if (!vid) return base::fail(usage(vid.error()));
-  return base::Ok{};
+  if (!vid) return std::unexpected(usage(vid.error()));
+  return {};
 }
 
 // Creates all VLANs of the ranges in one transaction.
@@ -160,7 +162,7 @@ CommandResult add_vlan_ranges(Context& context, const boost::json::object& field
 
 // Returns the VID ranges to choose from, with VID 1 removed. The ranges come from --range, or from
 // the VLAN group if that option is absent.
-base::Result<std::string, CommandError> ranges_above_vlan_1(Context& context) {
+std::expected<std::string, CommandError> ranges_above_vlan_1(Context& context) {
   const Arguments& arguments = context.arguments;
   std::string text = arguments.get("range").value_or("");
   if (!arguments.has("range")) {
@@ -174,8 +176,10 @@ base::Result<std::string, CommandError> ranges_above_vlan_1(Context& context) {
        ipam::parse_vid_ranges(text).value_or(std::vector<ipam::VidRange>()))
     if (range.last > 1) kept.push_back(fmt::format("{}-{}", std::max(range.first, 2U), range.last));
   if (kept.empty())
-    return base::fail(failed(fmt::format("the ranges '{}' contain no VID from 2 to 4094; give "
-                                         "others with --range", printable(text))));
+    return std::unexpected(
+        failed(fmt::format("the ranges '{}' contain no VID from 2 to 4094; give "
+                           "others with --range",
+                           printable(text))));
   return fmt::to_string(fmt::join(kept, ","));
 }
 
@@ -212,7 +216,7 @@ CommandResult vlan_show(Context& context) {
 
 // Returns the request body for `vlan edit`. The new group and site come from --new-group and
 // --new-site, because --group and --site select the VLAN to edit.
-base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& arguments) {
+std::expected<boost::json::object, CommandError> vlan_changes(const Arguments& arguments) {
   auto body = record_body<ipam::Vlan>(arguments, true);
   if (!body) return body;
   body->erase("group");
@@ -222,7 +226,7 @@ base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& ar
     const auto value = arguments.get(option);
     if (!value) continue;
     if (arguments.get("metadata") == "")
-      return base::fail(usage(fmt::format(
+      return std::unexpected(usage(fmt::format(
           "--{} cannot be combined with an empty --metadata, which removes all keys", option)));
     put_metadata_key(key, *value, true, *body);
   }
@@ -233,11 +237,12 @@ CommandResult check_vlan_edit(const Arguments& arguments) {
   if (!arguments.has("where")) TRY_VOID(check_vlan_name(arguments));
   for (const char* const option : {"group", "site"})
     if (arguments.has("where") && arguments.has(option))
-      return base::fail(usage(fmt::format(
+      return std::unexpected(usage(fmt::format(
           "--{0} cannot be combined with --where; select VLANs with --where {0}=NAME, or move them "
-          "with --new-{0}", option)));
+          "with --new-{0}",
+          option)));
   const auto changes = vlan_changes(arguments);
-  if (changes && changes->empty() && changes_tags(arguments)) return base::Ok{};
+  if (changes && changes->empty() && changes_tags(arguments)) return {};
   return check_changes<ipam::Vlan>(changes, "--name");
 }
 

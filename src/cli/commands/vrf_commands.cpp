@@ -43,22 +43,22 @@ CommandResult vrf_list(Context& context) {
 }
 
 CommandResult check_vrf_edit(const Arguments& arguments) {
-  if (arguments.has("name") || arguments.has("description")) return base::Ok{};
-  return base::fail(usage("'ipam vrf edit' needs --name or --description"));
+  if (arguments.has("name") || arguments.has("description")) return {};
+  return std::unexpected(usage("'ipam vrf edit' needs --name or --description"));
 }
 
 // The one that was named. A path cannot have a name with a slash, which an import may have made:
 // its id stands there.
-base::Result<std::string, CommandError> vrf_path(Context& context) {
+std::expected<std::string, CommandError> vrf_path(Context& context) {
   const std::string& name = context.arguments.positional(0);
   if (name.find('/') == std::string::npos) return "/vrfs/" + name;
   auto answer = context.client.get("/vrfs");
-  if (!answer) return base::fail(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   auto vrfs = context.client.list(*answer);
-  if (!vrfs) return base::fail(vrfs.error());
+  if (!vrfs) return std::unexpected(vrfs.error());
   for (const boost::json::value& vrf : *vrfs)
     if (text_of(vrf.as_object(), "name") == name) return "/vrfs/" + text_of(vrf.as_object(), "id");
-  return base::fail(failed("VRF not found: " + name));
+  return std::unexpected(failed("VRF not found: " + name));
 }
 
 CommandResult vrf_edit(Context& context) {

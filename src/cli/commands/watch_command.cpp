@@ -17,11 +17,11 @@ namespace {
 CommandResult check_watch(const Arguments& arguments) {
   if (const auto since = arguments.get("since")) {
     const auto number = parse_number("--since", *since, 0, UINT64_MAX);
-    if (!number) return base::fail(usage(number.error()));
+    if (!number) return std::unexpected(usage(number.error()));
   }
   const auto count = parse_number("--count", arguments.get("count").value_or("1"), 1, UINT64_MAX);
-  if (!count) return base::fail(usage(count.error()));
-  return base::Ok{};
+  if (!count) return std::unexpected(usage(count.error()));
+  return {};
 }
 
 // Prints what comes; goes on until it has what was asked for, or something is wrong.
@@ -117,7 +117,7 @@ class Printer {
                     .csv = csv,
                     .piped = lines(piped::watched_change),
                     .for_people = lines(std::bind_front(&Printer::line_for_people, this))};
-    return cli::print(context_, view).ok();
+    return cli::print(context_, view).has_value();
   }
 
   // A stream has no columns, because the widths of its later rows are unknown.
@@ -161,7 +161,7 @@ CommandResult watch(Context& context) {
     printer.begin_stream();
     const auto streamed = context.client.stream(
         "/watch", query, [&printer](std::string_view bytes) { return printer.take(bytes); });
-    if (printer.finished()) return base::Ok{};
+    if (printer.finished()) return {};
     const bool is_unavailable =
         printer.has_ended_with_503() || (!streamed && context.client.is_unavailable());
     bool resumes = has_begun && is_unavailable;
@@ -175,7 +175,7 @@ CommandResult watch(Context& context) {
     }
     if (!resumes) {
       const CommandError why = streamed ? failed("the server ended the watch") : streamed.error();
-      return base::fail(CommandError{why.code, printer.ended(why)});
+      return std::unexpected(CommandError{why.code, printer.ended(why)});
     }
     if (printer.last_id() == began_at) context.io.pause();
   }

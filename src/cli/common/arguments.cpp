@@ -6,6 +6,7 @@
 #include <boost/program_options.hpp>
 #include <numeric>
 
+#include "base/assert.hpp"
 #include "base/text.hpp"
 #include "cli/common/date.hpp"
 #include "cli/common/duration.hpp"
@@ -208,8 +209,8 @@ std::optional<UsageError> check_combination(const CommandSpec& spec, const Argum
 
 }  // namespace
 
-base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
-                                                    const std::vector<std::string>& args) {
+std::expected<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
+                                                     const std::vector<std::string>& args) {
   const std::vector<OptionSpec> options = all_options(spec);
   const po::options_description description = describe(options);
   Arguments arguments;
@@ -229,35 +230,35 @@ base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
       values.push_back(value);
       const auto known = std::ranges::find(options, option.string_key, &OptionSpec::name);
       if (values.size() > 1 && !known->repeats)
-        return base::fail(UsageError{fmt::format("--{} is given twice", option.string_key)});
+        return std::unexpected(UsageError{fmt::format("--{} is given twice", option.string_key)});
     }
   } catch (const po::unknown_option& error) {
-    return base::fail(unknown_option(spec, options, error.get_option_name()));
+    return std::unexpected(unknown_option(spec, options, error.get_option_name()));
   } catch (const po::invalid_command_line_syntax& error) {
     const bool missing = error.kind() == po::invalid_syntax::missing_parameter ||
                          error.kind() == po::invalid_syntax::empty_adjacent_parameter;
-    return base::fail(UsageError{fmt::format("{} {}{}", error.get_option_name(),
-                                             missing ? "needs a value" : "takes no value",
-                                             see_help(spec))});
+    return std::unexpected(
+        UsageError{fmt::format("{} {}{}", error.get_option_name(),
+                               missing ? "needs a value" : "takes no value", see_help(spec))});
   } catch (const po::error& error) {
-    return base::fail(UsageError{error.what() + see_help(spec)});
+    return std::unexpected(UsageError{error.what() + see_help(spec)});
   }
   if (arguments.has("help")) return arguments;  // whatever is missing
-  if (const auto wrong = check_combination(spec, arguments)) return base::fail(*wrong);
+  if (const auto wrong = check_combination(spec, arguments)) return std::unexpected(*wrong);
   for (std::size_t i = 0; i < std::min(spec.positionals.size(), arguments.positionals_.size());
        ++i) {
     const PositionalSpec& positional = spec.positionals[i];
     if (!positional.option.empty() &&
         !arguments.options_.emplace(positional.option, std::vector{arguments.positionals_[i]})
              .second)
-      return base::fail(UsageError{
+      return std::unexpected(UsageError{
           fmt::format("{} and --{} cannot be combined", positional.name, positional.option)});
   }
   for (const OptionSpec& option : spec.options) {
     const auto given = arguments.options_.find(option.name);
     if (given == arguments.options_.end()) continue;
     auto converted = convert_duration("--" + option.name, option.value_name, given->second.front());
-    if (!converted) return base::fail(converted.error());
+    if (!converted) return std::unexpected(converted.error());
     given->second.front() = convert_date(option, *converted);
   }
   return arguments;
@@ -293,16 +294,16 @@ std::string nearest(std::string_view word, const std::vector<std::string>& candi
   return best;
 }
 
-base::Result<std::uint64_t, UsageError> parse_number(std::string_view name, std::string_view text,
-                                                     std::uint64_t minimum,
-                                                     std::uint64_t maximum) {
+std::expected<std::uint64_t, UsageError> parse_number(std::string_view name, std::string_view text,
+                                                      std::uint64_t minimum,
+                                                      std::uint64_t maximum) {
   const auto number = base::parse_integer<std::uint64_t>(text);
   if (number && *number >= minimum && *number <= maximum) return *number;
   // This maximum is only that of exact JSON numbers. The server then checks the real limit.
   const bool hides_maximum = maximum == std::uint64_t{1} << 53 && number < maximum;
   const std::string range = hides_maximum ? fmt::format("of at least {}", minimum)
                                           : fmt::format("from {} to {}", minimum, maximum);
-  return base::fail(
+  return std::unexpected(
       UsageError{fmt::format("{} must be a whole number {}, not '{}'", name, range, text)});
 }
 
@@ -317,11 +318,11 @@ std::optional<std::string> Environment::get(const std::string& name) const {
   return value;
 }
 
-base::Result<bool, UsageError> parse_boolean(std::string_view name, std::string_view text) {
+std::expected<bool, UsageError> parse_boolean(std::string_view name, std::string_view text) {
   const std::string lower = base::lower_case(text);
   if (lower == "true" || lower == "1" || lower == "yes" || lower == "on") return true;
   if (lower == "false" || lower == "0" || lower == "no" || lower == "off") return false;
-  return base::fail(UsageError{fmt::format("{} must be true or false, not '{}'", name, text)});
+  return std::unexpected(UsageError{fmt::format("{} must be true or false, not '{}'", name, text)});
 }
 
 }  // namespace cli

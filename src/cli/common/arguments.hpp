@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
@@ -14,8 +15,6 @@
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace cli {
 
@@ -80,8 +79,8 @@ class Arguments {
   void forget_read(const std::string& option) const;
 
  private:
-  friend base::Result<Arguments, UsageError> parse_arguments(const CommandSpec&,
-                                                             const std::vector<std::string>&);
+  friend std::expected<Arguments, UsageError> parse_arguments(const CommandSpec&,
+                                                              const std::vector<std::string>&);
   std::map<std::string, std::vector<std::string>> options_;
   std::vector<std::string> positionals_;
 
@@ -95,15 +94,15 @@ class Arguments {
 
 // `args` is the command line without the command's own words. Options may stand before, between or
 // after positionals; "--" ends them. An unknown option is an error that names the nearest known.
-base::Result<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
-                                                    const std::vector<std::string>& args);
+std::expected<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
+                                                     const std::vector<std::string>& args);
 
 // The candidate that `word` was probably meant to be; empty where none is near.
 std::string nearest(std::string_view word, const std::vector<std::string>& candidates);
 
 // A decimal number between the two, both included. `name` is how the message calls it: "--limit".
-base::Result<std::uint64_t, UsageError> parse_number(std::string_view name, std::string_view text,
-                                                     std::uint64_t minimum, std::uint64_t maximum);
+std::expected<std::uint64_t, UsageError> parse_number(std::string_view name, std::string_view text,
+                                                      std::uint64_t minimum, std::uint64_t maximum);
 
 // "a, b" gives {"a", "b"}: blanks around an item and empty items are left out.
 std::vector<std::string> split_list(std::string_view text);
@@ -117,6 +116,6 @@ struct Environment {
 };
 
 // true/1/yes/on and false/0/no/off, whatever the case.
-base::Result<bool, UsageError> parse_boolean(std::string_view name, std::string_view text);
+std::expected<bool, UsageError> parse_boolean(std::string_view name, std::string_view text);
 
 }  // namespace cli

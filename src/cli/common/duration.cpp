@@ -43,20 +43,20 @@ std::optional<std::uint64_t> parse_duration_ms(std::string_view text) {
 
 }  // namespace
 
-base::Result<std::string, UsageError> convert_duration(std::string_view name,
-                                                       std::string_view value_name,
-                                                       std::string_view text) {
+std::expected<std::string, UsageError> convert_duration(std::string_view name,
+                                                        std::string_view value_name,
+                                                        std::string_view text) {
   const auto* const unit = std::ranges::find(duration_units, value_name, &DurationUnit::value_name);
   const bool has_units = !text.empty() && base::is_digit(text.front()) &&
                          text.find_first_not_of("0123456789.") != std::string_view::npos;
   if (value_name.empty() || unit == duration_units.end() || !has_units) return std::string(text);
   const auto ms = parse_duration_ms(text);
   if (!ms)
-    return base::fail(UsageError{fmt::format(
+    return std::unexpected(UsageError{fmt::format(
         "{} must be a number of {} or a duration such as {}, not '{}'", name, unit->plural,
         unit->suffix == "d" ? "30d or 8w" : "90s, 15m, 2h or 30d", text)});
   if (*ms % unit->ms != 0)
-    return base::fail(UsageError{
+    return std::unexpected(UsageError{
         fmt::format("{} must be a whole number of {}, not '{}'", name, unit->plural, text)});
   return std::to_string(*ms / unit->ms);
 }

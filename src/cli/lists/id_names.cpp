@@ -51,8 +51,8 @@ void IdNames::add_inherited(boost::json::object& host, const std::string& mark) 
 }
 
 CommandResult IdNames::result() const {
-  if (error_ && wanted_.is_required) return base::fail(*error_);
-  return base::Ok{};
+  if (error_ && wanted_.is_required) return std::unexpected(*error_);
+  return {};
 }
 
 // Only GET /addresses has observations, so the hosts of other lists are looked up there.
@@ -124,7 +124,7 @@ void IdNames::remember(const boost::json::object& object) {
       values[row_key(key)] = client::string_of(client::member(metadata, key));
 }
 
-base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
+std::expected<VrfNames, CommandError> read_vrf_names(Context& context) {
   VrfNames names;
   if (context.format == OutputFormat::json) return names;
   TRY(const auto body, context.client.get("/vrfs"));

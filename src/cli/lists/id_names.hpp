@@ -62,6 +62,6 @@ class IdNames {
 };
 
 // Returns no names for JSON output, which keeps the IDs.
-base::Result<VrfNames, CommandError> read_vrf_names(Context& context);
+std::expected<VrfNames, CommandError> read_vrf_names(Context& context);
 
 }  // namespace cli

@@ -85,11 +85,11 @@ CommandResult copy_json_list(Context& context, const ListRequest& request) {
     return true;
   };
   if (auto read = context.client.read_list(request, take, restart); !read)
-    return base::fail(with_partial_output(read.error(), *output));
+    return std::unexpected(with_partial_output(read.error(), *output));
   if (!ends_line) output->write("\n");
   output->drain();
   if (context.client.has_more_rows()) context.io.print_note(more_rows_note);
-  return base::Ok{};
+  return {};
 }
 
 // Requests the list and parses its rows as they arrive. It stops early, without an error, once
@@ -105,7 +105,7 @@ CommandResult parse_list(Client& client, const ListRequest& request, const RowPa
         return restart();
       });
   if (!read || parser->is_complete() || is_unwanted()) return read;
-  return base::fail(client.not_ipam());
+  return std::unexpected(client.not_ipam());
 }
 
 CommandResult stream_list(Context& context, const ListRequest& request,
@@ -125,7 +125,7 @@ CommandResult stream_list(Context& context, const ListRequest& request,
   };
   const auto read = parse_list(context.client, request, take, restart,
                                [&] { return printer->output().has_failed(); });
-  if (!read) return base::fail(with_partial_output(read.error(), printer->output()));
+  if (!read) return std::unexpected(with_partial_output(read.error(), printer->output()));
   const bool has_more = context.client.has_more_rows() || printer->has_omitted_rows();
   auto printed = printer->finish();
   if (printed && has_more) note_limit(context, layout, more_rows_note);
@@ -138,7 +138,8 @@ CommandResult print_received_list(Context& context, const std::string& body,
     return Content(body).print(context.io);
   ListPrinter printer(context, layout);
   RowParser parser([&printer](boost::json::object& row) { printer.add(row); });
-  if (!parser.feed(body) || !parser.is_complete()) return base::fail(context.client.not_ipam());
+  if (!parser.feed(body) || !parser.is_complete())
+    return std::unexpected(context.client.not_ipam());
   return printer.finish();
 }
 
@@ -174,7 +175,7 @@ CommandResult print_unpaged_list(Context& context, const ListRequest& request,
     if (rows.size() >= limit_or(context.arguments, limit_default))
       note_limit(context, chosen,
                  "Note: the list has reached its --limit, so there may be more rows.");
-    return base::Ok{};
+    return {};
   };
   return LayoutChooser(context, layout).print(request, layout, std::nullopt, print_one);
 }

@@ -134,10 +134,10 @@ void ListPrinter::flush_if_long() {
 }
 
 CommandResult ListPrinter::print_table() {
-  if (!table_) return base::Ok{};
+  if (!table_) return {};
   if (emitted_ == 0 && !if_empty_.empty()) {
     text_ = if_empty_ + "\n";
-    return base::Ok{};
+    return {};
   }
   table_->append_header(text_);
   SpoolReader rows(table_rows_);
@@ -145,9 +145,9 @@ CommandResult ListPrinter::print_table() {
     table_->append_row(text_, *cells);
     flush_if_long();
   }
-  if (rows.has_failed()) return base::fail(unreadable_spool());
+  if (rows.has_failed()) return std::unexpected(unreadable_spool());
   table_->append_footer(text_);
-  return base::Ok{};
+  return {};
 }
 
 CommandResult ListPrinter::finish() {
@@ -155,18 +155,18 @@ CommandResult ListPrinter::finish() {
   SpoolReader unnamed(unnamed_rows_);
   while (const auto text = unnamed.next()) {
     boost::json::value row = client::parse_or_null(*text);
-    if (!row.is_object()) return base::fail(unreadable_spool());
+    if (!row.is_object()) return std::unexpected(unreadable_spool());
     names_.add_inherited(row.get_object());
     if (auto read = names_.result(); !read) return read;
     arrange(row.get_object(), *text);
   }
-  if (unnamed.has_failed()) return base::fail(unreadable_spool());
+  if (unnamed.has_failed()) return std::unexpected(unreadable_spool());
   while (emitted_ < limit_ && !output_.has_failed()) {
     const auto encoded = sorter_.next();
     if (!encoded) break;
     emit(*encoded);
   }
-  if (sorter_.has_failed()) return base::fail(unreadable_spool());
+  if (sorter_.has_failed()) return std::unexpected(unreadable_spool());
   // A name in --sort or --columns that matches nothing is not an error. It may be a valid field
   // that is unset in all rows, because responses omit unset fields.
   if (emitted_ > 0 && !output_.has_failed())
@@ -176,7 +176,7 @@ CommandResult ListPrinter::finish() {
   if (auto printed = print_table(); !printed) return printed;
   if (context_.format == OutputFormat::json) text_ += "]\n";
   output_.write(text_);
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace cli

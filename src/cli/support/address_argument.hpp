@@ -27,8 +27,8 @@ struct AddressScope {
 // Turns 10.0.0.77/24 into 10.0.0.77. Fails if the address's network has another length, and with
 // --count, --all or --keep-offset, which suggest that the user meant the network. 10.0.0.0/31 also
 // becomes an address, so a caller that accepts a network must check has_host_bits() first.
-base::Result<std::string, CommandError> plain_address(Context& context, const std::string& text,
-                                                      const AddressScope& scope = {});
+std::expected<std::string, CommandError> plain_address(Context& context, const std::string& text,
+                                                       const AddressScope& scope = {});
 // Applies plain_address() to a field of a request, if the request has that field.
 CommandResult make_address_plain(Context& context, boost::json::object& body, const char* field,
                                  const AddressScope& scope);
@@ -36,8 +36,8 @@ CommandResult make_address_plain(Context& context, boost::json::object& body, co
 // Splits START-END at the dash. Any other string is the only element of the result.
 std::vector<std::string> split_range(const std::string& text);
 // Applies plain_address() to the bounds of a range, and completes an END such as 200.
-base::Result<std::vector<std::string>, CommandError> plain_range(Context& context,
-                                                                 std::vector<std::string> bounds,
-                                                                 const AddressScope& scope = {});
+std::expected<std::vector<std::string>, CommandError> plain_range(Context& context,
+                                                                  std::vector<std::string> bounds,
+                                                                  const AddressScope& scope = {});
 
 }  // namespace cli

@@ -48,8 +48,8 @@ bool put_attributes(const Arguments& arguments, boost::json::object& body) {
 
 CommandResult check_network_option(const Arguments& arguments) {
   if (arguments.get("network-id") == "")
-    return base::fail(usage("--network-id must not be empty"));
-  return base::Ok{};
+    return std::unexpected(usage("--network-id must not be empty"));
+  return {};
 }
 
 CommandResult check_numbers(const Arguments& arguments,
@@ -60,9 +60,9 @@ CommandResult check_numbers(const Arguments& arguments,
     const auto number = std::string_view(option) == "ttl"
                             ? parse_number("--ttl (seconds)", *text, 1, number_max)
                             : parse_number(fmt::format("--{}", option), *text, 1, number_max);
-    if (!number) return base::fail(usage(number.error()));
+    if (!number) return std::unexpected(usage(number.error()));
   }
-  return base::Ok{};
+  return {};
 }
 
 boost::json::array json_list(const std::string& items) {

@@ -35,19 +35,19 @@ std::optional<std::uint64_t> number_in_series(std::string_view name, std::string
 
 }  // namespace
 
-base::Result<std::unique_ptr<BackupSeries>, std::string> BackupSeries::open(
+std::expected<std::unique_ptr<BackupSeries>, std::string> BackupSeries::open(
     const std::filesystem::path& directory) {
   const int descriptor = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (descriptor < 0)
-    return base::fail(
+    return std::unexpected(
         fmt::format("cannot open the directory {}: {}", directory.string(), std::strerror(errno)));
   std::unique_ptr<BackupSeries> series(new BackupSeries(directory, descriptor));
   // Some network file systems cannot lock a directory. On those, the backup proceeds without the
   // lock.
   const bool is_locked = ::flock(descriptor, LOCK_EX | LOCK_NB) == 0;
   if (!is_locked && errno == EWOULDBLOCK)
-    return base::fail(fmt::format("another `ipam backup` is writing to {}. Wait for it to finish",
-                                  directory.string()));
+    return std::unexpected(fmt::format(
+        "another `ipam backup` is writing to {}. Wait for it to finish", directory.string()));
   std::error_code ec;
   for (std::filesystem::directory_iterator entry(directory, ec), end; !ec && entry != end;
        entry.increment(ec)) {
@@ -60,7 +60,7 @@ base::Result<std::unique_ptr<BackupSeries>, std::string> BackupSeries::open(
       std::filesystem::remove(entry->path(), ignored);
   }
   if (ec)
-    return base::fail(
+    return std::unexpected(
         fmt::format("cannot read the directory {}: {}", directory.string(), ec.message()));
   std::ranges::sort(series->earlier_, std::greater<>(), &File::number);
   return series;
@@ -77,7 +77,7 @@ std::size_t BackupSeries::exclude(const std::function<bool(const std::string&)>&
   return std::erase_if(earlier_, [&matches](const File& file) { return matches(file.path); });
 }
 
-base::Result<base::Ok, std::string> BackupSeries::keep_earlier(std::uint64_t count) const {
+std::expected<void, std::string> BackupSeries::keep_earlier(std::uint64_t count) const {
   std::string failure;
   for (std::size_t i = count; i < earlier_.size(); ++i) {
     std::error_code ec;
@@ -86,8 +86,8 @@ base::Result<base::Ok, std::string> BackupSeries::keep_earlier(std::uint64_t cou
       failure = fmt::format("the new backup was saved, but the old backup {} cannot be deleted: {}",
                             earlier_[i].path.string(), ec.message());
   }
-  if (!failure.empty()) return base::fail(std::move(failure));
-  return base::Ok{};
+  if (!failure.empty()) return std::unexpected(std::move(failure));
+  return {};
 }
 
 }  // namespace cli

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -14,7 +15,6 @@
 #include <vector>
 
 #include "base/file_descriptor.hpp"
-#include "base/result.hpp"
 #include "ipam/model/timestamp.hpp"
 
 namespace cli {
@@ -23,7 +23,7 @@ class BackupSeries {
  public:
   // Locks the directory against other backups, and deletes the temporary files of interrupted
   // backups. All errors of this class are messages for the user.
-  static base::Result<std::unique_ptr<BackupSeries>, std::string> open(
+  static std::expected<std::unique_ptr<BackupSeries>, std::string> open(
       const std::filesystem::path& directory);
 
   // Returns the path for a backup that begins at `now`.
@@ -31,7 +31,7 @@ class BackupSeries {
   // Makes keep_earlier() ignore the matching backups, and returns their number.
   std::size_t exclude(const std::function<bool(const std::string& file)>& matches);
   // Deletes all but the newest `count` of the backups that existed when the directory was opened.
-  base::Result<base::Ok, std::string> keep_earlier(std::uint64_t count) const;
+  std::expected<void, std::string> keep_earlier(std::uint64_t count) const;
 
  private:
   struct File {

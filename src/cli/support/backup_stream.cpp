@@ -56,17 +56,18 @@ bool is_stream(const std::string& name) {
   return name == "-" || std::filesystem::is_other(name, ec) || names_descriptor(name);
 }
 
-base::Result<base::Ok, std::string> read_pieces(
-    const std::string& name, Io& io, const std::function<bool(std::string_view)>& take) {
+std::expected<void, std::string> read_pieces(const std::string& name, Io& io,
+                                             const std::function<bool(std::string_view)>& take) {
   if (name == "-" && io.has_user)
-    return base::fail(std::string("standard input is a terminal. Pipe the backup into the command, "
-                                  "or give the path of the backup file"));
+    return std::unexpected(
+        std::string("standard input is a terminal. Pipe the backup into the command, "
+                    "or give the path of the backup file"));
   std::ifstream file;
   if (name != "-") file.open(name, std::ios::binary);
   std::istream& source = name == "-" ? *io.in : file;
-  if (source && for_each_piece(source, take)) return base::Ok();
-  return base::fail(fmt::format("{} cannot be read: {}", name == "-" ? "standard input" : name,
-                                std::strerror(errno)));
+  if (source && for_each_piece(source, take)) return {};
+  return std::unexpected(fmt::format("{} cannot be read: {}", name == "-" ? "standard input" : name,
+                                     std::strerror(errno)));
 }
 
 std::string about_source(std::string message, const std::string& copy, const std::string& source) {
@@ -77,13 +78,14 @@ std::string about_source(std::string message, const std::string& copy, const std
   return message;
 }
 
-base::Result<std::unique_ptr<ScratchDirectory>, std::string> ScratchDirectory::make() {
+std::expected<std::unique_ptr<ScratchDirectory>, std::string> ScratchDirectory::make() {
   std::error_code ec;
   std::string path = std::filesystem::temp_directory_path(ec) / "ipam-backup-XXXXXX";
   if (ec || ::mkdtemp(path.data()) == nullptr)
-    return base::fail(fmt::format("cannot create a temporary directory to check the backup in: {}. "
-                                  "Set TMPDIR to a writable directory with room for the backup",
-                                  ec ? ec.message() : std::strerror(errno)));
+    return std::unexpected(
+        fmt::format("cannot create a temporary directory to check the backup in: {}. "
+                    "Set TMPDIR to a writable directory with room for the backup",
+                    ec ? ec.message() : std::strerror(errno)));
   return std::unique_ptr<ScratchDirectory>(new ScratchDirectory(std::move(path)));
 }
 
@@ -92,19 +94,20 @@ ScratchDirectory::~ScratchDirectory() {
   std::filesystem::remove_all(path_, ec);
 }
 
-base::Result<std::unique_ptr<OutputStream>, std::string> OutputStream::open(const std::string& name,
-                                                                            Io& io) {
+std::expected<std::unique_ptr<OutputStream>, std::string> OutputStream::open(
+    const std::string& name, Io& io) {
   const bool is_standard = names_standard_output(name);
   const int descriptor =
       is_standard ? -1 : ::open(name.c_str(), O_WRONLY | O_APPEND | O_NOCTTY | O_CLOEXEC);
   if (!is_standard && descriptor < 0)
-    return base::fail(fmt::format("{} cannot be written: {}", name, std::strerror(errno)));
+    return std::unexpected(fmt::format("{} cannot be written: {}", name, std::strerror(errno)));
   std::unique_ptr<OutputStream> stream(
       new OutputStream(is_standard ? "standard output" : name, io, descriptor));
   if (is_standard ? io.width > 0 : ::isatty(descriptor) != 0)
-    return base::fail(fmt::format("{} is a terminal, and a backup is binary data. Redirect the "
-                                  "output to a file or pipe it into another command",
-                                  stream->name_));
+    return std::unexpected(
+        fmt::format("{} is a terminal, and a backup is binary data. Redirect the "
+                    "output to a file or pipe it into another command",
+                    stream->name_));
   return stream;
 }
 
@@ -119,7 +122,7 @@ bool OutputStream::write(std::string_view bytes) {
   return true;
 }
 
-base::Result<base::Ok, std::string> OutputStream::copy_from(std::istream& source) {
+std::expected<void, std::string> OutputStream::copy_from(std::istream& source) {
   // Ignore SIGPIPE, so that write() returns an error if the reader exits early.
   (void)std::signal(SIGPIPE, SIG_IGN);
   bool is_written = true;
@@ -127,10 +130,11 @@ base::Result<base::Ok, std::string> OutputStream::copy_from(std::istream& source
   // Pipes and most devices cannot be synced and return EINVAL.
   if (source && for_each_piece(source, take) && is_written &&
       (is_standard_output() || ::fsync(descriptor_.get()) == 0 || errno == EINVAL))
-    return base::Ok();
-  return base::fail(fmt::format("the backup could not be written to {}: {}. Discard the incomplete "
-                                "output",
-                                name_, std::strerror(errno)));
+    return {};
+  return std::unexpected(
+      fmt::format("the backup could not be written to {}: {}. Discard the incomplete "
+                  "output",
+                  name_, std::strerror(errno)));
 }
 
 }  // namespace cli

@@ -3,13 +3,13 @@
 // POSIX calls and is used from one thread.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
 
 #include "base/file_descriptor.hpp"
-#include "base/result.hpp"
 #include "cli/run.hpp"
 
 namespace cli {
@@ -20,8 +20,8 @@ bool is_stream(const std::string& name);
 
 // Passes the contents of a file or stream to `take` in pieces, until `take` returns false. The name
 // "-" means standard input. On failure, returns a message for the user.
-base::Result<base::Ok, std::string> read_pieces(
-    const std::string& name, Io& io, const std::function<bool(std::string_view)>& take);
+std::expected<void, std::string> read_pieces(const std::string& name, Io& io,
+                                             const std::function<bool(std::string_view)>& take);
 
 // Rewrites an error message so that it names the user's `source` in place of the temporary file
 // `copy`.
@@ -30,7 +30,7 @@ std::string about_source(std::string message, const std::string& copy, const std
 // A private directory in TMPDIR, which is removed with its contents by the destructor.
 class ScratchDirectory {
  public:
-  static base::Result<std::unique_ptr<ScratchDirectory>, std::string> make();
+  static std::expected<std::unique_ptr<ScratchDirectory>, std::string> make();
   ~ScratchDirectory();
   ScratchDirectory(const ScratchDirectory&) = delete;
   ScratchDirectory& operator=(const ScratchDirectory&) = delete;
@@ -48,12 +48,12 @@ class OutputStream {
  public:
   // Opens the stream for writing. If `name` is a named pipe, this waits for a reader.
   // REQUIRES: is_stream(name), and `io` outlives the returned object.
-  static base::Result<std::unique_ptr<OutputStream>, std::string> open(const std::string& name,
-                                                                       Io& io);
+  static std::expected<std::unique_ptr<OutputStream>, std::string> open(const std::string& name,
+                                                                        Io& io);
 
   bool is_standard_output() const { return !descriptor_.is_open(); }
   // Copies all of `source` to the stream, and syncs the stream if it is a disk.
-  base::Result<base::Ok, std::string> copy_from(std::istream& source);
+  std::expected<void, std::string> copy_from(std::istream& source);
 
  private:
   OutputStream(std::string name, Io& io, int descriptor)

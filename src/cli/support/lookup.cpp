@@ -17,7 +17,7 @@
 namespace cli {
 namespace {
 
-using FoundList = base::Result<boost::json::array, CommandError>;
+using FoundList = std::expected<boost::json::array, CommandError>;
 
 // Callers check the objects again, because a server that lacks a filter might return all of them.
 FoundList get_candidates(Context& context, const std::string& path, Query query,
@@ -32,9 +32,9 @@ std::string in_vrf_text(const std::optional<std::string>& vrf) {
   return vrf ? " in the VRF " + printable(*vrf) : "";
 }
 
-base::Result<ipam::Address, CommandError> read_address_argument(const std::string& text) {
+std::expected<ipam::Address, CommandError> read_address_argument(const std::string& text) {
   const auto address = ipam::parse_address(text);
-  if (!address) return base::fail(failed(fmt::format("invalid IP address '{}'", text)));
+  if (!address) return std::unexpected(failed(fmt::format("invalid IP address '{}'", text)));
   return *address;
 }
 
@@ -46,9 +46,9 @@ FoundId confirm_network_vrf(Context& context, const std::string& id, const std::
   TRY(const auto candidates, get_candidates(context, "/networks", {{"cidr", cidr}}, vrf));
   for (const boost::json::value& candidate : candidates)
     if (text_of(candidate.as_object(), "id") == id) return id;
-  return base::fail(failed(printable(
-      fmt::format("the network {} ({}) is in the VRF {}, not in {}; check --{}", cidr, id,
-                  text_of(network, "vrf"), vrf, vrf_option))));
+  return std::unexpected(
+      failed(printable(fmt::format("the network {} ({}) is in the VRF {}, not in {}; check --{}",
+                                   cidr, id, text_of(network, "vrf"), vrf, vrf_option))));
 }
 
 bool holds_address(const boost::json::object& allocation, const ipam::Address& address) {
@@ -64,21 +64,21 @@ bool holds_address(const boost::json::object& allocation, const ipam::Address& a
 CommandResult check_vrf_of_holder(Context& context, const std::string& ip,
                                   const boost::json::object& holder, bool is_release) {
   TRY(const VrfMatch match, find_vrf(context, ip));
-  if (!match.is_ambiguous()) return base::Ok{};
+  if (!match.is_ambiguous()) return {};
   for (const auto& [vrf, network] : match.networks) {
     if (text_of(network, "id") != text_of(holder, "network_id")) continue;
-    if (vrf == match.vrf) return base::Ok{};
+    if (vrf == match.vrf) return {};
     if (is_release) break;
     context.client.warn(fmt::format("this is the allocation in the VRF {}, but {}", printable(vrf),
                                     match.ambiguity()));
-    return base::Ok{};
+    return {};
   }
-  return base::fail(failed(match.ambiguity()));
+  return std::unexpected(failed(match.ambiguity()));
 }
 
 // REQUIRES: a network matches.
 FoundId sole_network(Context& context, const VrfMatch& match, const std::string& vrf_option) {
-  if (match.is_ambiguous()) return base::fail(failed(match.ambiguity(vrf_option)));
+  if (match.is_ambiguous()) return std::unexpected(failed(match.ambiguity(vrf_option)));
   const boost::json::object& network = match.networks.begin()->second;
   context.client.remember_network(text_of(network, "id"), text_of(network, "cidr"));
   return text_of(network, "id");
@@ -107,11 +107,11 @@ FoundObject find_holder(Context& context, const std::string& name, bool is_relea
   const auto address = ipam::parse_address(name);
   if (is_release && ipam::parse_prefix(name))
     if (const auto id = find_network(context, name))
-      return base::fail(failed(fmt::format(
+      return std::unexpected(failed(fmt::format(
           "{} is a network; to release all its addresses, run `ipam network release {}`", name,
           *id)));
   if (!address)
-    return base::fail(
+    return std::unexpected(
         failed(fmt::format("invalid IP address '{}'{}", printable(name), search_advice(name))));
   const std::string ip = ipam::to_string(*address);
   Query query = {{"ip", ip}};
@@ -130,11 +130,11 @@ FoundObject find_holder(Context& context, const std::string& name, bool is_relea
     networks.push_back(text_of(*holder, "network_id"));
   }
   if (holder == nullptr)
-    return base::fail(failed("no active allocation holds IP " + ip + in_vrf_text(vrf)));
+    return std::unexpected(failed("no active allocation holds IP " + ip + in_vrf_text(vrf)));
   if (networks.size() > 1)
-    return base::fail(failed(
-        fmt::format("IP {} is allocated in several networks ({}); choose one with --vrf", ip,
-                    fmt::join(networks, ", "))));
+    return std::unexpected(
+        failed(fmt::format("IP {} is allocated in several networks ({}); choose one with --vrf", ip,
+                           fmt::join(networks, ", "))));
   if (narrows_allocation(context.arguments)) return *holder;
   TRY_VOID(check_vrf_of_holder(context, ip, *holder, is_release));
   return *holder;
@@ -149,8 +149,8 @@ std::string VrfMatch::ambiguity(const std::string& vrf_option) const {
                                names, vrf_option));
 }
 
-base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::string& subject,
-                                              const std::optional<std::string>& only) {
+std::expected<VrfMatch, CommandError> find_vrf(Context& context, const std::string& subject,
+                                               const std::optional<std::string>& only) {
   const auto address = ipam::parse_address(subject);
   const auto prefix = ipam::parse_prefix(subject);
   if (!address && !prefix) return VrfMatch{subject};
@@ -174,11 +174,11 @@ base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::strin
   return match;
 }
 
-base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
-                                                                      const std::string& subject) {
+std::expected<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
+                                                                       const std::string& subject) {
   if (context.arguments.has("vrf")) return context.arguments.get("vrf");
   TRY(const VrfMatch match, find_vrf(context, subject));
-  if (!match.vrf && match.is_ambiguous()) return base::fail(failed(match.ambiguity()));
+  if (!match.vrf && match.is_ambiguous()) return std::unexpected(failed(match.ambiguity()));
   return match.is_elsewhere() ? match.vrf : std::optional<std::string>();
 }
 
@@ -207,14 +207,16 @@ FoundId find_network_in(Context& context, const std::string& name,
     return name;  // The command's own request reports an unknown ID.
   }
   const auto prefix = ipam::parse_prefix(name);
-  if (!prefix) return base::fail(failed(prefix.error()));
+  if (!prefix) return std::unexpected(failed(prefix.error()));
   const std::string cidr = ipam::to_string(*prefix);
   TRY(const VrfMatch match, find_vrf(context, cidr, vrf));
   if (!match.networks.empty()) return sole_network(context, match, vrf_option);
   if (vrf && !context.arguments.has(vrf_option))
-    return base::fail(failed(fmt::format("network not found: {} in the VRF {}; for another VRF, "
-                                         "give --{}", cidr, printable(*vrf), vrf_option)));
-  return base::fail(failed("network not found: " + cidr + in_vrf_text(vrf)));
+    return std::unexpected(
+        failed(fmt::format("network not found: {} in the VRF {}; for another VRF, "
+                           "give --{}",
+                           cidr, printable(*vrf), vrf_option)));
+  return std::unexpected(failed("network not found: " + cidr + in_vrf_text(vrf)));
 }
 
 std::string search_advice(const std::string& name) {
@@ -243,7 +245,7 @@ FoundId find_network_of_address(Context& context, const std::string& ip) {
     message += fmt::format("; the VRF {} has {}", printable(name), text_of(network, "cidr"));
   if (anywhere.networks.empty() && may_add_networks(context, vrf.value_or("default")))
     message += "; create one with `ipam network add CIDR`";
-  return base::fail(failed(message));
+  return std::unexpected(failed(message));
 }
 
 CommandResult add_block_of_network(Context& context, const std::string& id, Query& query) {
@@ -251,7 +253,7 @@ CommandResult add_block_of_network(Context& context, const std::string& id, Quer
   TRY(const auto network, context.client.object(body));
   query.emplace_back("within", text_of(network, "cidr"));
   query.emplace_back("vrf", text_of(network, "vrf"));
-  return base::Ok{};
+  return {};
 }
 
 CommandResult add_block(Context& context, const std::string& name, Query& query) {
@@ -261,7 +263,7 @@ CommandResult add_block(Context& context, const std::string& name, Query& query)
   }
   query.emplace_back("within", name);
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
-  return base::Ok{};
+  return {};
 }
 
 FoundObject find_allocation(Context& context, const std::string& name, bool is_release) {
@@ -278,7 +280,7 @@ FoundObject find_allocation(Context& context, const std::string& name, bool is_r
   const std::string expected = context.arguments.get("network-id").value_or(actual);
   TRY(const auto id, find_network(context, expected));
   if (id == actual) return allocation;
-  return base::fail(failed(printable(fmt::format(
+  return std::unexpected(failed(printable(fmt::format(
       "{} is in the network {}, not in {}; check --network-id", name, actual, expected))));
 }
 
@@ -299,11 +301,11 @@ FoundId find_reservation(Context& context, const std::string& network_id, const 
       ids.push_back(text_of(reservation.as_object(), "id"));
   if (ids.size() == 1) return ids.front();
   if (ids.empty())
-    return base::fail(failed(printable(fmt::format(
+    return std::unexpected(failed(printable(fmt::format(
         "reservation not found: {}; see `ipam reservation list {}`", name, network_id))));
-  return base::fail(failed(printable(
-      fmt::format("several reservations have the reason '{}'; give the ID of one ({})", name,
-                  fmt::join(ids, ", ")))));
+  return std::unexpected(failed(
+      printable(fmt::format("several reservations have the reason '{}'; give the ID of one ({})",
+                            name, fmt::join(ids, ", ")))));
 }
 
 FoundId find_vlan_by_name(Context& context, const std::string& name, Query query) {
@@ -318,10 +320,10 @@ FoundId find_vlan_by_name(Context& context, const std::string& name, Query query
   }
   if (choices.size() == 1) return id;
   if (choices.empty())
-    return base::fail(failed("VLAN not found: " + printable(name) + "; see `ipam vlan list`"));
-  return base::fail(failed(printable(fmt::format(
-      "several VLANs have the name '{}'; give the ID of one ({})", name,
-      fmt::join(choices, ", ")))));
+    return std::unexpected(failed("VLAN not found: " + printable(name) + "; see `ipam vlan list`"));
+  return std::unexpected(
+      failed(printable(fmt::format("several VLANs have the name '{}'; give the ID of one ({})",
+                                   name, fmt::join(choices, ", ")))));
 }
 
 }  // namespace cli

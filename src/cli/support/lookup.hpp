@@ -10,8 +10,8 @@
 
 namespace cli {
 
-using FoundId = base::Result<std::string, CommandError>;
-using FoundObject = base::Result<boost::json::object, CommandError>;
+using FoundId = std::expected<std::string, CommandError>;
+using FoundObject = std::expected<boost::json::object, CommandError>;
 
 FoundObject get_object(Context& context, const std::string& path, Query query = {});
 // Sends no request if this command has already read the network, so the result may lack the
@@ -36,12 +36,12 @@ struct VrfMatch {
 };
 // Every command finds its VRF here. An address needs a network that contains it, a CIDR needs
 // exactly that network, and any other string matches nothing. `only` limits the search to one VRF.
-base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::string& subject,
-                                              const std::optional<std::string>& only = {});
+std::expected<VrfMatch, CommandError> find_vrf(Context& context, const std::string& subject,
+                                               const std::optional<std::string>& only = {});
 // Returns --vrf or VrfMatch::vrf, where nullopt stands for the VRF 'default'. Fails if only other
 // VRFs match, and several of them.
-base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
-                                                                      const std::string& subject);
+std::expected<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
+                                                                       const std::string& subject);
 
 // Returns a clause that suggests a search for `name`, or an empty string for a mistyped address.
 std::string search_advice(const std::string& name);

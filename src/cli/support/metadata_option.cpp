@@ -45,15 +45,15 @@ OptionSpec metadata_option(std::string_view purpose) {
   return {"metadata", 0, "KEY=VALUE,...", fmt::format("{}. {}", purpose, metadata_comma_advice)};
 }
 
-base::Result<boost::json::value, CommandError> read_metadata(const std::string& pairs,
-                                                             bool removes) {
+std::expected<boost::json::value, CommandError> read_metadata(const std::string& pairs,
+                                                              bool removes) {
   if (removes && pairs.empty()) return boost::json::value(nullptr);
   const auto malformed = [](const std::string& text) {
     return usage(
         fmt::format("--metadata must be KEY=VALUE,..., not '{}'. {}", text, metadata_comma_advice));
   };
   const auto items = split_metadata(pairs, removes);
-  if (!items) return base::fail(malformed(pairs));
+  if (!items) return std::unexpected(malformed(pairs));
   boost::json::object metadata;
   const auto is_address = [](const std::string& text) {
     return static_cast<bool>(ipam::parse_address(text.substr(0, text.find('/'))));
@@ -65,7 +65,7 @@ base::Result<boost::json::value, CommandError> read_metadata(const std::string& 
     // In dns=10.0.0.53,10.0.0.54, the second address is not a key to remove.
     const bool may_remove = removes && !(follows_address && is_address(key));
     if (key.empty() || (equals == std::string::npos && !may_remove))
-      return base::fail(malformed(pair));
+      return std::unexpected(malformed(pair));
     follows_address = equals != std::string::npos && is_address(pair.substr(equals + 1));
     if (equals == std::string::npos)
       metadata[key] = nullptr;

@@ -12,8 +12,8 @@ namespace cli {
 OptionSpec metadata_option(std::string_view purpose);
 // "rack=7,room=2" as an object. With `removes` a key without "=" becomes null: it is to go; and an
 // empty text is null: all of it is to go.
-base::Result<boost::json::value, CommandError> read_metadata(const std::string& pairs,
-                                                             bool removes);
+std::expected<boost::json::value, CommandError> read_metadata(const std::string& pairs,
+                                                              bool removes);
 // Warns if --metadata removes a key that the object at `path` does not have. Call it before the
 // edit. Such a key is usually the rest of a value that contains a comma.
 void warn_of_missing_keys(Context& context, const std::string& path);

@@ -107,7 +107,7 @@ CommandResult send_report(Context& context, const HostReport& report, SeenHosts 
   totals.outside += reported_count(response, "outside");
   for (const boost::json::value& suspect : client::objects_of(client::member(response, "suspect")))
     totals.suspects.push_back(suspect);
-  return base::Ok{};
+  return {};
 }
 
 View report_view(Context& context, std::size_t found, const ReportTotals& totals,
@@ -150,13 +150,14 @@ CommandResult judge_suspects(const Arguments& arguments, const boost::json::arra
           "recorded{}. If the addresses are really in use, repeat the command with --trust.",
           mac, addresses, arguments.has("router") ? ", but replies to ping still count" : ""));
   }
-  if (dropped.empty()) return base::Ok{};
-  return base::fail(failed(fmt::format(
+  if (dropped.empty()) return {};
+  return std::unexpected(failed(fmt::format(
       "{} were not recorded, because almost every address responded, as happens behind some "
-      "firewalls. If these hosts are real, repeat the command with --trust", dropped)));
+      "firewalls. If these hosts are real, repeat the command with --trust",
+      dropped)));
 }
 
-base::Result<ReportTotals, CommandError> send_reports(Context& context, const HostReport& report) {
+std::expected<ReportTotals, CommandError> send_reports(Context& context, const HostReport& report) {
   ReportTotals totals;
   SeenHosts rest = report.hosts;
   do {  // An empty report is sent too, so that a wrong VRF or token is noticed.
@@ -165,7 +166,7 @@ base::Result<ReportTotals, CommandError> send_reports(Context& context, const Ho
       CommandError error = sent.error();
       if (totals.recorded > 0 && !context.arguments.has("dry-run"))
         error.message += fmt::format(" ({} hosts were already recorded)", totals.recorded);
-      return base::fail(std::move(error));
+      return std::unexpected(std::move(error));
     }
     rest = rest.subspan(size);
   } while (!rest.empty());
@@ -198,7 +199,7 @@ ReportedHosts report_hosts(Context& context, HostReport report) {
   for (std::size_t at = 0; at < hosts.size(); ++at)
     if (!is_confirmed_reply(hosts, at)) ++reported.count;
   const auto totals = send_reports(context, report);
-  if (!totals) return {.result = base::fail(totals.error()), .count = reported.count};
+  if (!totals) return {.result = std::unexpected(totals.error()), .count = reported.count};
   reported.result = print(context, report_view(context, reported.count, *totals, report.more_json));
   if (reported.result)
     reported.result = judge_suspects(context.arguments, totals->suspects, reported.warnings);

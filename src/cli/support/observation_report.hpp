@@ -22,7 +22,7 @@ struct HostReport {
 };
 
 struct ReportedHosts {
-  CommandResult result = base::Ok{};
+  CommandResult result = {};
   std::size_t count = 0;                   // A host with several kinds of evidence counts once.
   std::vector<std::string> warnings = {};  // They name the evidence that the server dropped.
 };

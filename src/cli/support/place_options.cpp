@@ -36,14 +36,15 @@ CommandResult check_place_options(const Arguments& arguments) {
   const std::string vlan = arguments.get("vlan").value_or("");
   if (!vlan.empty() && vlan != "0" && !ipam::parse_vid(vlan) && !ipam::parse_vlan_id(vlan) &&
       !is_vlan_name(vlan))
-    return base::fail(usage(fmt::format(
+    return std::unexpected(usage(fmt::format(
         "--vlan must be a VID from 1 to 4094, a name or an id such as vlan-7, not '{}'", vlan)));
   for (const auto& [option, key] : metadata_key_options)
     if (arguments.has(option) && arguments.get("metadata") == "")
-      return base::fail(usage(fmt::format("--{} cannot be combined with an empty --metadata, which "
-                                          "removes all keys",
-                                          option)));
-  return base::Ok{};
+      return std::unexpected(
+          usage(fmt::format("--{} cannot be combined with an empty --metadata, which "
+                            "removes all keys",
+                            option)));
+  return {};
 }
 
 void put_metadata_key(const std::string& key, const std::string& value, bool edits,

@@ -61,8 +61,8 @@ std::vector<OptionSpec> with_field_options(std::vector<OptionSpec> options,
 // Builds a request body from the field options that the user gave. If `edits` is true, --metadata
 // can also remove keys.
 template <class Record>
-base::Result<boost::json::object, CommandError> record_body(const Arguments& arguments,
-                                                            bool edits) {
+std::expected<boost::json::object, CommandError> record_body(const Arguments& arguments,
+                                                             bool edits) {
   boost::json::object body;
   std::optional<CommandError> error;
   ipam::RecordKind<Record>::for_each_field([&]<class Field>(const Field& field) {
@@ -88,19 +88,19 @@ base::Result<boost::json::object, CommandError> record_body(const Arguments& arg
       body[field.name] = *text;
     }
   });
-  if (error) return base::fail(*std::move(error));
+  if (error) return std::unexpected(*std::move(error));
   return body;
 }
 
 // Fails if the options of an edit command are invalid or change nothing. `example` is an option
 // that the error message suggests.
 template <class Record>
-CommandResult check_changes(const base::Result<boost::json::object, CommandError>& body,
+CommandResult check_changes(const std::expected<boost::json::object, CommandError>& body,
                             std::string_view example) {
-  if (!body) return base::fail(body.error());
-  if (!body->empty()) return base::Ok{};
-  return base::fail(usage("'ipam " + std::string(ipam::RecordKind<Record>::name) +
-                          " edit' needs a field to change, such as " + std::string(example)));
+  if (!body) return std::unexpected(body.error());
+  if (!body->empty()) return {};
+  return std::unexpected(usage("'ipam " + std::string(ipam::RecordKind<Record>::name) +
+                               " edit' needs a field to change, such as " + std::string(example)));
 }
 
 }  // namespace cli

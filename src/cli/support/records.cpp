@@ -20,9 +20,10 @@ std::string success_message(const RecordLayout& layout, std::string_view verb) {
 
 }  // namespace
 
-base::Result<View, CommandError> record_view(Context& context, const ResponseBody& answer,
-                                             const RecordLayout& layout, std::string_view message) {
-  if (!answer) return base::fail(answer.error());
+std::expected<View, CommandError> record_view(Context& context, const ResponseBody& answer,
+                                              const RecordLayout& layout,
+                                              std::string_view message) {
+  if (!answer) return std::unexpected(answer.error());
   TRY(const auto record, context.client.object(*answer));
   return View{
       .message = std::string(result_heading(context.arguments, message)),
@@ -40,7 +41,7 @@ CommandResult print_record(Context& context, const ResponseBody& answer, const R
 
 CommandResult add_record(Context& context, const RecordLayout& layout, const RecordPath& collection,
                          boost::json::object body) {
-  if (!collection) return base::fail(collection.error());
+  if (!collection) return std::unexpected(collection.error());
   body = with_dry_run(context.arguments, std::move(body));
   TRY(const auto response, context.client.post(*collection, body));
   name_new_records(context, response);
@@ -48,7 +49,7 @@ CommandResult add_record(Context& context, const RecordLayout& layout, const Rec
 }
 
 CommandResult show_record(Context& context, const RecordLayout& layout, const RecordPath& path) {
-  if (!path) return base::fail(path.error());
+  if (!path) return std::unexpected(path.error());
   Query query;
   add_at(context.arguments, query);
   return print_record(context, context.client.get(*path, query), layout);
@@ -56,7 +57,7 @@ CommandResult show_record(Context& context, const RecordLayout& layout, const Re
 
 CommandResult edit_record(Context& context, const RecordLayout& layout, const RecordPath& path,
                           boost::json::object body) {
-  if (!path) return base::fail(path.error());
+  if (!path) return std::unexpected(path.error());
   body = with_dry_run(context.arguments, std::move(body));
   warn_of_missing_keys(context, *path);
   TRY(const auto response, context.client.patch(*path, body));
@@ -66,7 +67,7 @@ CommandResult edit_record(Context& context, const RecordLayout& layout, const Re
 
 CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path,
                             Query query) {
-  if (!path) return base::fail(path.error());
+  if (!path) return std::unexpected(path.error());
   for (auto& parameter : dry_run_query(context.arguments)) query.push_back(std::move(parameter));
   TRY_VOID(context.client.remove(*path, query));
   const std::string preview =

@@ -11,9 +11,9 @@
 
 namespace cli {
 
-using ResponseBody = base::Result<std::string, CommandError>;
+using ResponseBody = std::expected<std::string, CommandError>;
 // The path of the record or collection that the user named, or the reason why there is none.
-using RecordPath = base::Result<std::string, CommandError>;
+using RecordPath = std::expected<std::string, CommandError>;
 
 struct RecordLayout {
   // The name of the kind as written in mid-sentence: "label", "VLAN".
@@ -25,8 +25,8 @@ struct RecordLayout {
 };
 
 // Returns the view of a response that is one record. A dry run replaces the message.
-base::Result<View, CommandError> record_view(Context& context, const ResponseBody& answer,
-                                             const RecordLayout& layout, std::string_view message);
+std::expected<View, CommandError> record_view(Context& context, const ResponseBody& answer,
+                                              const RecordLayout& layout, std::string_view message);
 CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,
                            std::string_view message = "");
 

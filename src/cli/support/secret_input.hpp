@@ -11,6 +11,6 @@ namespace cli {
 
 // Returns the first line without surrounding blanks. A terminal gets the prompt, and does not show
 // what is typed.
-base::Result<std::string, CommandError> read_secret_input(Io& io, std::string_view prompt);
+std::expected<std::string, CommandError> read_secret_input(Io& io, std::string_view prompt);
 
 }  // namespace cli

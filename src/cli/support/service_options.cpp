@@ -10,7 +10,7 @@
 namespace cli {
 namespace {
 
-base::Result<std::uint64_t, UsageError> expected_interval_seconds(const Arguments& arguments) {
+std::expected<std::uint64_t, UsageError> expected_interval_seconds(const Arguments& arguments) {
   const auto text = arguments.get("expect-every");
   if (!text) return api::service_interval_seconds_default;
   return parse_number("--expect-every", *text, 1, api::service_interval_seconds_max);
@@ -37,12 +37,12 @@ CommandSpec with_service_options(CommandSpec spec) {
 }
 
 CommandResult check_service_options(const CommandSpec& spec, const Arguments& arguments) {
-  if (std::ranges::count(spec.options, "expect-every", &OptionSpec::name) == 0) return base::Ok{};
+  if (std::ranges::count(spec.options, "expect-every", &OptionSpec::name) == 0) return {};
   if (const auto name = arguments.get("name"); name && !api::is_service_name(*name))
-    return base::fail(usage(fmt::format("--name must have {}", api::service_name_rule)));
+    return std::unexpected(usage(fmt::format("--name must have {}", api::service_name_rule)));
   const auto interval = expected_interval_seconds(arguments);
-  if (!interval) return base::fail(usage(interval.error()));
-  return base::Ok{};
+  if (!interval) return std::unexpected(usage(interval.error()));
+  return {};
 }
 
 ServiceSettings service_settings(Context& context) {

@@ -189,9 +189,10 @@ CommandResult check_destinations(Context& context, boost::json::object body,
   body["dry_run"] = true;
   TRY(const auto answer, context.client.post("/bulk", body));
   TRY(const auto report, context.client.object(answer));
-  if (addresses(report) == addresses(shown)) return base::Ok{};
-  return base::fail(failed("nothing was moved, because the free addresses of the destination have "
-                           "changed. Run the command again to see the new addresses"));
+  if (addresses(report) == addresses(shown)) return {};
+  return std::unexpected(
+      failed("nothing was moved, because the free addresses of the destination have "
+             "changed. Run the command again to see the new addresses"));
 }
 
 // Asks the user for confirmation and then sends the bulk change. The request lists the objects that
@@ -202,13 +203,13 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
   TRY(auto report, context.client.object(answer));
   const std::string count = text_of(report, "count");
   if (count == "0") return print_bulk_report(context, words, answer);
-  const auto preview = [&] {
+  const auto preview = [&]() -> CommandResult {
     context.io.err << bulk_objects_table(context, words, report, /*has_id_last=*/true,
                                          confirmed_objects_shown_max);
     name_new_bulk_records(context, body, answer);
     for (const std::string& warning : context.client.take_warnings(false))
       print_message(context, "Warning: " + warning);
-    return base::Ok{};
+    return {};
   };
   const std::string change = fmt::format("{} {}", words.verb, words.objects(count));
   TRY_VOID(confirm(context,
@@ -263,7 +264,8 @@ CommandResult append_where(Context& context, Query& query,
   };
   Query all = query;
   for (const std::string& filter : context.arguments.all("where")) {
-    if (filter.empty()) return base::fail(usage("--where needs a filter, such as site=London"));
+    if (filter.empty())
+      return std::unexpected(usage("--where needs a filter, such as site=London"));
     all.push_back(api::parameter_of_where(filter, is_field));
     const std::string key = filter.substr(0, filter.find('='));
     if (all.back().first == "metadata." + key && is_label_of_field(context, key))
@@ -277,13 +279,13 @@ CommandResult append_where(Context& context, Query& query,
     else
       query.emplace_back(api::filter_parameter, api::filter_text_of({{name, "=", value, true}}));
   }
-  return base::Ok{};
+  return {};
 }
 
 // POST /bulk selects VLANs only by ID, so their list reviews the filter. It does not know the edit,
 // and therefore does not get the exclusions of the values that the edit sets.
-base::Result<bool, CommandError> has_unknown_exclusion(Context& context, const Query& filters,
-                                                       const api::EditedValues& edited) {
+std::expected<bool, CommandError> has_unknown_exclusion(Context& context, const Query& filters,
+                                                        const api::EditedValues& edited) {
   Query query{{"limit", "1"}};
   for (const auto& [name, text] : filters) {
     if (name != api::filter_parameter) continue;
@@ -326,7 +328,7 @@ OptionSpec choosing_where_option(std::string_view network, std::string_view need
 }
 
 CommandResult add_where(Context& context, std::string_view list, Query& query) {
-  if (!context.arguments.has("where")) return base::Ok{};
+  if (!context.arguments.has("where")) return {};
   const api::Route& route = list_route(list);
   return append_where(context, query, [&route](std::string_view name, bool is_repeated) {
     return api::is_among(name, is_repeated ? route.filters : route.parameters);
@@ -349,7 +351,7 @@ CommandResult put_where(Context& context, boost::json::object& body) {
       filters.emplace_back("vrf", *vrf);
   }
   body["where"] = where_object(filters);
-  return base::Ok{};
+  return {};
 }
 
 std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
@@ -387,7 +389,7 @@ CommandResult change_matching(Context& context, std::string_view op, boost::json
   if (const auto name = arguments.get("network-id")) {
     TRY(auto id, find_network(context, *name));
     if (!body["where"].as_object().emplace("network_id", id).second)
-      return base::fail(usage("--network-id and --where network_id cannot be combined"));
+      return std::unexpected(usage("--network-id and --where network_id cannot be combined"));
   }
   return send_bulk_change(context, std::move(body));
 }
@@ -404,9 +406,10 @@ CommandResult change_matching_vlans(Context& context, boost::json::object fields
   TRY(const bool is_refused, has_unknown_exclusion(context, filters, edited));
   TRY_VOID(read_rows(context.client, {"/vlans", filters}, take, [&ids] { ids.clear(); }));
   if (is_refused && !ids.empty())
-    return base::fail(failed(fmt::format("nothing was changed, because an exclusion of the filter "
-                                         "matches no VLAN. Correct or remove that term. {}",
-                                         api::standing_exception_advice)));
+    return std::unexpected(
+        failed(fmt::format("nothing was changed, because an exclusion of the filter "
+                           "matches no VLAN. Correct or remove that term. {}",
+                           api::standing_exception_advice)));
   const bool is_confirmed = needs_no_confirmation(context.arguments);
   if (ids.empty())  // The server refuses an empty list of ids.
     return print_bulk_report(context, BulkWords(op),
@@ -427,7 +430,7 @@ CommandResult change_tags(Context& context, std::string_view op, const std::stri
                           boost::json::object fields) {
   for (const char* const option : {"fence", "cidr", "vrf"})
     if (fields.contains(option))
-      return base::fail(
+      return std::unexpected(
           usage(fmt::format("--{} cannot be combined with --add-tag or --remove-tag", option)));
   boost::json::object body = bulk_body(context.arguments, op, std::move(fields));
   body["ids"].emplace_array().emplace_back(id);

@@ -233,25 +233,28 @@ std::optional<Address> parse_address(std::string_view text) {
   return value ? std::optional<Address>({Family::ipv4, *value}) : std::nullopt;
 }
 
-base::Result<Prefix, std::string> parse_prefix(std::string_view text) {
+std::expected<Prefix, std::string> parse_prefix(std::string_view text) {
   const std::size_t slash = text.find('/');
   if (slash == std::string_view::npos)
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "invalid CIDR:{} has no prefix length; expected an address and a length such as "
-        "10.0.0.0/24", text.empty() ? " empty text" : echo(text).empty() ? " text" : echo(text)));
+        "10.0.0.0/24",
+        text.empty()         ? " empty text"
+        : echo(text).empty() ? " text"
+                             : echo(text)));
   const auto address = parse_address(text.substr(0, slash));
   if (!address)
-    return base::fail(fmt::format("invalid CIDR:{} does not begin with an IP address",
-                                  echo(text).empty() ? " text" : echo(text)));
+    return std::unexpected(fmt::format("invalid CIDR:{} does not begin with an IP address",
+                                       echo(text).empty() ? " text" : echo(text)));
   const int bits = bits_of(address->family);
   const auto length = parse_decimal(text.substr(slash + 1), static_cast<unsigned>(bits));
   if (!length)
-    return base::fail(fmt::format("invalid CIDR:{} needs a prefix length from 0 to {}",
-                                  echo(text).empty() ? " text" : echo(text), bits));
+    return std::unexpected(fmt::format("invalid CIDR:{} needs a prefix length from 0 to {}",
+                                       echo(text).empty() ? " text" : echo(text), bits));
   Prefix prefix{*address, static_cast<int>(*length)};
   if (is_valid(prefix)) return prefix;
   prefix.base.value &= prefix.mask();
-  return base::fail(fmt::format(
+  return std::unexpected(fmt::format(
       "invalid CIDR {0}/{1}: host bits are set; this is the address {0} in the network {2}",
       to_string(*address), *length, to_string(prefix)));
 }

@@ -5,11 +5,10 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
 
 namespace ipam {
 
@@ -59,7 +58,7 @@ std::optional<Address> parse_address(std::string_view text);
 // The error is the sentence that users read: "invalid CIDR: …", and for host bits it names both
 // readings: "invalid CIDR 10.0.0.5/16: host bits are set; this is the address 10.0.0.5 in the
 // network 10.0.0.0/16".
-base::Result<Prefix, std::string> parse_prefix(std::string_view text);
+std::expected<Prefix, std::string> parse_prefix(std::string_view text);
 
 std::string to_string(const Address& address);  // IPv6 as RFC 5952 §4 and §5 say
 std::string to_string(const Prefix& prefix);

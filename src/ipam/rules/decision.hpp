@@ -4,6 +4,7 @@
 // StateMachine::apply().
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>
@@ -11,7 +12,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "ipam/index/access/permissions.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/change.hpp"
@@ -247,10 +247,10 @@ struct ChosenBlocks {
   const Network* parent = nullptr;
   std::vector<Prefix> blocks;
 };
-base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveNetworks& command);
+std::expected<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveNetworks& command);
 // Returns the metadata of a subnet that the command creates in `parent`.
-base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
-                                              const CarveNetworks& command);
+std::expected<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
+                                               const CarveNetworks& command);
 MetadataPatch replacing_with(const Metadata& metadata);
 // Of an imported row that names its network.
 Error named_network_not_found(const Prefix& network, const Address& address);

@@ -27,7 +27,7 @@ using api::FilterValue;
 
 // A parsed filter value or an error text. The caller puts the parameter's name in front of the
 // error text.
-using ParsedFilterValue = base::Result<FilterValue, std::string>;
+using ParsedFilterValue = std::expected<FilterValue, std::string>;
 
 constexpr std::string_view lookup_separator = "__";
 
@@ -69,7 +69,7 @@ bool takes_lookup(FilterType type, const Lookup& lookup) {
 }
 
 ParsedFilterValue breaks_rule(std::string_view rule, const std::string& text) {
-  return base::fail(fmt::format("{}, not {}", rule, api::quoted(text)));
+  return std::unexpected(fmt::format("{}, not {}", rule, api::quoted(text)));
 }
 
 ParsedFilterValue parse_filter_addresses(FilterType type, const std::string& text) {
@@ -196,9 +196,9 @@ api::Predicate label_lookup(const FilterRow& row, api::Condition names) {
 }
 
 // Builds the condition for a lookup such as `__lt` on a defined integer or date.
-base::Result<api::Condition, std::string> typed_bound(const ipam::CustomField& field,
-                                                      Comparison comparison, bool is_negated,
-                                                      std::span<const std::string> texts) {
+std::expected<api::Condition, std::string> typed_bound(const ipam::CustomField& field,
+                                                       Comparison comparison, bool is_negated,
+                                                       std::span<const std::string> texts) {
   using enum Comparison;
   std::string operation(1, comparison == less || comparison == at_most ? '<' : '>');
   if (comparison == at_most || comparison == at_least) operation += '=';
@@ -209,7 +209,7 @@ base::Result<api::Condition, std::string> typed_bound(const ipam::CustomField& f
   for (const std::string& text : texts) {
     const auto bound = api::rank_in_field(field, text);
     if (!bound)
-      return base::fail(
+      return std::unexpected(
           fmt::format("must be {}, not {}", ipam::allowed_values(field), api::quoted(text)));
     condition.alternatives.push_back(api::condition_of_ranks(field, operation, *bound));
     condition.alternatives.back().field = condition.field;  // In NetBox, nothing is inherited.
@@ -254,9 +254,9 @@ std::string unsupported_lookup(const FilterRow& row) {
 
 // Builds the condition for one filter parameter. `suffix` is the lookup suffix without its two
 // underscores, if the parameter has one.
-base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
-                                                         std::optional<std::string_view> suffix,
-                                                         std::span<const std::string> texts) {
+std::expected<api::Condition, std::string> read_condition(const FilterRow& row,
+                                                          std::optional<std::string_view> suffix,
+                                                          std::span<const std::string> texts) {
   const bool is_negated = suffix && suffix->starts_with('n');
   const std::string_view wanted = suffix.value_or("").substr(is_negated ? 1 : 0);
   const auto* const found = std::ranges::find(lookups, wanted, &Lookup::suffix);
@@ -264,7 +264,7 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
   const bool is_supported = lookup != nullptr
                                 ? takes_lookup(row.type, *lookup)
                                 : !suffix || (*suffix == "n" && can_be_negated(row.type));
-  if (!is_supported) return base::fail(unsupported_lookup(row));
+  if (!is_supported) return std::unexpected(unsupported_lookup(row));
   // The plain hostname filter already ignores letter case and a trailing dot, so it also serves for
   // `__ie`.
   if (row.type == FilterType::hostname && wanted == "ie") lookup = nullptr;
@@ -281,7 +281,7 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
     // Refuse an empty value. NetBox ignores such a filter, which makes a script with an unset
     // variable get every object.
     if (text.empty())
-      return base::fail(std::string("must have a value. Give one, or omit the parameter"));
+      return std::unexpected(std::string("must have a value. Give one, or omit the parameter"));
     TRY(auto value,
         lookup != nullptr ? parse_lookup_value(row, *lookup, text) : parse_filter_value(row, text));
     condition.any_of.push_back(std::move(value));
@@ -345,9 +345,9 @@ bool depends_on_fields(std::string_view parameter, ipam::ObjectKind kind) {
          (kind == ipam::ObjectKind::allocation && without_lookup(parameter) == "status");
 }
 
-base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table,
-                                                      ipam::ObjectKind kind,
-                                                      const ipam::StateMachine* state) {
+std::expected<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table,
+                                                       ipam::ObjectKind kind,
+                                                       const ipam::StateMachine* state) {
   // Sort the search parameter `q` last, because it is the slowest filter.
   std::map<std::pair<bool, std::string_view>, std::vector<std::string>> given;
   for (const auto& [parameter, text] : query.pairs()) {
@@ -377,7 +377,7 @@ base::Result<api::Filter, http::Response> read_filter(const api::Query& query, F
     for (std::size_t first = 0; first < texts.size(); first += step) {
       auto condition = read_condition(row, suffix, std::span(texts).subspan(first, step));
       if (!condition)
-        return base::fail(api::invalid_parameter(
+        return std::unexpected(api::invalid_parameter(
             fmt::format("{} {}", api::quoted(parameter), condition.error())));
       filter.add(*std::move(condition));
     }

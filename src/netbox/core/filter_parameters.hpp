@@ -120,9 +120,9 @@ std::string_view without_lookup(std::string_view parameter);
 // depend on the custom fields of `kind` are left out.
 // REQUIRES: every parameter is a paging parameter, a filter of the table, or a filter on a custom
 // field.
-base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table,
-                                                      ipam::ObjectKind kind,
-                                                      const ipam::StateMachine* state = nullptr);
+std::expected<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table,
+                                                       ipam::ObjectKind kind,
+                                                       const ipam::StateMachine* state = nullptr);
 bool depends_on_fields(std::string_view parameter, ipam::ObjectKind kind);
 
 }  // namespace netbox

@@ -107,9 +107,9 @@ bool has_attributes(const ipam::Vlan& vlan, const json::value& wanted,
 }
 
 // The error is the beginning of a sentence that ends with the reference.
-base::Result<const ipam::Vlan*, std::string> referenced_vlan(const json::value& value,
-                                                             const ipam::StateMachine& state,
-                                                             const api::Caller& caller) {
+std::expected<const ipam::Vlan*, std::string> referenced_vlan(const json::value& value,
+                                                              const ipam::StateMachine& state,
+                                                              const api::Caller& caller) {
   const ipam::Vlan* found = nullptr;
   const json::value* const given_vid = member(value, "vid");
   const std::uint32_t vid = given_vid ? ipam::parse_vid(text_of(*given_vid)).value_or(0) : 0;
@@ -122,15 +122,15 @@ base::Result<const ipam::Vlan*, std::string> referenced_vlan(const json::value& 
     for (auto it = vlans.begin(); it != vlans.end();
          it = vid != 0 ? vlans.upper_bound({it->first.group, ipam::vid_max}) : std::next(it)) {
       if (++visits > searched_vlans_max)
-        return base::fail(std::string("there are too many VLANs to search for"));
+        return std::unexpected(std::string("there are too many VLANs to search for"));
       const ipam::Vlan* const vlan =
           vid != 0 ? state.catalog().vlan(ipam::VlanPlace{it->first.group, vid}) : it->second;
       if (vlan == nullptr || !has_attributes(*vlan, value, state, caller)) continue;
-      if (found != nullptr) return base::fail(std::string("several VLANs match"));
+      if (found != nullptr) return std::unexpected(std::string("several VLANs match"));
       found = vlan;
     }
   }
-  if (found == nullptr) return base::fail(std::string("no VLAN matches"));
+  if (found == nullptr) return std::unexpected(std::string("no VLAN matches"));
   return found;
 }
 

@@ -12,14 +12,14 @@
 namespace netbox {
 namespace {
 
-base::Result<std::uint64_t, http::Response> read_number(const api::Query& query,
-                                                        std::string_view name,
-                                                        std::uint64_t otherwise) {
+std::expected<std::uint64_t, http::Response> read_number(const api::Query& query,
+                                                         std::string_view name,
+                                                         std::uint64_t otherwise) {
   const std::string* const text = query.find(name);
   if (text == nullptr) return otherwise;
   if (const auto number = api::parse_whole_number(*text))
     return std::min(*number, ipam::number_max);
-  return base::fail(api::invalid_parameter(
+  return std::unexpected(api::invalid_parameter(
       fmt::format("{} must be a whole number, not {}", name, api::quoted(*text))));
 }
 
@@ -31,17 +31,17 @@ bool is_page_parameter(std::string_view name) {
          name == "exclude";
 }
 
-base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
-                                                       std::uint64_t otherwise) {
+std::expected<std::uint64_t, http::Response> read_limit(const api::Query& query,
+                                                        std::uint64_t otherwise) {
   auto limit = read_number(query, "limit", otherwise);
   if (limit && (*limit == 0 || *limit > results_max)) return results_max;
   return limit;
 }
 
-base::Result<Page, http::Response> Page::read(const api::Call& call) {
+std::expected<Page, http::Response> Page::read(const api::Call& call) {
   const bool is_by_id = call.query.find("start") != nullptr;
   if (is_by_id && call.query.find("offset"))
-    return base::fail(api::invalid_parameter("give start or offset, not both"));
+    return std::unexpected(api::invalid_parameter("give start or offset, not both"));
   const std::string_view name = is_by_id ? "start" : "offset";
   TRY(const auto limit, read_limit(call.query, results_default));
   TRY(const auto position, read_number(call.query, name, 0));

@@ -23,12 +23,12 @@ bool is_page_parameter(std::string_view name);
 
 // Reads the `limit` parameter, whose default is `otherwise`. A value of 0 or above results_max
 // means results_max. On failure, it returns the HTTP error response.
-base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
-                                                       std::uint64_t otherwise);
+std::expected<std::uint64_t, http::Response> read_limit(const api::Query& query,
+                                                        std::uint64_t otherwise);
 
 class Page {
  public:
-  static base::Result<Page, http::Response> read(const api::Call& call);
+  static std::expected<Page, http::Response> read(const api::Call& call);
 
   const std::optional<std::uint64_t>& start() const { return start_; }
   std::uint64_t offset() const { return offset_; }

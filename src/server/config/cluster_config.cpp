@@ -25,15 +25,15 @@ constexpr std::string_view keys[] = {"node_id",         "cluster_id", "raft_addr
                                      "api_addr",        "data_dir",   "join",
                                      "initial_members", "enable_single_node"};
 
-using Check = base::Result<base::Ok, std::string>;
+using Check = std::expected<void, std::string>;
 
 Check check_address(std::string_view key, const std::string& address) {
   const auto endpoint = client::parse_endpoint(address);
   if (!endpoint) {
-    return base::fail(fmt::format("{}: '{}' {}: it must be host:port", key,
-                                  cli::printable(address), cli::printable(endpoint.error())));
+    return std::unexpected(fmt::format("{}: '{}' {}: it must be host:port", key,
+                                       cli::printable(address), cli::printable(endpoint.error())));
   }
-  return base::Ok{};
+  return {};
 }
 
 // Reads the fields of one object. The first error wins; every further read does nothing.
@@ -116,23 +116,25 @@ Check read_member_map(const json::object& map, Members& members) {
   for (const auto& field : map) {
     const auto id = base::parse_integer<std::uint64_t>(field.key());
     if (!id) {
-      return base::fail(
+      return std::unexpected(
           fmt::format("initial_members: {} is not a node id", json::serialize(field.key())));
     }
     if (!field.value().is_string())
-      return base::fail(fmt::format("initial_members: the address of node {} must be a "
-                                    "string", *id));
+      return std::unexpected(
+          fmt::format("initial_members: the address of node {} must be a "
+                      "string",
+                      *id));
     if (!members.emplace(*id, std::string(field.value().as_string())).second)
-      return base::fail(duplicate_node(*id));  // "1" and "01"
+      return std::unexpected(duplicate_node(*id));  // "1" and "01"
   }
-  return base::Ok{};
+  return {};
 }
 
 // [{"node_id":1,"addr":"host:port"}]
 Check read_member_list(const json::array& list, Members& members) {
   for (const json::value& item : list) {
     if (!item.is_object())
-      return base::fail(std::string("initial_members: each entry must be an object"));
+      return std::unexpected(std::string("initial_members: each entry must be an object"));
     FieldReader fields(item.as_object());
     std::uint64_t id = 0;
     std::string address;
@@ -141,22 +143,22 @@ Check read_member_list(const json::array& list, Members& members) {
     fields.require("addr");
     fields.number("node_id", id);
     fields.text("addr", address);
-    if (fields.error()) return base::fail("initial_members: " + *fields.error());
-    if (!members.emplace(id, address).second) return base::fail(duplicate_node(id));
+    if (fields.error()) return std::unexpected("initial_members: " + *fields.error());
+    if (!members.emplace(id, address).second) return std::unexpected(duplicate_node(id));
   }
-  return base::Ok{};
+  return {};
 }
 
 Check read_members(const json::object& object, Members& members) {
   const json::value* value = object.if_contains("initial_members");
-  if (value == nullptr || value->is_null()) return base::Ok{};  // null: an empty map in Go
+  if (value == nullptr || value->is_null()) return {};  // null: an empty map in Go
   if (value->is_object()) return read_member_map(value->as_object(), members);
   if (value->is_array()) return read_member_list(value->as_array(), members);
-  return base::fail(std::string(
+  return std::unexpected(std::string(
       "initial_members: must be a map of node id to host:port, or a list of node_id and addr"));
 }
 
-base::Result<ClusterConfig, std::string> read_fields(const json::object& object) {
+std::expected<ClusterConfig, std::string> read_fields(const json::object& object) {
   ClusterConfig config;
   FieldReader fields(object);
   for (const auto& field : object) {
@@ -175,9 +177,9 @@ base::Result<ClusterConfig, std::string> read_fields(const json::object& object)
   fields.boolean("join", config.join);
   fields.boolean("enable_single_node", config.enable_single_node);
   if (!config.join && !config.enable_single_node) fields.require("initial_members");
-  if (fields.error()) return base::fail(*fields.error());
+  if (fields.error()) return std::unexpected(*fields.error());
   if (auto members = read_members(object, config.initial_members); !members)
-    return base::fail(members.error());
+    return std::unexpected(members.error());
   if (config.enable_single_node && !config.join && config.initial_members.empty())
     config.initial_members.emplace(config.node_id, config.raft_addr);
   return config;
@@ -185,44 +187,49 @@ base::Result<ClusterConfig, std::string> read_fields(const json::object& object)
 
 }  // namespace
 
-base::Result<base::Ok, std::string> check_cluster_config(const ClusterConfig& config) {
-  if (config.node_id == 0) return base::fail(std::string("node_id: must be at least 1, not 0"));
+std::expected<void, std::string> check_cluster_config(const ClusterConfig& config) {
+  if (config.node_id == 0)
+    return std::unexpected(std::string("node_id: must be at least 1, not 0"));
   if (config.cluster_id == 0)
-    return base::fail(std::string("cluster_id: must be at least 1, not 0"));
+    return std::unexpected(std::string("cluster_id: must be at least 1, not 0"));
   if (auto checked = check_address("raft_addr", config.raft_addr); !checked) return checked;
   if (auto checked = check_address("api_addr", config.api_addr); !checked) return checked;
   std::map<std::string, std::uint64_t> ids;
   for (const auto& [id, address] : config.initial_members) {
     if (id == 0)
-      return base::fail(std::string("initial_members: a node id must be at least 1, not 0"));
+      return std::unexpected(std::string("initial_members: a node id must be at least 1, not 0"));
     if (auto checked = check_address("initial_members", address); !checked) return checked;
     const auto [other, is_new] = ids.emplace(address, id);
     if (!is_new) {
-      return base::fail(fmt::format("initial_members: nodes {} and {} have the same address {}",
-                                    other->second, id, address));
+      return std::unexpected(fmt::format(
+          "initial_members: nodes {} and {} have the same address {}", other->second, id, address));
     }
   }
   const auto self = config.initial_members.find(config.node_id);
   if (self == config.initial_members.end()) {
-    if (config.join) return base::Ok{};
-    return base::fail(fmt::format("initial_members: node_id {} is not in the "
-                                  "list", config.node_id));
+    if (config.join) return {};
+    return std::unexpected(
+        fmt::format("initial_members: node_id {} is not in the "
+                    "list",
+                    config.node_id));
   }
   if (self->second != config.raft_addr) {
-    return base::fail(fmt::format("raft_addr: '{}' must match '{}', which initial_members lists as "
-                                  "the address of node {}",
-                                  config.raft_addr, self->second, config.node_id));
+    return std::unexpected(
+        fmt::format("raft_addr: '{}' must match '{}', which initial_members lists as "
+                    "the address of node {}",
+                    config.raft_addr, self->second, config.node_id));
   }
   if (config.enable_single_node && config.initial_members.size() > 1)
-    return base::fail(std::string("enable_single_node: cannot be true if initial_members has more "
-                                  "than one node"));
-  return base::Ok{};
+    return std::unexpected(
+        std::string("enable_single_node: cannot be true if initial_members has more "
+                    "than one node"));
+  return {};
 }
 
-base::Result<ClusterConfig, std::string> parse_cluster_config(std::string_view text,
-                                                              std::string_view file) {
+std::expected<ClusterConfig, std::string> parse_cluster_config(std::string_view text,
+                                                               std::string_view file) {
   const auto fail = [file](std::string_view reason) {
-    return base::fail(fmt::format("{}: {}", file, reason));
+    return std::unexpected(fmt::format("{}: {}", file, reason));
   };
   const auto value = api::parse_json(text);
   if (!value) return fail(explain_json_error(value.error()));
@@ -233,21 +240,23 @@ base::Result<ClusterConfig, std::string> parse_cluster_config(std::string_view t
   return std::move(*config);
 }
 
-base::Result<ClusterConfig, std::string> read_cluster_config(const std::string& file) {
+std::expected<ClusterConfig, std::string> read_cluster_config(const std::string& file) {
   std::error_code error;
   if (!std::filesystem::exists(file, error)) {
-    return base::fail(
-        fmt::format("{}: no such file; write one with `ipam cluster init` or `ipam cluster join`",
-                    file));
+    return std::unexpected(fmt::format(
+        "{}: no such file; write one with `ipam cluster init` or `ipam cluster join`", file));
   }
   if (!std::filesystem::is_regular_file(file, error))
-    return base::fail(fmt::format("{}: not a file; give the path of cluster.json itself", file));
+    return std::unexpected(
+        fmt::format("{}: not a file; give the path of cluster.json itself", file));
   const auto text = base::read_file(file, file_bytes_max);
   if (text) return parse_cluster_config(*text, file);
   if (text.error() == std::errc::file_too_large)
-    return base::fail(fmt::format("{}: the file is too large to be a cluster.json (the limit is 1 "
-                                  "MiB)", file));
-  return base::fail(fmt::format("{}: cannot read the file: {}", file, text.error().message()));
+    return std::unexpected(
+        fmt::format("{}: the file is too large to be a cluster.json (the limit is 1 "
+                    "MiB)",
+                    file));
+  return std::unexpected(fmt::format("{}: cannot read the file: {}", file, text.error().message()));
 }
 
 std::string serialize_cluster_config(const ClusterConfig& config) {

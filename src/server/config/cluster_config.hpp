@@ -6,11 +6,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
 
 namespace server {
 
@@ -37,14 +36,14 @@ inline constexpr std::string_view cluster_data_dir_default = "ipam-cluster-data"
 
 // What the fields must fulfil together, whoever filled them in. The error starts with the key:
 // "raft_addr: …".
-base::Result<base::Ok, std::string> check_cluster_config(const ClusterConfig& config);
+std::expected<void, std::string> check_cluster_config(const ClusterConfig& config);
 
 // Required keys: node_id, cluster_id, raft_addr, and initial_members unless the node joins or is
 // alone. `file` is how errors call it: one line each, "FILE: KEY: reason".
-base::Result<ClusterConfig, std::string> parse_cluster_config(std::string_view text,
-                                                              std::string_view file);
+std::expected<ClusterConfig, std::string> parse_cluster_config(std::string_view text,
+                                                               std::string_view file);
 // The same of a file. A file that is not there gives an error that suggests `ipam cluster init`.
-base::Result<ClusterConfig, std::string> read_cluster_config(const std::string& file);
+std::expected<ClusterConfig, std::string> read_cluster_config(const std::string& file);
 
 // Indented JSON with initial_members as a map; parse_cluster_config() gives the same back.
 std::string serialize_cluster_config(const ClusterConfig& config);

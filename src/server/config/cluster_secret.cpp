@@ -14,30 +14,32 @@
 
 namespace server {
 
-base::Result<std::string, std::string> check_cluster_secret(std::string_view source,
-                                                            std::string_view text) {
+std::expected<std::string, std::string> check_cluster_secret(std::string_view source,
+                                                             std::string_view text) {
   text = base::trim(text, base::white_space);
-  if (text.empty()) return base::fail(fmt::format("{} is empty", source));
+  if (text.empty()) return std::unexpected(fmt::format("{} is empty", source));
   if (text.size() < cluster_secret_bytes_min || text.size() > cluster_secret_bytes_max)
-    return base::fail(fmt::format("{} must have from {} to {} characters, not {}", source,
-                                  cluster_secret_bytes_min, cluster_secret_bytes_max,
-                                  text.size()));
+    return std::unexpected(fmt::format("{} must have from {} to {} characters, not {}", source,
+                                       cluster_secret_bytes_min, cluster_secret_bytes_max,
+                                       text.size()));
   const auto is_printable = [](char c) { return c > ' ' && c < 0x7f; };
   if (!std::all_of(text.begin(), text.end(), is_printable))
-    return base::fail(fmt::format("{} must be one line of printable ASCII without spaces", source));
+    return std::unexpected(
+        fmt::format("{} must be one line of printable ASCII without spaces", source));
   return std::string(text);
 }
 
-base::Result<std::string, std::string> read_cluster_secret(const std::string& file) {
+std::expected<std::string, std::string> read_cluster_secret(const std::string& file) {
   // The file may have white space around the secret.
   const auto text = base::read_file(file, 16 * cluster_secret_bytes_max);
-  if (!text) return base::fail(fmt::format("cannot read {}: {}", file, text.error().message()));
+  if (!text)
+    return std::unexpected(fmt::format("cannot read {}: {}", file, text.error().message()));
   return check_cluster_secret(file, *text);
 }
 
-base::Result<std::optional<std::string>, std::string> given_cluster_secret(
+std::expected<std::optional<std::string>, std::string> given_cluster_secret(
     const std::string& file, const cli::Environment& environment) {
-  base::Result<std::string, std::string> secret = std::string();
+  std::expected<std::string, std::string> secret = std::string();
   if (!file.empty()) {
     secret = read_cluster_secret(file);
   } else if (const auto text = environment.get("IPAM_CLUSTER_SECRET")) {
@@ -47,11 +49,11 @@ base::Result<std::optional<std::string>, std::string> given_cluster_secret(
   } else {
     return std::optional<std::string>();
   }
-  if (!secret) return base::fail(secret.error());
+  if (!secret) return std::unexpected(secret.error());
   return std::optional(std::move(*secret));
 }
 
-base::Result<std::optional<std::string>, std::string> kept_cluster_secret(
+std::expected<std::optional<std::string>, std::string> kept_cluster_secret(
     const std::string& directory) {
   const std::filesystem::path file = std::filesystem::path(directory) / cluster_secret_name;
   std::error_code error;
@@ -60,23 +62,26 @@ base::Result<std::optional<std::string>, std::string> kept_cluster_secret(
     return std::optional<std::string>();
   // The account of a packaged service cannot read a copy that root has made.
   if (::access(file.c_str(), R_OK) != 0 && errno == EACCES)
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "this account may not read {}. If root copied the file there, run `chown --reference={} "
-        "{}`", file.string(), base::shell_word(directory), base::shell_word(file.string())));
+        "{}`",
+        file.string(), base::shell_word(directory), base::shell_word(file.string())));
   auto secret = read_cluster_secret(file.string());
-  if (!secret) return base::fail(secret.error());
+  if (!secret) return std::unexpected(secret.error());
   return std::optional(std::move(*secret));
 }
 
-base::Result<base::Ok, std::string> keep_cluster_secret(const std::string& directory,
-                                                        const std::string& secret) {
+std::expected<void, std::string> keep_cluster_secret(const std::string& directory,
+                                                     const std::string& secret) {
   const auto kept = kept_cluster_secret(directory);
-  if (!kept) return base::fail(kept.error());
+  if (!kept) return std::unexpected(kept.error());
   const std::string file = (std::filesystem::path(directory) / cluster_secret_name).string();
   if (!*kept) return write_new_file(file, secret + "\n", base::owner_only);
-  if (**kept == secret) return base::Ok{};
-  return base::fail(fmt::format("{} already exists and contains a different secret; remove that "
-                                "file first", file));
+  if (**kept == secret) return {};
+  return std::unexpected(
+      fmt::format("{} already exists and contains a different secret; remove that "
+                  "file first",
+                  file));
 }
 
 }  // namespace server

@@ -3,10 +3,10 @@
 // other nodes by whoever runs them. It is in no backup and in no snapshot.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
 #include "cli/common/arguments.hpp"
 
 namespace server {
@@ -20,24 +20,24 @@ inline constexpr std::size_t cluster_secret_bytes_max = 512;
 
 // The text without white space around it. The error, after the name of the source, says what is
 // wrong and never the text itself.
-base::Result<std::string, std::string> check_cluster_secret(std::string_view source,
-                                                            std::string_view text);
+std::expected<std::string, std::string> check_cluster_secret(std::string_view source,
+                                                             std::string_view text);
 
 // The error names the file.
-base::Result<std::string, std::string> read_cluster_secret(const std::string& file);
+std::expected<std::string, std::string> read_cluster_secret(const std::string& file);
 
 // What was given beside a data directory: `file` where it is not empty, IPAM_CLUSTER_SECRET (the
 // text itself), or the file that IPAM_CLUSTER_SECRET_FILE names. nullopt: nothing was.
-base::Result<std::optional<std::string>, std::string> given_cluster_secret(
+std::expected<std::optional<std::string>, std::string> given_cluster_secret(
     const std::string& file, const cli::Environment& environment);
 
 // The one in the data directory; nullopt: there is none.
-base::Result<std::optional<std::string>, std::string> kept_cluster_secret(
+std::expected<std::optional<std::string>, std::string> kept_cluster_secret(
     const std::string& directory);
 
 // Into the data directory, for its owner alone. One that is there already is never replaced: an
 // error unless it is the same.
-base::Result<base::Ok, std::string> keep_cluster_secret(const std::string& directory,
-                                                        const std::string& secret);
+std::expected<void, std::string> keep_cluster_secret(const std::string& directory,
+                                                     const std::string& secret);
 
 }  // namespace server

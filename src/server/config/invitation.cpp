@@ -43,8 +43,8 @@ bool is_free_file_name(std::string_view name) {
          !name.starts_with("raft.") && !name.starts_with("state.") && name != cluster_config_name;
 }
 
-base::Result<Invitation, std::string> draft_invitation(const ClusterConfig& member,
-                                                       const std::string& file) {
+std::expected<Invitation, std::string> draft_invitation(const ClusterConfig& member,
+                                                        const std::string& file) {
   namespace fs = std::filesystem;
   const fs::path folder = fs::path(file).parent_path();
   Invitation invitation;
@@ -58,7 +58,7 @@ base::Result<Invitation, std::string> draft_invitation(const ClusterConfig& memb
     const fs::path path = folder / value;
     const auto content = base::read_file(path, invitation_bytes_max);
     if (!content)
-      return base::fail(
+      return std::unexpected(
           fmt::format("cannot read {}: {}", path.string(), content.error().message()));
     if (!is_free_file_name(value)) value = key;
     invitation.files[value] = *content;
@@ -80,8 +80,8 @@ std::string encode_invitation(const Invitation& invitation) {
   return fmt::format("{}.{}\n", text, base::to_hex(base::sha256(text)));
 }
 
-base::Result<Invitation, std::string> decode_invitation(std::string_view text) {
-  const auto refuse = [](const char* reason) { return base::fail(std::string(reason)); };
+std::expected<Invitation, std::string> decode_invitation(std::string_view text) {
+  const auto refuse = [](const char* reason) { return std::unexpected(std::string(reason)); };
   constexpr const char* damaged = "the invitation is incomplete or damaged; copy it again";
   if (text.size() > invitation_bytes_max) return refuse("an invitation can have at most 4 MiB");
   std::string line(text);

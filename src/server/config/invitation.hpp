@@ -6,11 +6,11 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <map>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "server/config/cluster_config.hpp"
 
 namespace server {
@@ -28,13 +28,13 @@ bool is_free_file_name(std::string_view name);
 
 // Reads the cluster ID, the keys and the shared settings of the member whose cluster.json is
 // `file`. The caller adds the new node's identity and the members.
-base::Result<Invitation, std::string> draft_invitation(const ClusterConfig& member,
-                                                       const std::string& file);
+std::expected<Invitation, std::string> draft_invitation(const ClusterConfig& member,
+                                                        const std::string& file);
 
 std::string encode_invitation(const Invitation& invitation);
 
 // Ignores white space, which mail and terminals add. The result never bootstraps a cluster, and
 // names no file outside its directory. An error never quotes a key.
-base::Result<Invitation, std::string> decode_invitation(std::string_view text);
+std::expected<Invitation, std::string> decode_invitation(std::string_view text);
 
 }  // namespace server

@@ -17,17 +17,18 @@
 namespace server {
 namespace {
 
-base::Result<client::Endpoint, std::string> parse_ldap_url(std::string_view url) {
+std::expected<client::Endpoint, std::string> parse_ldap_url(std::string_view url) {
   constexpr std::string_view scheme = "ldaps://";
   if (!base::equal_ignoring_case(url.substr(0, scheme.size()), scheme))
-    return base::fail("does not begin with ldaps://. Passwords need TLS, and StartTLS is not "
-                      "supported");
+    return std::unexpected(
+        "does not begin with ldaps://. Passwords need TLS, and StartTLS is not "
+        "supported");
   url.remove_prefix(scheme.size());
   const std::string authority(base::take_until(url, '/'));
-  if (!url.empty()) return base::fail("has a path. Give the base with --ldap-base");
+  if (!url.empty()) return std::unexpected("has a path. Give the base with --ldap-base");
   // A group of another domain could have the name of a group that has a grant.
   if (authority.ends_with(":3269"))
-    return base::fail("is a global catalog, which mixes several domains. Use port 636");
+    return std::unexpected("is a global catalog, which mixes several domains. Use port 636");
   const bool has_port = authority.find(':') != std::string::npos && !authority.ends_with(']');
   return client::parse_endpoint(has_port ? authority : authority + ":636");
 }
@@ -37,13 +38,13 @@ Step read_ldap_urls(std::string_view name, const std::string& text, ServerOption
   for (const std::string_view url : base::split_list(text, ", ")) {
     const auto endpoint = parse_ldap_url(url);
     if (!endpoint)
-      return base::fail(
+      return std::unexpected(
           cli::usage(fmt::format("{} takes URLs such as ldaps://dc1.example.com, but '{}' {}", name,
                                  cli::printable(url), endpoint.error())));
     options.ldap.servers.push_back(*endpoint);
   }
-  if (options.ldap.is_on()) return base::Ok{};
-  return base::fail(cli::usage(fmt::format("{} must not be empty", name)));
+  if (options.ldap.is_on()) return {};
+  return std::unexpected(cli::usage(fmt::format("{} must not be empty", name)));
 }
 
 std::string show_ldap_urls(const ServerOptions& options) {
@@ -59,7 +60,9 @@ Kind ldap_url_kind() { return SpecialKind{read_ldap_urls, show_ldap_urls, ""}; }
 
 Step check_ldap_settings(const ServerOptions& options) {
   const ldap::Settings& settings = options.ldap;
-  const auto refuse = [](const std::string& message) { return base::fail(cli::usage(message)); };
+  const auto refuse = [](const std::string& message) {
+    return std::unexpected(cli::usage(message));
+  };
   for (const auto& [option, value] : {std::pair("--ldap-base", &settings.search_base),
                                       std::pair("--ldap-bind-dn", &settings.bind_dn),
                                       std::pair("--ldap-password-file", &settings.password_file)}) {
@@ -70,7 +73,7 @@ Step check_ldap_settings(const ServerOptions& options) {
   }
   if (!settings.is_on()) {
     if (!settings.ca_file.empty()) return refuse("--ldap-ca-file needs --ldap-url");
-    if (!options.checked_user) return base::Ok{};
+    if (!options.checked_user) return {};
     return refuse("--check-directory needs --ldap-url. Give it the same options, variables or "
                   "--cluster --config as the server");
   }
@@ -84,7 +87,7 @@ Step check_ldap_settings(const ServerOptions& options) {
   if (settings.search_base.find('=') == std::string::npos ||
       settings.issuer().size() > ipam::issuer_bytes_max)
     return refuse("--ldap-base must be a distinguished name such as dc=example,dc=com");
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace server

@@ -8,11 +8,11 @@
 
 namespace server {
 
-base::Result<base::Ok, std::string> write_new_file(const std::string& file, std::string_view text,
-                                                   base::Permissions permissions) {
+std::expected<void, std::string> write_new_file(const std::string& file, std::string_view text,
+                                                base::Permissions permissions) {
   if (const std::error_code error = base::create_file(file, text, permissions))
-    return base::fail(fmt::format("cannot write {}: {}", file, error.message()));
-  return base::Ok{};
+    return std::unexpected(fmt::format("cannot write {}: {}", file, error.message()));
+  return {};
 }
 
 std::error_code make_data_directory(const std::filesystem::path& directory) {

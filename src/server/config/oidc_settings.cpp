@@ -14,29 +14,29 @@ namespace server {
 
 namespace {
 
-base::Result<oidc::Url, cli::CommandError> read_url_setting(std::string_view name,
-                                                            const std::string& text,
-                                                            std::string_view example,
-                                                            bool allows_query = false) {
+std::expected<oidc::Url, cli::CommandError> read_url_setting(std::string_view name,
+                                                             const std::string& text,
+                                                             std::string_view example,
+                                                             bool allows_query = false) {
   auto url = oidc::parse_url(text);
   if (url && (allows_query || text.find('?') == std::string::npos)) return std::move(*url);
-  return base::fail(
+  return std::unexpected(
       cli::usage(fmt::format("{} must be a URL such as {}, but '{}' {}", name, example,
                              cli::printable(text), url ? "has a query" : url.error())));
 }
 
 Step read_public_url(std::string_view name, const std::string& text, ServerOptions& options) {
   const auto url = read_url_setting(name, text, "https://ipam.example.com/");
-  if (!url) return base::fail(url.error());
+  if (!url) return std::unexpected(url.error());
   if (!url->server.tls && !net::is_loopback(url->server.endpoint.host))
-    return base::fail(cli::usage(fmt::format(
+    return std::unexpected(cli::usage(fmt::format(
         "{} must use HTTPS unless its host is a loopback address, because sessions would otherwise "
         "cross the network unencrypted",
         name)));
   options.oidc.redirect_uri = text;
   options.public_origin = oidc::origin_of(*url);
   options.is_public_url_https = url->server.tls;
-  return base::Ok{};
+  return {};
 }
 
 Step read_oidc_issuer(std::string_view name, const std::string& text, ServerOptions& options) {
@@ -44,14 +44,14 @@ Step read_oidc_issuer(std::string_view name, const std::string& text, ServerOpti
   const bool is_document = issuer.ends_with(oidc::discovery_path);
   if (is_document) issuer.remove_suffix(oidc::discovery_path.size());
   const auto url = read_url_setting(name, text, "https://login.example.com", is_document);
-  if (!url) return base::fail(url.error());
-  if (!url->server.tls) return base::fail(cli::usage(fmt::format("{} must use HTTPS", name)));
+  if (!url) return std::unexpected(url.error());
+  if (!url->server.tls) return std::unexpected(cli::usage(fmt::format("{} must use HTTPS", name)));
   if (text.size() > ipam::issuer_bytes_max)
-    return base::fail(
+    return std::unexpected(
         cli::usage(fmt::format("{} can have at most {} bytes", name, ipam::issuer_bytes_max)));
   options.oidc.issuer = issuer;
   options.oidc.discovery_url = is_document ? text : "";
-  return base::Ok{};
+  return {};
 }
 
 // Returns the Kind for a setting whose value is a list separated by commas. The list of scopes may
@@ -61,9 +61,10 @@ Kind oidc_list_kind() {
   const auto read = [](std::string_view name, const std::string& text,
                        ServerOptions& options) -> Step {
     const auto items = base::split_list(text, list == &oidc::Settings::scopes ? ", " : ",");
-    if (items.empty()) return base::fail(cli::usage(fmt::format("{} must not be empty", name)));
+    if (items.empty())
+      return std::unexpected(cli::usage(fmt::format("{} must not be empty", name)));
     (options.oidc.*list).assign(items.begin(), items.end());
-    return base::Ok{};
+    return {};
   };
   const auto show = [](const ServerOptions& options) {
     return fmt::format("{}", fmt::join(options.oidc.*list, ","));
@@ -91,11 +92,11 @@ Kind oidc_groups_claim_kind() { return oidc_list_kind<&oidc::Settings::groups_cl
 
 Step check_oidc_settings(const ServerOptions& options) {
   const oidc::Settings& settings = options.oidc;
-  const auto refuse = [](const char* message) { return base::fail(cli::usage(message)); };
+  const auto refuse = [](const char* message) { return std::unexpected(cli::usage(message)); };
   if (settings.issuer.empty()) {
     if (!settings.client_id.empty()) return refuse("--oidc-client-id needs --oidc-issuer");
     if (!settings.secret_file.empty()) return refuse("--oidc-secret-file needs --oidc-issuer");
-    return base::Ok{};
+    return {};
   }
   if (!options.auth_required)
     return refuse(
@@ -104,7 +105,7 @@ Step check_oidc_settings(const ServerOptions& options) {
     return refuse("--oidc-issuer needs --public-url, to which the provider sends people back");
   if (settings.client_id.empty()) return refuse("--oidc-issuer needs --oidc-client-id");
   if (settings.secret_file.empty()) return refuse("--oidc-issuer needs --oidc-secret-file");
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace server

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/assert.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -51,17 +52,17 @@ Step read_each(const cli::Arguments& arguments, const cli::Environment& environm
   }
   if (arguments.has("address")) {
     if (arguments.has("host") || arguments.has("port"))
-      return base::fail(usage("--address cannot be combined with --host or --port"));
+      return std::unexpected(usage("--address cannot be combined with --host or --port"));
     options.origins["host"] = options.origins["port"] = options.origins["address"];
   }
-  return base::Ok{};
+  return {};
 }
 
 // What cluster.json gives and neither option nor variable has given.
 Step read_file(ServerOptions& options) {
-  if (!options.cluster) return base::Ok{};
+  if (!options.cluster) return {};
   const auto endpoint = client::parse_endpoint(options.cluster->api_addr);
-  ASSERT(endpoint.ok());  // check_cluster_config() has seen it
+  ASSERT(endpoint.has_value());  // check_cluster_config() has seen it
   const auto is_open = [&options](const Setting& setting) {
     return options.origins.try_emplace(std::string(setting.option),
                                        Origin{Origin::Source::file, options.config_file})
@@ -79,7 +80,7 @@ Step read_file(ServerOptions& options) {
       if (auto done = apply_setting(setting, name, text, options); !done) return done;
     }
   }
-  return base::Ok{};
+  return {};
 }
 
 Step read_restored_retention(ServerOptions& options) {
@@ -88,24 +89,25 @@ Step read_restored_retention(ServerOptions& options) {
   std::error_code ec;
   if (options.cluster || options.origins.contains(setting.option) ||
       !std::filesystem::exists(file, ec))
-    return base::Ok{};
+    return {};
   constexpr std::size_t line_bytes = 64;
   const auto text = base::read_file(file, line_bytes);
   if (!text)
-    return base::fail(usage(fmt::format("cannot read {}: {}. Check its owner, or pass "
-                                        "--history-retention",
-                                        file, text.error().message())));
+    return std::unexpected(
+        usage(fmt::format("cannot read {}: {}. Check its owner, or pass "
+                          "--history-retention",
+                          file, text.error().message())));
   options.origins[std::string(setting.option)] = {Origin::Source::file, file};
   return apply_setting(setting, file, std::string(base::trim(*text, "\n")), options);
 }
 
-base::Result<bool, CommandError> is_cluster_mode(const cli::Arguments& arguments,
-                                                 const cli::Environment& environment) {
+std::expected<bool, CommandError> is_cluster_mode(const cli::Arguments& arguments,
+                                                  const cli::Environment& environment) {
   if (arguments.has("cluster")) return true;
   const auto text = environment.get("IPAM_CLUSTER_MODE");
   if (!text) return false;
   const auto mode = cli::parse_boolean("IPAM_CLUSTER_MODE", *text);
-  if (!mode) return base::fail(usage(mode.error()));
+  if (!mode) return std::unexpected(usage(mode.error()));
   return *mode;
 }
 
@@ -134,36 +136,36 @@ void choose_config_file(const cli::Arguments& arguments, const cli::Environment&
 Step read_data_dir(const cli::Arguments& arguments, const cli::Environment& environment,
                    ServerOptions& options) {
   const auto cluster_mode = is_cluster_mode(arguments, environment);
-  if (!cluster_mode) return base::fail(cluster_mode.error());
+  if (!cluster_mode) return std::unexpected(cluster_mode.error());
   for (const char* option : {"db", "config"}) {
     if (arguments.get(option) == "")
-      return base::fail(usage(fmt::format("--{} must not be empty", option)));
+      return std::unexpected(usage(fmt::format("--{} must not be empty", option)));
   }
   if (!*cluster_mode) {
-    if (arguments.has("config")) return base::fail(usage("--config needs --cluster"));
+    if (arguments.has("config")) return std::unexpected(usage("--config needs --cluster"));
     options.origins.erase("config");  // the variable may be set for other commands
     options.data_dir =
         arguments.get("db").value_or(environment.get("IPAM_DB_PATH").value_or(options.data_dir));
-    return base::Ok{};
+    return {};
   }
   if (arguments.has("config") && arguments.has("db")) {
-    return base::fail(usage(
+    return std::unexpected(usage(
         "--db cannot be combined with --config, because cluster.json sets the data directory"));
   }
   choose_config_file(arguments, environment, options);
   auto config = read_cluster_config(options.config_file);
-  if (!config) return base::fail(usage(config.error()));
+  if (!config) return std::unexpected(usage(config.error()));
   options.data_dir = data_directory(*config, options.config_file);
   options.origins["db"] = {Origin::Source::file, options.config_file};
   options.ignored = ignored_variables(*config, options.config_file, environment);
   options.cluster = std::move(*config);
-  return base::Ok{};
+  return {};
 }
 
 // --cluster-secret-file, IPAM_CLUSTER_SECRET, IPAM_CLUSTER_SECRET_FILE, cluster.json, or the one in
 // the data directory: the first that is given.
 Step read_cluster_secret(const cli::Environment& environment, ServerOptions& options) {
-  if (!options.cluster) return base::Ok{};
+  if (!options.cluster) return {};
   const auto origin = options.origins.find("cluster-secret-file");
   const bool by_option =
       origin != options.origins.end() && origin->second.source == Origin::Source::option;
@@ -172,9 +174,9 @@ Step read_cluster_secret(const cli::Environment& environment, ServerOptions& opt
     options.origins["cluster-secret-file"] = {Origin::Source::variable, "IPAM_CLUSTER_SECRET"};
   }
   const auto given = given_cluster_secret(options.cluster_secret_file, environment);
-  if (!given) return base::fail(usage(given.error()));
+  if (!given) return std::unexpected(usage(given.error()));
   const auto kept = *given ? given : kept_cluster_secret(options.data_dir);
-  if (!kept) return base::fail(usage(kept.error()));
+  if (!kept) return std::unexpected(usage(kept.error()));
   options.cluster_secret = kept->value_or("");
   std::error_code ec;
   const bool is_set = options.origins.contains("peer-auth");
@@ -186,7 +188,7 @@ Step read_cluster_secret(const cli::Environment& environment, ServerOptions& opt
       !is_set && !is_remembered && options.auth_required && options.has_exposed_raft_port();
   if (is_remembered || options.is_peer_auth_implied) options.peer_auth_required = true;
   const bool proves = !options.cluster_secret.empty() || !options.peer_tls_cert.empty();
-  if (!options.peer_auth_required || proves) return base::Ok{};
+  if (!options.peer_auth_required || proves) return {};
   const auto place = std::filesystem::path(options.data_dir) / cluster_secret_name;
   std::string_view way_out;
   if (is_remembered)
@@ -194,7 +196,7 @@ Step read_cluster_secret(const cli::Environment& environment, ServerOptions& opt
               "starts the node without it";
   if (options.is_peer_auth_implied)
     way_out = ". Until all nodes run with that secret, add --peer-auth off (see docs/run/tls.md)";
-  return base::fail(usage(fmt::format(
+  return std::unexpected(usage(fmt::format(
       "{} needs the cluster's secret, but this node has none. Copy {} from another node to {}, "
       "pass the file with --cluster-secret-file, or use node certificates (--peer-tls-cert){}",
       options.is_peer_auth_implied ? "--auth required implies peer authentication, which"
@@ -204,19 +206,19 @@ Step read_cluster_secret(const cli::Environment& environment, ServerOptions& opt
 
 // A node with the CA's key uses its own certificate on each port for which none is given.
 Step choose_issued_certificate(ServerOptions& options) {
-  if (!options.cluster) return base::Ok{};
+  if (!options.cluster) return {};
   if (options.peer_tls_ca_key.empty()) {
-    if (options.tls_names.empty()) return base::Ok{};
-    return base::fail(usage("--tls-names needs --peer-tls-ca-key"));
+    if (options.tls_names.empty()) return {};
+    return std::unexpected(usage("--tls-names needs --peer-tls-ca-key"));
   }
   if (options.peer_tls_ca.empty())
-    return base::fail(usage("--peer-tls-ca-key needs --peer-tls-ca"));
+    return std::unexpected(usage("--peer-tls-ca-key needs --peer-tls-ca"));
   options.issued_certificate = std::filesystem::path(options.data_dir) / "issued.pem";
   if (options.tls_cert.empty() && options.tls_key.empty())
     options.tls_cert = options.tls_key = options.issued_certificate;
   if (options.peer_tls_cert.empty() && options.peer_tls_key.empty())
     options.peer_tls_cert = options.peer_tls_key = options.issued_certificate;
-  return base::Ok{};
+  return {};
 }
 
 // TLS between the nodes: each shows a certificate and knows whom to trust.
@@ -226,8 +228,8 @@ Step check_peer_tls(const ServerOptions& options) {
                                      std::pair{"--peer-tls-key", &options.peer_tls_key},
                                      std::pair{"--peer-tls-ca", &options.peer_tls_ca}})
     (file->empty() ? missing : given) = option;
-  if (given.empty() || missing.empty()) return base::Ok{};
-  return base::fail(usage(fmt::format("{} needs {} as well", given, missing)));
+  if (given.empty() || missing.empty()) return {};
+  return std::unexpected(usage(fmt::format("{} needs {} as well", given, missing)));
 }
 
 // One lost heartbeat must not start an election.
@@ -235,30 +237,31 @@ Step check_heartbeat(ServerOptions& options) {
   const auto origin = options.origins.find("heartbeat-ms");
   if (origin == options.origins.end()) {
     options.heartbeat_ms = std::min(options.heartbeat_ms, options.election_timeout_ms / 5);
-    return base::Ok{};
+    return {};
   }
   const auto& range = std::get<NumberKind>(server_setting("heartbeat-ms").kind);
   const auto checked =
       cli::parse_number(origin->second.name, std::to_string(options.heartbeat_ms), range.minimum,
                         options.election_timeout_ms / 2);
-  if (!checked) return base::fail(usage(checked.error().message + " (half the election timeout)"));
-  return base::Ok{};
+  if (!checked)
+    return std::unexpected(usage(checked.error().message + " (half the election timeout)"));
+  return {};
 }
 
 Step check_tls(const ServerOptions& options) {
   if (options.tls_cert.empty() != options.tls_key.empty())
-    return base::fail(usage("--tls-cert and --tls-key must be used together"));
+    return std::unexpected(usage("--tls-cert and --tls-key must be used together"));
   if (!options.tls_client_ca.empty() && options.tls_cert.empty())
-    return base::fail(usage("--tls-client-ca needs --tls-cert and --tls-key"));
-  return base::Ok{};
+    return std::unexpected(usage("--tls-client-ca needs --tls-cert and --tls-key"));
+  return {};
 }
 
-base::Result<cli::OutputFormat, CommandError> read_format(const cli::Arguments& arguments) {
+std::expected<cli::OutputFormat, CommandError> read_format(const cli::Arguments& arguments) {
   const std::string name = arguments.get("output").value_or("table");
   if (name == "table" || name == "wide") return cli::OutputFormat::table;
   if (name == "json") return cli::OutputFormat::json;
   if (name == "csv") return cli::OutputFormat::csv;
-  return base::fail(
+  return std::unexpected(
       usage(fmt::format("--output must be table, wide, json or csv, not '{}'", name)));
 }
 
@@ -300,7 +303,7 @@ std::vector<cli::OptionSpec> in_groups(std::vector<cli::OptionSpec> options) {
 bool ServerOptions::has_exposed_raft_port() const {
   if (!cluster || has_peer_tls()) return false;
   const auto endpoint = client::parse_endpoint(raft_listen_address());
-  return !endpoint.ok() || !net::is_loopback(endpoint->host);
+  return !endpoint || !net::is_loopback(endpoint->host);
 }
 
 cli::CommandSpec server_spec() {
@@ -321,10 +324,10 @@ cli::CommandSpec server_spec() {
   return spec;
 }
 
-base::Result<ServerOptions, CommandError> parse_server_options(
+std::expected<ServerOptions, CommandError> parse_server_options(
     const std::vector<std::string>& args, const cli::Environment& environment) {
   const auto arguments = cli::parse_arguments(server_spec(), args);
-  if (!arguments) return base::fail(usage(arguments.error()));
+  if (!arguments) return std::unexpected(usage(arguments.error()));
   ServerOptions options;
   if (arguments->has("help")) {
     options.help = true;
@@ -332,28 +335,28 @@ base::Result<ServerOptions, CommandError> parse_server_options(
   }
   if (arguments->has("explain-config")) {
     const auto format = read_format(*arguments);
-    if (!format) return base::fail(format.error());
+    if (!format) return std::unexpected(format.error());
     options.explain = *format;
   }
   options.checked_user = arguments->get("check-directory");
   if (options.checked_user && options.explain)
-    return base::fail(usage("--check-directory cannot be combined with --explain-config"));
+    return std::unexpected(usage("--check-directory cannot be combined with --explain-config"));
   // Options before the file: wrong usage is reported even where the file is broken too.
   if (auto done = read_each(*arguments, environment, options); !done)
-    return base::fail(done.error());
+    return std::unexpected(done.error());
   if (auto done = read_data_dir(*arguments, environment, options); !done)
-    return base::fail(done.error());
-  if (auto done = read_file(options); !done) return base::fail(done.error());
+    return std::unexpected(done.error());
+  if (auto done = read_file(options); !done) return std::unexpected(done.error());
   TRY_VOID(read_restored_retention(options));
-  if (auto done = choose_issued_certificate(options); !done) return base::fail(done.error());
-  if (auto done = check_peer_tls(options); !done) return base::fail(done.error());
+  if (auto done = choose_issued_certificate(options); !done) return std::unexpected(done.error());
+  if (auto done = check_peer_tls(options); !done) return std::unexpected(done.error());
   if (auto done = read_cluster_secret(environment, options); !done)
-    return base::fail(done.error());
-  if (auto done = check_heartbeat(options); !done) return base::fail(done.error());
-  if (auto done = check_tls(options); !done) return base::fail(done.error());
-  if (auto done = complete_proxy_settings(options); !done) return base::fail(done.error());
+    return std::unexpected(done.error());
+  if (auto done = check_heartbeat(options); !done) return std::unexpected(done.error());
+  if (auto done = check_tls(options); !done) return std::unexpected(done.error());
+  if (auto done = complete_proxy_settings(options); !done) return std::unexpected(done.error());
   TRY_VOID(check_ldap_settings(options));
-  if (auto done = check_oidc_settings(options); !done) return base::fail(done.error());
+  if (auto done = check_oidc_settings(options); !done) return std::unexpected(done.error());
   options.unused_options = arguments->unread_options();
   return options;
 }

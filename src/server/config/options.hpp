@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <optional>
 #include <string>
@@ -10,7 +11,6 @@
 
 #include "api/auth/proxy_sign_in.hpp"
 #include "base/log.hpp"
-#include "base/result.hpp"
 #include "cli/common/arguments.hpp"
 #include "cli/common/command_error.hpp"
 #include "cli/common/hints.hpp"
@@ -105,7 +105,7 @@ struct ServerOptions {
 
 // `args` is what follows `server`. Reads cluster.json in cluster mode. An error names the flag
 // or the variable, or the file and its key; all are wrong usage (exit code 2).
-base::Result<ServerOptions, cli::CommandError> parse_server_options(
+std::expected<ServerOptions, cli::CommandError> parse_server_options(
     const std::vector<std::string>& args, const cli::Environment& environment);
 
 cli::CommandSpec server_spec();

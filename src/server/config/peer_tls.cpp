@@ -7,13 +7,13 @@
 
 namespace server {
 
-base::Result<PeerTls, std::string> load_peer_tls(const ServerOptions& options) {
+std::expected<PeerTls, std::string> load_peer_tls(const ServerOptions& options) {
   auto accepting = net::TlsContext::server(
       {options.peer_tls_cert, options.peer_tls_key, options.peer_tls_ca, ""});
-  if (!accepting.ok()) return base::fail(accepting.error());
+  if (!accepting) return std::unexpected(accepting.error());
   auto dialling = net::TlsContext::client(
       {options.peer_tls_ca, "", options.peer_tls_cert, options.peer_tls_key, ""});
-  if (!dialling.ok()) return base::fail(dialling.error());
+  if (!dialling) return std::unexpected(dialling.error());
   PeerTls out;
   out.tls = {std::move(*accepting), std::move(*dialling)};
   const std::time_t now = std::time(nullptr);

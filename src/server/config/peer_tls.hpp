@@ -1,9 +1,9 @@
 // The TLS between the nodes of a cluster, out of the files that the options name.
 #pragma once
 
+#include <expected>
 #include <string>
 
-#include "base/result.hpp"
 #include "raft/transport/connection.hpp"
 #include "server/config/options.hpp"
 
@@ -17,7 +17,7 @@ struct PeerTls {
 };
 
 // REQUIRES: the options name them. The error is one line that names the file.
-base::Result<PeerTls, std::string> load_peer_tls(const ServerOptions& options);
+std::expected<PeerTls, std::string> load_peer_tls(const ServerOptions& options);
 
 // Whether two nodes with these certificates and CA files can connect. Host names are not checked.
 bool accept_each_other(const raft::TransportTls& one, const raft::TransportTls& other);

@@ -32,13 +32,14 @@ Step read_addresses(std::string_view name, const std::string& text, ServerOption
     }
     const auto network = ipam::parse_prefix(item);
     if (!network)
-      return base::fail(usage(fmt::format("{} must be addresses and networks, separated by commas: "
-                                          "{}",
-                                          name, cli::printable(network.error()))));
+      return std::unexpected(
+          usage(fmt::format("{} must be addresses and networks, separated by commas: "
+                            "{}",
+                            name, cli::printable(network.error()))));
     options.sign_in.addresses.push_back(*network);
   }
-  if (!options.sign_in.addresses.empty()) return base::Ok{};
-  return base::fail(usage(fmt::format("{} must not be empty", name)));
+  if (!options.sign_in.addresses.empty()) return {};
+  return std::unexpected(usage(fmt::format("{} must not be empty", name)));
 }
 
 Step read_groups(std::string_view name, const std::string& text, ServerOptions& options) {
@@ -46,13 +47,14 @@ Step read_groups(std::string_view name, const std::string& text, ServerOptions& 
   for (const std::string& item : cli::split_list(text)) {
     const std::size_t sign = item.rfind('=');
     if (sign == std::string::npos || sign == 0 || sign + 1 == item.size())
-      return base::fail(usage(fmt::format("{} must be GROUP=TOKEN pairs, separated by commas, not "
-                                          "'{}'",
-                                          name, cli::printable(item))));
+      return std::unexpected(
+          usage(fmt::format("{} must be GROUP=TOKEN pairs, separated by commas, not "
+                            "'{}'",
+                            name, cli::printable(item))));
     options.sign_in.groups.push_back({item.substr(0, sign), item.substr(sign + 1)});
   }
-  if (!options.sign_in.groups.empty()) return base::Ok{};
-  return base::fail(usage(fmt::format("{} must not be empty", name)));
+  if (!options.sign_in.groups.empty()) return {};
+  return std::unexpected(usage(fmt::format("{} must not be empty", name)));
 }
 
 // Parses the list of allowed CORS origins. Each origin is stored as browsers send it, without a
@@ -65,7 +67,7 @@ Step read_origins(std::string_view name, const std::string& text, ServerOptions&
     const std::string host =
         is_tls || origin.starts_with("http://") ? origin.substr(origin.find('/') + 2) : "";
     if (host.empty() || !http::is_host(host) || host.find('*') != std::string::npos)
-      return base::fail(
+      return std::unexpected(
           usage(fmt::format("{} must name each origin in full, such as "
                             "https://portal.example.com, separated by commas, not "
                             "'{}'",
@@ -73,8 +75,8 @@ Step read_origins(std::string_view name, const std::string& text, ServerOptions&
     if (origin.ends_with(is_tls ? ":443" : ":80")) origin.erase(origin.rfind(':'));
     options.cors_origins.push_back(std::move(origin));
   }
-  if (!options.cors_origins.empty()) return base::Ok{};
-  return base::fail(usage(fmt::format("{} must not be empty", name)));
+  if (!options.cors_origins.empty()) return {};
+  return std::unexpected(usage(fmt::format("{} must not be empty", name)));
 }
 
 // Stores `text` in `header` if it is a valid HTTP header name. An invalid name is an error, because
@@ -85,19 +87,20 @@ Step read_header(std::string_view name, const std::string& text, std::string& he
            c == '-' || c == '_';
   };
   if (text.empty() || !std::all_of(text.begin(), text.end(), is_good))
-    return base::fail(usage(fmt::format("{} must be the name of a header, such as Remote-User, not "
-                                        "'{}'",
-                                        name, cli::printable(text))));
+    return std::unexpected(
+        usage(fmt::format("{} must be the name of a header, such as Remote-User, not "
+                          "'{}'",
+                          name, cli::printable(text))));
   header = text;
-  return base::Ok{};
+  return {};
 }
 
 Step read_groups_separator(std::string_view name, const std::string& text, ServerOptions& options) {
   if (text != "," && text != "|" && text != ";")
-    return base::fail(
+    return std::unexpected(
         usage(fmt::format("{} must be ',', '|' or ';', not '{}'", name, cli::printable(text))));
   options.sign_in.groups_separator = text;
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace
@@ -155,16 +158,17 @@ Step complete_proxy_settings(ServerOptions& options) {
   const bool is_trusted = !options.sign_in.addresses.empty() || !options.proxy_secret_file.empty();
   const std::string option = options.sign_in.groups.empty() ? "--proxy-sign-in" : "--proxy-groups";
   if (options.sign_in.is_on() && !is_trusted)
-    return base::fail(usage(option + " needs --proxy-addresses or --proxy-secret-file, "
-                            "because otherwise any client could forge the proxy's headers"));
+    return std::unexpected(usage(option +
+                                 " needs --proxy-addresses or --proxy-secret-file, "
+                                 "because otherwise any client could forge the proxy's headers"));
   if (options.sign_in.is_on() && !options.auth_required)
-    return base::fail(usage(option + " needs --auth required, because otherwise every client "
-                            "has full access"));
-  if (options.proxy_secret_file.empty()) return base::Ok{};
+    return std::unexpected(usage(option + " needs --auth required, because otherwise every client "
+                                          "has full access"));
+  if (options.proxy_secret_file.empty()) return {};
   const auto secret = read_cluster_secret(options.proxy_secret_file);
-  if (!secret) return base::fail(usage(secret.error()));
+  if (!secret) return std::unexpected(usage(secret.error()));
   options.sign_in.secret_hash = base::sha256(*secret);
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace server

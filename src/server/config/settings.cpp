@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/assert.hpp"
 #include "base/try.hpp"
 #include "cli/common/duration.hpp"
 #include "cli/common/output.hpp"
@@ -50,23 +51,23 @@ constexpr std::uint64_t requests_per_second_max = 1'000'000;
 
 Step read_host(std::string_view name, const std::string& text, ServerOptions& options) {
   const auto host = parse_host(text);
-  if (!host) return base::fail(usage(fmt::format("{} '{}' {}", name, text, host.error())));
+  if (!host) return std::unexpected(usage(fmt::format("{} '{}' {}", name, text, host.error())));
   options.host = *host;
-  return base::Ok{};
+  return {};
 }
 
 Step read_tls_names(std::string_view name, const std::string& text, ServerOptions& options) {
   options.tls_names = cli::split_list(text);
   if (options.tls_names.empty())
-    return base::fail(usage(fmt::format("{} must not be empty", name)));
+    return std::unexpected(usage(fmt::format("{} must not be empty", name)));
   for (std::string& item : options.tls_names) {
     const auto host = parse_host(item);
     if (!host)
-      return base::fail(usage(fmt::format("{} takes names or IP addresses without a port, not '{}'",
-                                          name, cli::printable(item))));
+      return std::unexpected(usage(fmt::format(
+          "{} takes names or IP addresses without a port, not '{}'", name, cli::printable(item))));
     item = *host;
   }
-  return base::Ok{};
+  return {};
 }
 
 std::string show_tls_names(const ServerOptions& options) {
@@ -76,12 +77,12 @@ std::string show_tls_names(const ServerOptions& options) {
 Step read_address(std::string_view name, const std::string& text, ServerOptions& options) {
   const auto endpoint = client::parse_endpoint(text, client::PortZero::allowed);
   if (!endpoint) {
-    return base::fail(usage(
-        fmt::format("{} '{}' {}: it must be host:port", name, text, endpoint.error())));
+    return std::unexpected(
+        usage(fmt::format("{} '{}' {}: it must be host:port", name, text, endpoint.error())));
   }
   options.host = endpoint->host;
   options.port = endpoint->port;
-  return base::Ok{};
+  return {};
 }
 
 // Nothing that a name server would have to know: the node listens before any of them answers.
@@ -90,11 +91,11 @@ Step read_raft_listen(std::string_view name, const std::string& text, ServerOpti
   const bool is_address = endpoint && (ipam::parse_address(endpoint->host) ||
                                        endpoint->host == "localhost");
   if (!is_address)
-    return base::fail(usage(fmt::format(
+    return std::unexpected(usage(fmt::format(
         "{} must be an IP address of this machine and a port, such as 10.0.0.1:5001, not '{}'",
         name, cli::printable(text))));
   options.raft_listen = text;
-  return base::Ok{};
+  return {};
 }
 
 Kind http_limit(std::size_t http::Limits::* member, std::uint64_t minimum, std::uint64_t maximum) {
@@ -518,11 +519,11 @@ Step apply_choice(const ChoiceKind& choice, std::string_view name, const std::st
   const std::string_view word = text == "warn" ? "warning" : std::string_view(text);
   const auto found = std::find(choice.words.begin(), choice.words.end(), word);
   if (found == choice.words.end()) {
-    return base::fail(
+    return std::unexpected(
         usage(fmt::format("{} must be {}, not '{}'", name, enumerate(choice.words), text)));
   }
   choice.set(options, static_cast<std::size_t>(found - choice.words.begin()));
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace
@@ -545,27 +546,27 @@ Step apply_setting(const Setting& setting, std::string_view name, const std::str
                    ServerOptions& options) {
   if (const auto* kind = std::get_if<NumberKind>(&setting.kind)) {
     const auto number = cli::convert_duration(name, setting.value_name, text);
-    if (!number) return base::fail(usage(number.error()));
+    if (!number) return std::unexpected(usage(number.error()));
     const auto value = cli::parse_number(name, *number, kind->minimum, kind->maximum);
-    if (!value) return base::fail(usage(value.error()));
+    if (!value) return std::unexpected(usage(value.error()));
     kind->set(options, *value);
-    return base::Ok{};
+    return {};
   }
   if (const auto* kind = std::get_if<TextKind>(&setting.kind)) {
-    if (text.empty()) return base::fail(usage(fmt::format("{} must not be empty", name)));
+    if (text.empty()) return std::unexpected(usage(fmt::format("{} must not be empty", name)));
     kind->place(options) = text;
-    return base::Ok{};
+    return {};
   }
   if (const auto* kind = std::get_if<ChoiceKind>(&setting.kind))
     return apply_choice(*kind, name, text, options);
   if (const auto* kind = std::get_if<FlagKind>(&setting.kind)) {
     const auto value = cli::parse_boolean(name, text);
-    if (!value) return base::fail(usage(value.error()));
+    if (!value) return std::unexpected(usage(value.error()));
     kind->place(options) = *value;
-    return base::Ok{};
+    return {};
   }
   const auto& special = std::get<SpecialKind>(setting.kind);
-  return special.read == nullptr ? base::Ok{} : special.read(name, text, options);
+  return special.read == nullptr ? Step() : special.read(name, text, options);
 }
 
 std::string show_setting(const Setting& setting, const ServerOptions& options) {
@@ -602,7 +603,7 @@ std::vector<cli::OptionSpec> setting_options() {
   return options;
 }
 
-base::Result<std::string, std::string> parse_host(const std::string& text) {
+std::expected<std::string, std::string> parse_host(const std::string& text) {
   const bool bare_ipv6 = text.find(':') != std::string::npos && !text.starts_with('[');
   TRY(const auto endpoint, client::parse_endpoint((bare_ipv6 ? "[" + text + "]" : text) + ":1"));
   return endpoint.host;

@@ -6,13 +6,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/common/arguments.hpp"
 #include "cli/common/command_error.hpp"
 
@@ -20,7 +20,7 @@ namespace server {
 
 struct ServerOptions;
 
-using Step = base::Result<base::Ok, cli::CommandError>;
+using Step = std::expected<void, cli::CommandError>;
 
 // The kinds of values. Made by the functions below.
 struct NumberKind {
@@ -127,7 +127,7 @@ std::string default_of(const Setting& setting);
 std::vector<cli::OptionSpec> setting_options();
 
 // Reads a name or an IP address without a port. An IPv6 address may have brackets.
-base::Result<std::string, std::string> parse_host(const std::string& text);
+std::expected<std::string, std::string> parse_host(const std::string& text);
 
 // Whether cluster.json may have this key besides those of ClusterConfig.
 bool is_setting_key(std::string_view key);

@@ -24,17 +24,17 @@ constexpr std::chrono::milliseconds lock_poll_interval{20};
 
 }  // namespace
 
-base::Result<std::unique_ptr<DirectoryLock>, std::string> DirectoryLock::try_acquire(
+std::expected<std::unique_ptr<DirectoryLock>, std::string> DirectoryLock::try_acquire(
     const std::filesystem::path& directory) {
   std::error_code ec = make_data_directory(directory);
   if (ec)
-    return base::fail(
+    return std::unexpected(
         fmt::format("cannot create the data directory {}: {}", directory.string(), ec.message()));
   const std::string path = directory / lock_name;
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (descriptor < 0)
-    return base::fail(fmt::format("cannot open {}: {}; check who owns the data directory", path,
-                                  std::strerror(errno)));
+    return std::unexpected(fmt::format("cannot open {}: {}; check who owns the data directory",
+                                       path, std::strerror(errno)));
   if (::flock(descriptor, LOCK_EX | LOCK_NB) != 0) {
     ::close(descriptor);
     return std::unique_ptr<DirectoryLock>();
@@ -44,12 +44,12 @@ base::Result<std::unique_ptr<DirectoryLock>, std::string> DirectoryLock::try_acq
   return std::unique_ptr<DirectoryLock>(new DirectoryLock(directory, descriptor));
 }
 
-base::Result<std::unique_ptr<DirectoryLock>, std::string> DirectoryLock::acquire(
+std::expected<std::unique_ptr<DirectoryLock>, std::string> DirectoryLock::acquire(
     const std::filesystem::path& directory, const std::function<bool()>& waits) {
   const auto deadline = std::chrono::steady_clock::now() + lock_timeout;
   while (true) {
     auto lock = try_acquire(directory);
-    if (!lock.ok() || *lock) return lock;
+    if (!lock || *lock) return lock;
     if (!waits() || std::chrono::steady_clock::now() > deadline) return lock;
     std::this_thread::sleep_for(lock_poll_interval);
   }

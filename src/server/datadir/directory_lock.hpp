@@ -4,13 +4,13 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
 #include "cli/common/running_server.hpp"
 
 namespace server {
@@ -21,11 +21,11 @@ class DirectoryLock {
  public:
   // Makes the directory where there is none. nullptr in the result: somebody else holds it. The
   // error is a text for the user.
-  static base::Result<std::unique_ptr<DirectoryLock>, std::string> try_acquire(
+  static std::expected<std::unique_ptr<DirectoryLock>, std::string> try_acquire(
       const std::filesystem::path& directory);
   // The same, but waits for who holds it to let go, as long as `waits()` says so and for
   // lock_timeout at most, which is more than a server that stops needs for its last answers.
-  static base::Result<std::unique_ptr<DirectoryLock>, std::string> acquire(
+  static std::expected<std::unique_ptr<DirectoryLock>, std::string> acquire(
       const std::filesystem::path& directory, const std::function<bool()>& waits);
   ~DirectoryLock();
   DirectoryLock(const DirectoryLock&) = delete;

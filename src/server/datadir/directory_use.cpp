@@ -62,9 +62,9 @@ bool is_cluster_directory(sqlite::FileSystem& files, const std::filesystem::path
          files.exists(directory / cluster_marker_name);
 }
 
-base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, const NodeSpec& spec,
-                                                  std::uint64_t incarnation, state::Post post,
-                                                  state::OnFailure on_failure) {
+std::expected<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, const NodeSpec& spec,
+                                                   std::uint64_t incarnation, state::Post post,
+                                                   state::OnFailure on_failure) {
   const std::filesystem::path& directory = spec.data_dir;
   try {
     // A repair has removed the databases that the interrupted recovery was changing.
@@ -72,21 +72,22 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
         !files.exists(directory / "state.db"))
       files.remove(directory / recovery_marker_name);
     if (files.exists(directory / recovery_marker_name))
-      return base::fail(fmt::format("`ipam cluster recover` was interrupted in {}. Run that "
-                                    "command again with --yes before you start the node",
-                                    directory.string()));
+      return std::unexpected(
+          fmt::format("`ipam cluster recover` was interrupted in {}. Run that "
+                      "command again with --yes before you start the node",
+                      directory.string()));
     const bool is_of_cluster = is_cluster_directory(files, directory);
     const bool is_suspect = is_of_cluster && !spec.cluster_mode;
     const bool has_files =
         files.exists(directory / "raft.db") && files.exists(directory / "state.db");
-    if (is_suspect && !has_files) return base::fail(refuse_standalone(files, directory));
+    if (is_suspect && !has_files) return std::unexpected(refuse_standalone(files, directory));
     auto opened = open_node_files(files, spec, incarnation, std::move(post), std::move(on_failure));
     if (!opened && is_suspect)
-      return base::fail(fmt::format("{}. Opening the data directory failed: {}",
-                                    refuse_standalone(files, directory), opened.error()));
+      return std::unexpected(fmt::format("{}. Opening the data directory failed: {}",
+                                         refuse_standalone(files, directory), opened.error()));
     if (!opened) return opened;
     if (!spec.cluster_mode && !can_run_standalone(spec, *opened, is_of_cluster))
-      return base::fail(refuse_standalone(files, directory));
+      return std::unexpected(refuse_standalone(files, directory));
     if (spec.cluster_mode && !is_of_cluster) {
       files.open(directory / cluster_marker_name, sqlite::FileMode::create);
       files.sync_directory(directory);
@@ -103,7 +104,7 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
       opened->durable.applied.configuration = {};
     return opened;
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 

@@ -26,9 +26,9 @@ bool is_cluster_directory(sqlite::FileSystem& files, const std::filesystem::path
 // the directory, or if a standalone server tries to use the directory of a cluster node. As an
 // exception, an existing standalone database opens even if its directory has a cluster.json.
 // A sole initial member whose databases were removed starts without members, like a joining node.
-base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, const NodeSpec& spec,
-                                                  std::uint64_t incarnation, state::Post post,
-                                                  state::OnFailure on_failure);
+std::expected<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, const NodeSpec& spec,
+                                                   std::uint64_t incarnation, state::Post post,
+                                                   state::OnFailure on_failure);
 
 // Returns the highest command format version that is used in the Raft log or that the cluster
 // configuration has activated.

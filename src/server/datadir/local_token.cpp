@@ -7,14 +7,14 @@
 
 namespace server {
 
-base::Result<base::Ok, std::string> write_local_token(const std::filesystem::path& directory,
-                                                      const std::string& secret) {
+std::expected<void, std::string> write_local_token(const std::filesystem::path& directory,
+                                                   const std::string& secret) {
   const std::string path = directory / local_token_name;
   remove_local_token(directory);  // The token of a crashed server must not outlive a failed write.
   const std::error_code error =
       base::replace_file(path, secret + "\n", base::Durability::unsynced, base::owner_only);
-  if (!error) return base::Ok();
-  return base::fail(fmt::format("cannot write {}: {}", path, error.message()));
+  if (!error) return {};
+  return std::unexpected(fmt::format("cannot write {}: {}", path, error.message()));
 }
 
 void remove_local_token(const std::filesystem::path& directory) {

@@ -13,14 +13,13 @@ std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger) {
   // another systemd service.
   if (given == nullptr || !std::string(given).starts_with("/run/ipam/")) return nullptr;
   auto lock = DirectoryLock::try_acquire(given);
-  if (lock.ok() && *lock) {
+  if (lock && *lock) {
     (*lock)->let_all_read();
     return std::move(*lock);
   }
-  logger.warning("server",
-                 "ipam commands on this machine cannot find this server without --server: {}",
-                 lock.ok() ? std::string(given) + " is in use by another ipam process"
-                           : lock.error());
+  logger.warning(
+      "server", "ipam commands on this machine cannot find this server without --server: {}",
+      lock.has_value() ? std::string(given) + " is in use by another ipam process" : lock.error());
   return nullptr;
 }
 

@@ -38,53 +38,53 @@ raft::Configuration initial_configuration(sqlite::FileSystem& files, const NodeS
   return configuration;
 }
 
-base::Result<base::Ok, Error> check_identity(const NodeSpec& spec, const raft::Identity& found) {
+std::expected<void, Error> check_identity(const NodeSpec& spec, const raft::Identity& found) {
   const std::string directory = spec.data_dir.string();
   if (found.cluster_id != spec.cluster_id)
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "{}/raft.db belongs to cluster {}, but this node is configured for cluster {}. Use the "
         "data directory of this node, or correct the cluster id",
         directory, found.cluster_id, spec.cluster_id));
   if (found.node_id.value() != spec.node_id)
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "{}/raft.db belongs to node {}, but this node is configured as node {}. Use the data "
         "directory of this node, or correct the node id",
         directory, found.node_id.value(), spec.node_id));
-  return base::Ok();
+  return {};
 }
 
-base::Result<std::unique_ptr<raft::LogStore>, Error> open_log(sqlite::FileSystem& files,
-                                                              const NodeSpec& spec,
-                                                              std::uint64_t incarnation) {
+std::expected<std::unique_ptr<raft::LogStore>, Error> open_log(sqlite::FileSystem& files,
+                                                               const NodeSpec& spec,
+                                                               std::uint64_t incarnation) {
   if (!raft::LogStore::exists(files, spec.data_dir)) {
     if (files.exists(spec.data_dir / "state.db"))
-      return base::fail(fmt::format(
+      return std::unexpected(fmt::format(
           "{0}/raft.db is missing, although {0}/state.db exists. A node cannot run without its "
           "Raft log. {1}",
           spec.data_dir.string(), advice_for_lost_log(spec)));
     try {
       forget_forks(files, spec.data_dir);
     } catch (const std::system_error& error) {
-      return base::fail(std::string(error.what()));
+      return std::unexpected(std::string(error.what()));
     }
     raft::Identity identity;
     identity.cluster_id = spec.cluster_id;
     identity.node_id = raft::NodeId(spec.node_id);
     identity.incarnation = incarnation;
-    if (auto made = raft::LogStore::create(files, spec.data_dir, identity); !made.ok())
-      return base::fail(made.error());
+    if (auto made = raft::LogStore::create(files, spec.data_dir, identity); !made)
+      return std::unexpected(made.error());
   }
   return raft::LogStore::open(files, spec.data_dir);
 }
 
 // state.db may have come further than raft.db: the process died after it had put a received
 // snapshot into place and before it had emptied the log. The log then begins after the state.
-base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& store,
-                                        raft::LoadedLog& log, const raft::SnapshotMeta& applied) {
+std::expected<void, Error> reconcile(const NodeSpec& spec, raft::LogStore& store,
+                                     raft::LoadedLog& log, const raft::SnapshotMeta& applied) {
   const raft::Log view(log.compacted, log.entries);
-  if (view.matches(applied.last)) return base::Ok();
+  if (view.matches(applied.last)) return {};
   if (applied.last.index < log.compacted.index)
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "{0}/state.db ends at entry {1}, but the log in {0}/raft.db begins after entry {2}, so "
         "the entries in between are missing. Either state.db was lost or replaced by an older "
         "copy, or state.db-wal was lost. {3}{4}",
@@ -100,7 +100,7 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
   const bool was_committed = log.hard_state.commit >= applied.last.index;
   if (const auto term = view.term_at(applied.last.index);
       term && *term > applied.last.term && was_committed)
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "{0}/state.db and {0}/raft.db do not belong together, because log entry {1} has term {2} "
         "in state.db and term {3} in raft.db. {4}",
         spec.data_dir.string(), applied.last.index.value(), applied.last.term.value(),
@@ -108,9 +108,9 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
   try {
     store.persist(raft::finish_installation(log, applied));
   } catch (const raft::StorageFailure& failure) {
-    return base::fail(std::string(failure.what()));
+    return std::unexpected(std::string(failure.what()));
   }
-  return base::Ok();
+  return {};
 }
 
 // REQUIRES: reconcile() has run, because state.db may hold the entries that the log has lost.
@@ -133,28 +133,28 @@ std::string check_program(const NodeSpec& spec, const raft::Configuration& membe
                      spec.node_id, spec.command_version, members.command_version());
 }
 
-base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
-                                                     const NodeSpec& spec,
-                                                     std::uint64_t incarnation, state::Post post,
-                                                     state::OnFailure on_failure,
-                                                     state::Execution execution) {
+std::expected<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
+                                                      const NodeSpec& spec,
+                                                      std::uint64_t incarnation, state::Post post,
+                                                      state::OnFailure on_failure,
+                                                      state::Execution execution) {
   auto store = open_log(files, spec, incarnation);
-  if (!store.ok()) return base::fail(with_advice(spec, store.error()));
+  if (!store) return std::unexpected(with_advice(spec, store.error()));
   auto log = (*store)->load();
-  if (!log.ok()) return base::fail(with_advice(spec, log.error()));
-  if (auto same = check_identity(spec, log->identity); !same.ok()) return base::fail(same.error());
+  if (!log) return std::unexpected(with_advice(spec, log.error()));
+  if (auto same = check_identity(spec, log->identity); !same) return std::unexpected(same.error());
   try {
     // A full disk may have ended the previous process.
     if (!spec.only_reads) (*store)->return_free_pages();
   } catch (const raft::StorageFailure& failure) {
-    return base::fail(std::string(failure.what()));
+    return std::unexpected(std::string(failure.what()));
   }
   auto state = state::StateStore::open(files, spec.data_dir, std::move(post),
                                        std::move(on_failure), execution, spec.migrations);
   const bool is_log_complete =
       log->compacted.index == raft::Index() && !log->regressed && !log->is_end_unknown;
-  if (!state.ok())
-    return base::fail(
+  if (!state)
+    return std::unexpected(
         with_advice(spec, state.error(), {is_log_complete, has_state_wal(files, spec)}));
   state::Loaded loaded = (*state)->take_loaded();
 
@@ -164,20 +164,20 @@ base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
   if (stored) {
     auto configuration = raft::decode_configuration(loaded.position.configuration);
     if (!configuration)
-      return base::fail(fmt::format("{}/state.db is damaged (its list of cluster members cannot be "
-                                    "read). {}",
-                                    spec.data_dir.string(),
-                                    advice_for_lost_state(spec, {is_log_complete})));
+      return std::unexpected(
+          fmt::format("{}/state.db is damaged (its list of cluster members cannot be "
+                      "read). {}",
+                      spec.data_dir.string(), advice_for_lost_state(spec, {is_log_complete})));
     applied.configuration = std::move(*configuration);
   } else {
     applied.configuration = initial_configuration(files, spec);
   }
   if (std::string reason = check_program(spec, applied.configuration); !reason.empty())
-    return base::fail(std::move(reason));
+    return std::unexpected(std::move(reason));
   if (log->is_end_unknown && !raft::Log(log->compacted, log->entries).matches(applied.last))
-    return base::fail(explain_unknown_end(spec, applied.last.index));
-  if (auto fits = reconcile(spec, **store, *log, applied); !fits.ok())
-    return base::fail(with_advice(spec, fits.error()));
+    return std::unexpected(explain_unknown_end(spec, applied.last.index));
+  if (auto fits = reconcile(spec, **store, *log, applied); !fits)
+    return std::unexpected(with_advice(spec, fits.error()));
 
   NodeFiles opened;
   opened.missing_log = explain_missing_log(spec, *log);

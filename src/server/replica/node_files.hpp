@@ -4,13 +4,13 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
 #include "raft/core/node.hpp"
 #include "raft/storage/log_store.hpp"
 #include "sqlite/file_system.hpp"
@@ -59,11 +59,8 @@ struct NodeFiles {
 std::string check_program(const NodeSpec& spec, const raft::Configuration& members);
 
 // `files` outlives what is returned. `incarnation` is a random number for a new directory.
-base::Result<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
-                                                     const NodeSpec& spec,
-                                                     std::uint64_t incarnation, state::Post post,
-                                                     state::OnFailure on_failure,
-                                                     state::Execution execution =
-                                                         state::Execution::thread);
+std::expected<NodeFiles, std::string> open_node_files(
+    sqlite::FileSystem& files, const NodeSpec& spec, std::uint64_t incarnation, state::Post post,
+    state::OnFailure on_failure, state::Execution execution = state::Execution::thread);
 
 }  // namespace server

@@ -193,11 +193,11 @@ void Replica::complete_retry(const raft::ProposalId& id, Decided decided) {
   if (!writes_.contains(id.sequence)) return;
   const ipam::OutcomeQuery query{decided.first_revision};
   ask_store(query, [this, id, decided = std::move(decided)](
-                       const base::Result<ipam::HistoryAnswer, std::string>& answer) mutable {
-    if (!answer.ok() && answer.error() == store_timeout_text)
-      return complete(id, WriteFailure::unknown);
-    auto outcome = answer.ok() ? ipam::decode_outcome(std::get<ipam::EncodedOutcome>(*answer).bytes)
-                               : std::nullopt;
+                       const std::expected<ipam::HistoryAnswer, std::string>& answer) mutable {
+    if (!answer && answer.error() == store_timeout_text) return complete(id, WriteFailure::unknown);
+    auto outcome = answer.has_value()
+                       ? ipam::decode_outcome(std::get<ipam::EncodedOutcome>(*answer).bytes)
+                       : std::nullopt;
     if (!outcome) return complete(id, WriteFailure::unreadable);
     decided.outcome = *std::move(outcome);
     complete(id, std::move(decided));
@@ -234,13 +234,13 @@ void Replica::ask(ipam::HistoryQuery query, Answered done) {
   const auto* const asked = std::get_if<ipam::AddressQuery>(&query);
   if (asked == nullptr || !is_for_all_ended(*asked))
     return ask_store(std::move(query),
-                     [shared](base::Result<ipam::HistoryAnswer, std::string> answer) {
+                     [shared](std::expected<ipam::HistoryAnswer, std::string> answer) {
                        (*shared)(std::move(answer));
                      });
   ASSERT(asked->limit > 0);
   auto learn = [this, shared, address = asked->address, ticket = no_history_.ask(asked->address)](
-                   base::Result<ipam::HistoryAnswer, std::string> answer) {
-    if (answer.ok() && std::get<std::vector<ipam::Allocation>>(*answer).empty())
+                   std::expected<ipam::HistoryAnswer, std::string> answer) {
+    if (answer && std::get<std::vector<ipam::Allocation>>(*answer).empty())
       no_history_.learn(address, ticket);
     (*shared)(std::move(answer));
   };
@@ -519,8 +519,8 @@ void Replica::find_record(std::uint64_t number, std::function<void(const raft::R
   query.before = ipam::AuditId(number + 1);
   query.limit = 1;
   ask_store(std::move(query), [done = std::move(done)](
-                                  const base::Result<ipam::HistoryAnswer, std::string>& answer) {
-    if (!answer.ok()) return;
+                                  const std::expected<ipam::HistoryAnswer, std::string>& answer) {
+    if (!answer) return;
     const auto& entries = std::get<std::vector<ipam::AuditEntry>>(*answer);
     if (!entries.empty()) done(record_of(entries.front()));
   });
@@ -538,9 +538,9 @@ void Replica::find_client_record(std::uint64_t before) {
   query.before = ipam::AuditId(before);
   query.limit = client_record_page;
   store_->query(query, [this,
-                        before](const base::Result<ipam::HistoryAnswer, std::string>& answer) {
+                        before](const std::expected<ipam::HistoryAnswer, std::string>& answer) {
     std::uint64_t number = before - 1;
-    if (answer.ok()) {
+    if (answer) {
       const auto& entries = std::get<std::vector<ipam::AuditEntry>>(*answer);
       const auto found = std::ranges::find_if(entries, is_client_write);
       if (found == entries.end() && entries.size() == client_record_page)
@@ -564,8 +564,8 @@ void Replica::on_failure(const std::string& reason) {
 
 void Replica::make_snapshot(Made done) {
   auto finished = [this, done = std::move(done)](
-                      base::Result<state::StateStore::SnapshotFile, std::string> file) {
-    if (!file.ok()) {
+                      std::expected<state::StateStore::SnapshotFile, std::string> file) {
+    if (!file) {
       logger_.warning("server", "cannot create a snapshot for another node: {}", file.error());
       send_failure_ = fmt::format("another node needs a snapshot to catch up, but {}. Check the "
                                   "disk of this node, or run `ipam cluster transfer-leader`.",
@@ -584,8 +584,8 @@ void Replica::make_snapshot(Made done) {
 }
 
 void Replica::read_snapshot(std::uint64_t offset, std::size_t size, Bytes done) {
-  auto finished = [this, done = std::move(done)](base::Result<base::Bytes, std::string> bytes) {
-    if (bytes.ok()) return done(base::share(std::move(*bytes)));
+  auto finished = [this, done = std::move(done)](std::expected<base::Bytes, std::string> bytes) {
+    if (bytes) return done(base::share(std::move(*bytes)));
     logger_.warning("server", "the snapshot cannot be read, so it was not sent to the node that "
                               "needs it: {}", bytes.error());
     done(std::nullopt);
@@ -618,8 +618,8 @@ void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
                                  raft::encode(meta.configuration),
                                  version_in_force(meta.configuration)};
   auto finished = [this, meta,
-                   done = std::move(done)](base::Result<state::Loaded, std::string> loaded) {
-    if (!loaded.ok()) {
+                   done = std::move(done)](std::expected<state::Loaded, std::string> loaded) {
+    if (!loaded) {
       // The core has taken the snapshot's place in the log already; a restart goes on from what is
       // on the disk, which is whole.
       on_failure("this node stops because installing a snapshot failed: " + loaded.error());

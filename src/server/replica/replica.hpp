@@ -67,10 +67,10 @@ class Replica : public raft::Host {
   }
   // Answers within the call where memory knows all that state.db does, otherwise by state.db, as of
   // what is applied now.
-  using Answered = std::move_only_function<void(base::Result<ipam::HistoryAnswer, std::string>)>;
+  using Answered = std::move_only_function<void(std::expected<ipam::HistoryAnswer, std::string>)>;
   void ask(ipam::HistoryQuery query, Answered done);
   // The same, always by state.db. All questions go to it by this way: some lack what memory adds.
-  using AnsweredByStore = std::function<void(base::Result<ipam::HistoryAnswer, std::string>)>;
+  using AnsweredByStore = std::function<void(std::expected<ipam::HistoryAnswer, std::string>)>;
   void ask_store(ipam::HistoryQuery query, AnsweredByStore done);
   // Calls `done(true)` once this index is applied, `done(false)` when the process stops.
   // REQUIRES: index > applied().

@@ -9,7 +9,7 @@
 namespace server {
 namespace {
 
-using StoreAnswer = base::Result<ipam::HistoryAnswer, std::string>;
+using StoreAnswer = std::expected<ipam::HistoryAnswer, std::string>;
 
 // Old audit entries are deleted about this many times per retention period, and not continuously,
 // because each deletion adds an audit entry. Entries may therefore be kept for up to one sixteenth
@@ -17,7 +17,7 @@ using StoreAnswer = base::Result<ipam::HistoryAnswer, std::string>;
 constexpr ipam::TimeMs cuts_per_retention = 16;
 constexpr ipam::TimeMs cut_interval_max_ms = 86'400'000;
 
-StoreAnswer timed_out() { return base::fail(std::string(store_timeout_text)); }
+StoreAnswer timed_out() { return std::unexpected(std::string(store_timeout_text)); }
 
 }  // namespace
 

@@ -21,31 +21,31 @@ constexpr const char* draft_name = "incoming.db";
 constexpr const char* log_folder_name = "restoring";
 
 // raft.db as a node finds it. Made in a folder of its own, so that it is there whole or not at all.
-base::Result<base::Ok, std::string> make_log(sqlite::FileSystem& files, const fs::path& folder,
-                                             const NodeSpec& spec, std::uint64_t incarnation,
-                                             const raft::PersistBatch& batch) {
+std::expected<void, std::string> make_log(sqlite::FileSystem& files, const fs::path& folder,
+                                          const NodeSpec& spec, std::uint64_t incarnation,
+                                          const raft::PersistBatch& batch) {
   raft::Identity identity;
   identity.cluster_id = spec.cluster_id;
   identity.node_id = raft::NodeId(spec.node_id);
   identity.incarnation = incarnation;
   if (auto made = raft::LogStore::create(files, folder, identity); !made) return made;
   auto store = raft::LogStore::open(files, folder);
-  if (!store) return base::fail(store.error());
-  if (auto loaded = (*store)->load(); !loaded) return base::fail(loaded.error());
+  if (!store) return std::unexpected(store.error());
+  if (auto loaded = (*store)->load(); !loaded) return std::unexpected(loaded.error());
   try {
     (*store)->persist(batch);
     (*store)->checkpoint();
   } catch (const raft::StorageFailure& failure) {
-    return base::fail(std::string(failure.what()));
+    return std::unexpected(std::string(failure.what()));
   }
-  store.value().reset();  // which folds its write-ahead log in
+  store->reset();  // which folds its write-ahead log in
   if (files.exists(folder / "raft.db-wal"))
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "{}: the restore failed because SQLite could not merge raft.db-wal into this file. Check "
         "the disk, and run the restore again",
         (folder / "raft.db").string()));
   sqlite::sync_file(files, folder / "raft.db");
-  return base::Ok();
+  return {};
 }
 
 // state.db first: without raft.db beside it, no node starts.
@@ -82,11 +82,11 @@ bool differs_only_by_grace(const ipam::StateMachine& backup, const ipam::StateMa
 }
 
 // What a node would find when it is started: the state of the backup, followed by the gap.
-base::Result<base::Ok, std::string> check_result(sqlite::FileSystem& files, const NodeSpec& spec,
-                                                 const Restoration& restoration) {
+std::expected<void, std::string> check_result(sqlite::FileSystem& files, const NodeSpec& spec,
+                                              const Restoration& restoration) {
   auto opened = open_node_files(files, spec, 0, [](const std::function<void()>&) {},
                                 [](const std::string&) {});
-  if (!opened) return base::fail(opened.error());
+  if (!opened) return std::unexpected(opened.error());
   const ipam::StateMachine& expected = restoration.backup.loaded.state_machine;
   const state::WrittenGap& gap = restoration.gap;
   const bool has_counters = opened->state_machine.counters() == gap.counters;
@@ -104,10 +104,11 @@ base::Result<base::Ok, std::string> check_result(sqlite::FileSystem& files, cons
   const bool is_same = has_counters && has_revoked && has_objects &&
                        opened->durable.applied.last == restoration.founding.batch.snapshot->last &&
                        opened->durable.entries.size() == 1;
-  if (is_same) return base::Ok();
-  return base::fail(fmt::format("the data restored to {} differs from the backup. Check the disk, "
-                                "delete the directory, and try again",
-                                spec.data_dir.string()));
+  if (is_same) return {};
+  return std::unexpected(
+      fmt::format("the data restored to {} differs from the backup. Check the disk, "
+                  "delete the directory, and try again",
+                  spec.data_dir.string()));
 }
 
 }  // namespace
@@ -123,20 +124,18 @@ bool undo_cut_off_restoration(sqlite::FileSystem& files, const fs::path& directo
   return true;
 }
 
-base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& files,
-                                                         state::CheckedBackup checked,
-                                                         const NodeSpec& spec,
-                                                         std::uint64_t incarnation,
-                                                         std::uint64_t epochs,
-                                                         state::GapOptions gap,
-                                                         PersonalTokens personal_tokens) {
+std::expected<Restoration, std::string> restore_directory(
+    sqlite::FileSystem& files, state::CheckedBackup checked, const NodeSpec& spec,
+    std::uint64_t incarnation, std::uint64_t epochs, state::GapOptions gap,
+    PersonalTokens personal_tokens) {
   const fs::path draft = restoration_draft(spec.data_dir);
   const state::Position& position = checked.loaded.position;
   auto members = raft::decode_configuration(position.configuration);
   if (position.index == 0 || !members)
-    return base::fail(fmt::format("{}: this file comes from a node that never stored any data, so "
-                                  "there is nothing to restore",
-                                  draft.string()));
+    return std::unexpected(
+        fmt::format("{}: this file comes from a node that never stored any data, so "
+                    "there is nothing to restore",
+                    draft.string()));
   raft::SnapshotMeta meta{{raft::Index(position.index), raft::Term(position.term)},
                           std::move(*members)};
   state::WrittenGap written{checked.loaded.state_machine.counters(),
@@ -148,7 +147,7 @@ base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& fil
   if (!gap.is_off()) {
     const auto skipped =
         state::write_gap(files, draft, position, gap, "a backup was restored", spec.migrations);
-    if (!skipped) return base::fail(skipped.error());
+    if (!skipped) return std::unexpected(skipped.error());
     meta.last.index = raft::Index(skipped->revision.value());
     written = *skipped;
   }
@@ -165,11 +164,12 @@ base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& fil
     auto made = make_log(files, folder, spec, incarnation, restoration.founding.batch);
     if (made) put_in_place(files, folder, spec.data_dir);
     fs::remove_all(folder);
-    if (!made) return base::fail(made.error());
+    if (!made) return std::unexpected(made.error());
   } catch (const std::system_error& error) {
-    return base::fail(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
-  if (auto same = check_result(files, spec, restoration); !same) return base::fail(same.error());
+  if (auto same = check_result(files, spec, restoration); !same)
+    return std::unexpected(same.error());
   return restoration;
 }
 

@@ -31,7 +31,7 @@ std::filesystem::path restoration_draft(const std::filesystem::path& directory);
 // numbers. All sessions end. If nothing is revoked and `gap` is off, state.db equals the backup.
 // REQUIRES: spec.data_dir holds no other data, and is locked. The error is a message for the user.
 // No node starts on the files of an attempt that failed or was interrupted.
-base::Result<Restoration, std::string> restore_directory(
+std::expected<Restoration, std::string> restore_directory(
     sqlite::FileSystem& files, state::CheckedBackup checked, const NodeSpec& spec,
     std::uint64_t incarnation, std::uint64_t epochs, state::GapOptions gap,
     PersonalTokens personal_tokens = PersonalTokens::keep);

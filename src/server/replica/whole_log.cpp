@@ -18,8 +18,8 @@ void apply_stored_entry(Replica& replica, const raft::Entry& entry) {
   replica.apply(next);
 }
 
-base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
-                                                    NodeFiles& files, state::Execution execution) {
+std::expected<void, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
+                                                 NodeFiles& files, state::Execution execution) {
   ReplicaEvents events;
   // Ignore stop requests, because the loop below checks replica.failure() instead.
   events.on_stop_wanted = [](const std::string&, bool) {};
@@ -28,18 +28,18 @@ base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const 
   for (const raft::Entry& entry : files.durable.entries) {
     if (entry.index <= replica.applied()) continue;
     apply_stored_entry(replica, entry);
-    if (!replica.failure().empty()) return base::fail(replica.failure());
+    if (!replica.failure().empty()) return std::unexpected(replica.failure());
     replica.store().perform_due(state::Moment());
   }
   // With Execution::thread, no flush is needed here. The store's destructor writes the queued
   // changes.
-  if (execution == state::Execution::thread) return base::Ok();
+  if (execution == state::Execution::thread) return {};
   replica.store().flush([&failure](const state::StateStore::Flushed& flushed) {
     failure = flushed ? "" : flushed.error();
   });
   replica.store().perform_due(state::Moment());
-  if (!failure.empty()) return base::fail(failure);
-  return base::Ok();
+  if (!failure.empty()) return std::unexpected(failure);
+  return {};
 }
 
 }  // namespace server

@@ -17,7 +17,7 @@ void apply_stored_entry(Replica& replica, const raft::Entry& entry);
 // `execution` must be the mode in which `files` was opened. With Execution::thread, a failed write
 // to state.db is reported only to the store's OnFailure callback. With Execution::caller, the
 // store's Post callback must run each task immediately.
-base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
-                                                    NodeFiles& files, state::Execution execution);
+std::expected<void, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
+                                                 NodeFiles& files, state::Execution execution);
 
 }  // namespace server

@@ -12,10 +12,10 @@ namespace {
 // Read in one go on the thread of state.db: some tenths of a millisecond.
 constexpr std::size_t piece_bytes_max = 256 << 10;
 
-using Made = base::Result<state::StateStore::Backup, state::StateStore::BackupFailure>;
-using Read = base::Result<base::Bytes, std::string>;
+using Made = std::expected<state::StateStore::Backup, state::StateStore::BackupFailure>;
+using Read = std::expected<base::Bytes, std::string>;
 
-Read read_timed_out() { return base::fail(std::string(store_timeout_text)); }
+Read read_timed_out() { return std::unexpected(std::string(store_timeout_text)); }
 
 api::BackupFailure failure_of(const state::StateStore::BackupFailure& failure) {
   using Reason = state::StateStore::BackupFailure::Reason;
@@ -96,7 +96,7 @@ void BackupPerformer::perform(const api::MakeBackup& action, std::string client,
           api::Problem::not_ready,
           backup.error().text + ", so no backup was made. Use another node, and see /health for "
                                 "the repair"));
-    if (!backup) return waiting.mapped()(render(base::fail(failure_of(backup.error()))));
+    if (!backup) return waiting.mapped()(render(std::unexpected(failure_of(backup.error()))));
     const api::Backup given{backup->position.index, backup->digest, backup->bytes,
                             std::make_shared<Stream>(shared, *backup, client), backup->checksum,
                             backup->rows};

@@ -100,11 +100,11 @@ class Executor::Effects {
       executor_.verifiers_.emplace(&runner(), reply().client());
       executor_.watch_verifiers();
     }
-    auto answered = [*this, charge](base::Result<ipam::HistoryAnswer, std::string> answer) {
+    auto answered = [*this, charge](std::expected<ipam::HistoryAnswer, std::string> answer) {
       const http::Charge ended = std::move(*charge);  // It must end on the io thread.
       executor_.verifiers_.erase(&runner());
       if (end_if_abandoned()) return;
-      if (!answer.ok()) return fail(problem_of_store(answer.error()));
+      if (!answer) return fail(problem_of_store(answer.error()));
       runner().provide(*std::move(answer));
       return request_->is_query ? step() : step_in_turn();
     };
@@ -117,10 +117,11 @@ class Executor::Effects {
   // The response to a write neither fails with state.db nor waits behind the client's lists.
   void ask_for_write(ipam::HistoryQuery query) const {
     if (executor_.is_over()) return resume();
-    replica().ask(std::move(query), [*this](base::Result<ipam::HistoryAnswer, std::string> answer) {
-      if (answer.ok()) runner().provide(*std::move(answer));
-      resume();
-    });
+    replica().ask(std::move(query),
+                  [*this](std::expected<ipam::HistoryAnswer, std::string> answer) {
+                    if (answer) runner().provide(*std::move(answer));
+                    resume();
+                  });
   }
 
   void perform(api::effect::Send send) const;

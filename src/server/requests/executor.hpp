@@ -157,14 +157,14 @@ class Executor {
 
 template <class Then>
 void Executor::propose(ipam::Command& command, Then then) {
-  if (auto refusal = admit(command)) return then(base::fail(*std::move(refusal)));
+  if (auto refusal = admit(command)) return then(std::unexpected(*std::move(refusal)));
   auto finished = [this, is_allocate = std::holds_alternative<ipam::Allocate>(command.body),
                    began = std::chrono::steady_clock::now(),
                    then = std::move(then)](WriteResult&& result) mutable {
     const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - began;
     metrics_.on_write(is_allocate, result, elapsed.count());
     if (auto* const decided = std::get_if<Decided>(&result)) return then(decided);
-    then(base::fail(problem_of(std::get<WriteFailure>(result))));
+    then(std::unexpected(problem_of(std::get<WriteFailure>(result))));
   };
   replica_.write(command, std::move(finished));
 }

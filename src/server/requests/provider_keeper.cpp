@@ -23,7 +23,7 @@ auto without_exceptions(const Call& call) -> decltype(call()) {
   try {
     return call();
   } catch (const std::exception& error) {
-    return base::fail(Failure{.detail = error.what()});
+    return std::unexpected(Failure{.detail = error.what()});
   }
 }
 

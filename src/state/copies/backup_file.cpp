@@ -81,16 +81,16 @@ std::uint64_t extend_quarantines(Database& database, Position& last,
 
 }  // namespace
 
-base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
-                                                      const std::filesystem::path& file,
-                                                      Migrations migrations) {
+std::expected<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
+                                                       const std::filesystem::path& file,
+                                                       Migrations migrations) {
   try {
     if (!files.exists(file))
-      return base::fail(fmt::format("{}: there is no such file", file.string()));
+      return std::unexpected(fmt::format("{}: there is no such file", file.string()));
     if (files.kind(file) == sqlite::FileKind::regular) {
       const std::string head = files.open(file, sqlite::FileMode::read)->read_at(0, 6);
       if (head != "SQLite")
-        return base::fail(fmt::format(
+        return std::unexpected(fmt::format(
             "{}: {}", file.string(),
             head.empty() ? "is empty. Check the command that produced the backup, or use another "
                            "backup."
@@ -98,48 +98,48 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                            "pipe it through gunzip or gpg. Pass - as the file name to read "
                            "standard input."));
       if (read_trailer(files, file).is_damaged)
-        return base::fail(fmt::format("{}: is damaged (its record of the retention and the CA has "
-                                      "a wrong checksum). Use another backup.",
-                                      file.string()));
+        return std::unexpected(
+            fmt::format("{}: is damaged (its record of the retention and the CA has "
+                        "a wrong checksum). Use another backup.",
+                        file.string()));
     }
     auto database = Database::open_copy(files, file, migrations);
-    if (!database) return base::fail(database.error());
-    auto verification =
-        std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
+    if (!database) return std::unexpected(database.error());
+    auto verification = std::get<ipam::Verification>((*database)->query(ipam::VerifyQuery{}));
     if (!verification.intact)
-      return base::fail(fmt::format("{}: is damaged ({}). Use another backup.", file.string(),
-                                    verification.problem));
-    auto loaded = database.value()->load();
-    if (!loaded) return base::fail(loaded.error());
-    return CheckedBackup{std::move(loaded).value(), std::move(verification),
-                         files.file_size(file)};
+      return std::unexpected(fmt::format("{}: is damaged ({}). Use another backup.", file.string(),
+                                         verification.problem));
+    auto loaded = (*database)->load();
+    if (!loaded) return std::unexpected(loaded.error());
+    return CheckedBackup{*std::move(loaded), std::move(verification), files.file_size(file)};
   } catch (const std::exception& error) {  // such as a disk that cannot be read
-    return base::fail(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
+    return std::unexpected(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
   }
 }
 
-base::Result<CheckedBackup, std::string> check_download(sqlite::FileSystem& files,
-                                                        const std::filesystem::path& file,
-                                                        std::uint32_t checksum,
-                                                        std::uint64_t rows) {
+std::expected<CheckedBackup, std::string> check_download(sqlite::FileSystem& files,
+                                                         const std::filesystem::path& file,
+                                                         std::uint32_t checksum,
+                                                         std::uint64_t rows) {
   try {
     if (checksum_of_file(*files.open(file, sqlite::FileMode::read)) != checksum)
-      return base::fail(fmt::format("{}: is damaged (its checksum differs from the one that the "
-                                    "server sent). Run `ipam backup` again.",
-                                    file.string()));
+      return std::unexpected(
+          fmt::format("{}: is damaged (its checksum differs from the one that the "
+                      "server sent). Run `ipam backup` again.",
+                      file.string()));
     auto database = Database::open_copy(files, file, known_migrations());
-    if (!database) return base::fail(database.error());
-    auto loaded = database.value()->load();
-    if (!loaded) return base::fail(loaded.error());
-    const ipam::Counters& counters = database.value()->counters();
+    if (!database) return std::unexpected(database.error());
+    auto loaded = (*database)->load();
+    if (!loaded) return std::unexpected(loaded.error());
+    const ipam::Counters& counters = (*database)->counters();
     ipam::Verification verification;
     verification.intact = true;
     verification.rows = rows;
     verification.entries = counters.next_audit - 1 - counters.audit_cut.id.value();
     verification.head = counters.audit_hash;
-    return CheckedBackup{std::move(loaded).value(), std::move(verification), files.file_size(file)};
+    return CheckedBackup{*std::move(loaded), std::move(verification), files.file_size(file)};
   } catch (const std::exception& error) {
-    return base::fail(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
+    return std::unexpected(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
   }
 }
 
@@ -154,8 +154,8 @@ BackupCluster cluster_of_backup(sqlite::FileSystem& files, const std::filesystem
   }
 }
 
-base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& files,
-                                                         const std::filesystem::path& file) {
+std::expected<void, std::string> fold_write_ahead_log(sqlite::FileSystem& files,
+                                                      const std::filesystem::path& file) {
   try {
     sqlite::Connection connection(file, sqlite::OpenMode::existing, files.vfs());
     connection.execute("PRAGMA locking_mode=EXCLUSIVE; PRAGMA cell_size_check=ON; "
@@ -164,24 +164,26 @@ base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& fil
   } catch (const sqlite::Error& error) {
     // Without a write-ahead log nothing is missing, and check_backup() describes the file better.
     if (files.exists(sqlite::with_suffix(file, "-wal")))
-      return base::fail(fmt::format("{}: cannot be read together with its write-ahead log ({}). "
-                                    "Restore a backup instead.",
-                                    file.string(), error.what()));
+      return std::unexpected(
+          fmt::format("{}: cannot be read together with its write-ahead log ({}). "
+                      "Restore a backup instead.",
+                      file.string(), error.what()));
   }
-  return base::Ok();
+  return {};
 }
 
 // A plain VACUUM would need room for a journal too, and would put its copy into TMPDIR.
-base::Result<base::Ok, std::string> vacuum_copy(sqlite::FileSystem& files,
-                                                const std::filesystem::path& file) {
+std::expected<void, std::string> vacuum_copy(sqlite::FileSystem& files,
+                                             const std::filesystem::path& file) {
   const std::filesystem::path target = sqlite::with_suffix(file, vacuum_suffix);
   try {
     sqlite::remove_database(files, target);
     if (!sqlite::has_room(files.space(file.parent_path()), files.file_size(file)))
-      return base::fail(fmt::format("{}: too little free disk space, because a restore needs room "
-                                    "for two copies of the backup. Free some disk space, or choose "
-                                    "another --data-dir",
-                                    file.parent_path().string()));
+      return std::unexpected(
+          fmt::format("{}: too little free disk space, because a restore needs room "
+                      "for two copies of the backup. Free some disk space, or choose "
+                      "another --data-dir",
+                      file.parent_path().string()));
     files.open(target, sqlite::FileMode::create_new);  // SQLite would let everybody read it.
     {
       sqlite::Connection connection(file, sqlite::OpenMode::existing, files.vfs());
@@ -190,21 +192,22 @@ base::Result<base::Ok, std::string> vacuum_copy(sqlite::FileSystem& files,
     }
     sqlite::sync_file(files, target);
     sqlite::rename_durably(files, target, file);
-    return base::Ok();
+    return {};
   } catch (const std::exception& error) {
-    return base::fail(fmt::format("{}: cannot be written ({}). Check the disk, and run the restore "
-                                  "again",
-                                  target.string(), error.what()));
+    return std::unexpected(
+        fmt::format("{}: cannot be written ({}). Check the disk, and run the restore "
+                    "again",
+                    target.string(), error.what()));
   }
 }
 
-base::Result<WrittenGap, std::string> write_gap(sqlite::FileSystem& files,
-                                                const std::filesystem::path& file, Position last,
-                                                const GapOptions& options, std::string_view cause,
-                                                Migrations migrations) {
+std::expected<WrittenGap, std::string> write_gap(sqlite::FileSystem& files,
+                                                 const std::filesystem::path& file, Position last,
+                                                 const GapOptions& options, std::string_view cause,
+                                                 Migrations migrations) {
   try {
     auto opened = Database::open(files, file, sqlite::Check::later, migrations);
-    if (!opened) return base::fail(opened.error());
+    if (!opened) return std::unexpected(opened.error());
     Database& database = **opened;
     ASSERT(database.position().index == last.index);
     const ipam::GracePeriod grace =
@@ -222,7 +225,7 @@ base::Result<WrittenGap, std::string> write_gap(sqlite::FileSystem& files,
     database.seal();
     return written;
   } catch (const std::exception& error) {
-    return base::fail(Database::describe(file, error));
+    return std::unexpected(Database::describe(file, error));
   }
 }
 

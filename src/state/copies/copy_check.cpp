@@ -53,7 +53,7 @@ std::unique_ptr<Database> CopyCheck::open(sqlite::FileSystem& files,
   sqlite3_progress_handler(
       (*opened)->connection().handle(), instructions_between_calls,
       [](void* self) { return static_cast<CopyCheck*>(self)->is_cancelled_ ? 1 : 0; }, this);
-  return std::move(opened).value();
+  return *std::move(opened);
 }
 
 CopyCheck::~CopyCheck() { is_cancelled_ = true; }

@@ -34,10 +34,11 @@ bool Receiver::write(std::uint64_t offset, base::BytesView data) {
   return true;
 }
 
-base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migrations migrations) {
+std::expected<Loaded, std::string> Receiver::check(const Position& expected,
+                                                   Migrations migrations) {
   const auto refuse = [&](std::string_view reason) {
-    return base::fail(fmt::format("{}: the received snapshot cannot be used: {}", path_.string(),
-                                  reason));
+    return std::unexpected(
+        fmt::format("{}: the received snapshot cannot be used: {}", path_.string(), reason));
   };
   if (received_bytes_ != total_bytes_ || total_bytes_ == 0)
     return refuse(fmt::format("only {} of {} bytes were received", received_bytes_, total_bytes_));
@@ -45,7 +46,7 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migr
   try {
     auto database = Database::open(files_, path_, sqlite::Check::later, migrations);
     if (!database) return refuse(database.error());
-    const auto found = std::get<ipam::Verification>(database.value()->query(ipam::VerifyQuery{}));
+    const auto found = std::get<ipam::Verification>((*database)->query(ipam::VerifyQuery{}));
     if (!found.intact)
       return refuse(fmt::format(
           "the snapshot is damaged ({}). The data of this node is unchanged. Run `ipam audit "
@@ -53,7 +54,7 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migr
           "cluster transfer-leader`. If the leader's data is intact, check the disk of this node. "
           "Then start this node again",
           found.problem));
-    const Position& position = database.value()->position();
+    const Position& position = (*database)->position();
     if (position.index != expected.index || position.term != expected.term)
       return refuse(fmt::format("the snapshot ends at log entry {} of term {}, but the leader "
                                 "announced entry {} of term {}. The data of this node is "
@@ -63,12 +64,12 @@ base::Result<Loaded, std::string> Receiver::check(const Position& expected, Migr
       return refuse("the snapshot's member list differs from the list that the leader announced. "
                     "The data of this node is unchanged. Start this node again to receive a new "
                     "snapshot");
-    database.value()->migrate(expected.command_version);
-    database.value()->commit();
-    auto loaded = database.value()->load();
+    (*database)->migrate(expected.command_version);
+    (*database)->commit();
+    auto loaded = (*database)->load();
     if (!loaded) return refuse(loaded.error());
-    database.value()->seal();
-    database.value().reset();
+    (*database)->seal();
+    database->reset();
     sqlite::sync_file(files_, path_);
     return loaded;
   } catch (const std::exception& error) {

@@ -22,7 +22,7 @@ class Receiver {
 
   // Reads and checks the whole file. The text says why it cannot be used; nothing has changed then.
   // An intact file in an older format than `expected.command_version` needs is migrated.
-  base::Result<Loaded, std::string> check(const Position& expected, Migrations migrations);
+  std::expected<Loaded, std::string> check(const Position& expected, Migrations migrations);
   // Puts it in the place of `state_file`, which must be sealed and closed. Throws
   // std::system_error; see receiver.cpp for what a crash leaves. REQUIRES: check() was ok.
   void replace(const std::filesystem::path& state_file);

@@ -83,10 +83,10 @@ Partitions read_partitions(sqlite::Connection& connection) {
 
 }  // namespace
 
-base::Result<std::unique_ptr<Database>, std::string> Database::open(sqlite::FileSystem& files,
-                                                                    const fs::path& path,
-                                                                    sqlite::Check check,
-                                                                    Migrations migrations) {
+std::expected<std::unique_ptr<Database>, std::string> Database::open(sqlite::FileSystem& files,
+                                                                     const fs::path& path,
+                                                                     sqlite::Check check,
+                                                                     Migrations migrations) {
   try {
     const ipam::Counters counters;
     sqlite::create_database(
@@ -100,13 +100,13 @@ base::Result<std::unique_ptr<Database>, std::string> Database::open(sqlite::File
                         crc_of({}, counters, {})));
     auto connection =
         sqlite::open_database(files, path, with_migrations(node_format, migrations), check);
-    if (!connection) return base::fail(connection.error());
+    if (!connection) return std::unexpected(connection.error());
     std::unique_ptr<Database> database(
-        new Database(files, path, std::move(connection).value(), migrations));
+        new Database(files, path, *std::move(connection), migrations));
     database->read_meta();
     return database;
   } catch (const std::exception& error) {
-    return base::fail(describe(path, error));
+    return std::unexpected(describe(path, error));
   }
 }
 
@@ -118,18 +118,18 @@ std::string Database::explain(const std::exception& error) const {
   return describe_as(is_copy_ ? copy_format : node_format, path_, error);
 }
 
-base::Result<std::unique_ptr<Database>, std::string> Database::open_copy(sqlite::FileSystem& files,
-                                                                         const fs::path& path,
-                                                                         Migrations migrations) {
+std::expected<std::unique_ptr<Database>, std::string> Database::open_copy(sqlite::FileSystem& files,
+                                                                          const fs::path& path,
+                                                                          Migrations migrations) {
   auto connection = sqlite::open_copy(files, path, with_migrations(copy_format, migrations));
-  if (!connection) return base::fail(connection.error());
+  if (!connection) return std::unexpected(connection.error());
   try {
     std::unique_ptr<Database> database(
-        new Database(files, path, std::move(connection).value(), migrations, true));
+        new Database(files, path, *std::move(connection), migrations, true));
     database->read_meta();
     return database;
   } catch (const std::exception& error) {
-    return base::fail(describe_as(copy_format, path, error));
+    return std::unexpected(describe_as(copy_format, path, error));
   }
 }
 

@@ -42,20 +42,20 @@ inline constexpr std::uint64_t checked_at_start_bytes_max = 8 << 20;
 class Database {
  public:
   // Makes it where there is none. The text is for the user.
-  static base::Result<std::unique_ptr<Database>, std::string> open(
+  static std::expected<std::unique_ptr<Database>, std::string> open(
       sqlite::FileSystem& files, const std::filesystem::path& path,
       sqlite::Check check = sqlite::Check::now, Migrations migrations = known_migrations());
   // A copy, to be read alone; it is left as it is.
-  static base::Result<std::unique_ptr<Database>, std::string> open_copy(
+  static std::expected<std::unique_ptr<Database>, std::string> open_copy(
       sqlite::FileSystem& files, const std::filesystem::path& path, Migrations migrations);
   // The user's text for an exception of this class about the file at `path`.
   static std::string describe(const std::filesystem::path& path, const std::exception& error);
 
   // Reads everything into a state machine. The text is for the user.
-  base::Result<Loaded, std::string> load();
+  std::expected<Loaded, std::string> load();
   // The same for a file whose structure was not checked when it was opened: a thread of its own
   // checks that meanwhile. A large file that was closed cleanly is left unchecked.
-  base::Result<Loaded, std::string> load_and_check();
+  std::expected<Loaded, std::string> load_and_check();
   // Begins to check such a file in the background, unless that is already running or done. The
   // first change also does that. Checkpoints wait for the check.
   void begin_structure_check();

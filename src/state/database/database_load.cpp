@@ -75,7 +75,7 @@ std::optional<ipam::AuditEntry> Database::first_audit_entry() {
   return counters_.audit_cut.id ? audit_->cut_first_entry() : audit_entry_with_id(connection_, 1);
 }
 
-base::Result<Loaded, std::string> Database::load() {
+std::expected<Loaded, std::string> Database::load() {
   try {
     Loaded loaded{ipam::StateMachine(), position_};
     ipam::StateMachine& machine = loaded.state_machine;
@@ -151,19 +151,19 @@ base::Result<Loaded, std::string> Database::load() {
     connection_.checkpoint_on_close(true);
     return loaded;
   } catch (const sqlite::Error& error) {
-    return base::fail(explain(error));
+    return std::unexpected(explain(error));
   } catch (const std::runtime_error& error) {  // Damage, or of the state machine
-    return base::fail(explain(Damage(error.what())));
+    return std::unexpected(explain(Damage(error.what())));
   }
 }
 
-base::Result<Loaded, std::string> Database::load_and_check() {
+std::expected<Loaded, std::string> Database::load_and_check() {
   try {
     // What a crash left in the log is not in the file yet.
     const fs::path log = sqlite::with_suffix(path_, "-wal");
     if (files_.exists(log) && files_.file_size(log) > 0) {
       if (const std::string found = sqlite::check_structure(connection_); found != "ok")
-        return base::fail(explain(Damage(found)));
+        return std::unexpected(explain(Damage(found)));
       return load();
     }
     // A migration must not run on unchecked pages.
@@ -177,10 +177,10 @@ base::Result<Loaded, std::string> Database::load_and_check() {
     auto loaded = load();
     if (!loaded) return loaded;
     if (const std::string found = check.finish(); found != "ok")
-      return base::fail(explain(Damage(found)));
+      return std::unexpected(explain(Damage(found)));
     return loaded;
   } catch (const std::exception& error) {
-    return base::fail(explain(error));
+    return std::unexpected(explain(error));
   }
 }
 

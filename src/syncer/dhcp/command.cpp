@@ -36,7 +36,7 @@ constexpr std::chrono::seconds busy_time_max{30};
 // event causes an export, so the interval limits the load on a busy cluster.
 constexpr const char* event_interval_ms = "1000";
 
-base::Result<std::uint64_t, cli::UsageError> reload_interval_of(const cli::Arguments& arguments) {
+std::expected<std::uint64_t, cli::UsageError> reload_interval_of(const cli::Arguments& arguments) {
   return cli::parse_number("reload-interval", arguments.get("reload-interval").value_or(""), 0,
                            reload_interval_seconds_max);
 }
@@ -44,7 +44,7 @@ base::Result<std::uint64_t, cli::UsageError> reload_interval_of(const cli::Argum
 cli::CommandResult check_sync(const cli::Arguments& arguments) {
   const std::string& name = arguments.positional(0);
   const auto format = transfer::parse_export_format(name);
-  const auto refuse = [](std::string text) { return base::fail(cli::usage(std::move(text))); };
+  const auto refuse = [](std::string text) { return std::unexpected(cli::usage(std::move(text))); };
   if (!format || !transfer::is_dhcp_format(*format))
     return refuse(fmt::format("the DHCP server must be kea, dnsmasq or dhcpd, not '{}'", name));
   for (const char* const option : {"file", "dhcp-config", "reload", "socket", "base", "tag"})
@@ -71,7 +71,7 @@ cli::CommandResult check_sync(const cli::Arguments& arguments) {
   for (const char* const option : {"dhcp-config", "base", "metrics-file"})
     if (const auto other = arguments.get(option); other && resolved_path(*other) == file)
       return refuse(fmt::format("--file and --{} must name different files", option));
-  return base::Ok{};
+  return {};
 }
 
 Server server_of(const cli::Arguments& arguments) {
@@ -124,7 +124,7 @@ Schedule::Time steady_time() {
 
 class Synchronizer {
  public:
-  using Outcome = base::Result<Installed, cli::CommandError>;
+  using Outcome = std::expected<Installed, cli::CommandError>;
 
   explicit Synchronizer(cli::Context& context)
       : context_(context),
@@ -150,7 +150,7 @@ class Synchronizer {
       result = waiting ? Outcome(*waiting) : round();
     }
     auto measured = publish(result);
-    if (!result) return base::fail(result.error());
+    if (!result) return std::unexpected(result.error());
     report(*result);
     return measured;
   }
@@ -177,13 +177,13 @@ class Synchronizer {
       if (refusal) line["reason"] = *refusal;
       line["differences"] = std::move(list);
       cli::print_json(context_.io, boost::json::serialize(line));
-      return base::Ok{};
+      return {};
     }
     print_differences(context_.io.out, proposal.differences);
     if (proposal.differences.empty()) context_.io.out << "No host, pool or subnet would change.\n";
     context_.io.out << "The synchronization would "
                     << (refusal ? "stop: " + cli::printable(*refusal) : "proceed") << ".\n";
-    return base::Ok{};
+    return {};
   }
 
   cli::CommandResult run_until_stopped() {
@@ -215,7 +215,7 @@ class Synchronizer {
           warn("the change stream was interrupted and will be reopened: " + wakeup.reason);
       }
     }
-    return base::Ok{};
+    return {};
   }
 
  private:
@@ -226,7 +226,7 @@ class Synchronizer {
     return arguments_.get("tag").value_or(std::string(transfer::dhcp::dhcp_tag));
   }
 
-  base::Result<std::string, cli::CommandError> fetch(bool has_boot_settings) {
+  std::expected<std::string, cli::CommandError> fetch(bool has_boot_settings) {
     cli::Query query{{"format", arguments_.positional(0)}};
     if (has_boot_settings) query.emplace_back("boot_settings", "true");
     for (const char* const option : {"vrf", "tag"})
@@ -236,12 +236,12 @@ class Synchronizer {
       text += bytes;
       return true;
     });
-    if (!response) return base::fail(response.error());
+    if (!response) return std::unexpected(response.error());
     const std::string* const header = response->header("X-Ipam-Revision");
     const auto revision =
         header != nullptr ? base::parse_integer<std::uint64_t>(*header) : std::nullopt;
     if (!revision || text.empty())
-      return base::fail(cli::failed("the response is not an ipam export. Check --server"));
+      return std::unexpected(cli::failed("the response is not an ipam export. Check --server"));
     revision_ = revision;
     return text;
   }
@@ -253,7 +253,7 @@ class Synchronizer {
   }
 
   // The export for dhcpd has boot settings if the proposal allows them.
-  base::Result<Proposal, cli::CommandError> propose() {
+  std::expected<Proposal, cli::CommandError> propose() {
     if (server_.format != transfer::ExportFormat::dhcpd) return propose_from_export(false);
     auto complete = propose_from_export(true);
     if (!complete || complete->allows_boot_settings) return complete;
@@ -266,10 +266,10 @@ class Synchronizer {
     return plain;
   }
 
-  base::Result<Proposal, cli::CommandError> propose_from_export(bool has_boot_settings) {
+  std::expected<Proposal, cli::CommandError> propose_from_export(bool has_boot_settings) {
     const auto unchanged = [this](cli::CommandError error) {
       error.message = fmt::format("{} was not changed: {}", server_.file, error.message);
-      return base::fail(std::move(error));
+      return std::unexpected(std::move(error));
     };
     revision_.reset();
     auto text = fetch(has_boot_settings);
@@ -300,7 +300,7 @@ class Synchronizer {
     warn_of_new_omissions(std::move(proposal.warnings));
     log_losses(proposal);
     if (installed || is_in_file(proposal)) log_changes(proposal);
-    if (!installed) return base::fail(cli::failed(installed.error()));
+    if (!installed) return std::unexpected(cli::failed(installed.error()));
     is_first_round_ = false;
     record_state(proposal);
     if (!proposal.unserved.empty() && installed->is_in_sync())
@@ -464,7 +464,7 @@ class Synchronizer {
   // existing file, so that it survives a restart.
   cli::CommandResult write_metrics(bool is_in_sync, std::size_t hosts) const {
     const auto path = arguments_.get("metrics-file");
-    if (!path) return base::Ok{};
+    if (!path) return {};
     Gauges gauges{.is_in_sync = is_in_sync, .hosts = hosts};
     if (is_in_sync)
       gauges.last_success_seconds =
@@ -472,8 +472,9 @@ class Synchronizer {
     else if (const auto previous = read_file(*path))
       gauges.last_success_seconds = last_success_in(*previous);
     const auto written = replace_file(*path, metrics_text(gauges));
-    if (!written) return base::fail(cli::failed("the metrics are not updated: " + written.error()));
-    return base::Ok{};
+    if (!written)
+      return std::unexpected(cli::failed("the metrics are not updated: " + written.error()));
+    return {};
   }
 
   cli::Context& context_;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <set>
@@ -10,7 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "ipam/model/address.hpp"
 #include "syncer/dhcp/comparison/differences.hpp"
 #include "syncer/dhcp/config_text.hpp"
@@ -36,16 +36,16 @@ struct PlannedPool {
 struct PlanQuestions {
   // Returns the subset of the given hosts whose leases have ended. A lease is an allocation with an
   // expiry time.
-  std::function<base::Result<std::set<FileHost>, std::string>(const std::vector<FileHost>&)>
+  std::function<std::expected<std::set<FileHost>, std::string>(const std::vector<FileHost>&)>
       ended_leases;
   // Returns the networks inside the prefix, including the prefix itself.
-  std::function<base::Result<std::set<ipam::Prefix>, std::string>(const ipam::Prefix&)>
+  std::function<std::expected<std::set<ipam::Prefix>, std::string>(const ipam::Prefix&)>
       networks_within;
   // Returns the pools that contain any of the addresses.
-  std::function<base::Result<std::vector<PlannedPool>, std::string>(const transfer::RangeSet&)>
+  std::function<std::expected<std::vector<PlannedPool>, std::string>(const transfer::RangeSet&)>
       pools_with = {};
   // Returns the allocated parts of the pool.
-  std::function<base::Result<std::vector<transfer::Range>, std::string>(const PlannedPool&)>
+  std::function<std::expected<std::vector<transfer::Range>, std::string>(const PlannedPool&)>
       allocated_in = {};
 };
 

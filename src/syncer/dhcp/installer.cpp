@@ -25,7 +25,7 @@
 namespace syncer::dhcp {
 namespace {
 
-using Done = base::Result<base::Ok, std::string>;
+using Done = std::expected<void, std::string>;
 
 // Returns the path of the marker file. While the marker exists, the DHCP server may not have loaded
 // the current version of the generated file. For Kea, it lists the outlines of the earlier versions
@@ -35,8 +35,8 @@ std::string marker_of(const Server& server) { return server.file + ".reload"; }
 Done remove_file(const std::string& path) {
   std::error_code ec;
   std::filesystem::remove(path, ec);
-  if (ec) return base::fail(fmt::format("{} cannot be removed: {}", path, ec.message()));
-  return base::Ok{};
+  if (ec) return std::unexpected(fmt::format("{} cannot be removed: {}", path, ec.message()));
+  return {};
 }
 
 // Holds temporary copies of the DHCP server's configuration files, so that a draft of the generated
@@ -97,14 +97,14 @@ std::optional<Account> kea_account(const Server& server, const std::string& sock
 // the draft. Kea's config-test command is not used, because it would miss errors in the main
 // configuration on disk.
 Done check_draft(const Server& server, const std::string& socket, const std::string& draft) {
-  if (server.configuration.empty()) return base::Ok{};
+  if (server.configuration.empty()) return {};
   const bool is_kea = server.format == transfer::ExportFormat::kea;
   const auto reader = is_kea ? kea_account(server, socket) : std::nullopt;
   ConfigurationCopies copies(server, draft, reader);
   const auto copy = copies.copy_of(server.configuration, 0);
-  if (!copies.error().empty()) return base::fail(copies.error());
+  if (!copies.error().empty()) return std::unexpected(copies.error());
   if (!copy)
-    return base::fail(
+    return std::unexpected(
         fmt::format("{} does not include the file. Add this line to it: {}", server.configuration,
                     is_kea ? fmt::format(R"("subnet4": <?include "{}"?>)", server.file)
                            : fmt::format(R"(include "{}";)", server.file)));
@@ -112,14 +112,14 @@ Done check_draft(const Server& server, const std::string& socket, const std::str
   const auto checked =
       is_kea ? run_program({"env", "KEA_LOCKFILE_DIR=none", "kea-dhcp4", "-t", *copy}, reader)
              : run_program({"dhcpd", "-t", "-cf", *copy});
-  if (checked) return base::Ok{};
+  if (checked) return {};
   std::string user;
   if (reader)
     user = fmt::format(" as the user {}",
                        reader->name.empty() ? std::to_string(reader->user) : reader->name);
-  return base::fail(fmt::format("the check of {} with the new file failed. `{} -t`{} {}",
-                                server.configuration, is_kea ? "kea-dhcp4" : "dhcpd", user,
-                                checked.error()));
+  return std::unexpected(fmt::format("the check of {} with the new file failed. `{} -t`{} {}",
+                                     server.configuration, is_kea ? "kea-dhcp4" : "dhcpd", user,
+                                     checked.error()));
 }
 
 // Returns the path of the control socket according to Kea's configuration. A relative name is
@@ -174,7 +174,7 @@ Installer::Outcome Installer::install(const std::string& text, const Guard& guar
                                       const Guard& pool_guard,
                                       const std::optional<std::string>& objection) {
   const auto refuse = [this](std::string_view reason) {
-    return base::fail(not_changed(server_, reason));
+    return std::unexpected(not_changed(server_, reason));
   };
   Work work{text};
   std::optional<std::string> refusal = examine(work, guard, pool_guard);
@@ -190,7 +190,7 @@ Installer::Outcome Installer::install(const std::string& text, const Guard& guar
   const std::string marker = work.needs_reload ? "" : boost::json::serialize(work.former);
   if (const auto marked = replace_file(marker_of(server_), marker); !marked)
     return refuse(marked.error());
-  if (!draft.finish(true)) return base::fail(draft.error());
+  if (!draft.finish(true)) return std::unexpected(draft.error());
   lasting_fault_.clear();
   return apply(work);
 }
@@ -321,8 +321,9 @@ Installer::Outcome Installer::apply(Work& work) {
   if (work.error && uses_socket()) {
     timing_.reset();
     if (work.error->kind == KeaError::Kind::not_running) return not_running();
-    return base::fail(fmt::format("{} is up to date, but Kea could not be compared with it: {}",
-                                  server_.file, work.error->message));
+    return std::unexpected(
+        fmt::format("{} is up to date, but Kea could not be compared with it: {}", server_.file,
+                    work.error->message));
   }
   if (work.needs_reload) return reload_when_due(work);
   if (work.fault.empty() || work.fault == lasting_fault_)
@@ -342,7 +343,7 @@ Installer::Outcome Installer::apply(Work& work) {
 std::optional<ReloadNeeded> Installer::send_commands(Work& work,
                                                      const std::vector<KeaCommand>& commands) {
   if (commands.empty()) return ReloadNeeded{work.fault};
-  work.is_checked = work.is_checked || check_draft(server_, socket(), server_.file).ok();
+  work.is_checked = work.is_checked || check_draft(server_, socket(), server_.file).has_value();
   if (!work.is_checked) return ReloadNeeded{work.fault};
   for (const KeaCommand& command : commands)
     if (const auto sent = send_to_kea(socket(), command.name, command.arguments); !sent)
@@ -358,19 +359,19 @@ std::optional<ReloadNeeded> Installer::send_commands(Work& work,
 // because the main configuration may have been edited since then.
 Installer::Outcome Installer::reload_when_due(Work& work) {
   const auto waiting = reason_to_wait();
-  if (!waiting) return base::fail(not_reloaded(server_, still_pending, waiting.error()));
+  if (!waiting) return std::unexpected(not_reloaded(server_, still_pending, waiting.error()));
   if (std::optional<Installed> pending = *waiting) {
     if (work.outage && !work.outage->is_temporary) pending->outage = work.outage;
     return *pending;
   }
   if (!work.is_checked)
     if (const auto checked = check_draft(server_, socket(), server_.file); !checked)
-      return base::fail(not_reloaded(server_, still_pending, checked.error()));
+      return std::unexpected(not_reloaded(server_, still_pending, checked.error()));
   auto reloaded = reload();
   if (!reloaded)
-    return base::fail(not_reloaded(
-        server_, work.is_new ? roll_back(work.previous) : std::string(still_pending),
-        reloaded.error()));
+    return std::unexpected(
+        not_reloaded(server_, work.is_new ? roll_back(work.previous) : std::string(still_pending),
+                     reloaded.error()));
   if (reloaded->is_pending()) return reloaded;
   work.former.clear();
   ask_kea(work);
@@ -408,7 +409,7 @@ bool Installer::has_status_changed() {
   if (!can_ask()) return false;
   const auto now = read_kea_status(socket());
   const auto before = std::exchange(status_, now ? std::optional(*now) : std::nullopt);
-  if (!now || !before) return now.ok() != before.has_value();
+  if (!now || !before) return now.has_value() != before.has_value();
   return now->pid != before->pid || now->outage != before->outage ||
          now->recovered_interface != before->recovered_interface;
 }
@@ -436,14 +437,14 @@ std::optional<std::string> Installer::check_socket() const {
                      socket(), configured, server_.configuration);
 }
 
-base::Result<std::optional<Installed>, std::string> Installer::reason_to_wait() {
+std::expected<std::optional<Installed>, std::string> Installer::reason_to_wait() {
   const std::optional<Installed> none;
   if (!uses_socket() || server_.reloads_at_once) return none;
   const auto status = read_kea_status(socket());
   if (!status) {
     timing_.reset();
     if (status.error().kind == KeaError::Kind::not_running) return std::optional(not_running());
-    return base::fail(status.error().message);
+    return std::unexpected(status.error().message);
   }
   ReloadTiming::Situation situation{
       .pair = status->pair, .heartbeat = settings_.heartbeat, .interval = server_.reload_interval};
@@ -482,10 +483,10 @@ Installer::Outcome Installer::reload() {
     if (!reloaded) {
       // Kea now serves nobody, although config-get may still match the file.
       if (const auto marked = replace_file(marker_of(server_), ""); !marked) warn_(marked.error());
-      return base::fail(reloaded.error().message);
+      return std::unexpected(reloaded.error().message);
     }
   } else if (const auto ran = run_program({"/bin/sh", "-c", server_.reload_command}); !ran) {
-    return base::fail(fmt::format("`{}` {}", server_.reload_command, ran.error()));
+    return std::unexpected(fmt::format("`{}` {}", server_.reload_command, ran.error()));
   }
   // A failure to remove the marker is ignored, because it only causes one more reload.
   static_cast<void>(remove_file(marker_of(server_)));
@@ -509,9 +510,9 @@ bool is_missing(const std::string& path) {
   return std::filesystem::status(path, ec).type() == std::filesystem::file_type::not_found;
 }
 
-base::Result<std::string, std::string> read_file(std::string_view path) {
+std::expected<std::string, std::string> read_file(std::string_view path) {
   const auto fail = [path](std::string_view reason) {
-    return base::fail(fmt::format("{} cannot be read: {}", path, reason));
+    return std::unexpected(fmt::format("{} cannot be read: {}", path, reason));
   };
   std::error_code ec;
   if (!std::filesystem::is_regular_file(path, ec))
@@ -523,11 +524,10 @@ base::Result<std::string, std::string> read_file(std::string_view path) {
   return *std::move(text);
 }
 
-base::Result<base::Ok, std::string> replace_file(const std::string& path, std::string_view text) {
+std::expected<void, std::string> replace_file(const std::string& path, std::string_view text) {
   cli::DraftFile draft(path);
-  if (draft.inherit_access() && draft.write(text) && draft.sync() && draft.finish(true))
-    return base::Ok{};
-  return base::fail(draft.error());
+  if (draft.inherit_access() && draft.write(text) && draft.sync() && draft.finish(true)) return {};
+  return std::unexpected(draft.error());
 }
 
 std::string resolved_path(std::string_view path) {

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -12,7 +13,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "syncer/dhcp/kea_config.hpp"
 #include "syncer/dhcp/kea_control.hpp"
 #include "syncer/dhcp/reload_timing.hpp"
@@ -74,9 +74,9 @@ class Installer {
   // and the server are. `pool_guard` receives what Kea serves instead of the file, if that is
   // known, because Kea may still run with its former configuration. `objection` is a
   // refusal that the caller has already found, and is reported together with those of the guards.
-  base::Result<Installed, std::string> install(const std::string& text, const Guard& guard,
-                                               const Guard& pool_guard = nullptr,
-                                               const std::optional<std::string>& objection = {});
+  std::expected<Installed, std::string> install(const std::string& text, const Guard& guard,
+                                                const Guard& pool_guard = nullptr,
+                                                const std::optional<std::string>& objection = {});
 
   // Returns the reason why a guard would stop install(). This changes nothing.
   std::optional<std::string> rehearse(const std::string& text, const Guard& guard,
@@ -95,7 +95,7 @@ class Installer {
   std::vector<std::string> setting_warnings() const;
 
  private:
-  using Outcome = base::Result<Installed, std::string>;
+  using Outcome = std::expected<Installed, std::string>;
   struct Work;
 
   bool uses_socket() const { return server_.reload_command.empty(); }
@@ -116,7 +116,7 @@ class Installer {
   std::optional<ReloadNeeded> send_commands(Work& work, const std::vector<KeaCommand>& commands);
   Installed finish(const Work& work, Installed::Kind kind);
   void warn_of_reload(const ReloadNeeded& needed);
-  base::Result<std::optional<Installed>, std::string> reason_to_wait();
+  std::expected<std::optional<Installed>, std::string> reason_to_wait();
   Installed not_running() const;
   Outcome reload();
   std::string roll_back(const std::optional<std::string>& previous);
@@ -132,10 +132,10 @@ class Installer {
 };
 
 bool is_missing(const std::string& path);
-base::Result<std::string, std::string> read_file(std::string_view path);
+std::expected<std::string, std::string> read_file(std::string_view path);
 // Replaces a file atomically. An existing file keeps its owner and mode, and a new file is readable
 // by everyone.
-base::Result<base::Ok, std::string> replace_file(const std::string& path, std::string_view text);
+std::expected<void, std::string> replace_file(const std::string& path, std::string_view text);
 // Returns the absolute path without symbolic links. The file need not exist.
 std::string resolved_path(std::string_view path);
 

@@ -32,23 +32,25 @@ class SubnetList {
  public:
   explicit SubnetList(const ReadFile& read_file) { findings_.options().read_include = read_file; }
 
-  base::Result<KeaNodes, std::string> parse(std::string_view text, const std::string& name) {
+  std::expected<KeaNodes, std::string> parse(std::string_view text, const std::string& name) {
     findings_.set_source(name);
     const KeaNodes& values = parser_.parse(text).children;
     // Treat a parser warning as an error. The parser's only warning is about an included file that
     // cannot be read.
     if (!findings_.warnings().empty())
-      return base::fail(fmt::format("{}, line {}: the included file cannot be read",
-                                    findings_.warnings().front().source,
-                                    findings_.warnings().front().position));
+      return std::unexpected(fmt::format("{}, line {}: the included file cannot be read",
+                                         findings_.warnings().front().source,
+                                         findings_.warnings().front().position));
     if (!findings_.errors().empty()) {
       const transfer::ReadError& error = findings_.errors().front();
-      return base::fail(fmt::format("{}, line {}: {}", error.source, error.position, error.text));
+      return std::unexpected(
+          fmt::format("{}, line {}: {}", error.source, error.position, error.text));
     }
     const auto is_map = [](const KeaNode* node) { return node->kind == KeaNode::Kind::map; };
     if (values.size() != 1 || values.front()->kind != KeaNode::Kind::list ||
         !std::ranges::all_of(values.front()->children, is_map))
-      return base::fail(name + " must contain one JSON list of subnets, like the value of subnet4");
+      return std::unexpected(name +
+                             " must contain one JSON list of subnets, like the value of subnet4");
     return values.front()->children;
   }
 
@@ -102,8 +104,8 @@ using SubnetIds = std::map<ipam::Prefix, std::uint64_t>;
 
 // Returns the IDs that Kea before 2.6 gives the subnets without one. It counts them from 1, and
 // reads shared networks last. Subnets outside the file would be renumbered, so they are refused.
-base::Result<SubnetIds, std::string> ids_counted_by_kea(const KeaNode& server,
-                                                        const KeaNodes& present) {
+std::expected<SubnetIds, std::string> ids_counted_by_kea(const KeaNode& server,
+                                                         const KeaNodes& present) {
   KeaNodes owners = kea_elements(server, "shared-networks");
   owners.insert(owners.begin(), &server);
   SubnetIds ids;
@@ -121,14 +123,16 @@ base::Result<SubnetIds, std::string> ids_counted_by_kea(const KeaNode& server,
     }
   }
   if (!has_others) return ids;
-  return base::fail(fmt::format("Kea would renumber the subnets that have no ID. Give each its "
-                                "present \"id\" in the base file or the main configuration: {}",
-                                fmt::join(listed, ", ")));
+  return std::unexpected(
+      fmt::format("Kea would renumber the subnets that have no ID. Give each its "
+                  "present \"id\" in the base file or the main configuration: {}",
+                  fmt::join(listed, ", ")));
 }
 
 // Returns the IDs of the `present` subnets that come from neither the export nor the `entries`.
-base::Result<SubnetIds, std::string> ids_to_keep(const KeaNode& server, const KeaNodes& present,
-                                                 const KeaNodes& planned, const KeaNodes& entries) {
+std::expected<SubnetIds, std::string> ids_to_keep(const KeaNode& server, const KeaNodes& present,
+                                                  const KeaNodes& planned,
+                                                  const KeaNodes& entries) {
   std::set<std::string> taken;
   for (const KeaNode* const entry : entries) taken.insert(entry->text_of("id"));
   std::set<ipam::Prefix> prefixes;
@@ -153,7 +157,7 @@ base::Result<SubnetIds, std::string> ids_to_keep(const KeaNode& server, const Ke
 
 using IdentifiedAllocations = decltype(MergeFacts::allocations);
 
-base::Result<IdentifiedAllocations, std::string> identified_allocations(
+std::expected<IdentifiedAllocations, std::string> identified_allocations(
     const KeaNodes& entries, const FindAllocations& find) {
   std::map<std::string, std::vector<std::string>> values_by_key;
   for (const KeaNode* const entry : entries)
@@ -176,10 +180,10 @@ base::Result<IdentifiedAllocations, std::string> identified_allocations(
 
 }  // namespace
 
-base::Result<MergedSubnets, std::string> merge_with_base(std::string_view exported,
-                                                         const std::string& base_file,
-                                                         const ReadFile& read_file,
-                                                         const BaseContext& context) {
+std::expected<MergedSubnets, std::string> merge_with_base(std::string_view exported,
+                                                          const std::string& base_file,
+                                                          const ReadFile& read_file,
+                                                          const BaseContext& context) {
   TRY(const auto base_text, read_file(base_file));
   SubnetList base_list(read_file);
   TRY(const auto local, base_list.parse(base_text, base_file));

@@ -3,21 +3,20 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <expected>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
-
 namespace syncer::dhcp {
 
 // Returns the text of a file, or the reason why it cannot be read.
-using ReadFile = std::function<base::Result<std::string, std::string>(std::string_view path)>;
+using ReadFile = std::function<std::expected<std::string, std::string>(std::string_view path)>;
 
 // Returns the active allocations, oldest first and as the API lists them, whose metadata has one
 // of the values under the key.
-using FindAllocations = std::function<base::Result<boost::json::array, std::string>(
+using FindAllocations = std::function<std::expected<boost::json::array, std::string>(
     const std::string& key, const std::vector<std::string>& values)>;
 
 struct BaseContext {
@@ -37,9 +36,9 @@ struct MergedSubnets {
 
 // Merges the export with the base file by the rules of subnet_merger.hpp. The base file may use
 // Kea's comments and includes.
-base::Result<MergedSubnets, std::string> merge_with_base(std::string_view exported,
-                                                         const std::string& base_file,
-                                                         const ReadFile& read_file,
-                                                         const BaseContext& context = {});
+std::expected<MergedSubnets, std::string> merge_with_base(std::string_view exported,
+                                                          const std::string& base_file,
+                                                          const ReadFile& read_file,
+                                                          const BaseContext& context = {});
 
 }  // namespace syncer::dhcp

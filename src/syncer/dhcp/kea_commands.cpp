@@ -134,18 +134,18 @@ class CommandList {
 
 }  // namespace
 
-base::Result<std::vector<KeaCommand>, std::string> commands_between(
+std::expected<std::vector<KeaCommand>, std::string> commands_between(
     const boost::json::array& present, const boost::json::array& wanted) {
   SubnetsById before;
   SubnetsById after;
   if (!index_subnets(present, before) || !index_subnets(wanted, after))
-    return base::fail(std::string("a subnet has no id"));
+    return std::unexpected(std::string("a subnet has no id"));
   CommandList commands;
   for (const auto& [id, subnet] : before)
     if (!after.contains(id)) commands.delete_subnet(id);
   for (const auto& [id, subnet] : after)
     if (!commands.change_subnet(id, before.contains(id) ? before.at(id) : nullptr, *subnet))
-      return base::fail(
+      return std::unexpected(
           fmt::format("a host in {} has no MAC address", string_at(*subnet, "subnet")));
   return commands.take();
 }

@@ -5,10 +5,9 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <expected>
 #include <string>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace syncer::dhcp {
 
@@ -25,7 +24,7 @@ struct KeaCommand {
 //    address, and an update to an address that is still taken would drop the host.
 // 5. Other subnets that differ are updated, which keeps their hosts.
 // The error says why only a reload can make the change.
-base::Result<std::vector<KeaCommand>, std::string> commands_between(
+std::expected<std::vector<KeaCommand>, std::string> commands_between(
     const boost::json::array& present, const boost::json::array& wanted);
 
 }  // namespace syncer::dhcp

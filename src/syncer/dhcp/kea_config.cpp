@@ -70,22 +70,22 @@ void add_dependent_classes(const boost::json::value& server, std::set<std::strin
 
 }  // namespace
 
-base::Result<boost::json::value, std::string> parse_kea_text(std::string_view text,
-                                                             const ReadFile& read_include) {
+std::expected<boost::json::value, std::string> parse_kea_text(std::string_view text,
+                                                              const ReadFile& read_include) {
   transfer::Findings findings(0);
   findings.options().read_include = read_include;
   transfer::dhcp::Includes includes(findings);
   transfer::dhcp::KeaParser parser(findings, includes);
   const auto& values = parser.parse(text).children;
   const auto fail = [](const transfer::ReadError& at, std::string_view problem) {
-    return base::fail(fmt::format("{}{}line {}: {}", at.source, at.source.empty() ? "" : ", ",
-                                  at.position, problem));
+    return std::unexpected(fmt::format("{}{}line {}: {}", at.source, at.source.empty() ? "" : ", ",
+                                       at.position, problem));
   };
   if (!findings.warnings().empty())
     return fail(findings.warnings().front(), "the included file cannot be read");
   if (!findings.errors().empty())
     return fail(findings.errors().front(), findings.errors().front().text);
-  if (values.size() > 1) return base::fail("it has more than one value");
+  if (values.size() > 1) return std::unexpected("it has more than one value");
   return values.empty() ? boost::json::value() : json_of_node(*values.front());
 }
 
@@ -172,7 +172,7 @@ KeaSettings read_kea_settings(const std::string& configuration_file,
   const auto text = read_file(configuration_file);
   if (!text) return {};
   const boost::json::value root =
-      parse_kea_value(*text, [&](std::string_view path) -> base::Result<std::string, std::string> {
+      parse_kea_value(*text, [&](std::string_view path) -> std::expected<std::string, std::string> {
         if (is_file(path)) return std::string(file_placeholder);
         return read_file(path);
       });

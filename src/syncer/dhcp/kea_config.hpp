@@ -20,8 +20,8 @@
 namespace syncer::dhcp {
 
 // Parses Kea's dialect of JSON, with its includes. A text without a value gives null.
-base::Result<boost::json::value, std::string> parse_kea_text(std::string_view text,
-                                                             const ReadFile& read_include);
+std::expected<boost::json::value, std::string> parse_kea_text(std::string_view text,
+                                                              const ReadFile& read_include);
 
 // Parses a Kea file that consists of one list of subnets. The file may have comments. Returns
 // nullopt if the text is not such a list, or if it includes another file.

@@ -38,41 +38,43 @@ KeaError incomplete_kea_response(std::string_view command, std::string_view fiel
 
 }  // namespace
 
-base::Result<KeaStatus, KeaError> read_kea_status(const std::string& socket) {
+std::expected<KeaStatus, KeaError> read_kea_status(const std::string& socket) {
   const auto status = send_to_kea(socket, "status-get");
   // Old versions of Kea lack the command status-get.
   if (!status && status.error().kind == KeaError::Kind::unsupported) return KeaStatus{};
-  if (!status) return base::fail(status.error());
-  if (!status->is_object()) return base::fail(incomplete_kea_response("status-get", "arguments"));
+  if (!status) return std::unexpected(status.error());
+  if (!status->is_object())
+    return std::unexpected(incomplete_kea_response("status-get", "arguments"));
   return KeaStatus{pair_status_in(*status), outage_in(*status),
                    recovered_interface_in(client::member(*status, "sockets")),
                    client::whole_number_of(client::member(*status, "pid"))};
 }
 
-base::Result<boost::json::value, KeaError> read_kea_configuration(const std::string& socket) {
+std::expected<boost::json::value, KeaError> read_kea_configuration(const std::string& socket) {
   TRY(auto response, send_to_kea(socket, "config-get"));
   if (!client::member(response, "Dhcp4").is_object())
-    return base::fail(incomplete_kea_response("config-get", "Dhcp4"));
+    return std::unexpected(incomplete_kea_response("config-get", "Dhcp4"));
   return std::move(response.get_object()["Dhcp4"]);
 }
 
-base::Result<std::vector<KeaCommand>, ReloadNeeded> commands_for_kea(
+std::expected<std::vector<KeaCommand>, ReloadNeeded> commands_for_kea(
     const std::string& socket, const boost::json::array& served, const boost::json::array& wanted,
     bool is_top_level) {
   // Kea corrects the subnet IDs of its leases only when it loads the lease file.
   if (const auto change = changed_subnet_id(served, wanted))
-    return base::fail(ReloadNeeded{*change});
+    return std::unexpected(ReloadNeeded{*change});
   auto commands = commands_between(served, wanted);
-  if (!commands) return base::fail(ReloadNeeded{commands.error()});
+  if (!commands) return std::unexpected(ReloadNeeded{commands.error()});
   const auto listed = send_to_kea(socket, "list-commands");
-  if (!listed) return base::fail(ReloadNeeded{listed.error().message});
+  if (!listed) return std::unexpected(ReloadNeeded{listed.error().message});
   const boost::json::array& known = client::elements_of(*listed);
   for (const KeaCommand& command : *commands)
     if (std::ranges::find(known, std::string_view(command.name), client::view_of) == known.end())
-      return base::fail(ReloadNeeded{fmt::format("Kea lacks the command {}", command.name), true});
+      return std::unexpected(
+          ReloadNeeded{fmt::format("Kea lacks the command {}", command.name), true});
   if (!is_top_level &&
       std::ranges::find(*commands, "subnet4-add", &KeaCommand::name) != commands->end())
-    return base::fail(ReloadNeeded{"a new subnet belongs to a shared network"});
+    return std::unexpected(ReloadNeeded{"a new subnet belongs to a shared network"});
   return *std::move(commands);
 }
 

@@ -1,11 +1,11 @@
 // Reads and changes a running Kea through its control socket. Every call blocks.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "syncer/dhcp/kea_commands.hpp"
 #include "syncer/dhcp/processes.hpp"
 #include "syncer/dhcp/reload_timing.hpp"
@@ -20,10 +20,10 @@ struct KeaStatus {
   std::optional<std::uint64_t> pid = {};
 };
 
-base::Result<KeaStatus, KeaError> read_kea_status(const std::string& socket);
+std::expected<KeaStatus, KeaError> read_kea_status(const std::string& socket);
 
 // Returns the value of "Dhcp4" in the response to config-get.
-base::Result<boost::json::value, KeaError> read_kea_configuration(const std::string& socket);
+std::expected<boost::json::value, KeaError> read_kea_configuration(const std::string& socket);
 
 struct ReloadNeeded {
   std::string reason;
@@ -32,7 +32,7 @@ struct ReloadNeeded {
 
 // Returns the commands that change Kea from `served` to `wanted`, if Kea can apply all of them.
 // `is_top_level` is false if the file is included in a shared network.
-base::Result<std::vector<KeaCommand>, ReloadNeeded> commands_for_kea(
+std::expected<std::vector<KeaCommand>, ReloadNeeded> commands_for_kea(
     const std::string& socket, const boost::json::array& served, const boost::json::array& wanted,
     bool is_top_level);
 

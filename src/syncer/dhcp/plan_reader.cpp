@@ -35,7 +35,7 @@ PlanQuestions PlanReader::questions() {
 }
 
 FindAllocations PlanReader::allocation_finder() {
-  using Found = base::Result<boost::json::array, std::string>;
+  using Found = std::expected<boost::json::array, std::string>;
   return [this](const std::string& key, const std::vector<std::string>& values) -> Found {
     boost::json::array found;
     for (std::size_t first = 0; first < values.size(); first += identifiers_per_request) {
@@ -43,7 +43,7 @@ FindAllocations PlanReader::allocation_finder() {
       for (std::size_t i = first; i < std::min(values.size(), first + identifiers_per_request); ++i)
         query.emplace_back("metadata." + key, values[i]);
       const auto allocations = list("/allocations", std::move(query));
-      if (!allocations) return base::fail(allocations.error().message);
+      if (!allocations) return std::unexpected(allocations.error().message);
       client_.take_warnings(false);  // It is no mistake if no allocation has the key.
       found.insert(found.end(), allocations->begin(), allocations->end());
     }
@@ -51,7 +51,7 @@ FindAllocations PlanReader::allocation_finder() {
   };
 }
 
-base::Result<std::vector<PlannedPool>, std::string> PlanReader::pools_with(
+std::expected<std::vector<PlannedPool>, std::string> PlanReader::pools_with(
     const transfer::RangeSet& addresses) {
   const std::vector<transfer::Range> parts = addresses.ranges();
   const transfer::Range bounds{parts.front().first, parts.back().last};
@@ -63,12 +63,12 @@ base::Result<std::vector<PlannedPool>, std::string> PlanReader::pools_with(
   std::vector<PlannedPool> pools;
   for (const char* const relation : {"contains", "within"}) {
     const auto networks = list("/networks", {{relation, ipam::to_string(around)}});
-    if (!networks) return base::fail(networks.error().message);
+    if (!networks) return std::unexpected(networks.error().message);
     for (const boost::json::value& network : *networks) {
       RequiredFields fields(network);
       const std::string id(fields.text("id"));
       const auto prefix = ipam::parse_prefix(fields.text("cidr"));
-      if (const auto& error = fields.error()) return base::fail(*error);
+      if (const auto& error = fields.error()) return std::unexpected(*error);
       if (!prefix || !addresses.overlaps({prefix->base, prefix->last()})) continue;
       const ipam::UsableRange usable = ipam::usable_range(*prefix);
       const transfer::Range limits{usable.first, usable.last};
@@ -82,19 +82,19 @@ base::Result<std::vector<PlannedPool>, std::string> PlanReader::pools_with(
 }
 
 // Lists a network's allocations or reservations, and returns their parts within `limits`.
-base::Result<std::vector<transfer::Range>, std::string> PlanReader::ranges_in(
+std::expected<std::vector<transfer::Range>, std::string> PlanReader::ranges_in(
     const transfer::Range& limits, std::string_view path, const cli::Query& query) {
   const auto body = client_.get(path, query);
-  if (!body) return base::fail(body.error().message);
+  if (!body) return std::unexpected(body.error().message);
   const auto objects = client_.list(*body);
-  if (!objects) return base::fail(objects.error().message);
+  if (!objects) return std::unexpected(objects.error().message);
   const bool are_hosts = path == "/allocations";
   std::vector<transfer::Range> ranges;
   for (const boost::json::value& object : *objects) {
     RequiredFields fields(object);
     const std::string_view first = fields.text(are_hosts ? "ip" : "start");
     const std::string_view last = fields.text_or_null(are_hosts ? "end_ip" : "end").value_or(first);
-    if (const auto& error = fields.error()) return base::fail(*error);
+    if (const auto& error = fields.error()) return std::unexpected(*error);
     TRY(const auto range, transfer::read_range(first, last));
     if (range.first <= limits.last && limits.first <= range.last)
       ranges.push_back({std::max(range.first, limits.first), std::min(range.last, limits.last)});
@@ -102,20 +102,20 @@ base::Result<std::vector<transfer::Range>, std::string> PlanReader::ranges_in(
   return ranges;
 }
 
-base::Result<PlanBookmark, cli::CommandError> PlanReader::bookmark_at(std::uint64_t revision) {
+std::expected<PlanBookmark, cli::CommandError> PlanReader::bookmark_at(std::uint64_t revision) {
   TRY(const auto newest, newest_allocation_at(revision));
   TRY(const auto cursor, newest_cursor(client_));
   return PlanBookmark{revision, newest, cursor};
 }
 
-base::Result<std::string, cli::CommandError> PlanReader::newest_allocation_at(
+std::expected<std::string, cli::CommandError> PlanReader::newest_allocation_at(
     std::uint64_t revision) {
   TRY(const auto newest,
       list("/allocations", {{"at", std::to_string(revision)}, {"sort", "-id"}, {"limit", "1"}}));
   if (newest.empty()) return std::string();
   RequiredFields fields(newest.front());
   const std::string_view id = fields.text("id");
-  if (const auto& error = fields.error()) return base::fail(cli::failed(*error));
+  if (const auto& error = fields.error()) return std::unexpected(cli::failed(*error));
   return std::string(id);
 }
 
@@ -136,8 +136,8 @@ std::optional<std::string> PlanReader::check_history(const PlanBookmark& bookmar
       bookmark.revision));
 }
 
-base::Result<boost::json::array, cli::CommandError> PlanReader::list(std::string_view path,
-                                                                     cli::Query query) {
+std::expected<boost::json::array, cli::CommandError> PlanReader::list(std::string_view path,
+                                                                      cli::Query query) {
   query.emplace_back("vrf", vrf_);
   TRY(const auto body, client_.get(path, query));
   return client_.list(body);
@@ -146,7 +146,7 @@ base::Result<boost::json::array, cli::CommandError> PlanReader::list(std::string
 // Returns the hosts whose newest allocation has ended and has an expiry time. The ipam server keeps
 // the last expiry time of an ended allocation. The result is therefore correct even if the expiry
 // time was added or removed while `ipam dhcp sync` was not running.
-base::Result<std::set<FileHost>, std::string> PlanReader::ended_leases(
+std::expected<std::set<FileHost>, std::string> PlanReader::ended_leases(
     const std::vector<FileHost>& hosts) {
   std::set<FileHost> ended;
   std::set<FileHost> seen;
@@ -155,14 +155,14 @@ base::Result<std::set<FileHost>, std::string> PlanReader::ended_leases(
     for (std::size_t i = first; i < std::min(hosts.size(), first + macs_per_request); ++i)
       query.emplace_back("mac", hosts[i].mac);
     const auto allocations = list("/allocations", std::move(query));
-    if (!allocations) return base::fail(allocations.error().message);
+    if (!allocations) return std::unexpected(allocations.error().message);
     for (const boost::json::value& allocation : *allocations) {
       RequiredFields fields(allocation);
       const FileHost host{ipam::parse_mac(fields.text("mac")).value_or(""),
                           std::string(fields.text("ip"))};
       const bool has_ended = fields.text("status") != "allocated";
       const bool is_lease = fields.text_or_null("expires_at").has_value();
-      if (const auto& error = fields.error()) return base::fail(*error);
+      if (const auto& error = fields.error()) return std::unexpected(*error);
       const bool is_newest = seen.insert(host).second;
       if (is_newest && has_ended && is_lease) ended.insert(host);
     }
@@ -170,19 +170,19 @@ base::Result<std::set<FileHost>, std::string> PlanReader::ended_leases(
   return ended;
 }
 
-base::Result<std::set<ipam::Prefix>, std::string> PlanReader::ipv6_networks(
+std::expected<std::set<ipam::Prefix>, std::string> PlanReader::ipv6_networks(
     const std::string& tag) {
   return prefixes_of({{"within", "::/0"}, {"tag", tag}});
 }
 
-base::Result<std::set<ipam::Prefix>, std::string> PlanReader::prefixes_of(cli::Query query) {
+std::expected<std::set<ipam::Prefix>, std::string> PlanReader::prefixes_of(cli::Query query) {
   const auto networks = list("/networks", std::move(query));
-  if (!networks) return base::fail(networks.error().message);
+  if (!networks) return std::unexpected(networks.error().message);
   std::set<ipam::Prefix> prefixes;
   for (const boost::json::value& network : *networks) {
     RequiredFields fields(network);
     const auto found = ipam::parse_prefix(fields.text("cidr"));
-    if (!found) return base::fail(fields.error().value_or(client_.not_ipam().message));
+    if (!found) return std::unexpected(fields.error().value_or(client_.not_ipam().message));
     prefixes.insert(*found);
   }
   return prefixes;

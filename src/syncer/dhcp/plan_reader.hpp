@@ -26,25 +26,26 @@ class PlanReader {
   // Returns the query for merge_with_base(). It must not outlive the reader either.
   FindAllocations allocation_finder();
 
-  base::Result<PlanBookmark, cli::CommandError> bookmark_at(std::uint64_t revision);
+  std::expected<PlanBookmark, cli::CommandError> bookmark_at(std::uint64_t revision);
 
   // Checks that the bookmarked state is still in the ipam server's history. If it is not, returns
   // the reason for refusing the export. This happens after a restore, because the revisions after
   // the backup are lost. `revision` is the revision of the new export.
   std::optional<std::string> check_history(const PlanBookmark& bookmark, std::uint64_t revision);
 
-  base::Result<std::set<ipam::Prefix>, std::string> ipv6_networks(const std::string& tag);
+  std::expected<std::set<ipam::Prefix>, std::string> ipv6_networks(const std::string& tag);
 
  private:
-  base::Result<std::string, cli::CommandError> newest_allocation_at(std::uint64_t revision);
-  base::Result<boost::json::array, cli::CommandError> list(std::string_view path, cli::Query query);
-  base::Result<std::set<FileHost>, std::string> ended_leases(const std::vector<FileHost>& hosts);
-  base::Result<std::set<ipam::Prefix>, std::string> prefixes_of(cli::Query query);
-  base::Result<std::vector<PlannedPool>, std::string> pools_with(
+  std::expected<std::string, cli::CommandError> newest_allocation_at(std::uint64_t revision);
+  std::expected<boost::json::array, cli::CommandError> list(std::string_view path,
+                                                            cli::Query query);
+  std::expected<std::set<FileHost>, std::string> ended_leases(const std::vector<FileHost>& hosts);
+  std::expected<std::set<ipam::Prefix>, std::string> prefixes_of(cli::Query query);
+  std::expected<std::vector<PlannedPool>, std::string> pools_with(
       const transfer::RangeSet& addresses);
-  base::Result<std::vector<transfer::Range>, std::string> ranges_in(const transfer::Range& limits,
-                                                                    std::string_view path,
-                                                                    const cli::Query& query);
+  std::expected<std::vector<transfer::Range>, std::string> ranges_in(const transfer::Range& limits,
+                                                                     std::string_view path,
+                                                                     const cli::Query& query);
 
   cli::Client& client_;
   const std::string vrf_;

@@ -43,7 +43,7 @@ int send_request(int socket, std::string_view request) {
 }
 
 // Reads until the end of the stream, because Kea closes the connection after its response.
-base::Result<std::string, std::string> receive_response(int socket) {
+std::expected<std::string, std::string> receive_response(int socket) {
   std::string response;
   std::array<char, 4096> buffer{};
   while (response.size() < kea_response_bytes_max) {
@@ -52,9 +52,10 @@ base::Result<std::string, std::string> receive_response(int socket) {
     if (count > 0)
       response.append(buffer.data(), static_cast<std::size_t>(count));
     else if (errno == EAGAIN)
-      return base::fail(fmt::format("no response within {} seconds", command_time_max.count()));
+      return std::unexpected(
+          fmt::format("no response within {} seconds", command_time_max.count()));
     else if (errno != EINTR)
-      return base::fail(error_text(errno));
+      return std::unexpected(error_text(errno));
   }
   return response;
 }
@@ -80,8 +81,8 @@ std::optional<Account> unprivileged_owner_of(const std::string& path) {
   return Account{entry.pw_uid, entry.pw_gid, entry.pw_name};
 }
 
-base::Result<std::string, std::string> run_program(std::vector<std::string> words,
-                                                   const std::optional<Account>& account) {
+std::expected<std::string, std::string> run_program(std::vector<std::string> words,
+                                                    const std::optional<Account>& account) {
   // posix_spawn cannot change the user, so setpriv from util-linux does it.
   if (account)
     words.insert(words.begin(), {"setpriv", fmt::format("--reuid={}", account->user),
@@ -91,12 +92,12 @@ base::Result<std::string, std::string> run_program(std::vector<std::string> word
   return run_to_end({.words = std::move(words)});
 }
 
-base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket_path,
-                                                       std::string_view command,
-                                                       const boost::json::object& arguments) {
+std::expected<boost::json::value, KeaError> send_to_kea(const std::string& socket_path,
+                                                        std::string_view command,
+                                                        const boost::json::object& arguments) {
   using Kind = KeaError::Kind;
   const auto fail = [&](std::string_view reason, Kind kind = Kind::failed) {
-    return base::fail(
+    return std::unexpected(
         KeaError{kind, fmt::format("{} on {} failed: {}", command, socket_path, reason)});
   };
   sockaddr_un address{};

@@ -7,12 +7,12 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "syncer/follow/program.hpp"
 
 namespace syncer::dhcp {
@@ -28,8 +28,8 @@ std::optional<Account> unprivileged_owner_of(const std::string& path);
 
 // Runs a program, which is looked up in PATH and in the sbin directories, and returns the result of
 // run_to_end(). REQUIRES: only root passes an account.
-base::Result<std::string, std::string> run_program(std::vector<std::string> words,
-                                                   const std::optional<Account>& account = {});
+std::expected<std::string, std::string> run_program(std::vector<std::string> words,
+                                                    const std::optional<Account>& account = {});
 
 struct KeaError {
   enum class Kind : std::uint8_t {
@@ -43,8 +43,8 @@ struct KeaError {
 };
 
 // Sends a command to Kea's control socket, and returns the arguments of the response.
-base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket_path,
-                                                       std::string_view command,
-                                                       const boost::json::object& arguments = {});
+std::expected<boost::json::value, KeaError> send_to_kea(const std::string& socket_path,
+                                                        std::string_view command,
+                                                        const boost::json::object& arguments = {});
 
 }  // namespace syncer::dhcp

@@ -31,7 +31,7 @@ class Proposer {
     around_.read_file = read_file;
   }
 
-  base::Result<Proposal, std::string> run(const std::string& exported) {
+  std::expected<Proposal, std::string> run(const std::string& exported) {
     TRY_VOID(read_files());
     const SyncState state = read_sync_state(server_.file);
     const bool has_state = vouches_for_file(state);
@@ -60,7 +60,7 @@ class Proposer {
   }
 
  private:
-  using Step = base::Result<base::Ok, std::string>;
+  using Step = std::expected<void, std::string>;
 
   Step read_files() {
     if (!is_missing(server_.file)) {
@@ -74,16 +74,16 @@ class Proposer {
       settings_ = read_kea_settings(server_.configuration, around_.is_file, read_file);
       around_.kea = settings_.configured;
     }
-    if (server_.configuration.empty()) return base::Ok{};
+    if (server_.configuration.empty()) return {};
     // Outside a dry run, the installer reports this error if the file has to change.
     const auto text = read_file(server_.configuration);
-    if (!text && options_.is_dry_run) return base::fail(text.error());
+    if (!text && options_.is_dry_run) return std::unexpected(text.error());
     if (text && server_.format == transfer::ExportFormat::dhcpd) around_.dhcpd = *text;
-    return base::Ok{};
+    return {};
   }
 
-  base::Result<MergedSubnets, std::string> merge(std::string_view subnets,
-                                                 bool uses_rules_of_1_6) const {
+  std::expected<MergedSubnets, std::string> merge(std::string_view subnets,
+                                                  bool uses_rules_of_1_6) const {
     return merge_with_base(subnets, *options_.base_file, read_file,
                            {.configured = settings_.configured,
                             .file = server_.file,
@@ -128,10 +128,10 @@ class Proposer {
             *options_.base_file));
       merged = std::move(earlier);
     }
-    if (!merged) return base::fail(merged.error());
+    if (!merged) return std::unexpected(merged.error());
     proposal.text = std::move(merged->text);
     proposal.warnings = std::move(merged->warnings);
-    return base::Ok{};
+    return {};
   }
 
   void place(Proposal& proposal) const {
@@ -214,8 +214,8 @@ class Proposer {
 
 }  // namespace
 
-base::Result<Proposal, std::string> propose_file(const Server& server, const std::string& exported,
-                                                 const ProposalOptions& options) {
+std::expected<Proposal, std::string> propose_file(const Server& server, const std::string& exported,
+                                                  const ProposalOptions& options) {
   return Proposer(server, options).run(exported);
 }
 

@@ -36,7 +36,7 @@ struct Proposal {
   bool allows_boot_settings = false;
 };
 
-base::Result<Proposal, std::string> propose_file(const Server& server, const std::string& exported,
-                                                 const ProposalOptions& options);
+std::expected<Proposal, std::string> propose_file(const Server& server, const std::string& exported,
+                                                  const ProposalOptions& options);
 
 }  // namespace syncer::dhcp

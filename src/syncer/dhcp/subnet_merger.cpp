@@ -206,8 +206,8 @@ std::optional<HostIdentifier> unexported_identifier_of(const KeaNode& host) {
   return HostIdentifier("mac", *mac);
 }
 
-base::Result<KeaNodes, std::string> SubnetMerger::merge(const KeaNodes& planned,
-                                                        const KeaNodes& entries) {
+std::expected<KeaNodes, std::string> SubnetMerger::merge(const KeaNodes& planned,
+                                                         const KeaNodes& entries) {
   EntryByPrefix owners;
   for (const KeaNode* const subnet : planned)
     if (const auto prefix = parse_kea_prefix(subnet->text_of("subnet"))) owners[*prefix] = nullptr;
@@ -236,9 +236,10 @@ base::Result<KeaNodes, std::string> SubnetMerger::merge(const KeaNodes& planned,
         (others.size() > 1 ? fmt::format(" and {} more", others.size() - 1) : "");
     constexpr std::string_view advice = "Give each planned subnet one entry with its prefix";
     if (limits_access(*entry))
-      return base::fail(about(*entry, fmt::format("restricts access by client class, which would "
-                                                  "be lost for the planned subnet {}. {}",
-                                                  names, advice)));
+      return std::unexpected(
+          about(*entry, fmt::format("restricts access by client class, which would "
+                                    "be lost for the planned subnet {}. {}",
+                                    names, advice)));
     warn(*entry,
          fmt::format("overlaps the planned subnet {}, but is not used for it. {}", names, advice));
   }
@@ -340,9 +341,9 @@ void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned,
 // subnet. A planned pool gets the settings of the base pools that it overlaps. If it overlaps none,
 // all the entry's pools count. Moving or splitting a restricted pool therefore never opens it to
 // all clients.
-base::Result<KeaNodes, std::string> SubnetMerger::merge_pools(const KeaNode& entry,
-                                                              const KeaNode& planned,
-                                                              const ipam::Prefix& prefix) {
+std::expected<KeaNodes, std::string> SubnetMerger::merge_pools(const KeaNode& entry,
+                                                               const KeaNode& planned,
+                                                               const ipam::Prefix& prefix) {
   const KeaNodes own_pools = kea_elements(entry, "pools");
   KeaNodes pools = kea_elements(planned, "pools");
   for (const KeaNode*& pool : pools) {
@@ -355,10 +356,11 @@ base::Result<KeaNodes, std::string> SubnetMerger::merge_pools(const KeaNode& ent
     if (sources.empty()) sources = own_pools;
     if (sources.empty()) break;
     if (!admit_same_clients(sources))
-      return base::fail(about(entry, fmt::format("has pools for different client classes, and the "
-                                                 "planned pool {} does not match one of them. "
-                                                 "Change the entry's pools to match the plan",
-                                                 pool->text_of("pool"))));
+      return std::unexpected(
+          about(entry, fmt::format("has pools for different client classes, and the "
+                                   "planned pool {} does not match one of them. "
+                                   "Change the entry's pools to match the plan",
+                                   pool->text_of("pool"))));
     KeaNode merged = *pool;
     for (const KeaNode* const source : sources) {
       for (const KeaNode* const member : source->children) {

@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <expected>
 #include <map>
 #include <optional>
 #include <set>
@@ -22,7 +23,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "ipam/model/model.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 
@@ -66,18 +66,18 @@ class SubnetMerger {
   // Merges the subnets of the address plan (`planned`) with the subnets of the base file
   // (`entries`). The result points to the given nodes and to nodes that this object owns. REQUIRES:
   // the planned subnets do not overlap each other.
-  base::Result<KeaNodes, std::string> merge(const KeaNodes& planned, const KeaNodes& entries);
+  std::expected<KeaNodes, std::string> merge(const KeaNodes& planned, const KeaNodes& entries);
   const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
-  using Merged = base::Result<const KeaNode*, std::string>;
+  using Merged = std::expected<const KeaNode*, std::string>;
 
   Merged merge_subnet(const KeaNode& entry, const KeaNode& planned, const ipam::Prefix& prefix);
   void drop_outdated_options(const KeaNode& entry, KeaNode& owner, const ipam::Prefix& prefix);
   void add_planned_settings(KeaNode& subnet, const KeaNode& planned, const ipam::Prefix& prefix);
   void keep_id(KeaNode& subnet, const std::optional<ipam::Prefix>& prefix);
-  base::Result<KeaNodes, std::string> merge_pools(const KeaNode& entry, const KeaNode& planned,
-                                                  const ipam::Prefix& prefix);
+  std::expected<KeaNodes, std::string> merge_pools(const KeaNode& entry, const KeaNode& planned,
+                                                   const ipam::Prefix& prefix);
   void add_pools_of_hosts(KeaNodes& pools, const KeaNode& entry, const KeaNodes& hosts,
                           const ipam::Prefix& prefix);
   KeaNodes merge_hosts(const KeaNode& entry, const KeaNode& planned, const ipam::Prefix& prefix);

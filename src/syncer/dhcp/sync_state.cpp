@@ -28,8 +28,7 @@ SyncState read_sync_state(const std::string& file) {
 
 // The state is written as a comment line, because dnsmasq can be configured to read every file in
 // the directory.
-base::Result<base::Ok, std::string> write_sync_state(const std::string& file,
-                                                     const SyncState& state) {
+std::expected<void, std::string> write_sync_state(const std::string& file, const SyncState& state) {
   boost::json::object json;
   if (state.bookmark) {
     json["revision"] = state.bookmark->revision;

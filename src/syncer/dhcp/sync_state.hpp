@@ -4,10 +4,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
-
-#include "base/result.hpp"
 
 namespace syncer::dhcp {
 
@@ -34,7 +33,6 @@ struct SyncState {
 // These two functions take the name of the generated DHCP file. Reading a missing or damaged state
 // file returns an empty state.
 SyncState read_sync_state(const std::string& file);
-base::Result<base::Ok, std::string> write_sync_state(const std::string& file,
-                                                     const SyncState& state);
+std::expected<void, std::string> write_sync_state(const std::string& file, const SyncState& state);
 
 }  // namespace syncer::dhcp

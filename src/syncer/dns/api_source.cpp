@@ -56,8 +56,8 @@ ApiSource::ApiSource(cli::Client& client, std::string vrf, std::string domain,
       domain_(std::move(domain)),
       ranges_(needed_ranges(options)) {}
 
-base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
-                                                          const cli::Query& query) {
+std::expected<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
+                                                           const cli::Query& query) {
   // The body is parsed as it arrives, while the server is still writing the rest.
   boost::json::stream_parser parser;
   parser.reset(boost::json::make_shared_resource<boost::json::monotonic_resource>());
@@ -66,14 +66,14 @@ base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
     parser.write(bytes.data(), bytes.size(), error);
     return !error;
   });
-  if (!response) return base::fail(source_error(response.error()));
+  if (!response) return std::unexpected(source_error(response.error()));
   if (!error) parser.finish(error);
-  if (error) return base::fail(malformed_response());
+  if (error) return std::unexpected(malformed_response());
   Page page{parser.release()};
   if (page.body.is_array()) {
     const std::string* const header = response->header("X-Ipam-Revision");
     const auto revision = cli::parse_number("", header != nullptr ? *header : "", 0, UINT64_MAX);
-    if (!revision) return base::fail(malformed_response());
+    if (!revision) return std::unexpected(malformed_response());
     page.revision = *revision;
   }
   page.cursor = client::next_cursor(*response);
@@ -91,7 +91,7 @@ std::optional<SourceError> ApiSource::read_list(
     // Request the page without the `at` parameter first, and use the response if the server is
     // still at the plan's revision. A read of the current state is several times faster than a read
     // from history.
-    std::optional<base::Result<Page, SourceError>> current;
+    std::optional<std::expected<Page, SourceError>> current;
     if (may_be_current) current = get(path, query);
     may_be_current = current && (!*current || (*current)->revision == plan.revision());
     query.emplace_back("at", std::to_string(plan.revision()));
@@ -105,7 +105,7 @@ std::optional<SourceError> ApiSource::read_list(
   return std::nullopt;
 }
 
-base::Result<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current) {
+std::expected<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current) {
   const auto load = [&plan](const auto& object) {
     if (object) plan.load(*object);
     return object.has_value();
@@ -125,7 +125,7 @@ base::Result<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current) 
     return load(network);
   };
   if (auto error = read_list("/networks", of_vrf, plan, may_be_current, take_network))
-    return base::fail(*std::move(error));
+    return std::unexpected(*std::move(error));
   if (ranges_.empty() || parts.size() > std::min(single_networks_max, networks / 2))
     parts.assign(1, of_vrf);
   else
@@ -133,51 +133,53 @@ base::Result<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current) 
   const auto take_host = [&](const boost::json::value& one) { return load(read_allocation(one)); };
   for (const cli::Query& part : parts)
     if (auto error = read_list("/allocations", part, plan, may_be_current, take_host))
-      return base::fail(*std::move(error));
+      return std::unexpected(*std::move(error));
   return plan;
 }
 
-base::Result<Plan, SourceError> ApiSource::current() {
+std::expected<Plan, SourceError> ApiSource::current() {
   TRY(const auto caller, get("/whoami", {}));
   RequiredFields fields(caller.body);
   const bool is_limited = !fields.list("vrfs").empty();
-  if (fields.error()) return base::fail(malformed_response());
+  if (fields.error()) return std::unexpected(malformed_response());
   if (is_limited)
-    return base::fail(SourceError{SourceError::Kind::failed,
-                                  "the token is limited to some VRFs. Create one without --vrf: "
-                                  "`ipam token create dns --role viewer`"});
+    return std::unexpected(
+        SourceError{SourceError::Kind::failed,
+                    "the token is limited to some VRFs. Create one without --vrf: "
+                    "`ipam token create dns --role viewer`"});
   TRY(const auto vrf, get("/vrfs/" + vrf_, {}));
   TRY(const auto newest, get("/networks", {{"sort", "-id"}, {"limit", "1"}}));
   const auto vrf_id = read_id(vrf.body, "id");
   const auto* const networks = newest.body.if_array();
-  if (!vrf_id || networks == nullptr) return base::fail(malformed_response());
+  if (!vrf_id || networks == nullptr) return std::unexpected(malformed_response());
   const auto network_id_max =
       networks->empty() ? std::optional<std::uint64_t>(0) : read_id(networks->front(), "id");
-  if (!network_id_max) return base::fail(malformed_response());
+  if (!network_id_max) return std::unexpected(malformed_response());
   return fill(Plan(*vrf_id, domain_, newest.revision, *network_id_max), true);
 }
 
-base::Result<Plan, SourceError> ApiSource::at(std::uint64_t vrf, std::uint64_t revision) {
+std::expected<Plan, SourceError> ApiSource::at(std::uint64_t vrf, std::uint64_t revision) {
   return fill(Plan(vrf, domain_, revision, 0), false);
 }
 
-base::Result<std::optional<Allocation>, SourceError> ApiSource::latest(std::uint64_t id) {
+std::expected<std::optional<Allocation>, SourceError> ApiSource::latest(std::uint64_t id) {
   constexpr int not_found = 404;
   constexpr int gone = 410;
   const auto response = client_.perform(
       client::api_request(http::Method::get, fmt::format("/allocations/alloc-{}", id)));
-  if (!response) return base::fail(source_error(response.error()));
+  if (!response) return std::unexpected(source_error(response.error()));
   if ((response->status == not_found || response->status == gone) &&
       classify_refusal(*response) != Refusal::temporary)
     return std::optional<Allocation>();
   if (response->status != 200)
-    return base::fail(SourceError{SourceError::Kind::failed, client_.refused(*response).message});
+    return std::unexpected(
+        SourceError{SourceError::Kind::failed, client_.refused(*response).message});
   auto allocation = read_allocation(client::parse_or_null(response->body));
-  if (!allocation) return base::fail(malformed_response());
+  if (!allocation) return std::unexpected(malformed_response());
   return allocation;
 }
 
-base::Result<bool, SourceError> ApiSource::is_in_pool(std::uint64_t vrf, std::string_view ip) {
+std::expected<bool, SourceError> ApiSource::is_in_pool(std::uint64_t vrf, std::string_view ip) {
   const cli::Query query = {{"vrf", fmt::format("vrf-{}", vrf)}, {"limit", "1"}};
   TRY(const auto page, get(fmt::format("/addresses/{}", ip), query));
   return std::ranges::any_of(
@@ -185,11 +187,11 @@ base::Result<bool, SourceError> ApiSource::is_in_pool(std::uint64_t vrf, std::st
       [](const boost::json::value& tag) { return client::view_of(tag) == ipam::dhcp_pool_tag; });
 }
 
-base::Result<std::uint64_t, SourceError> ApiSource::probe(std::optional<std::uint64_t> revision) {
+std::expected<std::uint64_t, SourceError> ApiSource::probe(std::optional<std::uint64_t> revision) {
   cli::Query query = {{"limit", "1"}};
   if (revision) query.emplace_back("at", std::to_string(*revision));
   TRY(const auto page, get("/allocations", query));
-  if (!page.body.is_array()) return base::fail(malformed_response());
+  if (!page.body.is_array()) return std::unexpected(malformed_response());
   return page.revision;
 }
 

@@ -21,11 +21,11 @@ class ApiSource : public PlanSource {
   // A plan may lack the hosts that cannot have a record in the zones of `options`.
   ApiSource(cli::Client& client, std::string vrf, std::string domain, const Options& options);
 
-  base::Result<Plan, SourceError> current() override;
-  base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override;
-  base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) override;
-  base::Result<bool, SourceError> is_in_pool(std::uint64_t vrf, std::string_view ip) override;
-  base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) override;
+  std::expected<Plan, SourceError> current() override;
+  std::expected<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override;
+  std::expected<std::optional<Allocation>, SourceError> latest(std::uint64_t id) override;
+  std::expected<bool, SourceError> is_in_pool(std::uint64_t vrf, std::string_view ip) override;
+  std::expected<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) override;
 
  private:
   struct Page {
@@ -33,13 +33,13 @@ class ApiSource : public PlanSource {
     std::uint64_t revision = 0;
     std::string cursor = {};  // The cursor of the next page, or empty on the last page.
   };
-  base::Result<Page, SourceError> get(std::string_view path, const cli::Query& query);
+  std::expected<Page, SourceError> get(std::string_view path, const cli::Query& query);
   // Reads all pages of a list and passes each object to `take`, which returns false for a malformed
   // object. `may_be_current` is cleared once the server has moved past the plan's revision.
   std::optional<SourceError> read_list(std::string_view path, const cli::Query& filter,
                                        const Plan& plan, bool& may_be_current,
                                        const std::function<bool(const boost::json::value&)>& take);
-  base::Result<Plan, SourceError> fill(Plan plan, bool may_be_current);
+  std::expected<Plan, SourceError> fill(Plan plan, bool may_be_current);
 
   cli::Client& client_;
   const std::string vrf_;

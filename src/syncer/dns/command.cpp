@@ -24,8 +24,8 @@ constexpr std::uint64_t ttl_seconds_max = 0x7fff'ffff;  // RFC 2181 §8
 // refresh the zone's bookmark record, which should not become much older than one day.
 constexpr std::uint64_t interval_seconds_max = 86'400;
 
-base::Result<Credentials, std::string> credentials_of(std::string_view text,
-                                                      std::string_view host) {
+std::expected<Credentials, std::string> credentials_of(std::string_view text,
+                                                       std::string_view host) {
   if (is_keytab(text)) {
     TRY(auto kerberos, Kerberos::open(text, host));
     return Credentials(std::move(kerberos));
@@ -34,38 +34,39 @@ base::Result<Credentials, std::string> credentials_of(std::string_view text,
   return Credentials(std::move(key));
 }
 
-base::Result<Credentials, cli::CommandError> read_key_file(const std::string& file,
-                                                           std::string_view host) {
+std::expected<Credentials, cli::CommandError> read_key_file(const std::string& file,
+                                                            std::string_view host) {
   const auto text = base::read_file(file, key_file_bytes_max);
   if (!text)
-    return base::fail(cli::usage(fmt::format("cannot read the key file {}: {}. Check --key-file",
-                                             file, text.error().message())));
+    return std::unexpected(cli::usage(fmt::format(
+        "cannot read the key file {}: {}. Check --key-file", file, text.error().message())));
   auto key = credentials_of(*text, host);
   if (!key)
-    return base::fail(cli::usage(fmt::format("cannot use the key file {}: {}", file, key.error())));
+    return std::unexpected(
+        cli::usage(fmt::format("cannot use the key file {}: {}", file, key.error())));
   return *std::move(key);
 }
 
-base::Result<client::Endpoint, std::string> parse_dns_server(const std::string& text) {
+std::expected<client::Endpoint, std::string> parse_dns_server(const std::string& text) {
   constexpr std::uint16_t dns_port = 53;
   if (ipam::parse_address(text)) return client::Endpoint{text, dns_port};
   const bool has_port = text.find(':') != std::string::npos && !text.ends_with(']');
   return client::parse_endpoint(has_port ? text : fmt::format("{}:{}", text, dns_port));
 }
 
-base::Result<Options, cli::CommandError> read_sync_options(const cli::Arguments& arguments) {
+std::expected<Options, cli::CommandError> read_sync_options(const cli::Arguments& arguments) {
   Options options;
   for (const std::string& text : arguments.positionals()) {
     const auto zone = transfer::parse_zone_name(text);
     if (!zone)
-      return base::fail(cli::usage(fmt::format("invalid zone '{}': {}", text, zone.error())));
+      return std::unexpected(cli::usage(fmt::format("invalid zone '{}': {}", text, zone.error())));
     if (std::ranges::count(options.zones, *zone) == 0) options.zones.push_back(*zone);
   }
   if (arguments.has("once")) options.mode = Mode::once;
   if (arguments.has("dry-run")) options.mode = Mode::dry_run;
   options.resets = arguments.has("reset");
   if (options.resets && options.mode == Mode::follow)
-    return base::fail(cli::usage("--reset requires --once or --dry-run"));
+    return std::unexpected(cli::usage("--reset requires --once or --dry-run"));
   const auto number = [&arguments](const std::string& name, std::uint64_t fallback,
                                    std::uint64_t minimum, std::uint64_t maximum) {
     return cli::parse_number("--" + name, arguments.get(name).value_or(std::to_string(fallback)),
@@ -75,7 +76,7 @@ base::Result<Options, cli::CommandError> read_sync_options(const cli::Arguments&
   const auto interval = number("interval", options.interval_ms / 1000, 1, interval_seconds_max);
   const auto percent = number("max-deletions", options.deletions_percent_max, 0, 100);
   for (const auto* const parsed : {&ttl, &interval, &percent})
-    if (!*parsed) return base::fail(cli::usage(parsed->error()));
+    if (!*parsed) return std::unexpected(cli::usage(parsed->error()));
   options.ttl_seconds = static_cast<std::uint32_t>(*ttl);
   options.interval_ms = static_cast<std::int64_t>(*interval) * 1000;
   options.deletions_percent_max = *percent;
@@ -83,25 +84,28 @@ base::Result<Options, cli::CommandError> read_sync_options(const cli::Arguments&
 }
 
 // Reads all settings except the key, because its file may be a pipe that can be read only once.
-base::Result<Configuration, cli::CommandError> read_configuration(const cli::Arguments& arguments) {
+std::expected<Configuration, cli::CommandError> read_configuration(
+    const cli::Arguments& arguments) {
   TRY(auto options, read_sync_options(arguments));
   const auto server_text = arguments.get("dns-server");
   if (!server_text)
-    return base::fail(cli::usage("--dns-server is required; give the primary server of the zones"));
+    return std::unexpected(
+        cli::usage("--dns-server is required; give the primary server of the zones"));
   if (!arguments.has("key-file"))
-    return base::fail(cli::usage("--key-file is required; create a key with `tsig-keygen ipam`, "
-                                 "or give a Kerberos keytab"));
+    return std::unexpected(
+        cli::usage("--key-file is required; create a key with `tsig-keygen ipam`, "
+                   "or give a Kerberos keytab"));
   const auto server = parse_dns_server(*server_text);
   if (!server)
-    return base::fail(cli::usage(fmt::format("--dns-server must be HOST or HOST:PORT, but '{}' {}",
-                                             *server_text, server.error())));
+    return std::unexpected(cli::usage(fmt::format(
+        "--dns-server must be HOST or HOST:PORT, but '{}' {}", *server_text, server.error())));
   const auto forward = std::ranges::find_if(
       options.zones, [](const std::string& zone) { return !transfer::reverse_prefix(zone); });
   std::string domain = forward != options.zones.end() ? *forward : "";
   if (const auto text = arguments.get("domain")) {
     const auto parsed = transfer::parse_host_name(*text);
     if (!parsed)
-      return base::fail(cli::usage(
+      return std::unexpected(cli::usage(
           fmt::format("--domain must be a domain name such as example.com, not '{}'", *text)));
     domain = *parsed;
   }
@@ -111,7 +115,7 @@ base::Result<Configuration, cli::CommandError> read_configuration(const cli::Arg
 
 cli::CommandResult check_dns_sync(const cli::Arguments& arguments) {
   TRY_VOID(read_configuration(arguments));
-  return base::Ok{};
+  return {};
 }
 
 // Warns if the zone's name is the reverse name of a single IPv4 address. Some providers name a

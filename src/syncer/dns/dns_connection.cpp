@@ -198,7 +198,7 @@ void DnsConnection::start(const Request& request) {
 
 // Returns the request, or a query of the negotiation that must precede it. A repeated request gets
 // a new signature, because Kerberos rejects replays.
-base::Result<std::string, std::string> DnsConnection::next_message() {
+std::expected<std::string, std::string> DnsConnection::next_message() {
   if (!signer_ && !negotiation_) {
     TRY(negotiation_, kerberos_->negotiate());
   }

@@ -7,13 +7,13 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 
-#include "base/result.hpp"
 #include "client/channel.hpp"
 #include "syncer/dns/kerberos.hpp"
 #include "syncer/dns/key_file.hpp"
@@ -39,7 +39,7 @@ class DnsConnection {
   using Time = std::chrono::steady_clock::time_point;
 
   bool is_signed() const { return kerberos_ == nullptr || kind_ == Request::Kind::update; }
-  base::Result<std::string, std::string> next_message();
+  std::expected<std::string, std::string> next_message();
   void send();
   void take_buffered();
   void take_message(std::string_view wire);

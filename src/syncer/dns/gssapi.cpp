@@ -5,7 +5,7 @@
 
 namespace syncer::dns::gss {
 
-base::Result<Library, std::string> load_library() {
+std::expected<Library, std::string> load_library() {
   void* const handle = ::dlopen("libgssapi_krb5.so.2", RTLD_NOW | RTLD_LOCAL);
   const auto find = [handle]<class Function>(Function*& function, const char* name) {
     function = reinterpret_cast<Function*>(::dlsym(handle, name));
@@ -27,7 +27,7 @@ base::Result<Library, std::string> load_library() {
       find(library.krb5_cc_destroy, "krb5_cc_destroy") &&
       find(library.krb5_free_context, "krb5_free_context"))
     return library;
-  return base::fail(fmt::format(
+  return std::unexpected(fmt::format(
       "a keytab needs the library of MIT Kerberos, which cannot be loaded ({}). Install the "
       "package libgssapi-krb5-2 on Debian and Ubuntu, or krb5-libs on Red Hat systems",
       ::dlerror()));

@@ -6,9 +6,8 @@
 #include <gssapi/gssapi_ext.h>
 #include <krb5/krb5.h>
 
+#include <expected>
 #include <string>
-
-#include "base/result.hpp"
 
 namespace syncer::dns::gss {
 
@@ -32,6 +31,6 @@ struct Library {
 };
 
 // The library stays loaded until the process ends.
-base::Result<Library, std::string> load_library();
+std::expected<Library, std::string> load_library();
 
 }  // namespace syncer::dns::gss

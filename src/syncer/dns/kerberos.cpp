@@ -104,7 +104,7 @@ class Kerberos::Context final : public SecurityContext {
     library_.release_name(&minor_, &service_);
   }
 
-  base::Result<Step, std::string> step(std::string_view token) override {
+  std::expected<Step, std::string> step(std::string_view token) override {
     if (credential_ == nullptr) TRY_VOID(acquire());
     gss_buffer_desc input = buffer_of(token);
     gss_buffer_desc output{};
@@ -116,13 +116,13 @@ class Kerberos::Context final : public SecurityContext {
     Step result{take_buffer(output), major == GSS_S_COMPLETE, lifetime};
     if (major != GSS_S_CONTINUE_NEEDED) TRY_VOID(check(major));
     if (result.is_established && (granted & required_flags) != required_flags)
-      return base::fail(std::string(
+      return std::unexpected(std::string(
           "the DNS server does not offer mutual authentication, replay detection and integrity. "
           "Check that --dns-server is a domain controller"));
     return result;
   }
 
-  base::Result<std::string, std::string> sign(std::string_view text) override {
+  std::expected<std::string, std::string> sign(std::string_view text) override {
     gss_buffer_desc input = buffer_of(text);
     gss_buffer_desc mic{};
     TRY_VOID(check(library_.get_mic(&minor_, context_, 0, &input, &mic)));
@@ -138,7 +138,7 @@ class Kerberos::Context final : public SecurityContext {
   bool has_wrong_key() const { return is_wrong_key(minor_); }
 
  private:
-  using Outcome = base::Result<base::Ok, std::string>;
+  using Outcome = std::expected<void, std::string>;
 
   // The library uses a complete principal as it is, so DNS cannot redirect it to another service.
   Outcome import_name(const Principal& principal, gss_name_t& handle) {
@@ -158,7 +158,7 @@ class Kerberos::Context final : public SecurityContext {
     gss_OID_set_desc mechanisms{1, &mechanism_};
     TRY_VOID(check(library_.acquire_cred_from(&minor_, account_, 0, &mechanisms, GSS_C_INITIATE,
                                               &store, &credential_, nullptr, nullptr)));
-    if (mechanism_.elements != spnego_oid.data()) return base::Ok{};
+    if (mechanism_.elements != spnego_oid.data()) return {};
     // SPNEGO must not fall back to another installed mechanism, such as NTLM.
     gss_OID_desc kerberos = oid_of(kerberos_oid);
     gss_OID_set_desc offered{1, &kerberos};
@@ -166,15 +166,15 @@ class Kerberos::Context final : public SecurityContext {
   }
 
   Outcome check(OM_uint32 major) const {
-    if (major == GSS_S_COMPLETE) return base::Ok{};
+    if (major == GSS_S_COMPLETE) return {};
     OM_uint32 ignored = 0;
     OM_uint32 more = 0;
     gss_buffer_desc text{};
     library_.display_status(&ignored, minor_ != 0 ? minor_ : major,
                             minor_ != 0 ? GSS_C_MECH_CODE : GSS_C_GSS_CODE, nullptr, &more, &text);
-    return base::fail(fmt::format("Kerberos cannot authenticate {} to {}: {}. {}",
-                                  owner_.account_.text(), owner_.service_.name, take_buffer(text),
-                                  kerberos_remedy(minor_)));
+    return std::unexpected(fmt::format("Kerberos cannot authenticate {} to {}: {}. {}",
+                                       owner_.account_.text(), owner_.service_.name,
+                                       take_buffer(text), kerberos_remedy(minor_)));
   }
 
   std::string take_buffer(gss_buffer_desc& buffer) const {
@@ -195,28 +195,30 @@ class Kerberos::Context final : public SecurityContext {
   gss_ctx_id_t context_ = nullptr;
 };
 
-base::Result<std::unique_ptr<Kerberos>, std::string> Kerberos::open(std::string_view keytab,
-                                                                    std::string_view host) {
+std::expected<std::unique_ptr<Kerberos>, std::string> Kerberos::open(std::string_view keytab,
+                                                                     std::string_view host) {
   auto kerberos = std::make_unique<Kerberos>();
   TRY(kerberos->account_, principal_in_keytab(keytab));
   const std::string& realm = kerberos->account_.realm;
   if (ipam::parse_address(host))
-    return base::fail(fmt::format("Kerberos does not work with an IP address. Set --dns-server to "
-                                  "the full hostname of one domain controller, such as dc1.{}",
-                                  base::lower_case(realm)));
+    return std::unexpected(
+        fmt::format("Kerberos does not work with an IP address. Set --dns-server to "
+                    "the full hostname of one domain controller, such as dc1.{}",
+                    base::lower_case(realm)));
   if (host.ends_with('.')) host.remove_suffix(1);
   kerberos->service_ = {"DNS/" + base::lower_case(host), realm};
   TRY(kerberos->library_, gss::load_library());
   kerberos->keytab_ = base::FileDescriptor(::memfd_create("keytab", MFD_CLOEXEC));
   if (!kerberos->keytab_.is_open() ||
       ::write(kerberos->keytab_.get(), keytab.data(), keytab.size()) != std::ssize(keytab))
-    return base::fail(fmt::format("it cannot be copied into memory: {}", std::strerror(errno)));
+    return std::unexpected(
+        fmt::format("it cannot be copied into memory: {}", std::strerror(errno)));
   return kerberos;
 }
 
-base::Result<KeyNegotiation, std::string> Kerberos::negotiate() {
+std::expected<KeyNegotiation, std::string> Kerberos::negotiate() {
   if (std::chrono::steady_clock::now() >= next_request_at_) request_tickets();
-  if (!error_.empty()) return base::fail(error_);
+  if (!error_.empty()) return std::unexpected(error_);
   return KeyNegotiation::begin(std::make_unique<Context>(*this, spnego_oid));
 }
 

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <memory>
 #include <string>
 #include <string_view>
 
 #include "base/file_descriptor.hpp"
-#include "base/result.hpp"
 #include "syncer/dns/gssapi.hpp"
 #include "syncer/dns/key_negotiation.hpp"
 #include "syncer/dns/keytab.hpp"
@@ -18,11 +18,11 @@ namespace syncer::dns {
 class Kerberos {
  public:
   // Checks the keytab and the server's name, and loads the library. It sends no request.
-  static base::Result<std::unique_ptr<Kerberos>, std::string> open(std::string_view keytab,
-                                                                   std::string_view host);
+  static std::expected<std::unique_ptr<Kerberos>, std::string> open(std::string_view keytab,
+                                                                    std::string_view host);
 
   // Obtains tickets and begins a negotiation. This object must outlive the resulting key.
-  base::Result<KeyNegotiation, std::string> negotiate();
+  std::expected<KeyNegotiation, std::string> negotiate();
 
  private:
   class Context;

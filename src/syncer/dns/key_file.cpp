@@ -78,22 +78,24 @@ bool is_base64(std::string_view text) {
 
 }  // namespace
 
-base::Result<Key, std::string> parse_key_file(std::string_view text) {
+std::expected<Key, std::string> parse_key_file(std::string_view text) {
   const auto tokens = key_tokens(text);
   std::optional<Key> key;
   if (tokens) key = tokens->size() == 1 ? key_of_line(tokens->front()) : key_of_statement(*tokens);
   if (!key)
-    return base::fail(std::string("it must contain exactly one key, either as `tsig-keygen NAME` "
-                                  "prints it or as one line hmac-sha256:NAME:SECRET, or it must be "
-                                  "a Kerberos keytab"));
+    return std::unexpected(
+        std::string("it must contain exactly one key, either as `tsig-keygen NAME` "
+                    "prints it or as one line hmac-sha256:NAME:SECRET, or it must be "
+                    "a Kerberos keytab"));
   key->algorithm = base::lower_case(key->algorithm);
   if (key->algorithm != "hmac-sha256" && key->algorithm != "hmac-sha512")
-    return base::fail(std::string("the algorithm must be hmac-sha256 or hmac-sha512; create a key "
-                                  "with `tsig-keygen NAME`"));
+    return std::unexpected(
+        std::string("the algorithm must be hmac-sha256 or hmac-sha512; create a key "
+                    "with `tsig-keygen NAME`"));
   if (!transfer::is_domain_name(key->name))
-    return base::fail(std::string("the name of the key must be a domain name, such as ipam"));
+    return std::unexpected(std::string("the name of the key must be a domain name, such as ipam"));
   if (!is_base64(key->secret))
-    return base::fail(std::string("the secret is missing or is not valid Base64"));
+    return std::unexpected(std::string("the secret is missing or is not valid Base64"));
   return *std::move(key);
 }
 

@@ -2,10 +2,9 @@
 // code does no I/O.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
 
 namespace syncer::dns {
 
@@ -17,6 +16,6 @@ struct Key {
 
 // Parses the key file. Error messages never quote the file, because any part of a damaged file
 // could contain the secret.
-base::Result<Key, std::string> parse_key_file(std::string_view text);
+std::expected<Key, std::string> parse_key_file(std::string_view text);
 
 }  // namespace syncer::dns

@@ -15,30 +15,32 @@ constexpr unsigned gss_mode = 3;  // RFC 2930 §2.5
 // A server need not fill in the times (RFC 2930 §4.3), so a shorter lifetime is ignored.
 constexpr std::uint32_t key_seconds_min = 10;
 
-base::Failure<std::string> negotiation_failure(std::string_view problem) {
-  return {fmt::format("the DNS server {} in the Kerberos negotiation (TKEY). Check that "
-                      "--dns-server is the full hostname of one domain controller, including its "
-                      "domain. If it is, check that the controller accepts secure updates, that "
-                      "the clocks agree, and that BIND, if it is used, can read its "
-                      "tkey-gssapi-keytab",
-                      problem)};
+std::unexpected<std::string> negotiation_failure(std::string_view problem) {
+  return std::unexpected(
+      fmt::format("the DNS server {} in the Kerberos negotiation (TKEY). Check that "
+                  "--dns-server is the full hostname of one domain controller, including its "
+                  "domain. If it is, check that the controller accepts secure updates, that "
+                  "the clocks agree, and that BIND, if it is used, can read its "
+                  "tkey-gssapi-keytab",
+                  problem));
 }
 
 }  // namespace
 
-base::Result<KeyNegotiation, std::string> KeyNegotiation::begin(
+std::expected<KeyNegotiation, std::string> KeyNegotiation::begin(
     std::unique_ptr<SecurityContext> context) {
   KeyNegotiation negotiation(std::move(context));
   TRY_VOID(negotiation.advance({}));
   return negotiation;
 }
 
-base::Result<base::Ok, std::string> KeyNegotiation::advance(std::string_view token) {
+std::expected<void, std::string> KeyNegotiation::advance(std::string_view token) {
   TRY(step_, context_->step(token));
   if (step_.token.size() > unsigned_bytes_max)
-    return base::fail(std::string("the Kerberos ticket does not fit into a DNS message. Use an "
-                                  "account that is a member of fewer groups"));
-  return base::Ok{};
+    return std::unexpected(
+        std::string("the Kerberos ticket does not fit into a DNS message. Use an "
+                    "account that is a member of fewer groups"));
+  return {};
 }
 
 // RFC 2930 §2 defines the TKEY record, and §4 puts it into the additional section.
@@ -58,7 +60,7 @@ std::string KeyNegotiation::query(std::uint16_t id, std::uint64_t unix_seconds) 
   return header + question + record;
 }
 
-base::Result<std::unique_ptr<Signer>, std::string> KeyNegotiation::take(
+std::expected<std::unique_ptr<Signer>, std::string> KeyNegotiation::take(
     std::string_view wire, const ParsedResponse& response) {
   const auto& key = response.key;
   if (const unsigned error = key && key->error != 0 ? key->error : response.rcode; error != 0)
@@ -81,9 +83,10 @@ base::Result<std::unique_ptr<Signer>, std::string> KeyNegotiation::take(
   const std::int64_t high_bits = timers.number(2);
   const std::int64_t skew = std::abs((high_bits << 32 | timers.number(4)) - queried_at_seconds_);
   if (skew > tsig_fudge_seconds)
-    return base::fail(fmt::format("the DNS server's time differs by {} seconds. Synchronize the "
-                                  "clocks of this machine and the domain controller",
-                                  skew));
+    return std::unexpected(
+        fmt::format("the DNS server's time differs by {} seconds. Synchronize the "
+                    "clocks of this machine and the domain controller",
+                    skew));
   lifetime_seconds_ = std::min(key_seconds_max, step_.lifetime_seconds);
   if (key->lifetime_seconds >= key_seconds_min)
     lifetime_seconds_ = std::min(lifetime_seconds_, key->lifetime_seconds);

@@ -6,12 +6,12 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "base/result.hpp"
 #include "syncer/dns/signed_message.hpp"
 
 namespace syncer::dns {
@@ -34,24 +34,24 @@ class SecurityContext : public Signer {
   explicit SecurityContext(std::string name)
       : Signer(std::move(name), std::string(gss_algorithm)) {}
   // Takes the server's token, which is empty in the first call.
-  virtual base::Result<Step, std::string> step(std::string_view token) = 0;
+  virtual std::expected<Step, std::string> step(std::string_view token) = 0;
 };
 
 class KeyNegotiation {
  public:
-  static base::Result<KeyNegotiation, std::string> begin(std::unique_ptr<SecurityContext> context);
+  static std::expected<KeyNegotiation, std::string> begin(std::unique_ptr<SecurityContext> context);
 
   // Returns the next query. REQUIRES: the negotiation has neither finished nor failed.
   std::string query(std::uint16_t id, std::uint64_t unix_seconds);
   // Takes the response to that query. Returns the key, or nullptr if another query is needed.
-  base::Result<std::unique_ptr<Signer>, std::string> take(std::string_view wire,
-                                                          const ParsedResponse& response);
+  std::expected<std::unique_ptr<Signer>, std::string> take(std::string_view wire,
+                                                           const ParsedResponse& response);
   std::uint32_t lifetime_seconds() const { return lifetime_seconds_; }
 
  private:
   explicit KeyNegotiation(std::unique_ptr<SecurityContext> context)
       : context_(std::move(context)) {}
-  base::Result<base::Ok, std::string> advance(std::string_view token);
+  std::expected<void, std::string> advance(std::string_view token);
 
   std::unique_ptr<SecurityContext> context_;
   SecurityContext::Step step_;

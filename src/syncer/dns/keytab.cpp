@@ -47,8 +47,8 @@ std::optional<KeytabEntry> parse_keytab_entry(std::string_view bytes) {
 
 bool is_keytab(std::string_view bytes) { return bytes.starts_with(keytab_magic); }
 
-base::Result<Principal, std::string> principal_in_keytab(std::string_view bytes) {
-  const auto damaged = base::fail(
+std::expected<Principal, std::string> principal_in_keytab(std::string_view bytes) {
+  const auto damaged = std::unexpected(
       std::string("the keytab is empty or damaged; export it again, and copy it as a binary file"));
   if (!is_keytab(bytes)) return damaged;
   std::optional<KeytabEntry> chosen;
@@ -65,7 +65,7 @@ base::Result<Principal, std::string> principal_in_keytab(std::string_view bytes)
     if (chosen && entry->is_service) continue;
     if (chosen && !chosen->is_service &&
         base::lower_case(entry->principal.text()) != base::lower_case(chosen->principal.text()))
-      return base::fail(std::string(
+      return std::unexpected(std::string(
           "the keytab has the keys of several accounts; export only one account into a new file"));
     chosen = entry;  // New keys are appended, so the last spelling is the current one.
   }

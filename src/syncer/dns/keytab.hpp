@@ -2,10 +2,9 @@
 // write. The keys are left to the Kerberos library. This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
 
 namespace syncer::dns {
 
@@ -21,6 +20,6 @@ bool is_keytab(std::string_view bytes);
 
 // Returns the keytab's only account, or else its first service, such as host/NAME, which usually
 // cannot request a ticket. Errors never quote the file.
-base::Result<Principal, std::string> principal_in_keytab(std::string_view bytes);
+std::expected<Principal, std::string> principal_in_keytab(std::string_view bytes);
 
 }  // namespace syncer::dns

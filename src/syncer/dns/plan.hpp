@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>
@@ -13,7 +14,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "ipam/model/address.hpp"
 #include "transfer/export/dns_names.hpp"
 
@@ -148,16 +148,17 @@ struct SourceError {
 class PlanSource {
  public:
   virtual ~PlanSource() = default;
-  virtual base::Result<Plan, SourceError> current() = 0;
-  virtual base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) = 0;
+  virtual std::expected<Plan, SourceError> current() = 0;
+  virtual std::expected<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) = 0;
   // Returns the latest state of an allocation, even if it was released or has expired. Returns
   // nullopt if the server does not know the allocation.
-  virtual base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) = 0;
+  virtual std::expected<std::optional<Allocation>, SourceError> latest(std::uint64_t id) = 0;
   // Returns whether the address is in a DHCP pool now.
-  virtual base::Result<bool, SourceError> is_in_pool(std::uint64_t vrf, std::string_view ip) = 0;
+  virtual std::expected<bool, SourceError> is_in_pool(std::uint64_t vrf, std::string_view ip) = 0;
   // Returns the current revision if `revision` is nullopt. Otherwise checks that at() can read
   // `revision`, and returns that revision.
-  virtual base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) = 0;
+  virtual std::expected<std::uint64_t, SourceError> probe(
+      std::optional<std::uint64_t> revision) = 0;
 };
 
 }  // namespace syncer::dns

@@ -84,8 +84,8 @@ class Runner {
     print_summaries();
     if (configuration_.options.mode == Mode::once) write_metrics();
     if (!follows_ && !follower_.is_stopping()) report_status();
-    if (last_error_.empty()) return base::Ok{};
-    return base::fail(cli::CommandError{
+    if (last_error_.empty()) return {};
+    return std::unexpected(cli::CommandError{
         synchronizer_.was_unreachable() ? cli::ExitCode::not_reachable : cli::ExitCode::failed,
         last_error_});
   }

@@ -104,7 +104,7 @@ HmacSigner::HmacSigner(const Key& key) : Signer(key.name, key.algorithm) {
                    ldns_rdf_size(field.get()));
 }
 
-base::Result<std::string, std::string> HmacSigner::sign(std::string_view text) {
+std::expected<std::string, std::string> HmacSigner::sign(std::string_view text) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> mac{};
   unsigned size = 0;
   const unsigned char* const result =
@@ -129,8 +129,8 @@ std::optional<std::string> serialize(const ldns_pkt* packet) {
 }
 
 // RFC 8945 §4.2 defines the fields of the TSIG record, and §4.3.3 says which of them are signed.
-base::Result<SignedMessage, std::string> sign_message(std::string wire, Signer& signer,
-                                                      std::uint64_t unix_seconds) {
+std::expected<SignedMessage, std::string> sign_message(std::string wire, Signer& signer,
+                                                       std::uint64_t unix_seconds) {
   const std::string name = wire_name(signer.name());
   const std::string class_and_ttl = big_endian(LDNS_RR_CLASS_ANY, 2) + big_endian(0, 4);
   const std::string algorithm_and_time = wire_name(signer.algorithm()) +

@@ -9,13 +9,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "syncer/dns/key_file.hpp"
 #include "syncer/dns/message.hpp"
 
@@ -35,7 +35,7 @@ class Signer {
   const std::string& name() const { return name_; }
   const std::string& algorithm() const { return algorithm_; }
   // Returns the MAC of the text, or an error message.
-  virtual base::Result<std::string, std::string> sign(std::string_view text) = 0;
+  virtual std::expected<std::string, std::string> sign(std::string_view text) = 0;
   virtual bool verify(std::string_view text, std::string_view mac) = 0;
 
  private:
@@ -47,7 +47,7 @@ class HmacSigner final : public Signer {
  public:
   // REQUIRES: the key is from parse_key_file().
   explicit HmacSigner(const Key& key);
-  base::Result<std::string, std::string> sign(std::string_view text) override;
+  std::expected<std::string, std::string> sign(std::string_view text) override;
   bool verify(std::string_view text, std::string_view mac) override;
 
  private:
@@ -71,8 +71,8 @@ struct SignedMessage {
 };
 
 // REQUIRES: `wire` is from serialize(), and it has no additional records.
-base::Result<SignedMessage, std::string> sign_message(std::string wire, Signer& signer,
-                                                      std::uint64_t unix_seconds);
+std::expected<SignedMessage, std::string> sign_message(std::string wire, Signer& signer,
+                                                       std::uint64_t unix_seconds);
 
 // These errors of TSIG and TKEY records extend the RCODEs (RFC 8945 §3).
 inline constexpr unsigned bad_signature = 16;

@@ -74,8 +74,8 @@ void Synchronizer::check_across_zones() {
   for (ZoneSync& zone : zones_) zone.count_conflicts(*plan_);
 }
 
-base::Result<const Plan*, SourceError> Synchronizer::past_plan(std::uint64_t revision,
-                                                               bool is_needed) {
+std::expected<const Plan*, SourceError> Synchronizer::past_plan(std::uint64_t revision,
+                                                                bool is_needed) {
   if (revision == plan_->revision()) return &*plan_;
   if (past_ && past_->revision() == revision) return &*past_;
   if (!is_needed) {
@@ -88,7 +88,7 @@ base::Result<const Plan*, SourceError> Synchronizer::past_plan(std::uint64_t rev
   return &*past_;
 }
 
-base::Result<Ending, SourceError> Synchronizer::ending_of(const Host& host) {
+std::expected<Ending, SourceError> Synchronizer::ending_of(const Host& host) {
   if (const Allocation* const active = plan_->find(host.allocation))
     return plan_->ending_of(*active);
   auto known = ended_.find(host.allocation);

@@ -53,8 +53,8 @@ class Synchronizer {
   void drop_plan();
   void load_plan(Now now);
   void fail_plan(const SourceError& error, Now now);
-  base::Result<const Plan*, SourceError> past_plan(std::uint64_t revision, bool is_needed);
-  base::Result<Ending, SourceError> ending_of(const Host& host);
+  std::expected<const Plan*, SourceError> past_plan(std::uint64_t revision, bool is_needed);
+  std::expected<Ending, SourceError> ending_of(const Host& host);
   void report_omissions(const Host& host);
 
   const Options options_;

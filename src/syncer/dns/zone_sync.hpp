@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
@@ -13,7 +14,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "syncer/dns/bookmark.hpp"
 #include "syncer/dns/dependents.hpp"
 #include "syncer/dns/options.hpp"
@@ -36,10 +36,10 @@ inline constexpr int update_attempts_max = 3;
 struct Past {
   // Returns the address plan at a bookmark's revision. If `is_needed` is false, the callback may
   // just check that the revision is readable, and return nullptr.
-  std::function<base::Result<const Plan*, SourceError>(std::uint64_t revision, bool is_needed)>
+  std::function<std::expected<const Plan*, SourceError>(std::uint64_t revision, bool is_needed)>
       plan_at;
   // Returns how to treat the obsolete records of `host`, which comes from the result of plan_at.
-  std::function<base::Result<Ending, SourceError>(const Host& host)> ending_of;
+  std::function<std::expected<Ending, SourceError>(const Host& host)> ending_of;
 };
 
 class ZoneSync {

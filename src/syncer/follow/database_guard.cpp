@@ -27,25 +27,25 @@ bool has_gone_back(const http::Response& page, std::string_view cursor) {
 
 }  // namespace
 
-base::Result<std::string, cli::CommandError> newest_cursor(cli::Client& client) {
+std::expected<std::string, cli::CommandError> newest_cursor(cli::Client& client) {
   TRY(const auto response, client.perform(history_request("since", "now")));
-  if (response.status != 200) return base::fail(client.refused(response));
+  if (response.status != 200) return std::unexpected(client.refused(response));
   std::string cursor = client::next_cursor(response);
-  if (cursor.empty()) return base::fail(client.not_ipam());
+  if (cursor.empty()) return std::unexpected(client.not_ipam());
   return cursor;
 }
 
-base::Result<bool, cli::CommandError> accepts_cursor(cli::Client& client,
-                                                     const std::string& cursor) {
+std::expected<bool, cli::CommandError> accepts_cursor(cli::Client& client,
+                                                      const std::string& cursor) {
   if (cursor.empty()) return true;
   TRY(const auto response, client.perform(history_request("cursor", cursor)));
   if (response.status == 200) {
-    if (client::next_cursor(response).empty()) return base::fail(client.not_ipam());
+    if (client::next_cursor(response).empty()) return std::unexpected(client.not_ipam());
     return !has_gone_back(response, cursor);
   }
   const Refusal refusal = classify_refusal(response);
   if (refusal == Refusal::temporary || refusal == Refusal::permanent)
-    return base::fail(client.refused(response));
+    return std::unexpected(client.refused(response));
   // The server reports expired history only after it has accepted the cursor.
   return refusal == Refusal::history_expired;
 }

@@ -10,11 +10,11 @@
 namespace syncer {
 
 // Returns the cursor of the newest event.
-base::Result<std::string, cli::CommandError> newest_cursor(cli::Client& client);
+std::expected<std::string, cli::CommandError> newest_cursor(cli::Client& client);
 
 // Returns false if the cursor belongs to another database, if a restore has lost its entry, or if
 // it is too old to be verified. It returns true for an empty cursor.
-base::Result<bool, cli::CommandError> accepts_cursor(cli::Client& client,
-                                                     const std::string& cursor);
+std::expected<bool, cli::CommandError> accepts_cursor(cli::Client& client,
+                                                      const std::string& cursor);
 
 }  // namespace syncer

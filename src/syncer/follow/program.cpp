@@ -35,7 +35,7 @@ std::string errno_text(int error) { return std::generic_category().message(error
 // Starts the program and returns its process id, or an errno value. The program gets its own
 // process group, so that a timeout also kills its child processes. It does not inherit this
 // process's blocked or ignored signals.
-base::Result<pid_t, int> spawn(Program& program, int input, int output, int errors) {
+std::expected<pid_t, int> spawn(Program& program, int input, int output, int errors) {
   std::vector<char*> arguments;
   arguments.reserve(program.words.size() + 1);
   for (std::string& word : program.words) arguments.push_back(word.data());
@@ -67,7 +67,7 @@ base::Result<pid_t, int> spawn(Program& program, int input, int output, int erro
       ::posix_spawnp(&child, arguments[0], &files, &attributes, arguments.data(), variables.data());
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&files);
-  if (error != 0) return base::fail(error);
+  if (error != 0) return std::unexpected(error);
   return child;
 }
 
@@ -137,10 +137,10 @@ std::string indented_tail(int output) {
 // Runs the program with in-memory files as its input and output. Pipes are not used, because a
 // write blocks if the program does not read, and a daemon that the program starts would keep a pipe
 // open. When the program exits, the output file is sealed so that such a daemon cannot grow it.
-base::Result<std::string, std::string> run_to_end(Program program) {
+std::expected<std::string, std::string> run_to_end(Program program) {
   ASSERT(!program.words.empty());
   const auto not_started = [](int error) {
-    return base::fail("could not be started: " + errno_text(error));
+    return std::unexpected("could not be started: " + errno_text(error));
   };
   const base::FileDescriptor input(::memfd_create("input", MFD_CLOEXEC));
   const base::FileDescriptor output(::memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING));
@@ -155,7 +155,7 @@ base::Result<std::string, std::string> run_to_end(Program program) {
   const std::string failure = failure_of(*child, program, output.get(), taken.get());
   ::fcntl(output.get(), F_ADD_SEALS, F_SEAL_GROW);
   if (failure.empty()) return indented_tail(output.get());
-  return base::fail(failure + indented_tail(output.get()));
+  return std::unexpected(failure + indented_tail(output.get()));
 }
 
 }  // namespace syncer

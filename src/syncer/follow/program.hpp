@@ -2,12 +2,12 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "client/wait_limits.hpp"
 
 namespace syncer {
@@ -32,6 +32,6 @@ struct Program {
 // Runs the program and returns the end of its output. Each output line is preceded by a line break
 // and indented. On failure, the error is a phrase such as "exited with code 1", followed by that
 // output. The caller puts the program's name before the phrase. REQUIRES: `words` is not empty.
-base::Result<std::string, std::string> run_to_end(Program program);
+std::expected<std::string, std::string> run_to_end(Program program);
 
 }  // namespace syncer

@@ -102,11 +102,12 @@ std::string repeated_options(const cli::Arguments& arguments) {
   return fmt::to_string(fmt::join(words, " "));
 }
 
-base::Result<ReceiverOptions, std::string> read_receiver_options(const cli::Arguments& arguments) {
+std::expected<ReceiverOptions, std::string> read_receiver_options(const cli::Arguments& arguments) {
   const std::string format = arguments.get("format").value_or("json");
   const auto known = std::ranges::find(format_names, format);
   if (known == format_names.end())
-    return base::fail(fmt::format("--format must be json, text, slack or teams, not '{}'", format));
+    return std::unexpected(
+        fmt::format("--format must be json, text, slack or teams, not '{}'", format));
   const auto value = [&arguments](const char* name) { return arguments.get(name).value_or(""); };
   ReceiverOptions options{static_cast<Format>(known - format_names.begin()),
                           value("url"),
@@ -117,59 +118,60 @@ base::Result<ReceiverOptions, std::string> read_receiver_options(const cli::Argu
                           arguments.positionals()};
   if ((arguments.has("url") && arguments.has("url-file")) ||
       (options.has_url() && !options.program.empty()))
-    return base::fail(
+    return std::unexpected(
         "one process serves one receiver, so give only one of --url, --url-file and "
         "a program");
   for (const char* option : {"secret-file", "header-file", "receiver-ca-file"})
     if (arguments.has(option) && !options.has_url())
-      return base::fail(fmt::format("--{} requires --url or --url-file", option));
+      return std::unexpected(fmt::format("--{} requires --url or --url-file", option));
   if (const auto url = parse_receiver_url(options.url); !url && arguments.has("url"))
-    return base::fail("--url " + url.error());
+    return std::unexpected("--url " + url.error());
   return options;
 }
 
-base::Result<client::Query, std::string> read_filters(const cli::Arguments& arguments) {
+std::expected<client::Query, std::string> read_filters(const cli::Arguments& arguments) {
   client::Query filters;
   for (const char* name : {"vrf", "within", "site", "tenant"})
     if (const auto value = arguments.get(name)) filters.emplace_back(name, *value);
   if (!arguments.has("action")) return filters;
   const std::vector<std::string> actions = cli::split_list(arguments.get("action").value_or(""));
-  if (actions.empty()) return base::fail("--action needs at least one action");
+  if (actions.empty()) return std::unexpected("--action needs at least one action");
   const std::vector<std::string> known(ipam::audit_actions.begin(), ipam::audit_actions.end());
   for (const std::string& action : actions) {
     if (ipam::is_audit_action(action)) continue;
     const std::string near = cli::nearest(action, known);
-    return base::fail(fmt::format("--action has the unknown action '{}'; {}", action,
-                                  near.empty()
-                                      ? fmt::format("the actions are {}", fmt::join(known, ", "))
-                                      : fmt::format("did you mean '{}'?", near)));
+    return std::unexpected(
+        fmt::format("--action has the unknown action '{}'; {}", action,
+                    near.empty() ? fmt::format("the actions are {}", fmt::join(known, ", "))
+                                 : fmt::format("did you mean '{}'?", near)));
   }
   filters.emplace_back("action", fmt::to_string(fmt::join(actions, ",")));
   return filters;
 }
 
-base::Result<Options, std::string> read_notify_options(const cli::Arguments& arguments) {
+std::expected<Options, std::string> read_notify_options(const cli::Arguments& arguments) {
   // Empty values are refused, so that an unset variable in a script cannot remove a filter or
   // redirect the events.
   for (const cli::OptionSpec& option : notify_spec().options)
     if (!option.value_name.empty() && arguments.get(option.name) == "")
-      return base::fail(fmt::format("--{} must not be empty", option.name));
+      return std::unexpected(fmt::format("--{} must not be empty", option.name));
   if (arguments.has("test") && arguments.has("reset"))
-    return base::fail("--test changes no state, so it cannot be combined with --reset");
+    return std::unexpected("--test changes no state, so it cannot be combined with --reset");
   if (!arguments.has("state") && !arguments.has("test"))
-    return base::fail("--state is required; name a file in which the position can be stored");
+    return std::unexpected("--state is required; name a file in which the position can be stored");
   TRY(auto receiver, read_receiver_options(arguments));
   TRY(auto filters, read_filters(arguments));
   if (receiver.format == Format::json) filters.emplace_back("objects", "true");
   const std::string since = arguments.get("since").value_or("now");
   auto start = parse_start(since);
   if (!start)
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "--since must be start, now, a time such as 2026-01-15T10:30:00Z or an event ID such as "
         "rev-71204-audit-812, not '{}'",
         since));
   if (ipam::parse_rfc3339(start->since) > wall_time_ms())
-    return base::fail(fmt::format("--since must not be in the future, but it is {}", start->since));
+    return std::unexpected(
+        fmt::format("--since must not be in the future, but it is {}", start->since));
   return Options{std::move(receiver),
                  std::move(filters),
                  arguments.get("state").value_or(""),
@@ -182,8 +184,8 @@ base::Result<Options, std::string> read_notify_options(const cli::Arguments& arg
 
 cli::CommandResult check_notify(const cli::Arguments& arguments) {
   const auto options = read_notify_options(arguments);
-  if (!options) return base::fail(cli::usage(options.error()));
-  return base::Ok{};
+  if (!options) return std::unexpected(cli::usage(options.error()));
+  return {};
 }
 
 cli::CommandResult send_test_event(const cli::Arguments& arguments,
@@ -196,9 +198,9 @@ cli::CommandResult send_test_event(const cli::Arguments& arguments,
   const Attempt attempt = receiver->deliver(batch, {.interrupt = signals.descriptor()});
   const std::string outcome =
       fmt::format("the test event to {}: {}", receiver->name(), attempt.text);
-  if (!attempt.is_delivered) return base::fail(cli::failed("cannot deliver " + outcome));
+  if (!attempt.is_delivered) return std::unexpected(cli::failed("cannot deliver " + outcome));
   if (!attempt.text.empty()) io.out << "Delivered " << outcome << '\n';
-  return base::Ok{};
+  return {};
 }
 
 std::optional<cli::CommandResult> perform_test(const cli::Arguments& arguments,

@@ -34,7 +34,7 @@ class SettingFile {
   // no file was configured.
   template <class Value>
   std::optional<std::string> read_into(
-      Value& value, base::Result<Value, std::string> (&parse)(std::string_view)) {
+      Value& value, std::expected<Value, std::string> (&parse)(std::string_view)) {
     if (path_.empty() || is_pipe_) return std::nullopt;
     auto text = base::read_file(path_, setting_file_bytes_max);
     if (!text) return fmt::format("cannot read {} {}: {}", option_, path_, text.error().message());
@@ -150,7 +150,7 @@ class ProgramReceiver : public Receiver {
     constexpr std::string_view line_start = "\n  ";
     if (const std::size_t at = text.find(line_start); at != std::string::npos)
       text.replace(at, line_start.size(), ": ");
-    return {output.ok(), as_one_line(text), !output.ok()};
+    return {output.has_value(), as_one_line(text), !output};
   }
 
  private:
@@ -208,17 +208,17 @@ ipam::TimeMs wall_time_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
 
-base::Result<std::unique_ptr<Receiver>, cli::CommandError> Receiver::open(
+std::expected<std::unique_ptr<Receiver>, cli::CommandError> Receiver::open(
     const ReceiverOptions& options, const cli::Environment& environment) {
   using Pointer = std::unique_ptr<Receiver>;
   if (options.has_url()) {
     auto receiver = std::make_unique<UrlReceiver>(options, environment);
-    if (auto error = receiver->prepare()) return base::fail(cli::usage(*std::move(error)));
+    if (auto error = receiver->prepare()) return std::unexpected(cli::usage(*std::move(error)));
     return Pointer(std::move(receiver));
   }
   if (options.program.empty()) return Pointer(std::make_unique<OutputReceiver>());
   if (!can_execute(options.program.front(), environment))
-    return base::fail(cli::usage(fmt::format(
+    return std::unexpected(cli::usage(fmt::format(
         "the program '{}' does not exist or is not executable. It is run without a shell, so give "
         "each of its arguments as a separate word",
         as_one_line(options.program.front()))));

@@ -4,10 +4,10 @@
 
 #include <chrono>
 #include <cstddef>
+#include <expected>
 #include <memory>
 #include <string>
 
-#include "base/result.hpp"
 #include "cli/common/command_error.hpp"
 #include "client/wait_limits.hpp"
 #include "syncer/notify/options.hpp"
@@ -35,7 +35,7 @@ class Receiver {
  public:
   // Checks the configured files and the program, and creates the receiver. Every error from this
   // function is a configuration error that a restart cannot fix.
-  static base::Result<std::unique_ptr<Receiver>, cli::CommandError> open(
+  static std::expected<std::unique_ptr<Receiver>, cli::CommandError> open(
       const ReceiverOptions& options, const cli::Environment& environment);
 
   virtual ~Receiver() = default;

@@ -22,10 +22,11 @@ constexpr std::size_t state_file_bytes_max = 4096;
 
 }  // namespace
 
-base::Result<StateFile, std::string> StateFile::lock(const std::string& name) {
+std::expected<StateFile, std::string> StateFile::lock(const std::string& name) {
   namespace fs = std::filesystem;
   const auto unusable = [&name](const std::string& reason) {
-    return base::fail(fmt::format("cannot use the state file {}: {}. Check --state", name, reason));
+    return std::unexpected(
+        fmt::format("cannot use the state file {}: {}. Check --state", name, reason));
   };
   std::error_code error;
   const std::string path = fs::weakly_canonical(fs::absolute(name, error), error).string();
@@ -40,20 +41,20 @@ base::Result<StateFile, std::string> StateFile::lock(const std::string& name) {
   if (descriptor.get() >= 0 && ::flock(descriptor.get(), LOCK_EX | LOCK_NB) == 0)
     return StateFile{path, std::move(descriptor)};
   if (errno != EWOULDBLOCK) return unusable(std::generic_category().message(errno));
-  return base::fail(fmt::format(
+  return std::unexpected(fmt::format(
       "another process is using the state file {}. Stop it, or give each receiver its own --state",
       name));
 }
 
-base::Result<std::optional<Position>, std::string> StateFile::read() const {
+std::expected<std::optional<Position>, std::string> StateFile::read() const {
   const auto text = base::read_file(path, state_file_bytes_max);
   if (!text && text.error() == std::errc::no_such_file_or_directory)
     return std::optional<Position>();
   if (!text && text.error() != std::errc::file_too_large)
-    return base::fail(
+    return std::unexpected(
         fmt::format("cannot read the state file {}: {}", path, text.error().message()));
   if (auto position = text ? decode_state(*text) : std::nullopt) return position;
-  return base::fail(fmt::format(
+  return std::unexpected(fmt::format(
       "the state file {} is damaged, or it was not written by this version of ipam notify. To "
       "replace it, run the command with --reset --once and --since",
       path));

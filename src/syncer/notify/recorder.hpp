@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <expected>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -13,7 +14,6 @@
 #include <thread>
 
 #include "base/file_descriptor.hpp"
-#include "base/result.hpp"
 #include "syncer/notify/events.hpp"
 
 namespace syncer::notify {
@@ -23,10 +23,10 @@ inline constexpr std::chrono::milliseconds save_interval{250};
 // The state file of `ipam notify`, together with its lock. The lock is held on a separate file,
 // FILE.lock, because each save replaces the state file.
 struct StateFile {
-  static base::Result<StateFile, std::string> lock(const std::string& name);
+  static std::expected<StateFile, std::string> lock(const std::string& name);
   // Reads the saved position. Returns nothing if the file does not exist. If the file is damaged,
   // the error suggests --reset.
-  base::Result<std::optional<Position>, std::string> read() const;
+  std::expected<std::optional<Position>, std::string> read() const;
 
   std::string path;  // An absolute path without symbolic links.
   base::FileDescriptor lock_descriptor;

@@ -76,8 +76,8 @@ cli::CommandError history_error(const cli::Context& context, const http::Respons
 }
 
 // Returns a warning if --site or --tenant names no label, and otherwise an empty string.
-base::Result<std::string, cli::CommandError> check_label_filters(cli::Client& client,
-                                                                 const Options& options) {
+std::expected<std::string, cli::CommandError> check_label_filters(cli::Client& client,
+                                                                  const Options& options) {
   for (const auto& [kind, name] : options.filters) {
     if (kind != "site" && kind != "tenant") continue;
     TRY(const auto body, client.get("/labels", {{"kind", kind}, {"name", name}}));
@@ -122,8 +122,8 @@ class Notifier {
     }
     if (const auto error = recorder_.save(); error && !result_)
       end_with(cli::failed(*error + ". The latest events will be delivered again"));
-    if (result_) return base::fail(*result_);
-    return base::Ok{};
+    if (result_) return std::unexpected(*result_);
+    return {};
   }
 
  private:
@@ -151,20 +151,22 @@ class Notifier {
     return !options_.is_single_run;
   }
 
-  base::Result<Page, cli::CommandError> read() {
+  std::expected<Page, cli::CommandError> read() {
     const auto response = context_.client.perform(page_request(read_position_, options_.filters));
     if (!response)
-      return base::fail(cli::CommandError{cli::ExitCode::not_reachable, response.error().message});
+      return std::unexpected(
+          cli::CommandError{cli::ExitCode::not_reachable, response.error().message});
     auto page = response->status == 200 ? read_page(*response, read_position_) : std::nullopt;
     const bool is_position_refused =
         response->status == 410 && classify_refusal(*response) != Refusal::temporary;
     if (!reporter_ && (page || is_position_refused)) start_reports();
-    if (!page) return base::fail(history_error(context_, *response, options_));
+    if (!page) return std::unexpected(history_error(context_, *response, options_));
     // The labels are checked after the page was read, so that no rename within it goes unnoticed.
     if (!has_start_ || page->next != read_position_) {
       const auto warning = check_label_filters(context_.client, options_);
       if (!warning)
-        return base::fail(cli::CommandError{cli::ExitCode::not_reachable, warning.error().message});
+        return std::unexpected(
+            cli::CommandError{cli::ExitCode::not_reachable, warning.error().message});
       if (std::exchange(filter_warning_, *warning) != *warning && !warning->empty())
         cli::print_message(context_, "Warning: " + *warning);
     }
@@ -317,11 +319,11 @@ cli::CommandResult run(cli::Context& context, const Options& options) {
   context.client.connection().keep_open(false);  // service_settings() is called only later.
   TRY(const auto receiver, Receiver::open(options.receiver, context.environment));
   auto state = StateFile::lock(options.state_file);
-  if (!state) return base::fail(cli::usage(state.error()));
+  if (!state) return std::unexpected(cli::usage(state.error()));
   Position position = options.start;
   if (!options.resets) {
     const auto saved = state->read();
-    if (!saved) return base::fail(cli::usage(saved.error()));
+    if (!saved) return std::unexpected(cli::usage(saved.error()));
     position = saved->value_or(options.start);
   }
   return Notifier(context, options, *receiver, *std::move(state), std::move(position)).run();

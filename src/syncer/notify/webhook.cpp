@@ -82,28 +82,28 @@ std::optional<ipam::TimeMs> parse_http_date(std::string_view text) {
 
 }  // namespace
 
-base::Result<client::Url, std::string> parse_receiver_url(std::string_view text) {
+std::expected<client::Url, std::string> parse_receiver_url(std::string_view text) {
   text = without_padding(text);
   if (!text.starts_with("http://") && !text.starts_with("https://"))
-    return base::fail(std::string("does not begin with https:// or http://"));
+    return std::unexpected(std::string("does not begin with https:// or http://"));
   return client::parse_url(text);
 }
 
-base::Result<std::vector<std::string>, std::string> parse_secrets(std::string_view text) {
+std::expected<std::vector<std::string>, std::string> parse_secrets(std::string_view text) {
   std::vector<std::string> keys;
   for (const std::string_view line : base::split_list(without_padding(text), "\r\n")) {
     auto key = decode_secret(line);
     if (!key)
-      return base::fail(fmt::format("has a line that is not {} and {} to {} bytes in Base64",
-                                    secret_prefix, key_bytes_min, key_bytes_max));
+      return std::unexpected(fmt::format("has a line that is not {} and {} to {} bytes in Base64",
+                                         secret_prefix, key_bytes_min, key_bytes_max));
     keys.push_back(*std::move(key));
   }
-  if (keys.empty()) return base::fail(std::string("has no secret"));
-  if (keys.size() > keys_max) return base::fail(std::string("has more than two secrets"));
+  if (keys.empty()) return std::unexpected(std::string("has no secret"));
+  if (keys.size() > keys_max) return std::unexpected(std::string("has more than two secrets"));
   return keys;
 }
 
-base::Result<std::vector<http::Header>, std::string> parse_headers(std::string_view text) {
+std::expected<std::vector<http::Header>, std::string> parse_headers(std::string_view text) {
   std::vector<http::Header> headers;
   text = base::without_byte_order_mark(text);
   for (std::size_t number = 1; !text.empty(); ++number) {
@@ -111,14 +111,15 @@ base::Result<std::vector<http::Header>, std::string> parse_headers(std::string_v
     if (line.empty() || line.starts_with('#')) continue;
     http::FieldLine field;
     if (http::parse_field_line(line, field) != nullptr)
-      return base::fail(fmt::format("does not have the form 'Name: value' in line {}", number));
+      return std::unexpected(
+          fmt::format("does not have the form 'Name: value' in line {}", number));
     if (std::ranges::count(own_headers, base::lower_case(field.name)) > 0)
-      return base::fail(fmt::format("has the header {}, which ipam sets itself", field.name));
+      return std::unexpected(fmt::format("has the header {}, which ipam sets itself", field.name));
     headers.push_back({std::string(field.name), std::string(field.value)});
   }
   // Treat a file without headers as an error. Another process is probably rewriting the file, and a
   // request without these headers would lack its credentials.
-  if (headers.empty()) return base::fail(std::string("has no header"));
+  if (headers.empty()) return std::unexpected(std::string("has no header"));
   return headers;
 }
 

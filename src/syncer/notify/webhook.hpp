@@ -5,12 +5,12 @@
 
 #include <chrono>
 #include <cstddef>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "client/endpoint.hpp"
 #include "http/message.hpp"
 #include "syncer/notify/batch.hpp"
@@ -28,9 +28,9 @@ struct Webhook {
 
 // These functions parse the webhook's settings. On failure, they return a phrase such as "has no
 // secret". The caller puts the name of the file or the option before that phrase.
-base::Result<client::Url, std::string> parse_receiver_url(std::string_view text);
-base::Result<std::vector<std::string>, std::string> parse_secrets(std::string_view text);
-base::Result<std::vector<http::Header>, std::string> parse_headers(std::string_view text);
+std::expected<client::Url, std::string> parse_receiver_url(std::string_view text);
+std::expected<std::vector<std::string>, std::string> parse_secrets(std::string_view text);
+std::expected<std::vector<http::Header>, std::string> parse_headers(std::string_view text);
 
 // Builds the signed request. It has no path, because the connection adds the path of the URL. Its
 // webhook-id header is the ID of the batch's last event.

@@ -66,7 +66,7 @@ bool is_written_as_address(std::string_view value) {
   const auto is_byte = [](std::string_view group) { return group.size() == 2; };
   const bool is_hardware =
       value.find("::") == value.npos && std::ranges::all_of(base::split_list(value, ":"), is_byte);
-  return !is_hardware && read_address(value).ok();
+  return !is_hardware && read_address(value).has_value();
 }
 
 std::vector<std::string_view> dnsmasq_lease_words(std::string_view text) {

@@ -29,7 +29,7 @@ bool is_local(const ipam::Address& address) {
 
 // Parses the address at the start of a line. Blocklists abbreviate 0.0.0.0 as "0", and macOS adds a
 // zone, as in "fe80::1%lo0".
-base::Result<ipam::Address, std::string> host_address(std::string_view word) {
+std::expected<ipam::Address, std::string> host_address(std::string_view word) {
   return read_address(word == "0" ? "0.0.0.0" : word.substr(0, word.find('%')));
 }
 

@@ -59,7 +59,7 @@ void Includes::read_directory(const std::string& path, std::uint64_t line, const
 }
 
 bool Includes::is_directory(const std::string& path) const {
-  return findings_.options().list_include && findings_.options().list_include(path).ok();
+  return findings_.options().list_include && findings_.options().list_include(path).has_value();
 }
 
 void Includes::refuse_if_unread() {

@@ -312,7 +312,7 @@ class Converter {
   }
 
   template <class T>
-  T checked(const base::Result<T, std::string>& result) {
+  T checked(const std::expected<T, std::string>& result) {
     if (result) return *result;
     findings_.refuse(record_.position, fmt::format("{}: {}", record_.model, result.error()));
     is_refused_ = true;

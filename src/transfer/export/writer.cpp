@@ -8,6 +8,7 @@
 #include <boost/json/string.hpp>
 #include <boost/json/value.hpp>
 
+#include "base/assert.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "transfer/export/zone.hpp"
 #include "transfer/rows/field_rows.hpp"

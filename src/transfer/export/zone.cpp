@@ -119,26 +119,29 @@ bool is_domain_name(std::string_view text) {
   });
 }
 
-base::Result<std::string, std::string> parse_zone_name(std::string_view text) {
+std::expected<std::string, std::string> parse_zone_name(std::string_view text) {
   std::string name = canonical_name(text);
   const bool is_reverse = without_suffix(name, reverse_ipv4) || without_suffix(name, reverse_ipv6);
   if (is_reverse && !reverse_prefix(name))
-    return base::fail(std::string("the name of the reverse zone is not valid. Use complete octets "
-                                  "for IPv4 (2.0.192.in-addr.arpa) or hex digits for IPv6 "
-                                  "(8.b.d.0.1.0.0.2.ip6.arpa). For a part of a /24, use the form "
-                                  "64/26.2.0.192.in-addr.arpa"));
+    return std::unexpected(
+        std::string("the name of the reverse zone is not valid. Use complete octets "
+                    "for IPv4 (2.0.192.in-addr.arpa) or hex digits for IPv6 "
+                    "(8.b.d.0.1.0.0.2.ip6.arpa). For a part of a /24, use the form "
+                    "64/26.2.0.192.in-addr.arpa"));
   if (!is_reverse && !is_domain_name(name))
-    return base::fail(fmt::format("the zone name must be a domain name of 1 to {} bytes, and each "
-                                  "label must have 1 to {} bytes",
-                                  name_bytes_max, label_bytes_max));
+    return std::unexpected(
+        fmt::format("the zone name must be a domain name of 1 to {} bytes, and each "
+                    "label must have 1 to {} bytes",
+                    name_bytes_max, label_bytes_max));
   return name;
 }
 
-base::Result<std::string, std::string> parse_host_name(std::string_view text) {
+std::expected<std::string, std::string> parse_host_name(std::string_view text) {
   std::string name = canonical_name(text);
   if (is_host_name(name)) return name;
-  return base::fail(std::string("letters, digits and hyphens with dots between them, such as "
-                                "ns1.example.com"));
+  return std::unexpected(
+      std::string("letters, digits and hyphens with dots between them, such as "
+                  "ns1.example.com"));
 }
 
 std::string reverse_name(const ipam::Address& address) {

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "transfer/export/name_holders.hpp"
 #include "transfer/rows/row.hpp"
 
@@ -27,9 +27,9 @@ struct ZoneOptions {
 };
 
 // Returns the name in lower case without a final dot. The error says why the name is invalid.
-base::Result<std::string, std::string> parse_zone_name(std::string_view text);
+std::expected<std::string, std::string> parse_zone_name(std::string_view text);
 // Like parse_zone_name(), but for a hostname, such as the name of a name server.
-base::Result<std::string, std::string> parse_host_name(std::string_view text);
+std::expected<std::string, std::string> parse_host_name(std::string_view text);
 
 // Returns the DNS settings in the metadata of one object.
 dns::Settings dns_settings_of(const ipam::Metadata& metadata);

@@ -87,7 +87,7 @@ bool is_field_row(const boost::json::object& row) {
          row.contains("key") && !row.contains("ip") && !row.contains("cidr");
 }
 
-base::Result<ipam::CustomField, std::string> read_definition(const boost::json::object& row) {
+std::expected<ipam::CustomField, std::string> read_definition(const boost::json::object& row) {
   ipam::CustomField field;
   std::string error;
   const DefinitionReader read{row, error};
@@ -97,7 +97,7 @@ base::Result<ipam::CustomField, std::string> read_definition(const boost::json::
   const std::vector<std::string_view> names = ipam::value_names<ipam::FieldType>();
   const auto name = std::ranges::find(names, type);
   if (name == names.end()) read.refuse("field_type", ipam::value_names_in_words<ipam::FieldType>());
-  if (!error.empty()) return base::fail(error);
+  if (!error.empty()) return std::unexpected(error);
   field.type = static_cast<ipam::FieldType>(name - names.begin() + 1);
   return field;
 }

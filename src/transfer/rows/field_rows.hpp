@@ -3,10 +3,10 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <expected>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "ipam/model/catalog/custom_field.hpp"
 
 namespace transfer {
@@ -17,6 +17,6 @@ inline constexpr std::string_view field_row_start = R"({"type":"field")";
 std::string field_row_text(const ipam::CustomField& field);
 bool is_field_row(const boost::json::object& row);
 // Also reads an element of GET /custom-fields. This checks only the JSON types of the members.
-base::Result<ipam::CustomField, std::string> read_definition(const boost::json::object& row);
+std::expected<ipam::CustomField, std::string> read_definition(const boost::json::object& row);
 
 }  // namespace transfer

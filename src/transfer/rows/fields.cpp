@@ -139,7 +139,7 @@ class Record {
   }
   // The value; where there is none, any, for the record is refused then.
   template <class T>
-  T checked(std::string_view name, const base::Result<T, std::string>& result) {
+  T checked(std::string_view name, const std::expected<T, std::string>& result) {
     if (result) return *result;
     refuse(name, result.error());
     return {};

@@ -43,15 +43,17 @@ std::size_t string_bytes(const AnyRow& row) {
 
 }  // namespace
 
-base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
+std::expected<ColumnUse, std::string> parse_column_use(std::string_view text) {
   const std::size_t equals = text.rfind('=');
   if (equals != std::string_view::npos) {
     ColumnUse use{std::string(base::trim(text.substr(0, equals))),
                   std::string(base::trim(text.substr(equals + 1)))};
     if (!use.header.empty() && !use.field.empty()) return use;
   }
-  return base::fail(fmt::format("must be a column name and a field, such as Notes=description, "
-                                "not {:?}", text));
+  return std::unexpected(
+      fmt::format("must be a column name and a field, such as Notes=description, "
+                  "not {:?}",
+                  text));
 }
 
 void Findings::note_row(std::uint64_t position, const std::vector<std::string>& cells,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>
@@ -12,7 +13,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "ipam/model/imports/warning_kind.hpp"
 #include "transfer/rows/omitted_rows.hpp"
 #include "transfer/rows/row.hpp"
@@ -66,7 +66,7 @@ struct Ignored {
 
 // Parses the value of a --column option, such as "Notes=description". The error message describes
 // the expected syntax.
-base::Result<ColumnUse, std::string> parse_column_use(std::string_view text);
+std::expected<ColumnUse, std::string> parse_column_use(std::string_view text);
 
 // A comparator that sorts rows and errors into file order. It compares their `source` (sheet or
 // included file) first, and then their `position`.
@@ -91,10 +91,10 @@ struct ReadOptions {
   // Returns the decoded text of a file that the input includes, or the reason why it cannot be
   // read. The server does not set this callback, because it must never open a file that an upload
   // names.
-  std::function<base::Result<std::string, std::string>(std::string_view path)> read_include = {};
+  std::function<std::expected<std::string, std::string>(std::string_view path)> read_include = {};
   // Returns the sorted paths of the files in an included directory. The server does not set this
   // callback.
-  std::function<base::Result<std::vector<std::string>, std::string>(std::string_view path)>
+  std::function<std::expected<std::vector<std::string>, std::string>(std::string_view path)>
       list_include = {};
   // True if the server is reading an upload. The server applies lower limits than the CLI, because
   // it reads the file on its I/O thread.

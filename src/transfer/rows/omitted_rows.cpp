@@ -33,7 +33,7 @@ std::optional<RowRange> parse_row_range(std::string_view text) {
 
 }  // namespace
 
-base::Result<OmittedRows, std::string> OmittedRows::parse(const std::vector<std::string>& values) {
+std::expected<OmittedRows, std::string> OmittedRows::parse(const std::vector<std::string>& values) {
   OmittedRows omitted;
   std::size_t count = 0;
   for (const std::string& value : values) {
@@ -42,12 +42,15 @@ base::Result<OmittedRows, std::string> OmittedRows::parse(const std::vector<std:
       std::optional<RowRange> range = parse_row_range(base::trim(item));
       if (rows.empty() && !sheet.empty()) range = RowRange(0, UINT64_MAX);
       if (!range)
-        return base::fail(fmt::format("must name rows or a sheet, such as '3,7-9,20-', 'Hosts:3' "
-                                      "or 'Hosts:', not {:?}", value));
+        return std::unexpected(
+            fmt::format("must name rows or a sheet, such as '3,7-9,20-', 'Hosts:3' "
+                        "or 'Hosts:', not {:?}",
+                        value));
       if (++count > omitted_ranges_max)
-        return base::fail(fmt::format("lists more than {} rows, ranges and sheets: join rows into "
-                                      "ranges such as 7-90, or remove them from the file",
-                                      omitted_ranges_max));
+        return std::unexpected(
+            fmt::format("lists more than {} rows, ranges and sheets: join rows into "
+                        "ranges such as 7-90, or remove them from the file",
+                        omitted_ranges_max));
       std::uint64_t& last = omitted.ranges_[std::string(sheet)][range->first];
       last = std::max(last, range->second);
     }

@@ -2,13 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace transfer {
 
@@ -22,7 +21,7 @@ class OmittedRows {
  public:
   // Parses values such as "3,7-9,20-", "Hosts:3" and "Hosts". The last colon ends the name of the
   // sheet. An error continues a sentence that begins with the name of the option.
-  static base::Result<OmittedRows, std::string> parse(const std::vector<std::string>& values);
+  static std::expected<OmittedRows, std::string> parse(const std::vector<std::string>& values);
   // Returns the value that omits these rows.
   static std::string value_for(const std::string& sheet, const std::set<std::uint64_t>& rows);
 

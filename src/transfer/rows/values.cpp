@@ -69,9 +69,9 @@ std::optional<unsigned> read_number(std::string_view text, unsigned max, int rad
 
 // Parses an IPv4 address whose octets may have leading zeros. Fails if reading the octets as octal
 // would give a different address.
-base::Result<Address, std::string> read_padded(std::string_view text) {
+std::expected<Address, std::string> read_padded(std::string_view text) {
   const auto parts = base::split(text, ".");
-  const auto no_address = base::fail(shown(text) + " is not an IP address");
+  const auto no_address = std::unexpected(shown(text) + " is not an IP address");
   if (parts.size() != 4) return no_address;
   Address decimal{Family::ipv4, 0}, octal{Family::ipv4, 0};
   bool is_octal = true;
@@ -85,9 +85,10 @@ base::Result<Address, std::string> read_padded(std::string_view text) {
     octal.value = octal.value << 8 | other.value_or(0);
   }
   if (!is_octal || octal == decimal) return decimal;
-  return base::fail(fmt::format("{} is ambiguous. It means {}, or {} if leading zeros mean octal: "
-                                "remove the leading zeros",
-                                shown(text), ipam::to_string(decimal), ipam::to_string(octal)));
+  return std::unexpected(
+      fmt::format("{} is ambiguous. It means {}, or {} if leading zeros mean octal: "
+                  "remove the leading zeros",
+                  shown(text), ipam::to_string(decimal), ipam::to_string(octal)));
 }
 
 // Splits "10.0.0.5/24" into "10.0.0.5" and "24". A space can replace the slash.
@@ -128,11 +129,11 @@ Prefix block_of(const Address& address, int length) {
 
 // Returns the prefix length for the mask of a host address. If the mask is valid both as a netmask
 // and as a wildcard mask, it is read as a netmask.
-base::Result<int, std::string> length_of(std::string_view mask, Family family) {
+std::expected<int, std::string> length_of(std::string_view mask, Family family) {
   const std::vector<int> lengths = lengths_of(mask, family);
   if (!lengths.empty()) return lengths.front();
-  return base::fail(fmt::format("{} is neither a prefix length from 0 to {} nor a mask",
-                                shown(mask), ipam::bits_of(family)));
+  return std::unexpected(fmt::format("{} is neither a prefix length from 0 to {} nor a mask",
+                                     shown(mask), ipam::bits_of(family)));
 }
 
 // Returns the CIDR block that has exactly these addresses.
@@ -199,14 +200,14 @@ bool says_nothing(std::string_view text) {
   return std::find(words.begin(), words.end(), word_of(text)) != words.end();
 }
 
-base::Result<Address, std::string> read_address(std::string_view text) {
+std::expected<Address, std::string> read_address(std::string_view text) {
   if (const auto address = ipam::parse_address(text)) return *address;
   const std::string plain_text = plain(text);
   if (const auto address = ipam::parse_address(plain_text)) return *address;
   return read_padded(plain_text);
 }
 
-base::Result<Prefix, std::string> read_network(std::string_view text, std::string_view mask) {
+std::expected<Prefix, std::string> read_network(std::string_view text, std::string_view mask) {
   if (mask.empty())
     if (const auto prefix = ipam::parse_prefix(text)) return *prefix;
   const std::string plain_text = plain(text);
@@ -214,24 +215,25 @@ base::Result<Prefix, std::string> read_network(std::string_view text, std::strin
   if (with_plain_dashes(text).find('-') != std::string::npos)
     if (const auto range = read_range(text)) {
       if (std::ranges::count(plain_text, '/') > 1)
-        return base::fail(shown(text) + " is a range of networks: give each network a row");
+        return std::unexpected(shown(text) + " is a range of networks: give each network a row");
       if (const auto block = block_of(*range)) return *block;
-      return base::fail(shown(text) + " is not a network: no mask covers exactly these addresses");
+      return std::unexpected(shown(text) +
+                             " is not a network: no mask covers exactly these addresses");
     }
   Parts parts = parts_of(plain_text);
   const auto address = read_address(parts.address);
   if (!address) {
     const bool is_address = parts.address.find_first_not_of("0123456789.") == std::string::npos;
-    return base::fail(is_address ? address.error() : ipam::parse_prefix(plain_text).error());
+    return std::unexpected(is_address ? address.error() : ipam::parse_prefix(plain_text).error());
   }
   if (!parts.mask.empty() && !plain_mask.empty()) {
     if (lengths_of(parts.mask, address->family) != lengths_of(plain_mask, address->family))
-      return base::fail(fmt::format("{} has two masks, /{} and {}: leave one of them out",
-                                    shown(text), parts.mask, shown(mask)));
+      return std::unexpected(fmt::format("{} has two masks, /{} and {}: leave one of them out",
+                                         shown(text), parts.mask, shown(mask)));
   } else if (parts.mask.empty()) {
     parts.mask = plain_mask;
   }
-  if (parts.mask.empty()) return base::fail(ipam::parse_prefix(plain_text).error());
+  if (parts.mask.empty()) return std::unexpected(ipam::parse_prefix(plain_text).error());
   TRY(const auto length, length_of(parts.mask, address->family));
   std::vector<Prefix> readings;
   for (const int possible : lengths_of(parts.mask, address->family)) {
@@ -241,15 +243,15 @@ base::Result<Prefix, std::string> read_network(std::string_view text, std::strin
   if (readings.size() == 1 || (readings.size() == 2 && readings[0] == readings[1]))
     return readings.front();
   if (readings.size() > 1)
-    return base::fail(fmt::format("{} means {} if the mask is a netmask, but {} if it is a "
-                                  "wildcard mask: write the prefix length instead",
-                                  shown(text), ipam::to_string(readings[0]),
-                                  ipam::to_string(readings[1])));
-  return base::fail(
+    return std::unexpected(
+        fmt::format("{} means {} if the mask is a netmask, but {} if it is a "
+                    "wildcard mask: write the prefix length instead",
+                    shown(text), ipam::to_string(readings[0]), ipam::to_string(readings[1])));
+  return std::unexpected(
       ipam::parse_prefix(fmt::format("{}/{}", ipam::to_string(*address), length)).error());
 }
 
-base::Result<Interface, std::string> read_interface(std::string_view text, std::string_view mask) {
+std::expected<Interface, std::string> read_interface(std::string_view text, std::string_view mask) {
   if (mask.empty())
     if (const auto address = ipam::parse_address(text)) return Interface{*address};
   const std::string plain_text = plain(text);
@@ -265,8 +267,8 @@ base::Result<Interface, std::string> read_interface(std::string_view text, std::
   return interface;
 }
 
-base::Result<Range, std::string> read_range(std::string_view first_text,
-                                            std::string_view last_text) {
+std::expected<Range, std::string> read_range(std::string_view first_text,
+                                             std::string_view last_text) {
   const std::string first_plain = with_plain_dashes(first_text);
   std::string last_plain = plain(last_text);
   std::string_view first_part = first_plain;
@@ -291,9 +293,9 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
   }
   TRY(const auto last, read_interface(last_plain));
   if (last.address.family != first.address.family || last.address < first.address)
-    return base::fail(fmt::format("{} to {} is not a valid address range",
-                                  ipam::to_string(first.address),
-                                  ipam::to_string(last.address)));
+    return std::unexpected(fmt::format("{} to {} is not a valid address range",
+                                       ipam::to_string(first.address),
+                                       ipam::to_string(last.address)));
   // A range of networks, such as "10.6.0.0/24 - 10.6.3.0/24", includes all of the last one.
   const auto is_network = [](const auto& end) {
     return end.has_network && end.address == end.network.base;

@@ -3,12 +3,12 @@
 // both interpretations. This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "ipam/model/address.hpp"
 
 namespace transfer {
@@ -23,13 +23,13 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> wo
 // Returns whether the text is empty or is a placeholder for a missing value, such as "-" or "n/a".
 bool says_nothing(std::string_view text);
 
-base::Result<ipam::Address, std::string> read_address(std::string_view text);
+std::expected<ipam::Address, std::string> read_address(std::string_view text);
 
 // Parses "10.0.0.0/24", "10.0.0.0 / 24", "10.0.0.0/255.255.255.0", "10.0.0.0 0.0.0.255" or
 // "10.0.0.0 - 10.0.0.255". It also accepts a plain address whose length or mask is in a separate
 // string.
-base::Result<ipam::Prefix, std::string> read_network(std::string_view text,
-                                                     std::string_view mask = {});
+std::expected<ipam::Prefix, std::string> read_network(std::string_view text,
+                                                      std::string_view mask = {});
 
 // An address with an optional network, parsed from "10.0.0.5" or "10.0.0.5/24". The mask can have
 // any notation that read_network() accepts.
@@ -38,8 +38,8 @@ struct Interface {
   ipam::Prefix network{};
   bool has_network = false;  // False if the text was a plain address.
 };
-base::Result<Interface, std::string> read_interface(std::string_view text,
-                                                    std::string_view mask = {});
+std::expected<Interface, std::string> read_interface(std::string_view text,
+                                                     std::string_view mask = {});
 
 // An address range, parsed from "10.0.0.5", "10.0.0.5-10.0.0.9" or "10.0.0.5 – 9". read_range()
 // also accepts the last address as a separate string.
@@ -49,7 +49,7 @@ struct Range {
 
   bool contains(const ipam::Address& ip) const { return first <= ip && ip <= last; }
 };
-base::Result<Range, std::string> read_range(std::string_view first, std::string_view last = {});
+std::expected<Range, std::string> read_range(std::string_view first, std::string_view last = {});
 
 // Returns a MAC address in the form "00:1c:c4:78:ec:46", whatever separators the text uses. Returns
 // nullopt if the text is not a MAC address.

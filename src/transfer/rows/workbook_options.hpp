@@ -4,12 +4,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace transfer::workbook {
 
@@ -46,8 +45,8 @@ struct Options {
   // Returns the sheets of an Excel 97 workbook, or the reason why it cannot be read. The server
   // does not set this callback, because the FreeXL library needs a file and can crash on damaged
   // input.
-  std::function<base::Result<std::vector<XlsSheet>, std::string>(std::string_view bytes)> read_xls =
-      {};
+  std::function<std::expected<std::vector<XlsSheet>, std::string>(std::string_view bytes)>
+      read_xls = {};
   // The reader calls this to let the caller store the rows found so far. It returns false if the
   // rows cannot be stored. The callback is needed because a workbook is read in a single call,
   // since a ZIP archive has its directory at the end.

@@ -42,8 +42,8 @@ void blank_comments(std::string& text) {
   }
 }
 
-base::Result<json::value, std::string> parse_next_document(std::string_view text,
-                                                           std::size_t& begin) {
+std::expected<json::value, std::string> parse_next_document(std::string_view text,
+                                                            std::size_t& begin) {
   json::parse_options options;
   options.max_depth = nesting_max;
   options.allow_trailing_commas = true;
@@ -52,15 +52,15 @@ base::Result<json::value, std::string> parse_next_document(std::string_view text
   const std::string_view rest = text.substr(begin);
   begin += parser.write_some(rest.data(), rest.size(), ec);
   if (const auto limit = broken_json_limit(ec, {.depth = nesting_max}))
-    return base::fail(fmt::format("the JSON exceeds a limit at byte {}: {}", begin, *limit));
+    return std::unexpected(fmt::format("the JSON exceeds a limit at byte {}: {}", begin, *limit));
   if (ec)
-    return base::fail(fmt::format("invalid JSON at byte {}, {:?}: {}", begin,
-                                  text.substr(begin, invalid_bytes_shown), ec.message()));
+    return std::unexpected(fmt::format("invalid JSON at byte {}, {:?}: {}", begin,
+                                       text.substr(begin, invalid_bytes_shown), ec.message()));
   begin = std::min(text.find_first_not_of(" \t\r\n", begin), text.size());
   return parser.release();
 }
 
-base::Result<json::value, std::string> parse_document(std::string_view text) {
+std::expected<json::value, std::string> parse_document(std::string_view text) {
   std::size_t begin = 0;
   auto parsed = parse_next_document(text, begin);
   if (!parsed || begin < text.size()) {
@@ -70,7 +70,7 @@ base::Result<json::value, std::string> parse_document(std::string_view text) {
     parsed = parse_next_document(plain, begin);
   }
   if (parsed && begin < text.size())
-    return base::fail(
+    return std::unexpected(
         fmt::format("invalid JSON at byte {}: unexpected data follows the end of the "
                     "document",
                     begin));

@@ -3,10 +3,9 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <expected>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
 
 namespace transfer {
 
@@ -16,11 +15,11 @@ inline constexpr std::size_t nesting_max = 32;
 void blank_comments(std::string& text);
 
 // Parses the document at `begin`, and moves `begin` to the next document or the end of the text.
-base::Result<boost::json::value, std::string> parse_next_document(std::string_view text,
-                                                                  std::size_t& begin);
+std::expected<boost::json::value, std::string> parse_next_document(std::string_view text,
+                                                                   std::size_t& begin);
 
 // Parses a text that is exactly one document. The error names the byte at which parsing failed.
-base::Result<boost::json::value, std::string> parse_document(std::string_view text);
+std::expected<boost::json::value, std::string> parse_document(std::string_view text);
 
 // Returns a string unchanged, and a number or a boolean as text. Other values give "".
 std::string text_of(const boost::json::value& value);

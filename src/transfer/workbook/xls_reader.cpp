@@ -61,16 +61,16 @@ Sectors sectors_of(std::string_view file) {
 }
 
 // Returns the stream that holds the workbook's records.
-base::Result<std::string, std::string> workbook_stream(std::string_view file) {
+std::expected<std::string, std::string> workbook_stream(std::string_view file) {
   constexpr std::size_t small_stream_bytes = 4096, small_sector_bytes = 64, name_bytes = 64;
   const Sectors sectors = sectors_of(file);
   const std::string directory = sectors.chain(integer_at(file, directory_at, 4));
-  if (directory.empty()) return base::fail(damaged("it is incomplete"));
+  if (directory.empty()) return std::unexpected(damaged("it is incomplete"));
   for (std::size_t at = 0; at < directory.size(); at += directory_entry_bytes) {
     std::string name;  // stored as UTF-16
     for (std::size_t i = 0; i < name_bytes && integer_at(directory, at + i, 2) != 0; i += 2)
       name += directory[at + i];
-    if (name == "EncryptedPackage") return base::fail(std::string(password_protected));
+    if (name == "EncryptedPackage") return std::unexpected(std::string(password_protected));
     if (name != "Workbook" && name != "Book") continue;
     const std::size_t start = integer_at(directory, at + stream_start_at, 4);
     const std::size_t size = integer_at(directory, at + stream_size_at, 4);
@@ -80,8 +80,9 @@ base::Result<std::string, std::string> workbook_stream(std::string_view file) {
                         sectors.chain(integer_at(file, small_table_at, 4))};
     return small.chain(start).substr(0, size);
   }
-  return base::fail("this Microsoft Office file is not a workbook: copy its tables into one, and "
-                    "save it as .xlsx");
+  return std::unexpected(
+      "this Microsoft Office file is not a workbook: copy its tables into one, and "
+      "save it as .xlsx");
 }
 
 // The properties of a sheet that FreeXL does not report.
@@ -107,7 +108,7 @@ void add_sheet_record(SheetOutline& sheet, std::uint32_t type, std::string_view 
     sheet.merges.push_back({{word(at) + 1, word(at + 4)}, {word(at + 2) + 1, word(at + 6)}});
 }
 
-base::Result<std::vector<SheetOutline>, std::string> outline_of(std::string_view stream) {
+std::expected<std::vector<SheetOutline>, std::string> outline_of(std::string_view stream) {
   std::vector<SheetOutline> sheets;
   // The index of each sheet, keyed by its offset in the stream.
   std::map<std::size_t, std::size_t> indexes;
@@ -115,7 +116,7 @@ base::Result<std::vector<SheetOutline>, std::string> outline_of(std::string_view
   for (std::size_t at = 0; at + 4 <= stream.size() && sheets.size() <= sheets_max;) {
     const std::uint32_t type = integer_at(stream, at, 2);
     const std::string_view data = slice(stream, at + 4, integer_at(stream, at + 2, 2));
-    if (type == password_record) return base::fail(std::string(password_protected));
+    if (type == password_record) return std::unexpected(std::string(password_protected));
     if (type == sheet_record) {
       indexes[integer_at(data, 0, 4)] = sheets.size();
       sheets.emplace_back().is_hidden = (integer_at(data, 4, 1) & 3) != 0;
@@ -130,7 +131,7 @@ base::Result<std::vector<SheetOutline>, std::string> outline_of(std::string_view
     at += 4 + data.size();
   }
   if (sheets.empty() || !std::ranges::all_of(sheets, &SheetOutline::is_complete))
-    return base::fail(damaged("one of its sheets is incomplete"));
+    return std::unexpected(damaged("one of its sheets is incomplete"));
   return sheets;
 }
 
@@ -151,18 +152,19 @@ void send_xls_sheet(const XlsSheet& sheet, SheetOutline& outline, Grid& grid) {
   grid.end_sheet();
 }
 
-base::Result<base::Ok, std::string> send_xls(std::string_view bytes, Grid& grid) {
+std::expected<void, std::string> send_xls(std::string_view bytes, Grid& grid) {
   TRY(const auto stream, workbook_stream(bytes));
   TRY(auto outlines, outline_of(stream));
   const auto& read_cells = grid.findings().options().workbook.read_xls;
   if (!read_cells)
-    return base::fail("the server does not read Excel 97 workbooks (.xls): save the workbook as "
-                      ".xlsx, or use `ipam import`");
+    return std::unexpected(
+        "the server does not read Excel 97 workbooks (.xls): save the workbook as "
+        ".xlsx, or use `ipam import`");
   TRY(auto sheets, read_cells(bytes));
-  if (sheets.size() != outlines.size()) return base::fail(damaged("a sheet is missing"));
+  if (sheets.size() != outlines.size()) return std::unexpected(damaged("a sheet is missing"));
   for (std::size_t i = 0; i < sheets.size() && !grid.is_over(); ++i)
     send_xls_sheet(sheets[i], outlines[i], grid);
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace

@@ -38,9 +38,9 @@ struct Store {
 
   void start() {
     database.reset();
-    database = state::Database::open(files, "state.db").value();
+    database = *state::Database::open(files, "state.db");
     auto loaded = database->load();
-    REQUIRE_MESSAGE(loaded.ok(), (loaded.ok() ? "" : loaded.error()));
+    REQUIRE_MESSAGE(loaded.has_value(), (loaded.has_value() ? "" : loaded.error()));
     machine = std::move(loaded->state_machine);
   }
   void restart() {
@@ -236,7 +236,7 @@ TEST_CASE("a restore extends no ended lease, and the history is found across its
   store.database.reset();
   const state::GapOptions options{ipam::gap_max, 600, store.now + 86'400'000};
   const auto gap = state::write_gap(store.files, "state.db", last, options, "a test");
-  REQUIRE(gap.ok());
+  REQUIRE(gap.has_value());
   CHECK(gap->extended_leases == 1);
   store.start();
   REQUIRE(store.machine.allocation_count() == 1);

@@ -21,7 +21,7 @@ constexpr sqlite::Tuning tiny_tuning{.wal_pages_max = 8,
 struct BusyStore {
   explicit BusyStore(std::uint64_t seed = 1) : disk(seed) {
     node.emplace(1, start());
-    node->apply(*store, ipam::CreateNetwork{ipam::parse_prefix("10.0.0.0/16").value(), "", {}});
+    node->apply(*store, ipam::CreateNetwork{*ipam::parse_prefix("10.0.0.0/16"), "", {}});
     write(9);
     pass_delay();
     pass_delay();
@@ -29,10 +29,8 @@ struct BusyStore {
   }
 
   state::Loaded start() {
-    store = state::StateStore::open(
-                files, "", [](const auto& work) { work(); }, [](const auto&) {},
-                state::Execution::caller)
-                .value();
+    store = *state::StateStore::open(
+        files, "", [](const auto& work) { work(); }, [](const auto&) {}, state::Execution::caller);
     store->on_durable([this](std::uint64_t index) { durable = index; });
     store->on_progress([this](std::uint64_t index) { written = index; });
     return store->take_loaded();
@@ -55,7 +53,7 @@ struct BusyStore {
 
   ipam::HistoryAnswer ask(const ipam::HistoryQuery& query) {
     std::optional<ipam::HistoryAnswer> found;
-    store->query(query, [&](const auto& answer) { found = answer.value(); });
+    store->query(query, [&](const auto& answer) { found = *answer; });
     store->perform_due(now);
     return found.value();
   }
@@ -93,8 +91,8 @@ TEST_CASE("the page cache grows under load, and is freed when the load has ended
   simulation::SimulatedDisk disk(1);
   simulation::SimulatedFiles files(disk, "cache", {.busy_changes_min = 2});
   state::Worker worker(
-      files, "", state::Database::open(files, "state.db").value(), [](const auto&) {},
-      [](const auto&) {}, state::Execution::caller);
+      files, "", *state::Database::open(files, "state.db"), [](const auto&) {}, [](const auto&) {},
+      state::Execution::caller);
   sqlite::Connection& connection = worker.database().connection();
   const auto cached_bytes = [&] {
     int bytes = 0, unused = 0;

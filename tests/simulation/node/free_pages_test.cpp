@@ -25,7 +25,7 @@ class SmallDiskFiles : public simulation::SimulatedFiles {
 // A log whose entries are compacted except for the last `kept`. Some of their rows still exist.
 struct CompactedLog {
   explicit CompactedLog(std::uint64_t seed, std::uint64_t kept = 2) : disk(seed) {
-    REQUIRE(raft::LogStore::create(files, "", {1, raft::NodeId(1), 1}).ok());
+    REQUIRE(raft::LogStore::create(files, "", {1, raft::NodeId(1), 1}).has_value());
     start();
     for (Index index(1); index <= Index(stored_entries); ++index) {
       const raft::Entry entry{index, Term(1), raft::EntryKind::command,
@@ -48,8 +48,8 @@ struct CompactedLog {
   }
 
   raft::LoadedLog start() {
-    store = raft::LogStore::open(files, "").value();
-    return store->load().value();
+    store = *raft::LogStore::open(files, "");
+    return *store->load();
   }
 
   void check_after_power_cut() {

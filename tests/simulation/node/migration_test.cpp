@@ -74,7 +74,7 @@ class MigratingNode {
         files_, spec_, 1,
         [this](std::function<void()> work) { posted_.push_back(std::move(work)); },
         [this](const std::string& text) { failure_ = text; }, state::Execution::caller);
-    REQUIRE_MESSAGE(opened.ok(), (opened.ok() ? "" : opened.error()));
+    REQUIRE_MESSAGE(opened.has_value(), (opened.has_value() ? "" : opened.error()));
     server::ReplicaEvents events;
     events.on_stop_wanted = [this](const std::string& text, bool) { failure_ = text; };
     replica_.emplace(logger_, spec_, 1, *opened, std::move(events));
@@ -88,8 +88,8 @@ class MigratingNode {
   void tamper(const std::string& sql) {
     stop();
     auto database = state::Database::open(files_, "state.db", sqlite::Check::now, test_migrations);
-    database.value()->connection().execute(sql);
-    database.value().reset();
+    (*database)->connection().execute(sql);
+    database->reset();
     start();
   }
 
@@ -136,7 +136,8 @@ class MigratingNode {
   }
   bool flush() {
     bool is_durable = false;
-    replica_->store().flush([&](const state::StateStore::Flushed& to) { is_durable = to.ok(); });
+    replica_->store().flush(
+        [&](const state::StateStore::Flushed& to) { is_durable = to.has_value(); });
     step();
     return is_durable;
   }
@@ -166,7 +167,7 @@ class MigratingNode {
   ipam::Verification verify() {
     ipam::Verification found;
     replica_->store().query(ipam::VerifyQuery{}, [&](const auto& answer) {
-      found = std::get<ipam::Verification>(answer.value());
+      found = std::get<ipam::Verification>(*answer);
     });
     step();
     return found;
@@ -430,13 +431,14 @@ TEST_CASE("a backup in any format is verified and restored without being migrate
     files.open(draft, sqlite::FileMode::create_new)->write_at(0, backup);
 
     auto checked = state::check_backup(files, draft, test_migrations);
-    REQUIRE(checked.ok());
+    REQUIRE(checked.has_value());
     CHECK(checked->loaded.state_machine.digest() == source.digest());
     CHECK((files.open(draft, sqlite::FileMode::read)->read_at(0, backup.size() + 1) == backup));
     // restore_directory() also starts a node on the restored data and compares its digest.
-    REQUIRE(server::restore_directory(files, std::move(*checked), spec, 1, 1, {.size = 100}).ok());
+    REQUIRE(server::restore_directory(files, std::move(*checked), spec, 1, 1, {.size = 100})
+                .has_value());
     const auto restored = state::Database::open(files, spec.data_dir / "state.db",
                                                 sqlite::Check::now, test_migrations);
-    CHECK(restored.value()->format() == format_of_copy(backup));
+    CHECK((*restored)->format() == format_of_copy(backup));
   }
 }

@@ -161,9 +161,9 @@ void SimulatedNode::check_platter() {
   if (suspect || disk_.off()) return;
   const auto found = durable_log(disk_);
   const std::string loss =
-      found.ok() ? differs(model_, std::nullopt, without_regained(*found, model_, cut_off_),
-                           invariants(), true)
-                 : found.error();
+      found.has_value() ? differs(model_, std::nullopt, without_regained(*found, model_, cut_off_),
+                                  invariants(), true)
+                        : found.error();
   if (!loss.empty())
     throw Violation("recovered_contains_acknowledged",
                     fmt::format("node {}, after persist(): {}", id_.value(), loss));

@@ -98,16 +98,16 @@ Index durable_state_index(const SimulatedDisk& disk) {
   const auto image = disk.durable_image();
   SimulatedFiles files(*image, "durable-image");
   const auto database = state::Database::open(files, "state.db");
-  return database.ok() ? Index((*database)->position().index) : Index();
+  return database.has_value() ? Index((*database)->position().index) : Index();
 }
 
-base::Result<raft::DurableState, std::string> durable_log(const SimulatedDisk& disk) {
+std::expected<raft::DurableState, std::string> durable_log(const SimulatedDisk& disk) {
   const auto image = disk.durable_image();
   SimulatedFiles files(*image, "durable-image");
   auto store = raft::LogStore::open(files, "");
-  if (!store.ok()) return base::fail(store.error());
+  if (!store) return std::unexpected(store.error());
   auto log = (*store)->load();
-  if (!log.ok()) return base::fail(log.error());
+  if (!log) return std::unexpected(log.error());
   raft::DurableState found;
   found.hard_state = log->hard_state;
   found.compacted = log->compacted;

@@ -38,6 +38,6 @@ Disk model_of(const raft::DurableState& found);
 // The position up to which state.db would hold after a power cut at this moment.
 raft::Index durable_state_index(const SimulatedDisk& disk);
 // The same for raft.db; the text says why it does not open.
-base::Result<raft::DurableState, std::string> durable_log(const SimulatedDisk& disk);
+std::expected<raft::DurableState, std::string> durable_log(const SimulatedDisk& disk);
 
 }  // namespace simulation

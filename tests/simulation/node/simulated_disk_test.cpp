@@ -29,15 +29,15 @@ std::uint64_t last_of(const raft::LoadedLog& log) {
 // Opens the log, and gives its last index.
 std::uint64_t open(SimulatedFiles& files, std::unique_ptr<raft::LogStore>& store) {
   auto opened = raft::LogStore::open(files, "");
-  REQUIRE_MESSAGE(opened.ok(), (opened.ok() ? "" : opened.error()));
-  store = std::move(opened).value();
+  REQUIRE_MESSAGE(opened.has_value(), (opened.has_value() ? "" : opened.error()));
+  store = *std::move(opened);
   auto log = store->load();
-  REQUIRE_MESSAGE(log.ok(), (log.ok() ? "" : log.error()));
+  REQUIRE_MESSAGE(log.has_value(), (log.has_value() ? "" : log.error()));
   return last_of(*log);
 }
 
 std::unique_ptr<raft::LogStore> make_log(SimulatedFiles& files) {
-  REQUIRE(raft::LogStore::create(files, "", identity).ok());
+  REQUIRE(raft::LogStore::create(files, "", identity).has_value());
   std::unique_ptr<raft::LogStore> store;
   open(files, store);
   return store;
@@ -114,7 +114,7 @@ TEST_CASE("a second connection to a database that is open is refused") {
   SimulatedFiles files(disk, "sim");
   std::unique_ptr<raft::LogStore> store = make_log(files);
   const auto second_store = raft::LogStore::open(files, "");
-  REQUIRE_FALSE(second_store.ok());
+  REQUIRE_FALSE(second_store.has_value());
   CHECK(second_store.error().find("in use by another process") != std::string::npos);
 }
 
@@ -199,12 +199,12 @@ TEST_CASE("a change of the journal mode whose sync fails is an error") {
     CAPTURE(sync);
     SimulatedDisk disk(sync);
     SimulatedFiles files(disk, "sim");
-    REQUIRE(raft::LogStore::create(files, "", identity).ok());
+    REQUIRE(raft::LogStore::create(files, "", identity).has_value());
     disk.fail_sync(sync);  // the first opening changes the mode
     const auto opened = raft::LogStore::open(files, "");
     // The one failure that SQLite itself does not mind: the directory, when a journal is new.
-    CHECK((!opened.ok() || disk.errors() == 0 || sync == 2));
-    refused += !opened.ok();
+    CHECK((!opened || disk.errors() == 0 || sync == 2));
+    refused += !opened;
   }
   CHECK(refused >= 3);
 }
@@ -226,9 +226,9 @@ TEST_CASE("that entries were lost is remembered across a power cut") {
     }
     for (int opening = 0; opening < 2; ++opening) {
       auto opened = raft::LogStore::open(files, "");
-      REQUIRE(opened.ok());
+      REQUIRE(opened.has_value());
       auto loaded = (*opened)->load();
-      REQUIRE(loaded.ok());
+      REQUIRE(loaded.has_value());
       CHECK(last_of(*loaded) < 5);
       CHECK(loaded->regressed);
       CHECK(loaded->side_file_last.index == raft::Index(5));
@@ -243,7 +243,7 @@ TEST_CASE("state.db and its copies reach the disk in pieces, behind which the lo
   const auto about_a_piece = doctest::Approx(1 << 20).epsilon(0.3);
   SimulatedDisk disk(1);
   SimulatedFiles files(disk, "sim");
-  const auto database = state::Database::open(files, "state.db").value();
+  const auto database = *state::Database::open(files, "state.db");
   for (std::uint64_t index = 1; index <= 200; ++index) {
     ipam::Vrf vrf;
     vrf.id = ipam::VrfId(1 + index);

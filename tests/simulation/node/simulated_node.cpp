@@ -108,7 +108,7 @@ void SimulatedNode::start() {
   };
   auto opened = server::open_node_files(files_, spec, world_.random.next(), to_io_thread,
                                         on_failure, state::Execution::caller);
-  if (!opened.ok()) return on_open_failed(opened.error(), errors_before);
+  if (!opened) return on_open_failed(opened.error(), errors_before);
   if (clock_was_set_ || suspect) oracle().doubt_clock(id_);
   started_at_ = world_.now;
   accept(*opened);
@@ -428,8 +428,8 @@ void SimulatedNode::meet_trouble() {
 void SimulatedNode::check_history() {
   if (++process_->history_checks % checks_per_backup == 0) check_backup();
   const Index index = process_->replica->applied();
-  const auto compare = [this, index](base::Result<ipam::HistoryAnswer, std::string> answer) {
-    if (!answer.ok()) return;  // the disk failed
+  const auto compare = [this, index](std::expected<ipam::HistoryAnswer, std::string> answer) {
+    if (!answer) return;  // the disk failed
     oracle().check_audit(id_, index, std::get<std::vector<ipam::AuditEntry>>(*answer));
   };
   process_->replica->store().query(ipam::AuditQuery{1u << 30}, compare);
@@ -442,8 +442,8 @@ void SimulatedNode::check_history() {
 void SimulatedNode::check_allocations(ipam::AtQuery<ipam::Allocation> query,
                                       std::vector<ipam::Allocation> found) {
   auto collect = [this, query, found = std::move(found)](
-                     base::Result<ipam::HistoryAnswer, std::string> answer) mutable {
-    if (!answer.ok()) return;  // the disk failed
+                     std::expected<ipam::HistoryAnswer, std::string> answer) mutable {
+    if (!answer) return;  // the disk failed
     const auto& piece = std::get<ipam::PieceAt<ipam::Allocation>>(*answer);
     found.insert(found.end(), piece.objects.begin(), piece.objects.end());
     if (piece.next == query.to)
@@ -458,18 +458,19 @@ void SimulatedNode::check_allocations(ipam::AtQuery<ipam::Allocation> query,
 void SimulatedNode::check_backup() {
   if (std::exchange(process_->backing_up, true)) return;
   const Index asked_at = process_->replica->applied();
-  auto made = [this, asked_at](base::Result<state::StateStore::Backup,
-                                            state::StateStore::BackupFailure> backup) {
+  auto made = [this,
+               asked_at](std::expected<state::StateStore::Backup, state::StateStore::BackupFailure>
+                             backup) {
     process_->backing_up = false;
-    if (!backup.ok()) return;  // the disk failed or is full, or a snapshot was installed
+    if (!backup) return;  // the disk failed or is full, or a snapshot was installed
     const auto checked =
         state::check_backup(files_, state::backup_path(directory(), 0));
     process_->replica->store().delete_backup(backup->number);
     process_->work_wanted = true;
     ++world_.statistics.backups;
     const bool disk_failed = suspect || disk_.off() || disk_.errors() > process_->errors_before;
-    if (!checked.ok() && disk_failed) return;
-    if (!checked.ok()) throw Violation("backup_is_whole", checked.error());
+    if (!checked && disk_failed) return;
+    if (!checked) throw Violation("backup_is_whole", checked.error());
     const Index index(checked->loaded.position.index);
     if (index < asked_at || index.value() != backup->position.index ||
         checked->loaded.state_machine.counters().digest != backup->digest)

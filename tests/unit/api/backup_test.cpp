@@ -26,17 +26,17 @@ TEST_CASE("a backup says what it is of, how long it is, and comes as it is") {
 TEST_CASE("a backup that cannot be made says why") {
   World world;
   using Reason = api::BackupFailure::Reason;
-  world.backup = base::fail(api::BackupFailure{Reason::too_many, "2 backups are under way"});
+  world.backup = std::unexpected(api::BackupFailure{Reason::too_many, "2 backups are under way"});
   auto response = world.perform(post("cluster/backup"));
   CHECK(response.status == 503);
   CHECK(text_at(response, "reason") == "OVERLOADED");
   CHECK(header_of(response, "Retry-After") == "1");
-  world.backup = base::fail(api::BackupFailure{Reason::no_room, "too little free disk space"});
+  world.backup = std::unexpected(api::BackupFailure{Reason::no_room, "too little free disk space"});
   response = world.perform(post("cluster/backup"));
   CHECK(response.status == 507);
   CHECK(text_at(response, "reason") == "INSUFFICIENT_STORAGE");
   CHECK(text_at(response, "detail").starts_with("too little free disk space"));
-  world.backup = base::fail(api::BackupFailure{Reason::failed, "the disk cannot be read"});
+  world.backup = std::unexpected(api::BackupFailure{Reason::failed, "the disk cannot be read"});
   response = world.perform(post("cluster/backup"));
   CHECK(response.status == 500);
   CHECK(text_at(response, "detail") == "the disk cannot be read");

@@ -149,7 +149,7 @@ class World {
   std::size_t largest_piece = 0;  // of a list
   ipam::Revision oldest_known;
   ipam::Revision oldest_of_reservations;
-  base::Result<api::Backup, api::BackupFailure> backup = api::Backup{
+  std::expected<api::Backup, api::BackupFailure> backup = api::Backup{
       7, 0xabc, 6, std::make_shared<FixedBody>("SQLite")};
   std::vector<api::MakeBackup> backups;
 

@@ -105,7 +105,7 @@ class SearchedPlan {
     INFO(list, text);
     const bool is_narrowed = list.ends_with("net-1&") || list.ends_with("/16&");
     auto filter = api::read_filter({{"filter", text}}, &world_.state.catalog());
-    REQUIRE(filter.ok());
+    REQUIRE(filter.has_value());
     filter->resolve(world_.state);
     auto hosts = scan([&](const ipam::Allocation& one) {
       return (!is_narrowed || one.network_id.value() == 1) && filter->admits_in(world_.state, one);

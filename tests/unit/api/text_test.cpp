@@ -54,7 +54,7 @@ TEST_CASE("any bytes at all give valid JSON that reads back the same where they 
       bytes += static_cast<char>(random.chance(50) ? random.below(256) : random.between(32, 126));
     CAPTURE(round);
     const auto parsed = parse_json(json_string(bytes));
-    REQUIRE(parsed.ok());
+    REQUIRE(parsed.has_value());
     if (!check_text("x", bytes, 100)) {
       const auto& text = parsed->as_string();
       REQUIRE(std::string_view(text.data(), text.size()) == bytes);

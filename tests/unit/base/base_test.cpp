@@ -1,13 +1,13 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <expected>
 #include <utility>
 #include <vector>
 
 #include "base/bytes.hpp"
 #include "base/crc32c.hpp"
 #include "base/random.hpp"
-#include "base/result.hpp"
 #include "base/sha256.hpp"
 #include "base/stable_sort.hpp"
 

@@ -23,21 +23,21 @@ struct FileFixture {
   fs::path file = temporary / "file";
   fs::path directory = file.parent_path();
 
-  std::string content() const { return base::read_file(file, 100).value(); }
+  std::string content() const { return *base::read_file(file, 100); }
   auto entry_count() const { return std::distance(fs::directory_iterator(directory), {}); }
 };
 
 TEST_CASE_FIXTURE(FileFixture, "read_file returns every byte up to its limit") {
   const std::string text = std::string(40'000, '\0') + "\r\n\xff";
   REQUIRE_FALSE(base::create_file(file, text));
-  CHECK(base::read_file(file, text.size()).value() == text);
+  CHECK(*base::read_file(file, text.size()) == text);
   CHECK(base::read_file(file, text.size() - 1).error() == std::errc::file_too_large);
   REQUIRE_FALSE(base::replace_file(file, "", Durability::unsynced));
-  CHECK(base::read_file(file, 0).value().empty());
+  CHECK(base::read_file(file, 0)->empty());
 }
 
 TEST_CASE("read_file does not rely on the reported size") {
-  CHECK_FALSE(base::read_file("/proc/self/stat", 4096).value().empty());
+  CHECK_FALSE(base::read_file("/proc/self/stat", 4096)->empty());
   CHECK(base::read_file("/dev/zero", 100'000).error() == std::errc::file_too_large);
 }
 
@@ -51,7 +51,7 @@ TEST_CASE_FIXTURE(FileFixture, "replace_file does not change the file that a rea
   fs::create_hard_link(file, directory / "reader");
   REQUIRE_FALSE(base::replace_file(file, "2nd", Durability::unsynced));
   CHECK(content() == "2nd");
-  CHECK(base::read_file(directory / "reader", 100).value() == "first");
+  CHECK(*base::read_file(directory / "reader", 100) == "first");
   CHECK(entry_count() == 2);
 }
 
@@ -83,7 +83,7 @@ TEST_CASE_FIXTURE(FileFixture, "a temporary file that a crash left behind is not
   fs::create_symlink("other", file.string() + "." + std::to_string(::getpid()) + ".tmp");
   REQUIRE_FALSE(base::create_file(file, "secret", base::owner_only));
   CHECK(content() == "secret");
-  CHECK(base::read_file(directory / "other", 100).value() == "unchanged");
+  CHECK(*base::read_file(directory / "other", 100) == "unchanged");
   CHECK(entry_count() == 2);
 }
 

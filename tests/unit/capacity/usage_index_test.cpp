@@ -81,9 +81,8 @@ TEST_CASE("the usage after any writes equals the usage that is loaded from state
     base::Random random(seed);
     sqlite::PosixFileSystem files;
     const TemporaryDirectory directory;
-    const auto database = state::Database::open(files, directory.path() / "state.db",
-                                                sqlite::Check::now, state::known_migrations())
-                              .value();
+    const auto database = *state::Database::open(files, directory.path() / "state.db",
+                                                 sqlite::Check::now, state::known_migrations());
     World world;
     world.on_stored = [&](ipam::Revision revision, const std::vector<ipam::Change>& changes) {
       state::Position position;
@@ -99,7 +98,7 @@ TEST_CASE("the usage after any writes equals the usage that is loaded from state
       const std::string running = all_usage(world.state);
       if (round % 15 != 0) continue;
       database->commit();
-      REQUIRE(all_usage(database->load().value().state_machine) == running);
+      REQUIRE(all_usage(database->load()->state_machine) == running);
     }
     CHECK(world.state.counters().next_reservation > 1);
     CHECK(world.state.allocation_count() + 1 < world.state.counters().next_allocation);

@@ -77,7 +77,7 @@ TEST_CASE("wrong usage is named") {
 }
 
 TEST_CASE("numbers are whole and within their range") {
-  CHECK(cli::parse_number("--limit", "18446744073709551615", 0, UINT64_MAX).value() == UINT64_MAX);
+  CHECK(*cli::parse_number("--limit", "18446744073709551615", 0, UINT64_MAX) == UINT64_MAX);
   for (const char* text : {"", "-1", "+1", " 1", "1 ", "1.0", "0x1", "18446744073709551616", "0"}) {
     CAPTURE(text);
     const auto parsed = cli::parse_number("--limit", text, 1, UINT64_MAX);

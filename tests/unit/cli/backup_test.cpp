@@ -86,13 +86,13 @@ TEST_CASE("a backup that does not come, or is not what was promised, leaves no f
   refused.answer_problem(507, "too little free disk space");
   fails(refused, "too little free disk space");
   World cut;
-  cut.answers.push_back(base::fail(client::ConnectionError{
+  cut.answers.push_back(std::unexpected(client::ConnectionError{
       client::ConnectionError::Kind::no_answer, "no answer from h: the connection was closed"}));
   cut.repeats_last_answer = true;
   fails(cut, "the connection was closed\n");  // and nothing of a change that may have been made
   World damaged;
   answer_backup(damaged);
-  damaged.backup = base::fail(std::string("ipam.db.part: is damaged"));
+  damaged.backup = std::unexpected(std::string("ipam.db.part: is damaged"));
   fails(damaged, "the downloaded backup failed its check: ipam.db.part: is damaged");
   World another;
   answer_backup(another, "1111111111111111");
@@ -122,7 +122,7 @@ TEST_CASE("a backup that fails verification is requested once from each other no
 TEST_CASE("a skipped first node is still tried after an unusable backup") {
   const TemporaryDirectory folder;
   World world;
-  world.answers.push_back(base::fail(
+  world.answers.push_back(std::unexpected(
       client::ConnectionError{client::ConnectionError::Kind::not_reachable, "a is starting"}));
   answer_backup(world, "1111111111111111");
   answer_backup(world);
@@ -135,7 +135,7 @@ TEST_CASE("backup verify speaks to nobody") {
   CHECK(world.run({"backup", "verify", "a.db", "--output", "json"}) == 0);
   CHECK(world.opened.empty());
   CHECK(world.out.starts_with(R"({"file":"a.db","revision":7,)"));
-  world.backup = base::fail(std::string("a.db: is damaged"));
+  world.backup = std::unexpected(std::string("a.db: is damaged"));
   CHECK(world.run({"backup", "verify", "a.db"}) == 1);
   CHECK(world.err == "Error: a.db: is damaged\n");
   CHECK(world.run({"restore", "a.db", "--data-dir", "d"}) == 0);

@@ -121,7 +121,7 @@ TEST_CASE("a piece whose outcome is not known is sent again as it was") {
   World world;
   world.in = "10.0.0.0/8";
   world.answer_problem(503, "no leader");
-  world.answers.push_back(base::fail(
+  world.answers.push_back(std::unexpected(
       client::ConnectionError{client::ConnectionError::Kind::no_answer, "the connection broke"}));
   world.answer(200, report(1, 0));
   CHECK(world.run(import_prefixes) == 0);
@@ -146,8 +146,8 @@ TEST_CASE("a piece that one of many tries may have done is not called undone") {
     return world.err.starts_with("Error: the change may or may not have been made: ") &&
            world.err.contains(cause + ". Check `ipam audit");
   };
-  world.answers.push_back(base::fail(broken));
-  for (int i = 1; i < 40; ++i) world.answers.push_back(base::fail(away));
+  world.answers.push_back(std::unexpected(broken));
+  for (int i = 1; i < 40; ++i) world.answers.push_back(std::unexpected(away));
   CHECK(world.run(import_prefixes) == 1);
   CHECK(is_doubt("cannot reach h"));
 
@@ -165,7 +165,7 @@ TEST_CASE("a piece that one of many tries may have done is not called undone") {
   CHECK(world.run(import_prefixes) == 1);
   CHECK(is_doubt("returned 401 (T)"));
 
-  for (int i = 0; i < 40; ++i) world.answers.push_back(base::fail(away));
+  for (int i = 0; i < 40; ++i) world.answers.push_back(std::unexpected(away));
   CHECK(world.run(import_prefixes) == 3);
   CHECK(world.err.starts_with("Error: cannot reach h (is `ipam server` running"));
   CHECK(world.answers.empty());

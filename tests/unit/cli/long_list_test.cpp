@@ -34,7 +34,7 @@ struct BreakingConnection : client::Connection {
     const bool breaks = failures-- > 0;
     for (sent = 0; sent < text.size(); sent += piece) {
       if (breaks && sent >= break_at)
-        return base::fail(
+        return std::unexpected(
             client::ConnectionError{client::ConnectionError::Kind::no_answer, "reset"});
       if (!take(std::string_view(text).substr(sent, piece))) break;
     }
@@ -141,7 +141,7 @@ TEST_CASE("a list that breaks is an error, unless another node can send it again
     BreakingConnection connection;
     connection.text = "[" + numbered_rows(many / 4) + "]";
     std::ostringstream complete;
-    REQUIRE(connection.print(format, complete).ok());
+    REQUIRE(connection.print(format, complete).has_value());
     for (const bool is_late : {false, true}) {
       for (const bool is_cluster : {false, true}) {
         connection.failures = 1;
@@ -150,10 +150,10 @@ TEST_CASE("a list that breaks is an error, unless another node can send it again
         std::ostringstream out;
         const auto result = connection.print(format, out);
         const bool has_printed = is_late && format != OutputFormat::table;
-        REQUIRE(result.ok() == (is_cluster && !has_printed));
+        REQUIRE(result.has_value() == (is_cluster && !has_printed));
         CHECK(complete.str().starts_with(out.str()));
-        CHECK((out.str() == complete.str()) == result.ok());
-        if (result.ok()) continue;
+        CHECK((out.str() == complete.str()) == result.has_value());
+        if (result) continue;
         CHECK(out.str().empty() != has_printed);
         CHECK((result.error().message.find("incomplete") != std::string::npos) == has_printed);
       }

@@ -33,7 +33,7 @@ struct ScriptedCluster {
       cluster_.script.pop_front();
       if (result > 0) return http::Response{result, "application/json", {}, "{}", {}};
       if (result != refuses) take(result == breaks_in_body ? "x" : "");
-      return base::fail(client::ConnectionError{
+      return std::unexpected(client::ConnectionError{
           result == refuses ? FailureKind::not_reachable : FailureKind::no_answer,
           name_ + " failed"});
     }
@@ -69,7 +69,7 @@ bool warns_of_doubt(const cli::CommandError& error) {
 TEST_CASE("a read goes to the next node, and the node that worked is remembered") {
   for (const int failure : {refuses, breaks, 502, 503, 504}) {
     ScriptedCluster cluster({failure, 200, 404});
-    CHECK(cluster.client.get("/networks").ok());
+    CHECK(cluster.client.get("/networks").has_value());
     CHECK(cluster.client.get("/networks").error().message == "b returned 404 Not Found");
     CHECK(cluster.tried == "abb");
     CHECK(cluster.keys[0].empty());
@@ -79,14 +79,14 @@ TEST_CASE("a read goes to the next node, and the node that worked is remembered"
 TEST_CASE("a backup goes to the next node if one lacks the disk space") {
   ScriptedCluster cluster({507, 200}, std::chrono::seconds(60));
   const auto take = [](std::string_view) { return true; };
-  CHECK(cluster.client.stream_post("/cluster/backup", {}, take).ok());
+  CHECK(cluster.client.stream_post("/cluster/backup", {}, take).has_value());
   CHECK(cluster.tried == "ab");
 }
 
 TEST_CASE("a write keeps its key through an election, and the next write has another") {
   ScriptedCluster cluster({breaks, 503, 504, refuses, 201, 201}, std::chrono::seconds(60));
-  CHECK(cluster.client.post("/allocations", {}).ok());
-  CHECK(cluster.client.post("/allocations", {}).ok());
+  CHECK(cluster.client.post("/allocations", {}).has_value());
+  CHECK(cluster.client.post("/allocations", {}).has_value());
   REQUIRE(cluster.tried == "abcabb");
   CHECK(cluster.keys[0].size() == 32);
   CHECK(std::ranges::count(cluster.keys, cluster.keys[0]) == 5);
@@ -101,7 +101,7 @@ TEST_CASE("a write without a key is repeated only if it was certainly not applie
       CHECK(cluster.keys == std::vector<std::string>{""});
     }
     ScriptedCluster cluster({refuses, 503, 201});
-    CHECK(cluster.client.post(path, {}).ok());
+    CHECK(cluster.client.post(path, {}).has_value());
   }
 }
 
@@ -200,7 +200,8 @@ TEST_CASE("a token is not requested again from a single server that did not resp
 
 TEST_CASE("a stream is not restarted after its first bytes") {
   ScriptedCluster cluster({breaks, breaks_in_body});
-  CHECK_FALSE(cluster.client.stream("/export", {}, [](std::string_view) { return true; }).ok());
+  CHECK_FALSE(
+      cluster.client.stream("/export", {}, [](std::string_view) { return true; }).has_value());
   CHECK(cluster.tried == "ab");
 }
 
@@ -247,7 +248,7 @@ TEST_CASE("a command that needs a server never opens the database") {
   const auto arguments = cli::parse_arguments(cli::CommandSpec{"sync", ""}, {});
   const auto target =
       cli::choose_target(*arguments, environment, hooks, nullptr, false, true, cli::DataUse::write);
-  REQUIRE_FALSE(target.ok());
+  REQUIRE_FALSE(target.has_value());
   CHECK(target.error().code == cli::ExitCode::not_reachable);
   CHECK(target.error().message.find("start one with `ipam server`") != std::string::npos);
 }

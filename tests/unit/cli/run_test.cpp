@@ -131,8 +131,8 @@ TEST_CASE("an unknown format is wrong usage") {
 TEST_CASE("a server that cannot be reached gives exit code 3 and a hint") {
   World world;
   world.answers.push_back(
-      base::fail(client::ConnectionError{client::ConnectionError::Kind::not_reachable,
-                                         "cannot reach http://h:1: Connection refused"}));
+      std::unexpected(client::ConnectionError{client::ConnectionError::Kind::not_reachable,
+                                              "cannot reach http://h:1: Connection refused"}));
   CHECK(world.run({"list", "--server", "http://h:1"}) == 3);
   CHECK(world.err ==
         "Error: cannot reach http://h:1: Connection refused (is `ipam server` running at that "

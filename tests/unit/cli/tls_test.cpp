@@ -72,7 +72,7 @@ TEST_CASE("what TLS refuses says what to do, and was certainly not performed") {
   const Pki pki, other;
   TestServer server({}, pki.server_context());
   const auto system = TlsContext::client({});
-  REQUIRE(system.ok());
+  REQUIRE(system.has_value());
   for (const auto& context : {other.client_context(), *system}) {
     const auto error = failure(url_of(server), context);
     CHECK(error.kind == ConnectionError::Kind::not_reachable);
@@ -84,7 +84,7 @@ TEST_CASE("what TLS refuses says what to do, and was certainly not performed") {
     const auto issued = test::issue({"server", "DNS:a.example,IP:10.0.0.1"}, &pki.ca);
     const auto made = TlsContext::server({pki.folder.write("a.pem", pem(issued)),
                                           pki.folder.write("a.key", key_pem(issued)), "", ""});
-    REQUIRE(made.ok());
+    REQUIRE(made.has_value());
     return *made;
   }());
   CHECK(has(failure(url_of(elsewhere), pki.client_context()),
@@ -113,7 +113,7 @@ TEST_CASE("a server that wants a certificate gets it, and the advice where it do
   CHECK(has(without, "pass one with --client-cert FILE and --client-key FILE"));
   const auto foreign =
       TlsContext::client({pki.ca_file, "", other.client_file, other.client_key, ""});
-  REQUIRE(foreign.ok());
+  REQUIRE(foreign.has_value());
   const auto wrong = failure(url_of(server), *foreign);
   CHECK(wrong.kind == ConnectionError::Kind::not_reachable);
   CHECK(has(wrong, "the server does not trust the certificate of --client-cert"));
@@ -148,13 +148,13 @@ TEST_CASE("the client of a directory trusts the certificate that its server has 
   net::ClientTls tls;
   tls.fingerprint = net::fingerprint_of(*pki.server.certificate);
   const auto pinned = TlsContext::client(tls);
-  REQUIRE(pinned.ok());
+  REQUIRE(pinned.has_value());
   const auto response =
       HttpConnection(url_of(server, "localhost"), *pinned).perform(get_over_tls("/"));
   REQUIRE(response);
   CHECK(response->status == 200);
   tls.fingerprint = std::string(64, '0');
   const auto foreign = TlsContext::client(tls);
-  REQUIRE(foreign.ok());
+  REQUIRE(foreign.has_value());
   CHECK(failure(url_of(server), *foreign).kind == ConnectionError::Kind::not_reachable);
 }

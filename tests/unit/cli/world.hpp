@@ -11,7 +11,7 @@
 #include "cli/run.hpp"
 
 struct World {
-  using Answer = base::Result<http::Response, client::ConnectionError>;
+  using Answer = std::expected<http::Response, client::ConnectionError>;
 
   std::map<std::string, std::string> environment;
   std::map<std::string, std::string> fingerprints;           // data directory → of its certificate
@@ -22,7 +22,7 @@ struct World {
   std::vector<cli::RunningServer> machine_servers;           // that systemd has started
   std::optional<std::string> enabled_unit;
   std::string open_error;                                    // not empty: nothing can be opened
-  base::Result<cli::BackupFacts, std::string> backup = cli::BackupFacts{
+  std::expected<cli::BackupFacts, std::string> backup = cli::BackupFacts{
       7, "0000000000000abc", 6, 1, 2, 3, 4, "ff", 10};  // what every file is
   std::deque<Answer> answers;                                // in the order of the requests
 
@@ -49,7 +49,7 @@ struct World {
     answers.push_back(std::move(response));
   }
   void fail_to_answer(client::ConnectionError::Kind kind, std::string message) {
-    answers.push_back(base::fail(client::ConnectionError{kind, std::move(message)}));
+    answers.push_back(std::unexpected(client::ConnectionError{kind, std::move(message)}));
   }
   void answer_problem(int status, const std::string& text) {
     answer(status, "{\"title\":\"T\",\"detail\":\"" + text + "\",\"error\":\"" + text + "\"}",
@@ -114,8 +114,8 @@ struct World {
     };
     hooks.open_embedded =
         [this](const std::string& data_dir,
-               cli::DataUse) -> base::Result<std::unique_ptr<client::Connection>, std::string> {
-      if (!open_error.empty()) return base::fail(open_error);
+               cli::DataUse) -> std::expected<std::unique_ptr<client::Connection>, std::string> {
+      if (!open_error.empty()) return std::unexpected(open_error);
       opened.push_back("embedded " + data_dir);
       return std::unique_ptr<client::Connection>(new Recorder(*this));
     };
@@ -146,9 +146,9 @@ struct World {
       return backup;
     };
     hooks.read_cluster_config =
-        [this](const std::string& file) -> base::Result<cli::ClusterEndpoint, std::string> {
+        [this](const std::string& file) -> std::expected<cli::ClusterEndpoint, std::string> {
       const auto found = configs.find(file);
-      if (found == configs.end()) return base::fail(file + ": no such file");
+      if (found == configs.end()) return std::unexpected(file + ": no such file");
       return found->second;
     };
     hooks.connect =

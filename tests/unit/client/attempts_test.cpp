@@ -9,11 +9,11 @@ using namespace std::chrono_literals;
 
 namespace {
 
-using AttemptResult = base::Result<http::Response, client::ConnectionError>;
+using AttemptResult = std::expected<http::Response, client::ConnectionError>;
 using AttemptKind = client::ConnectionError::Kind;
 
 AttemptResult failure_of_kind(AttemptKind kind, bool is_final = false) {
-  return base::fail(client::ConnectionError{kind, "it failed", is_final});
+  return std::unexpected(client::ConnectionError{kind, "it failed", is_final});
 }
 
 AttemptResult response_with(int status) {

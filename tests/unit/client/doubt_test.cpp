@@ -21,7 +21,7 @@ std::string doubt_after(const http::Request& request, DoubtKind kind) {
       .kind = kind,
       .message = {},
       .failures = {{"a", "a broke"}, {"b", "", client::read_problem(refusal_with(503))}}};
-  return client::describe_doubt(request, base::fail(error)).value_or("");
+  return client::describe_doubt(request, std::unexpected(error)).value_or("");
 }
 
 http::Request allocation_with(std::string body) {

@@ -199,7 +199,7 @@ TEST_CASE("a response above the connection's limit is an error") {
     listener.serve("\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n12345");
     HttpConnection connection(listener.url());
     connection.limit_response(limit);
-    CHECK(connection.perform(get("/")).ok() == (limit == 5));
+    CHECK(connection.perform(get("/")).has_value() == (limit == 5));
   }
 }
 

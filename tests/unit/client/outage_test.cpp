@@ -21,15 +21,16 @@ class NodeBehindOutage : public client::Connection {
  public:
   NodeBehindOutage(OutagePlan plan, std::chrono::nanoseconds& now) : plan_(plan), now_(now) {}
 
-  base::Result<http::Response, client::ConnectionError> perform(
+  std::expected<http::Response, client::ConnectionError> perform(
       const http::Request& /*request*/) override {
     if (now_ == 0s && plan_.breaks_connection) {
       now_ = 5s;
-      return base::fail(client::ConnectionError{
+      return std::unexpected(client::ConnectionError{
           .kind = client::ConnectionError::Kind::no_answer, .message = "silent", .outage = 5s});
     }
     if (now_ == 0s) now_ = plan_.network_returns;
-    if (now_ < plan_.network_returns) return base::fail(client::ConnectionError{.message = "away"});
+    if (now_ < plan_.network_returns)
+      return std::unexpected(client::ConnectionError{.message = "away"});
     const int status = now_ < plan_.leader_returns ? plan_.status_without_leader : 201;
     return http::Response{status, "application/json", {}, "{}", {}};
   }

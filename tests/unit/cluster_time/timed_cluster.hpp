@@ -153,7 +153,7 @@ class Cluster : public World {
         machines[i].disk.applied.configuration.members[raft::NodeId(id)].voter = true;
       restart(i);
     }
-    write(ipam::CreateNetwork{ipam::parse_prefix("10.0.0.0/24").value(), "", {}});
+    write(ipam::CreateNetwork{*ipam::parse_prefix("10.0.0.0/24"), "", {}});
   }
 
   void restart(std::size_t i) {

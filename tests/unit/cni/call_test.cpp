@@ -33,7 +33,7 @@ struct Invocation {
   }
   void check_refused(Code code, std::string_view words) {
     const auto call = read();
-    REQUIRE_FALSE(call.ok());
+    REQUIRE_FALSE(call.has_value());
     CHECK(call.error().code == code);
     CHECK_MESSAGE(call.error().message.find(words) != std::string::npos, call.error().message);
   }
@@ -43,9 +43,8 @@ std::string result_in(const std::string& version) {
   Invocation invocation;
   invocation.input.at("cniVersion") = version;
   const auto gateway = ipam::parse_address("10.0.0.1");
-  return result_json(invocation.read().value(),
-                     {{ipam::parse_address("10.0.0.5").value(), 24, gateway},
-                      {ipam::parse_address("fd00::5").value(), 64, {}}});
+  return result_json(*invocation.read(), {{ipam::parse_address("10.0.0.5").value(), 24, gateway},
+                                          {ipam::parse_address("fd00::5").value(), 64, {}}});
 }
 
 }  // namespace
@@ -97,7 +96,7 @@ TEST_CASE("an invalid configuration has the code of the specification and names 
 
 TEST_CASE("the capability ips wins over args, and args wins over CNI_ARGS") {
   Invocation invocation;
-  const auto requested = [&] { return ipam::to_string(invocation.read().value().requested.at(0)); };
+  const auto requested = [&] { return ipam::to_string(invocation.read()->requested.at(0)); };
   invocation.variables["CNI_ARGS"] = "IgnoreUnknown=1;IP=10.0.0.3";
   CHECK(requested() == "10.0.0.3");
   invocation.merge(R"({"args":{"cni":{"ips":["10.0.0.2"]}}})");
@@ -111,13 +110,13 @@ TEST_CASE("a pod's description never fails an ADD") {
   invocation.variables["CNI_ARGS"] = "K8S_POD_NAME=my pod;K8S_POD_NAMESPACE=\xff;;=";
   invocation.merge(R"({"args":{"cni":{"labels":[{"key":"a","value":"1"},{"key":"long","value":")" +
                    std::string(300, 'x') + R"("},{"key":"b","value":"2"}]}}})");
-  const Call call = invocation.read().value();
+  const Call call = *invocation.read();
   CHECK(call.pod.empty());
   CHECK(json::serialize(call.metadata) == R"({"pod":"my pod","labels":"a=1,b=2"})");
 }
 
 TEST_CASE("a long container id is hashed in the owner") {
-  const Config config = Invocation().read().value().config;
+  const Config config = Invocation().read()->config;
   CHECK(config.owner_of({"c1", "eth0"}) == "cni/node/pods/c1/eth0");
   CHECK(config.owner_of({std::string(300, 'a'), "eth0"}).size() == 14 + 64 + 5);
   CHECK(config.owner_of({std::string(300, 'a'), "eth0"}) !=
@@ -131,7 +130,7 @@ TEST_CASE("the error of a DEL never says 'not found'") {
 }
 
 TEST_CASE("an unreadable cache entry protects every reading of its file name") {
-  const Config config = Invocation().read().value().config;
+  const Config config = Invocation().read()->config;
   CHECK_FALSE(attachment_of({"pods-a-b-eth0", {}}));
   CHECK(possible_owners(config, "pods-a-b-eth0") ==
         std::vector<std::string>{"cni/node/pods/a/b-eth0", "cni/node/pods/a-b/eth0"});

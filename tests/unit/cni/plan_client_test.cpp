@@ -7,12 +7,12 @@ namespace {
 // The response to a write is lost, and its retries are refused.
 class LosingConnection : public client::Connection {
  public:
-  base::Result<http::Response, client::ConnectionError> perform(
+  std::expected<http::Response, client::ConnectionError> perform(
       const http::Request& /*request*/) override {
     const client::Problem refusal{.status = 503, .detail = "no leader: nothing was changed"};
-    return base::fail(client::ConnectionError{.kind = client::ConnectionError::Kind::no_answer,
-                                              .message = {},
-                                              .failures = {{"a", "", refusal}}});
+    return std::unexpected(client::ConnectionError{.kind = client::ConnectionError::Kind::no_answer,
+                                                   .message = {},
+                                                   .failures = {{"a", "", refusal}}});
   }
 };
 

@@ -39,15 +39,14 @@ struct TwoFormats : CountingWorld {
   }
 
   std::unique_ptr<::state::Database> open(const char* name, ::state::Migrations migrations) {
-    return ::state::Database::open(files, directory.path() / name, sqlite::Check::now, migrations)
-        .value();
+    return *::state::Database::open(files, directory.path() / name, sqlite::Check::now, migrations);
   }
   // The first call lets the next write migrate the file.
   void restart() {
     new_file->commit();
     new_file.reset();
     new_file = open("new.db", small_partitions);
-    REQUIRE(new_file->load().value().state_machine.digest() == state.digest());
+    REQUIRE(new_file->load()->state_machine.digest() == state.digest());
     read_from(*new_file);
   }
   void read_from(::state::Database& file) {

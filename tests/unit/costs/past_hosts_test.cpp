@@ -40,9 +40,8 @@ struct HostsOnDisk : CountingWorld {
     database.reset();
     const auto migrations =
         ::state::known_migrations().first(static_cast<std::size_t>(format - ::state::format_first));
-    database = ::state::Database::open(files, directory.path() / "state.db", sqlite::Check::now,
-                                       migrations)
-                   .value();
+    database = *::state::Database::open(files, directory.path() / "state.db", sqlite::Check::now,
+                                        migrations);
     database->migrate(version);
   }
 

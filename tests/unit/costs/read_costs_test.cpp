@@ -24,7 +24,7 @@ TEST_CASE("the sums of a prefix are computed again only for the prefixes that ha
   std::vector<ipam::U128> values(100, 1);
   ipam::PrefixTree<ipam::U128> tree;
   const auto prefix_of = [](std::size_t i) {
-    return ipam::parse_prefix(nth_cidr(static_cast<int>(i))).value();
+    return *ipam::parse_prefix(nth_cidr(static_cast<int>(i)));
   };
   for (std::size_t i = 0; i < values.size(); ++i) tree.insert(prefix_of(i), &values[i]);
   std::size_t visits = 0;
@@ -33,7 +33,7 @@ TEST_CASE("the sums of a prefix are computed again only for the prefixes that ha
       ++visits;
       return ipam::PrefixSums{value, 0};
     };
-    return static_cast<int>(tree.sum_within(ipam::parse_prefix("10.0.0.0/8").value(), own).total);
+    return static_cast<int>(tree.sum_within(*ipam::parse_prefix("10.0.0.0/8"), own).total);
   };
   CHECK(total() == 100);
   values[7] = 11;

@@ -181,7 +181,7 @@ TEST_CASE("a signal ends a request to a node that does not respond") {
   });
   const auto answer = test.client.get("/networks");
   CHECK(raised.get() == 0);
-  REQUIRE_FALSE(answer.ok());
+  REQUIRE_FALSE(answer.has_value());
   CHECK(answer.error().message ==
         "no answer from " + client::to_string(test.first.url()) + ": interrupted by a signal");
 }
@@ -191,7 +191,7 @@ TEST_CASE("the overall deadline ends a write to a node that does not respond") {
   client::FailoverConnection connection({node.url()}, nullptr, {},
                                         {.deadline = Clock::now() + 500ms});
   const auto answer = connection.perform(client::api_request(http::Method::post, "/allocations"));
-  REQUIRE_FALSE(answer.ok());
+  REQUIRE_FALSE(answer.has_value());
   CHECK(answer.error().kind == client::ConnectionError::Kind::no_answer);
   CHECK(answer.error().message.ends_with("the deadline for the request has passed"));
 }

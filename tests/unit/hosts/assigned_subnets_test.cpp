@@ -13,7 +13,7 @@ namespace {
 
 using ipam::Prefix;
 
-Prefix cidr(std::string_view text) { return ipam::parse_prefix(text).value(); }
+Prefix cidr(std::string_view text) { return *ipam::parse_prefix(text); }
 bool overlap(const Prefix& a, const Prefix& b) { return a.contains(b) || b.contains(a); }
 
 struct Area {

@@ -189,7 +189,7 @@ class Comparison {
   // A subnet or another VRF cannot keep the gateway for the hosts outside it.
   void check_hosts_of_router(const ipam::Reservation& range) const {
     const std::string text = range.reason.substr(std::string_view("Gateway of ").size());
-    const ipam::Prefix served = ipam::parse_prefix(text.substr(0, text.find(' '))).value();
+    const ipam::Prefix served = *ipam::parse_prefix(text.substr(0, text.find(' ')));
     for (const auto& entry : step_.after.allocations) {
       const ipam::Allocation& host = entry.second;
       const auto keeps_gateway = [&](const auto& one) {

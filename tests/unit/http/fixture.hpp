@@ -94,7 +94,7 @@ class TestServer {
             render_error) {
     server_.use_tls(std::move(tls));
     const auto listening = server_.listen("127.0.0.1", 0);
-    REQUIRE(listening.ok());
+    REQUIRE(listening.has_value());
     thread_ = std::thread([this] { io_.run(); });
   }
   ~TestServer() {

@@ -130,26 +130,26 @@ TEST_CASE("a server listens on names and on IPv6, and says why it cannot") {
   base::Logger logger(base::LogLevel::off, base::LogFormat::text);
   const http::Limits limits;
   http::Server by_name(io, logger, limits, nothing(), test::render_error);
-  CHECK(by_name.listen("localhost", 0).ok());
+  CHECK(by_name.listen("localhost", 0).has_value());
   CHECK(by_name.port() != 0);
 
   http::Server taken(io, logger, limits, nothing(), test::render_error);
   const auto again = taken.listen("127.0.0.1", by_name.port());
-  REQUIRE_FALSE(again.ok());
+  REQUIRE_FALSE(again.has_value());
   CHECK(again.error() ==
         fmt::format("cannot listen on 127.0.0.1:{}: address already in use", by_name.port()));
 
   http::Server unknown(io, logger, limits, nothing(), test::render_error);
   const auto nowhere = unknown.listen("no such host", 0);
-  REQUIRE_FALSE(nowhere.ok());
+  REQUIRE_FALSE(nowhere.has_value());
   CHECK(nowhere.error().starts_with("cannot listen on no such host:0: "));
 
   http::Server foreign(io, logger, limits, nothing(), test::render_error);
-  CHECK_FALSE(foreign.listen("192.0.2.1", 0).ok());
+  CHECK_FALSE(foreign.listen("192.0.2.1", 0).has_value());
 
   http::Server six(io, logger, limits, nothing(), test::render_error);
   const auto listening = six.listen("::1", 0);
-  if (!listening.ok()) MESSAGE("no IPv6 here: ", listening.error());
+  if (!listening) MESSAGE("no IPv6 here: ", listening.error());
 }
 
 TEST_CASE("a server may be destroyed before its io_context with connections open") {
@@ -157,7 +157,7 @@ TEST_CASE("a server may be destroyed before its io_context with connections open
   base::Logger logger(base::LogLevel::off, base::LogFormat::text);
   auto server = std::make_unique<http::Server>(io, logger, http::Limits{}, nothing(),
                                                test::render_error);
-  REQUIRE(server->listen("127.0.0.1", 0).ok());
+  REQUIRE(server->listen("127.0.0.1", 0).has_value());
   Client client(server->port());
   while (server->counts().connections == 0) io.run_one();
   server.reset();

@@ -20,7 +20,7 @@ Address address(std::string_view text) {
 
 Prefix prefix(std::string_view text) {
   auto parsed = ipam::parse_prefix(text);
-  REQUIRE_MESSAGE(parsed.ok(), text);
+  REQUIRE_MESSAGE(parsed.has_value(), text);
   return *parsed;
 }
 
@@ -28,7 +28,7 @@ std::string reprinted(std::string_view text) { return ipam::to_string(address(te
 
 std::string refusal(std::string_view text) {
   auto parsed = ipam::parse_prefix(text);
-  REQUIRE_MESSAGE(!parsed.ok(), text);
+  REQUIRE_MESSAGE(!parsed, text);
   return parsed.error();
 }
 

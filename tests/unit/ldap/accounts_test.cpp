@@ -65,7 +65,7 @@ void check_failure(const std::string& bytes, const std::string& text,
                    Kind kind = Kind::directory_failed) {
   CAPTURE(text);
   const auto person = sign_in(bytes);
-  REQUIRE_FALSE(person.ok());
+  REQUIRE_FALSE(person.has_value());
   CHECK(person.error().kind == kind);
   CHECK_MESSAGE(person.error().detail.find(text) != std::string::npos, person.error().detail);
 }
@@ -76,7 +76,7 @@ TEST_CASE("responses can arrive in pieces of any size, but all of them must arri
   const std::string bytes = responses();
   for (std::size_t size = 1; size < bytes.size(); ++size) {
     const auto person = sign_in(bytes, size);
-    REQUIRE(person.ok());
+    REQUIRE(person.has_value());
     CHECK_FALSE(person->has_skipped_referrals);
     CHECK(person->name == "Alice");
     CHECK(person->subject == "33323130-3534-3736-3839-616263646566");
@@ -93,8 +93,9 @@ TEST_CASE("only a well-formed success of the bind itself accepts a password") {
   check_failure(responses(4, bound(1)), "does not belong");
   check_failure(responses(4, message(4, 0x65, result(0))), "does not belong");
   check_failure(responses(4, message(0, 0x78, result(0))), "ended the connection");
-  for (char code = 1; code < 127; ++code) CHECK_FALSE(sign_in(responses(4, bound(4, code))).ok());
-  CHECK(sign_in(responses(4, message(4, 0x61, result(0) + tagged(0x87, "more")))).ok());
+  for (char code = 1; code < 127; ++code)
+    CHECK_FALSE(sign_in(responses(4, bound(4, code))).has_value());
+  CHECK(sign_in(responses(4, message(4, 0x61, result(0) + tagged(0x87, "more")))).has_value());
 }
 
 TEST_CASE("a failed bind is blamed on the person, the service account or the server") {
@@ -116,7 +117,7 @@ TEST_CASE("the password policy control can refuse a bind that has succeeded") {
   const auto value = [](const std::string& fields) { return tagged(4, tagged(0x30, fields)); };
   const std::string warning = tagged(0xa0, tagged(0x81, "\2"));
   for (const std::string& rest : {""s, value(""), value(warning)})
-    CHECK(sign_in(with_control(rest)).ok());
+    CHECK(sign_in(with_control(rest)).has_value());
   check_failure(with_control(value(tagged(0x81, "\0"s))), "has expired", Kind::refused);
   check_failure(with_control(tagged(1, "\0"s) + value(warning + tagged(0x81, "\2"))),
                 "must be changed", Kind::refused);
@@ -129,13 +130,14 @@ TEST_CASE("a wrong service password is retried once, and only if it has worked b
     ldap::LockoutGuard guard;
     std::vector<int> minutes;
     for (int minute = 0; minute < 1440; ++minute) {
-      const auto bind = [&]() -> ldap::Outcome<base::Ok> {
+      const auto bind = [&]() -> ldap::Outcome<void> {
         minutes.push_back(minute);
-        if (minute < first_refused_minute) return base::Ok{};
-        return base::fail(failure);
+        if (minute < first_refused_minute) return {};
+        return std::unexpected(failure);
       };
       const ldap::LockoutGuard::Time now{std::chrono::minutes(minute)};
-      REQUIRE(guard.attempt({"old"}, now, now, bind).ok() == (minute < first_refused_minute));
+      REQUIRE(guard.attempt({"old"}, now, now, bind).has_value() ==
+              (minute < first_refused_minute));
     }
     return minutes;
   };
@@ -182,7 +184,7 @@ TEST_CASE("an incomplete entry or incomplete groups fail the sign-in") {
   check_failure(responses(7, message(7, 0x65, result(0))), "cannot see 1 of them");
   const std::string foreign =
       found(6, "cn=a", {{"tokenGroups", "else0513"}, {"objectSid", "ours1000"}});
-  CHECK(sign_in(responses(6, foreign)).ok());
+  CHECK(sign_in(responses(6, foreign)).has_value());
 }
 
 TEST_CASE("the end of an account is read in the formats of both kinds of directory") {

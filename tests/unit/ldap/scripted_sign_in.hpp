@@ -19,7 +19,7 @@ class ScriptedWire final : public ldap::Wire {
       : responses_(responses), piece_bytes_(piece_bytes) {}
 
   std::optional<std::string> send(std::string_view) override { return std::nullopt; }
-  base::Result<std::string, std::string> receive() override {
+  std::expected<std::string, std::string> receive() override {
     std::string piece(responses_.substr(0, piece_bytes_));
     responses_.remove_prefix(piece.size());
     return piece;

@@ -99,13 +99,13 @@ struct Pki {
   net::TlsContext::Pointer server_context(bool clients_show_certificates = false) const {
     auto made = net::TlsContext::server(
         {server_file, server_key, clients_show_certificates ? ca_file : "", "http/1.1"});
-    ASSERT(made.ok());
+    ASSERT(made.has_value());
     return *made;
   }
   net::TlsContext::Pointer client_context(bool shows_certificate = false) const {
     auto made = net::TlsContext::client({ca_file, "", shows_certificate ? client_file : "",
                                          shows_certificate ? client_key : "", "http/1.1"});
-    ASSERT(made.ok());
+    ASSERT(made.has_value());
     return *made;
   }
 };

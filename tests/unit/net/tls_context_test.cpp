@@ -15,7 +15,7 @@ namespace {
 
 std::string server_error(const net::ServerTls& tls) {
   const auto made = TlsContext::server(tls);
-  return made.ok() ? "" : made.error();
+  return made.has_value() ? "" : made.error();
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ TEST_CASE("a context reports when its certificate is valid, even if it is not va
     const std::string file = pki.folder.write("aged.pem", pem(issued));
     const auto made =
         TlsContext::server({file, pki.folder.write("aged.key", key_pem(issued)), "", ""});
-    REQUIRE(made.ok());
+    REQUIRE(made.has_value());
     return (*made)->lifetimes().at(0).describe(std::time(nullptr));
   };
   CHECK(described(-10, -1).find("aged.pem expired at 20") != std::string::npos);
@@ -82,7 +82,7 @@ TEST_CASE("a context reports the lifetimes of the CAs that issued its certificat
     const auto made = TlsContext::server({pki.folder.write("own.pem", pem(own) + pem(middle)),
                                           pki.folder.write("own.key", key_pem(own)),
                                           pki.folder.write("trusted.pem", trusted), ""});
-    REQUIRE(made.ok());
+    REQUIRE(made.has_value());
     std::string text;
     for (const net::Lifetime& lifetime : (*made)->lifetimes()) text += lifetime.name + ';';
     return text;
@@ -133,7 +133,7 @@ TEST_CASE("certificate dates outside the range of the system clock are read exac
     REQUIRE(X509_sign(certificate, pki.ca.key.get(), EVP_sha256()) > 0);
     const auto made = TlsContext::server({pki.folder.write("far.pem", pem(issued)),
                                           pki.folder.write("far.key", key_pem(issued)), "", ""});
-    REQUIRE(made.ok());
+    REQUIRE(made.has_value());
     return *made;
   };
   // RFC 5280 §4.1.2.5 gives this end to a certificate that never expires.

@@ -120,7 +120,7 @@ TEST_CASE("a client refuses a certificate of another CA, for another host, or th
   }
   SUBCASE("the system's CAs") {
     const auto system = TlsContext::client({});
-    REQUIRE(system.ok());
+    REQUIRE(system.has_value());
     Pair pair(pki.server_context(), *system);
     pair.handshake();
     CHECK(pair.client_step == Step::failed);
@@ -145,7 +145,7 @@ TEST_CASE("a client refuses a certificate of another CA, for another host, or th
     const auto context =
         TlsContext::server({pki.folder.write("old.pem", pem(old)),
                             pki.folder.write("old.key", key_pem(old)), "", ""});
-    REQUIRE(context.ok());
+    REQUIRE(context.has_value());
     Pair pair(*context, pki.client_context());
     pair.handshake();
     CHECK(pair.client_step == Step::failed);
@@ -160,13 +160,13 @@ TEST_CASE("whatever stands in the file of CAs is trusted, and the chain may be l
   const std::string key = pki.folder.write("leaf.key", key_pem(leaf));
   const auto served = [&](const std::string& chain) {
     const auto made = TlsContext::server({pki.folder.write("chain.pem", chain), key, "", ""});
-    REQUIRE(made.ok());
+    REQUIRE(made.has_value());
     return *made;
   };
   const auto trusting = [&](const test::Issued& trusted) {
     const std::string file = pki.folder.write("trusted.pem", pem(trusted));
     const auto made = TlsContext::client({file, "", "", "", ""});
-    REQUIRE(made.ok());
+    REQUIRE(made.has_value());
     return *made;
   };
   const auto agree = [](TlsContext::Pointer server, TlsContext::Pointer client) {
@@ -206,7 +206,7 @@ TEST_CASE("a server that wants certificates of its clients refuses one without o
   SUBCASE("of another CA") {
     const auto foreign =
         TlsContext::client({pki.ca_file, "", other.client_file, other.client_key, ""});
-    REQUIRE(foreign.ok());
+    REQUIRE(foreign.has_value());
     Pair pair(pki.server_context(true), *foreign);
     pair.handshake();
     CHECK(pair.server_step == Step::failed);
@@ -217,7 +217,7 @@ TEST_CASE("a client that knows a fingerprint trusts that certificate alone, what
   const Pki pki;
   const auto pinned = [](const test::Issued& issued) {
     auto made = TlsContext::client({"", net::fingerprint_of(*issued.certificate), "", "", ""});
-    REQUIRE(made.ok());
+    REQUIRE(made.has_value());
     return *made;
   };
   Pair right(pki.server_context(), pinned(pki.server), "elsewhere.example");

@@ -8,7 +8,7 @@ using Strings = std::vector<std::string>;
 
 // Takes a set of valid claims, overwrites the members in `changes`, and validates the result at the
 // time 1000.
-oidc::Outcome<base::Ok> check_changed(std::string_view changes) {
+oidc::Outcome<void> check_changed(std::string_view changes) {
   auto claims = json_object(
       R"({"iss":"https://login.test","aud":"ipam","sub":"7","nonce":"n","iat":700,"exp":1000})");
   for (const auto& change : json_object(changes)) claims[change.key()] = change.value();
@@ -20,7 +20,7 @@ oidc::Outcome<base::Ok> check_changed(std::string_view changes) {
 TEST_CASE("each claim of an ID token is checked") {
   for (const char* valid : {"{}", R"({"aud":["ipam"]})", R"({"aud":["x","ipam"],"azp":"ipam"})",
                             R"({"exp":940})", R"({"exp":1000.5,"nbf":1060})"})
-    CHECK_MESSAGE(check_changed(valid).ok(), std::string(valid));
+    CHECK_MESSAGE(check_changed(valid).has_value(), std::string(valid));
   for (const auto& [changes, cause] : std::vector<std::pair<const char*, const char*>>{
            {R"({"iss":"https://login.test/"})", "(iss)"},
            {R"({"iss":null})", "(iss)"},
@@ -53,7 +53,7 @@ TEST_CASE("UserInfo supplies only the claims that the ID token lacks") {
   CHECK(merged.claim_names == Strings{"email", "groups", "preferred_username", "sub"});
   CHECK(oidc::person_of(complete, info, settings).name == "a");
   CHECK(oidc::person_of(complete, info, settings).groups.empty());
-  CHECK(oidc::check_user_info(info, bare).ok());
+  CHECK(oidc::check_user_info(info, bare).has_value());
   check_failure(oidc::check_user_info(json_object(R"({"sub":"8"})"), bare), kind_refused, "sub");
   check_failure(oidc::check_user_info({}, bare), kind_refused, "sub");
 }

@@ -25,7 +25,7 @@ oidc::Outcome<boost::json::object> read_personal(int status, std::string body,
 }  // namespace
 
 TEST_CASE("a discovery document needs the exact issuer and HTTPS endpoints") {
-  CHECK(discovery_with("{}").ok());
+  CHECK(discovery_with("{}").has_value());
   check_failure(discovery_with(R"({"issuer":"https://login.test/"})"), kind_failed, "issuer");
   check_failure(discovery_with(R"({"jwks_uri":null})"), kind_failed, "jwks_uri");
   for (const char* changes :
@@ -65,7 +65,7 @@ TEST_CASE("the client secret is sent in the body or as form-encoded Basic creden
     const boost::json::object body{{"id_token", "i"}, {"access_token", "a"}, {"token_type", type}};
     return oidc::user_info_request(*discovery, *oidc::read_tokens(body, sample_url(), secrets));
   };
-  CHECK(request_with("bearer").ok());
+  CHECK(request_with("bearer").has_value());
   check_failure(request_with("DPoP"), kind_failed, "Bearer");
 }
 
@@ -114,7 +114,7 @@ TEST_CASE("an origin is written as a browser sends it") {
 
 TEST_CASE("NO_PROXY exempts domains, addresses and networks from the proxy") {
   const auto is_direct = [](std::string_view no_proxy, const char* host) {
-    return !client::choose_proxy("proxy.test:3128", no_proxy, {host, 443}).value();
+    return !*client::choose_proxy("proxy.test:3128", no_proxy, {host, 443});
   };
   for (const char* list : {"*", "a, B.test", ".b.test", "*.b.test", "a.b.test:443"})
     CHECK_MESSAGE(is_direct(list, "a.b.test"), std::string(list));

@@ -17,7 +17,7 @@ inline oidc::Settings sample_settings() {
   return settings;
 }
 
-inline oidc::Url sample_url() { return oidc::parse_url("https://login.test/x").value(); }
+inline oidc::Url sample_url() { return *oidc::parse_url("https://login.test/x"); }
 
 inline boost::json::object json_object(std::string_view text) {
   return boost::json::parse(text).as_object();

@@ -47,16 +47,14 @@ constexpr std::string_view weak_token =
     "X3Y83qf6Xiht4nFIgKJF8YUXLGYuXPoAte2098NnoxldY0O6mQOnWL-5rqPh1-3avsWGsv3fhHE2"
     "lLQgseHM4GckwyYHvH7vmWxJfFIJAiVR5IRu7WT6GxQoEM-Mua4YWIMx8DDE4yNMBWvwpk";
 
-oidc::SignedToken parsed_token(std::string_view text) {
-  return oidc::read_signed_token(text, {}).value();
-}
+oidc::SignedToken parsed_token(std::string_view text) { return *oidc::read_signed_token(text, {}); }
 
 // Sets the member `name` of every sample key to `value`, and then verifies the token.
 Verdict verdict_of(const oidc::SignedToken& token, std::string_view name = "use",
                    const boost::json::value& value = "sig") {
   auto document = json_object(sample_keys);
   for (auto& key : document["keys"].as_array()) key.as_object()[name] = value;
-  return oidc::verify_signature(token, oidc::read_key_set(document, sample_url()).value());
+  return oidc::verify_signature(token, *oidc::read_key_set(document, sample_url()));
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ TEST_CASE("a node tells why it campaigns and leads, and why no more") {
   }
   SUBCASE("a hand-over, and one that fails") {
     node.acknowledge(2, 1);
-    REQUIRE(node.core().transfer_leader(NodeId(2)).ok());
+    REQUIRE(node.core().transfer_leader(NodeId(2)).has_value());
     node.receive(2, 2, RequestVote{{Index(1), Term(1)}, false, true});
     CHECK(told(node) == std::vector<std::string>{event(E::leads_no_more, C::handed_over, 2, 2)});
     node.receive(2, 2, AppendEntries{});
@@ -72,7 +72,7 @@ TEST_CASE("a node tells why it campaigns and leads, and why no more") {
     node.receive(2, 3, RequestVoteResponse{false, true});
     CHECK(told(node) == std::vector<std::string>{event(E::leads, C::asked_by_leader, 2, 3)});
     node.acknowledge(2, 2);
-    REQUIRE(node.core().transfer_leader(NodeId(3)).ok());
+    REQUIRE(node.core().transfer_leader(NodeId(3)).has_value());
     for (int tick = 0; tick < 12; ++tick) {
       node.tick();
       node.receive(2, 3, HeartbeatResponse{0, node.core().progress_id(NodeId(2))});
@@ -254,7 +254,7 @@ TEST_CASE("a leader counts its own entries only once they are durable (etcd 1437
   REQUIRE(node.core().is_leader());
   node.quick_disk = false;
   const auto at = node.core().propose({base::share("x")});
-  REQUIRE(at.ok());
+  REQUIRE(at.has_value());
   node.turn();
   CHECK(node.core().commit() < at->index);
   node.persist();
@@ -324,7 +324,7 @@ TEST_CASE("an answer to an earlier record of a follower does not count (raft-rs 
 TEST_CASE("a follower that lost what it had acknowledged is caught up by the same leader") {
   Node node(1, with_log(3, {}));
   node.lead();
-  REQUIRE(node.core().propose({base::share("a"), base::share("b")}).ok());
+  REQUIRE(node.core().propose({base::share("a"), base::share("b")}).has_value());
   node.turn();
   node.acknowledge(2, 3);
   node.sent.clear();
@@ -362,7 +362,7 @@ TEST_CASE("a follower that catches up leaves room for clients, and gets all wher
     return bytes;
   };
   const auto write = [&](std::size_t bytes) {
-    REQUIRE(node.core().propose({base::share(base::Bytes(bytes, 'y'))}).ok());
+    REQUIRE(node.core().propose({base::share(base::Bytes(bytes, 'y'))}).has_value());
     node.turn();
     node.acknowledge(2, node.core().log().last_index().value());
     node.sent.clear();
@@ -381,7 +381,7 @@ TEST_CASE("a follower that catches up leaves room for clients, and gets all wher
     CHECK(bytes <= 800'100);
   }
   SUBCASE("while what they write waits for it") {
-    REQUIRE(node.core().propose({base::share(base::Bytes(10, 'y'))}).ok());
+    REQUIRE(node.core().propose({base::share(base::Bytes(10, 'y'))}).has_value());
     node.turn();
     node.tick();
     CHECK(take_all() > 2'900'000);
@@ -406,7 +406,7 @@ TEST_CASE("a follower tells an idle leader that it no longer has what it acknowl
 TEST_CASE("a member that is added to an idle cluster hears from its leader without a new write") {
   Node node(1, with_log(1, {}));
   node.tick(25);
-  REQUIRE(node.core().add_member(NodeId(2), "n2").ok());
+  REQUIRE(node.core().add_member(NodeId(2), "n2").has_value());
   node.turn();
   CHECK_FALSE(node.take<AppendEntries>(2).empty());
 }
@@ -415,12 +415,12 @@ TEST_CASE("no change of members before an entry of the own term is committed (th
   Node node(1, with_log(3, {1}));
   node.lead();
   const auto early = node.core().add_member(NodeId(4), "n4");
-  REQUIRE_FALSE(early.ok());
+  REQUIRE_FALSE(early.has_value());
   CHECK(early.error() == Refusal::not_ready);
   node.acknowledge(2, 2);
-  CHECK(node.core().add_member(NodeId(4), "n4").ok());
+  CHECK(node.core().add_member(NodeId(4), "n4").has_value());
   const auto second = node.core().add_member(NodeId(5), "n5");
-  REQUIRE_FALSE(second.ok());
+  REQUIRE_FALSE(second.has_value());
   CHECK(second.error() == Refusal::change_in_progress);
 }
 
@@ -496,7 +496,7 @@ TEST_CASE("a lost message does not stop replication when the window holds one me
   const std::uint64_t id = core.progress_id(NodeId(2));
   core.step({NodeId(2), NodeId(1), Term(1), AppendEntriesResponse{id, false, Index(1), {}}});
   turn();
-  REQUIRE(core.propose({base::share("x")}).ok());
+  REQUIRE(core.propose({base::share("x")}).has_value());
   turn();  // lost
   core.step({NodeId(2), NodeId(1), Term(1), HeartbeatResponse{0, id}});
   bool asked = false;
@@ -551,7 +551,7 @@ TEST_CASE("a read is answered when who was missing to its quorum leaves the memb
   REQUIRE(node.core().read_index(9));
   node.turn();
   CHECK(node.reads.empty());
-  REQUIRE(node.core().remove_member(NodeId(2)).ok());
+  REQUIRE(node.core().remove_member(NodeId(2)).has_value());
   node.turn();
   node.acknowledge(2, 2);  // both halves have the joint configuration
   node.turn();

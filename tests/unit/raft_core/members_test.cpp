@@ -100,11 +100,11 @@ TEST_CASE("a member's address is changed by an entry, while who votes stays") {
   CHECK(node.core().move_member(NodeId(9), "n9").error() == Refusal::not_a_member);
   CHECK(node.core().move_member(NodeId(3), "n2").error() == Refusal::already_member);
   const Index before = node.core().log().last_index();
-  CHECK(node.core().move_member(NodeId(3), "n3").value() == node.core().configuration_index());
+  CHECK(*node.core().move_member(NodeId(3), "n3") == node.core().configuration_index());
   CHECK(node.core().log().last_index() == before);
   Configuration expected = node.core().configuration();
   expected.members[NodeId(3)].address = "n9";
-  REQUIRE(node.core().move_member(NodeId(3), "n9").value() == before + 1);
+  REQUIRE(*node.core().move_member(NodeId(3), "n9") == before + 1);
   CHECK(node.core().configuration() == expected);
   CHECK(node.core().move_member(NodeId(2), "n8").error() == Refusal::change_in_progress);
   node.turn();
@@ -141,10 +141,10 @@ TEST_CASE("a learner is removed without a joint configuration") {
   Node node(1, with_log(3, {}));
   node.lead();
   node.acknowledge(2, 1);
-  REQUIRE(node.core().add_member(NodeId(4), "n4").ok());
+  REQUIRE(node.core().add_member(NodeId(4), "n4").has_value());
   node.turn();
   node.acknowledge(2, 2);
-  REQUIRE(node.core().remove_member(NodeId(4)).ok());
+  REQUIRE(node.core().remove_member(NodeId(4)).has_value());
   CHECK_FALSE(node.core().configuration().joint);
   CHECK_FALSE(node.core().configuration().contains(NodeId(4)));
 }
@@ -170,12 +170,12 @@ TEST_CASE("a transfer is given up when its target stops being a voter") {
   node.lead();
   node.acknowledge(2, 1);
   node.acknowledge(3, 1);
-  REQUIRE(node.core().remove_member(NodeId(3)).ok());
+  REQUIRE(node.core().remove_member(NodeId(3)).has_value());
   node.turn();
-  REQUIRE(node.core().transfer_leader(NodeId(3)).ok());  // in the old half, it still votes
+  REQUIRE(node.core().transfer_leader(NodeId(3)).has_value());  // in the old half, it still votes
   node.acknowledge(2, 2);                                // the joint configuration ends
   CHECK_FALSE(node.core().configuration().contains(NodeId(3)));
-  CHECK(node.core().propose({base::share("x")}).ok());
+  CHECK(node.core().propose({base::share("x")}).has_value());
 }
 
 TEST_CASE("a transfer waits for the end of a joint configuration, so that its target can win") {
@@ -184,9 +184,9 @@ TEST_CASE("a transfer waits for the end of a joint configuration, so that its ta
   node.acknowledge(2, 1);
   node.acknowledge(3, 1);
   node.quick_disk = false;
-  REQUIRE(node.core().remove_member(NodeId(3)).ok());
+  REQUIRE(node.core().remove_member(NodeId(3)).has_value());
   node.turn();
-  REQUIRE(node.core().transfer_leader(NodeId(2)).ok());
+  REQUIRE(node.core().transfer_leader(NodeId(2)).has_value());
   node.acknowledge(2, 2);  // The target has the whole log before the leader's own disk has it.
   CHECK(node.take<TimeoutNow>(2).empty());
   node.persist();
@@ -201,7 +201,7 @@ TEST_CASE("a leader that is removed with nobody else in the pipeline hands over 
   node.lead();
   node.acknowledge(2, 1);
   node.acknowledge(3, 1);
-  REQUIRE(node.core().remove_member(NodeId(1)).ok());
+  REQUIRE(node.core().remove_member(NodeId(1)).has_value());
   node.turn();
   node.acknowledge(2, 2);
   node.acknowledge(3, 2);

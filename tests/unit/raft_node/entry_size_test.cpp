@@ -47,7 +47,7 @@ TEST_CASE("the core refuses a batch that contains an oversized entry") {
   RaftCore core(options, durable);
   const auto result =
       core.propose({base::share("a"), base::share(base::Bytes(entry_bytes_max + 1, 'x'))});
-  REQUIRE_FALSE(result.ok());
+  REQUIRE_FALSE(result.has_value());
   CHECK(result.error() == Refusal::too_large);
 }
 

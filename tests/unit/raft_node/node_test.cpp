@@ -27,11 +27,11 @@ class CountingNode : private raft::Host, private raft::NodeObserver {
     options.identity = {1, raft::NodeId(1), 1};
     options.driver.core.id = options.identity.node_id;
     options.observer = this;
-    REQUIRE(raft::LogStore::create(files_, directory_.path(), options.identity).ok());
+    REQUIRE(raft::LogStore::create(files_, directory_.path(), options.identity).has_value());
     auto store = raft::LogStore::open(files_, directory_.path());
-    REQUIRE(store.ok());
+    REQUIRE(store.has_value());
     auto log = (*store)->load();
-    REQUIRE(log.ok());
+    REQUIRE(log.has_value());
     raft::DurableState durable{log->hard_state, log->compacted, {}, {}, {}, 0};
     durable.applied.configuration.members[options.identity.node_id].voter = true;
     if (!learner_address.empty()) {
@@ -44,7 +44,7 @@ class CountingNode : private raft::Host, private raft::NodeObserver {
     }
     node_ = std::make_unique<raft::Node>(io, logger_, options, std::move(*store),
                                          std::move(durable), static_cast<raft::Host&>(*this));
-    REQUIRE(node_->start().ok());
+    REQUIRE(node_->start().has_value());
     while (!node_->core().is_leader() || node_->applied() < node_->core().log().last_index())
       io.run_one();
   }
@@ -137,7 +137,7 @@ TEST_CASE("a leader sends overdue heartbeats between long steps, without a tick 
   self.cluster_id = 1;
   self.node_id = raft::NodeId(2);
   raft::Transport learner(io, logger, self, events);
-  REQUIRE(learner.listen("127.0.0.1:0").ok());
+  REQUIRE(learner.listen("127.0.0.1:0").has_value());
   CountingNode leader("127.0.0.1:" + std::to_string(learner.port()));
   while (!leader.node().peers().at(0).is_reached) {
     leader.io.run_one();

@@ -110,7 +110,7 @@ TEST_CASE("the log of another cluster does not pass for ours") {
   fill(directory.path());
   Identity foreign = identity;
   foreign.cluster_id = 78;
-  REQUIRE(LogStore::create(files, other.path(), foreign).ok());
+  REQUIRE(LogStore::create(files, other.path(), foreign).has_value());
   sql(other.path(), fmt::format("ATTACH '{}' AS source; "
                                 "INSERT INTO log SELECT * FROM source.log",
                                 (directory.path() / "raft.db").string()));
@@ -126,7 +126,7 @@ TEST_CASE("a raft.db in use is refused, by this process and by another") {
   const pid_t child = ::fork();
   if (child == 0) {
     const auto store = LogStore::open(files, directory.path());
-    ::_exit(!store.ok() && contains(store.error(), "is in use by another process") ? 0 : 1);
+    ::_exit(!store && contains(store.error(), "is in use by another process") ? 0 : 1);
   }
   int status = 0;
   REQUIRE(::waitpid(child, &status, 0) == child);

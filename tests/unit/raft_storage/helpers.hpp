@@ -62,22 +62,22 @@ struct Opened {
 
 inline void make(const fs::path& directory) {
   const auto made = LogStore::create(files, directory, identity);
-  REQUIRE_MESSAGE(made.ok(), (made.ok() ? "" : made.error()));
+  REQUIRE_MESSAGE(made.has_value(), (made.has_value() ? "" : made.error()));
 }
 
 inline Opened open(const fs::path& directory) {
   auto store = LogStore::open(files, directory);
-  REQUIRE_MESSAGE(store.ok(), (store.ok() ? "" : store.error()));
-  auto loaded = store.value()->load();
-  REQUIRE_MESSAGE(loaded.ok(), (loaded.ok() ? "" : loaded.error()));
-  return {std::move(store).value(), std::move(loaded).value()};
+  REQUIRE_MESSAGE(store.has_value(), (store.has_value() ? "" : store.error()));
+  auto loaded = (*store)->load();
+  REQUIRE_MESSAGE(loaded.has_value(), (loaded.has_value() ? "" : loaded.error()));
+  return {*std::move(store), *std::move(loaded)};
 }
 
 // The text with which open() or load() refuses the directory; empty where neither does.
 inline std::string refusal(const fs::path& directory) {
   auto store = LogStore::open(files, directory);
   if (!store) return store.error();
-  auto loaded = store.value()->load();
+  auto loaded = (*store)->load();
   return loaded ? std::string() : loaded.error();
 }
 

@@ -25,13 +25,13 @@ TEST_CASE("create never takes the place of what is there") {
   make(directory.path());
   { open(directory.path()).store->persist(batch_of(entries(1, 5, 1))); }
   const auto again = LogStore::create(files, directory.path(), identity);
-  REQUIRE_FALSE(again.ok());
+  REQUIRE_FALSE(again.has_value());
   CHECK(contains(again.error(), "raft.db"));
   CHECK(contains(again.error(), "never overwritten"));
   CHECK(open(directory.path()).loaded.entries.size() == 5);
   // Also where only the side file is left.
   fs::remove(directory.path() / "raft.db");
-  CHECK_FALSE(LogStore::create(files, directory.path(), identity).ok());
+  CHECK_FALSE(LogStore::create(files, directory.path(), identity).has_value());
   CHECK(contains(refusal(directory.path()), "is missing, but other files"));
 }
 
@@ -243,18 +243,18 @@ TEST_CASE("after a failed commit the store is poisoned and says why, and the res
     int result = 1;
     try {
       auto store = LogStore::open(files, directory.path());
-      if (store && store.value()->load()) {
+      if (store && (*store)->load()) {
         ::signal(SIGXFSZ, SIG_IGN);
         const rlimit limit{200'000, 200'000};
         ::setrlimit(RLIMIT_FSIZE, &limit);
         std::string first, second;
         try {
-          store.value()->persist(batch_of({entry(4, 1, std::string(2'000'000, 'x'))}));
+          (*store)->persist(batch_of({entry(4, 1, std::string(2'000'000, 'x'))}));
         } catch (const StorageFailure& failure) {
           first = failure.what();
         }
         try {
-          store.value()->persist(batch_of({entry(4, 1, "small")}));
+          (*store)->persist(batch_of({entry(4, 1, "small")}));
         } catch (const StorageFailure& failure) {
           second = failure.what();
         }

@@ -90,7 +90,7 @@ struct TestNode {
     transport = std::make_unique<Transport>(io, logger, self, std::move(events), limits,
                                             credentials);
     const auto listening = transport->listen(address);
-    REQUIRE(listening.ok());
+    REQUIRE(listening.has_value());
   }
 
   bool send(std::uint64_t to, std::uint64_t context) {

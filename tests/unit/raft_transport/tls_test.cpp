@@ -22,8 +22,8 @@ struct TlsFixture {
     const std::string key = pki.folder.write(name + ".key", ::test::key_pem(own));
     auto accepting = net::TlsContext::server({certificate, key, ca, ""});
     auto dialling = net::TlsContext::client({ca, "", certificate, key, ""});
-    REQUIRE(accepting.ok());
-    REQUIRE(dialling.ok());
+    REQUIRE(accepting.has_value());
+    REQUIRE(dialling.has_value());
     return {*accepting, *dialling};
   }
   TransportTls good() { return tls(pki.server, pki.ca_file); }

@@ -480,13 +480,13 @@ TEST_CASE_FIXTURE(Fixture, "listen says what is wrong") {
   TestNode taken(io, logger, 1);
   Transport other(io, logger, handshake_of(2), none);
   const auto in_use = other.listen(taken.address);
-  REQUIRE_FALSE(in_use.ok());
+  REQUIRE_FALSE(in_use.has_value());
   CHECK(in_use.error() == "cannot listen on " + taken.address +
                               ": address already in use; is another node running?");
   CHECK(other.port() == 0);
   Transport bad(io, logger, handshake_of(3), none);
   const auto no_port = bad.listen("localhost");
-  REQUIRE_FALSE(no_port.ok());
+  REQUIRE_FALSE(no_port.has_value());
   CHECK(no_port.error() == "cannot listen on localhost: the address is not in the form host:port");
 }
 
@@ -500,7 +500,7 @@ TEST_CASE_FIXTURE(Fixture, "listen takes a local address, or all for a name") {
                            [](NodeId) {}};
     two.transport = std::make_unique<Transport>(io, logger, handshake_of(2), std::move(events));
     const auto listening = two.transport->listen(address);
-    const std::string failure = listening.ok() ? "" : listening.error();
+    const std::string failure = listening.has_value() ? "" : listening.error();
     REQUIRE(failure == "");
     REQUIRE(two.transport->port() != 0);
     two.address = "127.0.0.1:" + std::to_string(two.transport->port());

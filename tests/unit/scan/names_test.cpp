@@ -84,6 +84,6 @@ TEST_CASE("a server failure and a truncated response are failed lookups") {
     const auto result =
         parse_ptr_response(ptr_query(sample_question()).replace(2, 2, flags), sample_question());
     REQUIRE(result.has_value());
-    CHECK(!result->ok());
+    CHECK(!result->has_value());
   }
 }

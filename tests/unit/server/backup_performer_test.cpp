@@ -31,8 +31,8 @@ struct World {
         file_system, directory.path(),
         [this](std::function<void()> work) { posted.push_back(std::move(work)); },
         [](const std::string& text) { FAIL(text); }, state::Execution::caller);
-    REQUIRE(opened.ok());
-    return std::move(opened).value();
+    REQUIRE(opened.has_value());
+    return *std::move(opened);
   }
 
   void settle() {
@@ -43,17 +43,17 @@ struct World {
   }
 
   void ask(std::optional<http::Response>& answer) {
-    performer->perform(
-        {api::Consistency::stale,
-         [](const base::Result<api::Backup, api::BackupFailure>& made) {
-           http::Response response;
-           response.status = made ? 200 : 503;
-           if (!made) return response;
-           response.stream = made->body;
-           response.stream_bytes = made->bytes;
-           return response;
-         }},
-        "@nightly", [&answer](http::Response response) { answer = std::move(response); });
+    performer->perform({api::Consistency::stale,
+                        [](const std::expected<api::Backup, api::BackupFailure>& made) {
+                          http::Response response;
+                          response.status = made ? 200 : 503;
+                          if (!made) return response;
+                          response.stream = made->body;
+                          response.stream_bytes = made->bytes;
+                          return response;
+                        }},
+                       "@nightly",
+                       [&answer](http::Response response) { answer = std::move(response); });
   }
   http::Response backup() {
     std::optional<http::Response> answer;

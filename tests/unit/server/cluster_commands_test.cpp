@@ -89,7 +89,7 @@ TEST_CASE("join in the list is a founder, outside the list it waits to be added"
   CHECK(late.code == 0);
   CHECK(late.out.find("waits until the cluster adds it") != std::string::npos);
   CHECK(late.out.find("ipam cluster add-node 4 n4:5004") != std::string::npos);
-  CHECK(server::read_cluster_config(directory / "4/cluster.json").ok());
+  CHECK(server::read_cluster_config(directory / "4/cluster.json").has_value());
 }
 
 TEST_CASE("--output json prints the file") {

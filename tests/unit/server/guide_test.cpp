@@ -73,9 +73,9 @@ struct Shell {
     hooks.server_of = [](const std::string&) { return std::nullopt; };
     hooks.has_database = [](const std::string&) { return true; };
     hooks.read_cluster_config =
-        [](const std::string& file) -> base::Result<cli::ClusterEndpoint, std::string> {
+        [](const std::string& file) -> std::expected<cli::ClusterEndpoint, std::string> {
       const auto config = server::read_cluster_config(file);
-      if (!config) return base::fail(config.error());
+      if (!config) return std::unexpected(config.error());
       return cli::ClusterEndpoint{server::data_directory(*config, file),
                                   client::local_url(*client::parse_endpoint(config->api_addr))};
     };
@@ -92,8 +92,8 @@ struct Shell {
 
  private:
   class Refused : public client::Connection {
-    base::Result<http::Response, client::ConnectionError> perform(const http::Request&) override {
-      return base::fail(
+    std::expected<http::Response, client::ConnectionError> perform(const http::Request&) override {
+      return std::unexpected(
           client::ConnectionError{client::ConnectionError::Kind::not_reachable, "refused"});
     }
   };

@@ -25,12 +25,12 @@ class Node {
     server::ReplicaEvents events;
     events.on_stop_wanted = [](const std::string& reason, bool) { FAIL(reason); };
     auto lock = server::DirectoryLock::try_acquire(directory);
-    REQUIRE(lock.ok());
+    REQUIRE(lock.has_value());
     auto opened = server::Instance::open(io_, logger_, options, std::move(*lock),
                                          std::move(events));
-    REQUIRE(opened.ok());
+    REQUIRE(opened.has_value());
     instance_ = std::move(*opened);
-    REQUIRE(instance_->start().ok());
+    REQUIRE(instance_->start().has_value());
   }
   ~Node() {
     bool stopped = false;

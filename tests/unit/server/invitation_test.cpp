@@ -32,27 +32,27 @@ TEST_CASE("an invitation survives line breaks, but no truncation or changed char
   const std::string text = server::encode_invitation(sent);
   for (std::size_t i = 0; i + 1 < text.size(); ++i) {
     const auto wrapped = server::decode_invitation(text.substr(0, i) + "\r\n " + text.substr(i));
-    REQUIRE(wrapped.ok());
+    REQUIRE(wrapped.has_value());
     CHECK((wrapped->config == sent.config && wrapped->files == sent.files));
-    CHECK_FALSE(server::decode_invitation(text.substr(0, i)).ok());
+    CHECK_FALSE(server::decode_invitation(text.substr(0, i)).has_value());
     std::string changed = text;
     changed[i] = text[i] == 'a' ? 'b' : 'a';
-    CHECK_FALSE(server::decode_invitation(changed).ok());
+    CHECK_FALSE(server::decode_invitation(changed).has_value());
   }
 }
 
 TEST_CASE("an invitation cannot bootstrap a cluster or write other files") {
   for (const char* name : {"../ca.pem", "/ca.pem", "..", "", "raft.db", "cluster.json"})
-    CHECK_FALSE(server::decode_invitation(encode_invitation(invitation_with_ca(name))).ok());
+    CHECK_FALSE(server::decode_invitation(encode_invitation(invitation_with_ca(name))).has_value());
   server::Invitation first = invitation_with_ca("ca.pem");
   first.config.initial_members = {{2, "n2:5000"}};
-  CHECK_FALSE(server::decode_invitation(encode_invitation(first)).ok());
+  CHECK_FALSE(server::decode_invitation(encode_invitation(first)).has_value());
 }
 
 TEST_CASE("an invitation of a later version asks for an upgrade") {
   const std::string body = "ipam_invitation_2.x";
   const auto read = server::decode_invitation(body + "." + base::to_hex(base::sha256(body)));
-  REQUIRE_FALSE(read.ok());
+  REQUIRE_FALSE(read.has_value());
   CHECK(read.error().find("newer version") != std::string::npos);
 }
 

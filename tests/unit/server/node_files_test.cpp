@@ -28,7 +28,7 @@ server::NodeSpec spec_in(const TemporaryDirectory& directory) {
   return spec;
 }
 
-base::Result<server::NodeFiles, std::string> open(const server::NodeSpec& spec) {
+std::expected<server::NodeFiles, std::string> open(const server::NodeSpec& spec) {
   return server::open_node_files(node_file_system, spec, 99, [](std::function<void()>) {},
                                  [](std::string) {});
 }
@@ -60,7 +60,7 @@ bool mentions(const std::string& text, std::string_view part) {
 TEST_CASE("a new directory of a founder begins with the members of its file") {
   const TemporaryDirectory directory;
   const auto files = open(spec_in(directory));
-  REQUIRE(files.ok());
+  REQUIRE(files.has_value());
   CHECK(files->durable.applied.configuration.voter_count() == 3);
   CHECK_FALSE(files->configuration_stored);
   CHECK(files->identity.incarnation == 99);
@@ -72,16 +72,16 @@ TEST_CASE("a program that does not know the commands of its cluster does not ope
   spec.command_version = 3;
   {
     auto files = open(spec);
-    REQUIRE(files.ok());
+    REQUIRE(files.has_value());
     for (auto& [id, member] : files->durable.applied.configuration.members)
       member.command_version = 3;
     append(*files, 1, 1, 1);
     apply(*files, 1, 1);
   }
-  CHECK(open(spec).ok());
+  CHECK(open(spec).has_value());
   spec.command_version = 2;
   const auto refused = open(spec);
-  REQUIRE_FALSE(refused.ok());
+  REQUIRE_FALSE(refused.has_value());
   CHECK(refused.error() ==
         "the ipam binary of node 2 is too old. The binary supports the format of the replicated "
         "log (the command version) up to version 2, but the cluster uses version 3. Install the "
@@ -93,13 +93,13 @@ TEST_CASE("a node that is not among the founders begins without members") {
   auto spec = spec_in(directory);
   spec.node_id = 4;
   const auto files = open(spec);
-  REQUIRE(files.ok());
+  REQUIRE(files.has_value());
   CHECK(files->durable.applied.configuration.members.empty());
 }
 
 TEST_CASE("the directory of another cluster or node is refused") {
   const TemporaryDirectory directory;
-  REQUIRE(open(spec_in(directory)).ok());
+  REQUIRE(open(spec_in(directory)).has_value());
   auto other_cluster = spec_in(directory);
   other_cluster.cluster_id = 8;
   CHECK(mentions(open(other_cluster).error(), "belongs to cluster 7"));
@@ -117,7 +117,7 @@ TEST_CASE("a state within the log is taken as it is") {
     apply(*files, 1, 1);
   }
   const auto files = open(spec_in(directory));
-  REQUIRE(files.ok());
+  REQUIRE(files.has_value());
   CHECK(files->durable.applied.last == raft::LogPosition{raft::Index(1), raft::Term(1)});
   CHECK(files->durable.entries.size() == 2);
   CHECK(files->configuration_stored);
@@ -132,7 +132,7 @@ TEST_CASE("a state beyond the log is an installed snapshot: the log begins after
   }
   for (int start = 0; start < 2; ++start) {  // the second finds what the first has written
     const auto files = open(spec_in(directory));
-    REQUIRE(files.ok());
+    REQUIRE(files.has_value());
     CHECK(files->durable.compacted == raft::LogPosition{raft::Index(50), raft::Term(3)});
     CHECK(files->durable.entries.empty());
     CHECK(files->durable.hard_state.term == raft::Term(3));
@@ -149,7 +149,7 @@ TEST_CASE("entries of an earlier term that a snapshot has overtaken are dropped"
     apply(*files, 2, 4);
   }
   const auto files = open(spec_in(directory));
-  REQUIRE(files.ok());
+  REQUIRE(files.has_value());
   CHECK(files->durable.entries.empty());
 }
 
@@ -163,8 +163,8 @@ TEST_CASE("a state that contradicts what the log says is committed is refused") 
     }
     const auto files = open(spec_in(directory));
     // What was not committed a snapshot may overtake, be it of a later term (Raft figure 8).
-    REQUIRE(files.ok() == (commit == 0));
-    if (files.ok()) CHECK(files->durable.entries.empty());
+    REQUIRE(files.has_value() == (commit == 0));
+    if (files) CHECK(files->durable.entries.empty());
     else CHECK(mentions(files.error(), "do not belong together"));
   }
 }
@@ -187,7 +187,7 @@ TEST_CASE("a state.db that was lost is not made anew behind a log that was cut")
 
 TEST_CASE("a log that was lost beside a state is not made anew") {
   const TemporaryDirectory directory;
-  { REQUIRE(open(spec_in(directory)).ok()); }
+  { REQUIRE(open(spec_in(directory)).has_value()); }
   for (const auto& file : fs::directory_iterator(directory.path()))
     if (file.path().filename().string().starts_with("raft.")) fs::remove(file.path());
   CHECK(mentions(open(spec_in(directory)).error(), "raft.db is missing"));
@@ -199,7 +199,7 @@ TEST_CASE("a command that the program does not know is not in state.db: a newer 
   base::Logger logger(base::LogLevel::error, base::LogFormat::text);
   {
     auto files = open(spec);
-    REQUIRE(files.ok());
+    REQUIRE(files.has_value());
     std::string stopped;
     server::ReplicaEvents events;
     events.on_stop_wanted = [&](const std::string& reason, bool) { stopped = reason; };
@@ -212,6 +212,6 @@ TEST_CASE("a command that the program does not know is not in state.db: a newer 
     replica.apply({{next.index, next.term}, next.kind, {2, 2}, 0, next.data, "x"});
   }
   const auto again = open(spec);
-  REQUIRE(again.ok());
+  REQUIRE(again.has_value());
   CHECK(again->durable.applied.last.index == raft::Index(0));
 }

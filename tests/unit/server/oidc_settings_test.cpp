@@ -42,8 +42,8 @@ TEST_CASE("a discovery URL keeps its query, and identifies people as its issuer 
 
 TEST_CASE("an issuer that no session could store is refused") {
   const std::string longest = "https://login.test/" + std::string(1005, 'a');
-  CHECK(parse_sign_in({{"IPAM_OIDC_ISSUER", longest}}).ok());
-  CHECK_FALSE(parse_sign_in({{"IPAM_OIDC_ISSUER", longest + "a"}}).ok());
+  CHECK(parse_sign_in({{"IPAM_OIDC_ISSUER", longest}}).has_value());
+  CHECK_FALSE(parse_sign_in({{"IPAM_OIDC_ISSUER", longest + "a"}}).has_value());
 }
 
 TEST_CASE("incomplete or insecure settings of sign-in are refused") {

@@ -106,7 +106,7 @@ TEST_CASE("audit entries are kept for ever unless a retention is set") {
   CHECK(parse({})->audit_days == 0);
   CHECK(parse({}, variables)->audit_days == 14);
   CHECK(parse({"--audit-retention", "90"}, variables)->audit_days == 90);
-  CHECK_FALSE(parse({"--audit-retention", "36501"}).ok());
+  CHECK_FALSE(parse({"--audit-retention", "36501"}).has_value());
 }
 
 TEST_CASE("the heartbeat follows a short election timeout") {
@@ -225,7 +225,7 @@ TEST_CASE("the files of TLS come from options, variables or cluster.json, and on
   text.insert(text.find('{') + 1, R"("tls_cert":"tls/a.pem","tls_key":"/etc/a.key",)");
   write_file(file, text);
   const auto node = parse({"--cluster", "--config", file});
-  REQUIRE_MESSAGE(node.ok(), (node.ok() ? "" : node.error().message));
+  REQUIRE_MESSAGE(node.has_value(), (node.has_value() ? "" : node.error().message));
   CHECK(node->tls_cert == directory / "node" + "/tls/a.pem");
   CHECK(node->tls_key == "/etc/a.key");
 }

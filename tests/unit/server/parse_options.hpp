@@ -10,7 +10,7 @@
 
 using Variables = std::map<std::string, std::string>;
 
-inline base::Result<server::ServerOptions, cli::CommandError> parse(
+inline std::expected<server::ServerOptions, cli::CommandError> parse(
     const std::vector<std::string>& args, const Variables& variables = {}) {
   const cli::Environment environment{
       [&variables](const std::string& name) -> std::optional<std::string> {

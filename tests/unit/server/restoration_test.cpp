@@ -36,8 +36,8 @@ std::uint64_t make_backup(const std::string& directory, const std::string& file)
       restored_files, directory,
       [&](std::function<void()> work) { posted.push_back(std::move(work)); },
       [](const std::string& text) { FAIL(text); }, state::Execution::caller);
-  REQUIRE(store.ok());
-  ipam::StateMachine machine = store.value()->take_loaded().state_machine;
+  REQUIRE(store.has_value());
+  ipam::StateMachine machine = (*store)->take_loaded().state_machine;
   const ipam::CreateNetwork network{*ipam::parse_prefix("10.0.0.0/24"), "", {}};
   const ipam::Allocate allocate{.network = ipam::NetworkId(1), .hostname = "web",
                                 .description = {}, .tags = {}, .ttl_seconds = {}};
@@ -46,13 +46,13 @@ std::uint64_t make_backup(const std::string& directory, const std::string& file)
   for (const ipam::CommandBody& body : bodies) {
     ++index;
     const auto applied = machine.apply(ipam::Revision(index), 1'700'000'000'000, {"tester", body});
-    store.value()->append(machine.counters(), {index, 5, raft::encode(three_members())},
-                          ipam::share(applied.changes));
+    (*store)->append(machine.counters(), {index, 5, raft::encode(three_members())},
+                     ipam::share(applied.changes));
   }
   std::optional<state::StateStore::Backup> made;
-  store.value()->make_backup([&](auto result) { made = *result; });
+  (*store)->make_backup([&](auto result) { made = *result; });
   while (!made) {
-    (void)store.value()->perform_due(state::Moment());
+    (void)(*store)->perform_due(state::Moment());
     for (auto& work : std::exchange(posted, {})) work();
   }
   fs::copy_file(fs::path(directory) / "backup-1.db", file);
@@ -66,18 +66,18 @@ server::NodeSpec standalone_in(const std::string& directory) {
   return spec;
 }
 
-base::Result<server::Restoration, std::string> restore(const std::string& file,
-                                                       const server::NodeSpec& spec,
-                                                       std::uint64_t gap = 0) {
+std::expected<server::Restoration, std::string> restore(const std::string& file,
+                                                        const server::NodeSpec& spec,
+                                                        std::uint64_t gap = 0) {
   const fs::path draft = server::restoration_draft(spec.data_dir);
   fs::copy_file(file, draft, fs::copy_options::overwrite_existing);
   auto checked = state::check_backup(restored_files, draft);
-  REQUIRE(checked.ok());
+  REQUIRE(checked.has_value());
   return server::restore_directory(restored_files, std::move(*checked), spec, 99, 77,
                                    {.size = gap});
 }
 
-base::Result<server::NodeFiles, std::string> open_restored(const server::NodeSpec& spec) {
+std::expected<server::NodeFiles, std::string> open_restored(const server::NodeSpec& spec) {
   return server::open_node_files(restored_files, spec, 5, [](const std::function<void()>&) {},
                                  [](const std::string&) {});
 }
@@ -105,13 +105,13 @@ TEST_CASE("a restored directory holds the state of the backup, and a log that go
   const std::uint64_t digest = make_backup(source.path(), file);
   const server::NodeSpec spec = standalone_in(target.path());
   const auto restored = restore(file, spec);
-  REQUIRE_MESSAGE(restored.ok(), (restored.ok() ? "" : restored.error()));
+  REQUIRE_MESSAGE(restored.has_value(), (restored.has_value() ? "" : restored.error()));
   CHECK(restored->founding.before == three_members());
   CHECK(restored->founding.after.epoch == three_members().epoch + 77);
   CHECK_FALSE(fs::exists(target / "restoring"));
   CHECK_FALSE(fs::exists(target / "incoming.db"));
   const auto files = open_restored(spec);
-  REQUIRE_MESSAGE(files.ok(), (files.ok() ? "" : files.error()));
+  REQUIRE_MESSAGE(files.has_value(), (files.has_value() ? "" : files.error()));
   CHECK(files->state_machine.digest() == digest);
   CHECK(files->identity.incarnation == 99);
   CHECK(files->durable.compacted.index == raft::Index(3));
@@ -126,10 +126,10 @@ TEST_CASE("a gap moves the ids and the log ahead, and leaves the clock and the r
   make_backup(source.path(), file);
   const server::NodeSpec spec = standalone_in(target.path());
   const auto restored = restore(file, spec, 1000);
-  REQUIRE_MESSAGE(restored.ok(), (restored.ok() ? "" : restored.error()));
+  REQUIRE_MESSAGE(restored.has_value(), (restored.has_value() ? "" : restored.error()));
   CHECK(restored->backup.loaded.position.index == 3);
   const auto files = open_restored(spec);
-  REQUIRE_MESSAGE(files.ok(), (files.ok() ? "" : files.error()));
+  REQUIRE_MESSAGE(files.has_value(), (files.has_value() ? "" : files.error()));
   const ipam::Counters& counters = files->state_machine.counters();
   CHECK(counters.next_allocation == 1003);
   CHECK(counters.next_network == 1002);
@@ -148,11 +148,11 @@ TEST_CASE("a restoration that was cut off between its files is no data directory
   fs::create_directory(target / "restoring");
   write_file(target / "restoring/raft.db", "rest of an attempt");
   write_file(target / "incoming.db", "rest of an attempt");
-  REQUIRE(restore(file, spec).ok());
+  REQUIRE(restore(file, spec).has_value());
   for (const char* name : {"raft.db", "raft.last"})  // as if the process had died before them
     fs::remove(target / name);
   const auto files = open_restored(spec);
-  REQUIRE_FALSE(files.ok());
+  REQUIRE_FALSE(files.has_value());
   CHECK(says(files.error(), "raft.db is missing"));
 }
 
@@ -160,7 +160,7 @@ TEST_CASE("ipam restore begins anew where an earlier one was cut off, and only t
   const TemporaryDirectory source, target;
   const std::string file = source / "ipam.db";
   make_backup(source.path(), file);
-  REQUIRE(restore(file, standalone_in(target.path())).ok());
+  REQUIRE(restore(file, standalone_in(target.path())).has_value());
   for (const char* name : {"raft.db", "raft.last"}) fs::remove(target / name);
   // Without the folder of the restoration it may be a node's that has lost its log.
   const RestoreCommand other = restore_by_command({file, "--data-dir", target.path()});
@@ -172,7 +172,7 @@ TEST_CASE("ipam restore begins anew where an earlier one was cut off, and only t
   const RestoreCommand done = restore_by_command({file, "--data-dir", target.path()});
   CHECK_MESSAGE(done.code == 0, done.err);
   CHECK(says(done.err, "starting the restore again"));
-  CHECK(open_restored(standalone_in(target.path())).ok());
+  CHECK(open_restored(standalone_in(target.path())).has_value());
   fs::remove(target / "raft.db");
   fs::remove(target / "state.db");
   write_file(target / "state.db-wal", "of another state.db");
@@ -193,7 +193,7 @@ TEST_CASE("ipam restore makes a cluster of one, says how to go on, and touches n
   CHECK(says(done.out, "Node 9 of cluster 100 is its only member"));
   CHECK(says(done.out, "ipam server --cluster --config " + (target / "cluster.json")));
   const auto config = server::read_cluster_config(target / "cluster.json");
-  REQUIRE(config.ok());
+  REQUIRE(config.has_value());
   CHECK(config->node_id == 9);
   CHECK(config->join);
   CHECK(config->initial_members.empty());

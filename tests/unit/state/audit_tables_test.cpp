@@ -13,7 +13,7 @@ namespace audit_tables_test {
 
 using namespace state_test;
 using Entries = std::vector<ipam::AuditEntry>;
-using Answer = base::Result<ipam::HistoryAnswer, std::string>;
+using Answer = std::expected<ipam::HistoryAnswer, std::string>;
 
 // A store whose background work runs only when the test lets time pass.
 struct Store {
@@ -24,10 +24,9 @@ struct Store {
   }
   void reopen() {
     store.reset();
-    store = state::StateStore::open(
-                system, directory.path(), loop.post(), [](const std::string& text) { FAIL(text); },
-                state::Execution::caller)
-                .value();
+    store = *state::StateStore::open(
+        system, directory.path(), loop.post(), [](const std::string& text) { FAIL(text); },
+        state::Execution::caller);
   }
   void step() {
     now += std::chrono::seconds(1);
@@ -42,7 +41,7 @@ struct Store {
     std::optional<Answer> answer;
     store->query(question, [&answer](Answer given) { answer.emplace(std::move(given)); });
     while (!answer) step();
-    REQUIRE_MESSAGE(answer->ok(), (answer->ok() ? "" : answer->error()));
+    REQUIRE_MESSAGE(answer->has_value(), (answer->has_value() ? "" : answer->error()));
     return **answer;
   }
   Entries entries(const ipam::AuditQuery& question = {.limit = 1'000'000}) {
@@ -242,7 +241,7 @@ void create_many_networks(Store& store, std::string_view pattern) {
   for (int i = 0; i < 300; ++i) {
     ipam::CreateNetwork network;
     network.prefix =
-        ipam::parse_prefix(fmt::format(fmt::runtime(pattern), 100 + i / 100, i % 100)).value();
+        *ipam::parse_prefix(fmt::format(fmt::runtime(pattern), 100 + i / 100, i % 100));
     // The node sometimes reuses an idempotency key, and then creates nothing.
     while (store.node->machine().network(network.prefix, ipam::vrf_default) == nullptr)
       store.node->apply(*store.store, network);
@@ -258,7 +257,7 @@ TEST_CASE("a prefix with a second filter reads only the entries that pass both")
   for (int i = 0; i < 17'000; ++i)
     store.node->apply(*store.store, ipam::RecordEvent{"leader_elected", "node-1", "Node 1 leads"});
   for (const auto& [cidr, count] : {std::pair("10.0.0.0/8", 301U), {"10.100.0.0/16", 101U}}) {
-    const ipam::Prefix prefix = ipam::parse_prefix(cidr).value();
+    const ipam::Prefix prefix = *ipam::parse_prefix(cidr);
     const auto entries_read = [&store](const ipam::AuditPlacesQuery& places) {
       return store.entries({.limit = 1000, .places = places}).size();
     };
@@ -417,7 +416,7 @@ TEST_CASE("imported networks share rows of the index, and each is found by prefi
   ipam::Import command;
   for (const std::string& cidr : cidrs) {
     ipam::CreateNetwork row;
-    row.prefix = ipam::parse_prefix(cidr).value();
+    row.prefix = *ipam::parse_prefix(cidr);
     command.rows.push_back({row, {}});
   }
   store.node->apply(*store.store, command);
@@ -432,7 +431,7 @@ TEST_CASE("imported networks share rows of the index, and each is found by prefi
     CHECK(std::ranges::count(found, entry.id, &ipam::AuditEntry::id) == 1);
     CHECK(found.size() <= 64);
   }
-  CHECK(search(store, {.prefix = ipam::parse_prefix("10.0.0.0/8").value()}).size() == 150);
+  CHECK(search(store, {.prefix = *ipam::parse_prefix("10.0.0.0/8")}).size() == 150);
   CHECK(store.count_when_closed("SELECT count(*) FROM audit_places") < 50);
 }
 
@@ -529,7 +528,7 @@ TEST_CASE("a large file is verified while writes and queries go on") {
   store.store->query(ipam::VerifyQuery{}, [&](Answer given) { answer.emplace(std::move(given)); });
   store.store->cancel_verifications();
   while (!answer) store.step();
-  REQUIRE(!answer->ok());
+  REQUIRE(!answer->has_value());
   CHECK(contains(answer->error(), "cancelled"));
   CHECK(!fs::exists(store.directory.path() / state::verification_file));
 
@@ -541,7 +540,7 @@ TEST_CASE("a large file is verified while writes and queries go on") {
     store.write(5);
     store.step();
   }
-  const auto found = std::get<ipam::Verification>(answer->value());
+  const auto found = std::get<ipam::Verification>(*(*answer));
   CHECK_MESSAGE(found.intact, found.problem);
   CHECK(found.entries >= written);
   CHECK(found.has_checked_structure == has_room);

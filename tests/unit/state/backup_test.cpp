@@ -8,9 +8,9 @@ using namespace state_test;
 namespace {
 
 using Failure = state::StateStore::BackupFailure;
-using Made = base::Result<state::StateStore::Backup, Failure>;
-using Snapshot = base::Result<state::StateStore::SnapshotFile, std::string>;
-using Read = base::Result<base::Bytes, std::string>;
+using Made = std::expected<state::StateStore::Backup, Failure>;
+using Snapshot = std::expected<state::StateStore::SnapshotFile, std::string>;
+using Read = std::expected<base::Bytes, std::string>;
 
 // A file system whose disk is as full as the test says.
 class LimitedFiles : public sqlite::PosixFileSystem {
@@ -33,7 +33,7 @@ base::Bytes read_all(Loop& loop, state::StateStore& store,
   base::Bytes bytes;
   while (bytes.size() < backup.bytes) {
     const Read piece = read(loop, store, backup.number, bytes.size(), 100'000);
-    REQUIRE(piece.ok());
+    REQUIRE(piece.has_value());
     REQUIRE_FALSE(piece->empty());
     bytes += *piece;
   }
@@ -76,7 +76,7 @@ TEST_CASE("a backup holds all that was applied before it, and goes when it is de
   World world;
   world.apply(500);
   const Made made = make_backup(world.loop, *world.store);
-  REQUIRE(made.ok());
+  REQUIRE(made.has_value());
   CHECK(made->position.index == 500);
   CHECK(made->digest == world.node.machine().counters().digest);
   const base::Bytes bytes = read_all(world.loop, *world.store, *made);
@@ -84,7 +84,7 @@ TEST_CASE("a backup holds all that was applied before it, and goes when it is de
   CHECK(read(world.loop, *world.store, made->number, made->bytes, 10)->empty());
   CHECK(backup_files(world.directory.path()) == 1);
   world.store->delete_backup(made->number);
-  CHECK_FALSE(read(world.loop, *world.store, made->number, 0, 10).ok());
+  CHECK_FALSE(read(world.loop, *world.store, made->number, 0, 10).has_value());
   CHECK(backup_files(world.directory.path()) == 0);
 }
 
@@ -108,11 +108,11 @@ TEST_CASE("backups and the snapshot of Raft are made one after the other, while 
   }
   MESSAGE("queries answered meanwhile: " << answered);
   REQUIRE(third.has_value());
-  REQUIRE_FALSE(third->ok());  // two are under way
+  REQUIRE_FALSE(third->has_value());  // two are under way
   CHECK(third->error().reason == Failure::Reason::too_many);
-  REQUIRE(first->ok());
-  REQUIRE(second->ok());
-  REQUIRE_MESSAGE(snapshot->ok(), (snapshot->ok() ? "" : snapshot->error()));
+  REQUIRE(first->has_value());
+  REQUIRE(second->has_value());
+  REQUIRE_MESSAGE(snapshot->has_value(), (snapshot->has_value() ? "" : snapshot->error()));
   CHECK((*first)->position.index <= (*snapshot)->position.index);
   CHECK((*snapshot)->position.index <= (*second)->position.index);
   for (const auto* made : {&*first, &*second}) {
@@ -122,7 +122,7 @@ TEST_CASE("backups and the snapshot of Raft are made one after the other, while 
     CHECK(loaded.state_machine.counters().digest == (*made)->digest);
   }
   world.store->delete_backup((*first)->number);
-  CHECK(make_backup(world.loop, *world.store).ok());  // there is a place again
+  CHECK(make_backup(world.loop, *world.store).has_value());  // there is a place again
 }
 
 TEST_CASE("a backup without room for it is refused, and one after it is not") {
@@ -131,17 +131,17 @@ TEST_CASE("a backup without room for it is refused, and one after it is not") {
   LimitedFiles disk;
   auto store = state::StateStore::open(disk, directory.path(), loop.post(),
                                        [](const std::string& text) { FAIL(text); });
-  REQUIRE(store.ok());
+  REQUIRE(store.has_value());
   disk.free = 1 << 20;
   for (int i = 0; i < 3; ++i) {  // a refused one takes no place
     const Made made = make_backup(loop, **store);
-    REQUIRE_FALSE(made.ok());
+    REQUIRE_FALSE(made.has_value());
     CHECK(made.error().reason == Failure::Reason::no_room);
     CHECK(contains(made.error().text, "too little free disk space"));
   }
   CHECK(backup_files(directory.path()) == 0);
   disk.free = std::uint64_t{1} << 30;
-  CHECK(make_backup(loop, **store).ok());
+  CHECK(make_backup(loop, **store).has_value());
 }
 
 TEST_CASE("a snapshot that is given up lets the backups behind it be made") {
@@ -154,15 +154,15 @@ TEST_CASE("a snapshot that is given up lets the backups behind it be made") {
   world.store->make_backup([&](Made made) { after.emplace(std::move(made)); });
   world.store->delete_snapshot();
   world.loop.run_until([&] { return before && after && snapshot; });
-  CHECK(before->ok());
-  CHECK(after->ok());
+  CHECK(before->has_value());
+  CHECK(after->has_value());
   CHECK_FALSE(fs::exists(world.directory.path() / "snapshot.db"));
 }
 
 TEST_CASE("the end of the process deletes the backups, and the next start what a crash left") {
   World world;
   world.apply(100);
-  REQUIRE(make_backup(world.loop, *world.store).ok());
+  REQUIRE(make_backup(world.loop, *world.store).has_value());
   world.store.reset();
   CHECK(backup_files(world.directory.path()) == 0);
   for (const char* name : {"backup-1.db", "backup-2.db", "backup-2.db-journal"})
@@ -182,7 +182,7 @@ TEST_CASE("backups that wait when the store ends fail, and leave nothing") {
   world.loop.run_pending();
   REQUIRE(first.has_value());
   REQUIRE(second.has_value());
-  CHECK_FALSE(second->ok());
+  CHECK_FALSE(second->has_value());
   CHECK(backup_files(world.directory.path()) == 0);
 }
 
@@ -190,13 +190,13 @@ TEST_CASE("a backup is checked whole, and left as it is") {
   World world;
   world.apply(800);
   const Made made = make_backup(world.loop, *world.store);
-  REQUIRE(made.ok());
+  REQUIRE(made.has_value());
   const base::Bytes bytes = read_all(world.loop, *world.store, *made);
   TemporaryDirectory directory;
   const fs::path file = directory.path() / "ipam.db";
   write_file(file, bytes);
   const auto checked = state::check_backup(files, file);
-  REQUIRE_MESSAGE(checked.ok(), (checked.ok() ? "" : checked.error()));
+  REQUIRE_MESSAGE(checked.has_value(), (checked.has_value() ? "" : checked.error()));
   check_equal(checked->loaded, world.node);
   CHECK(checked->bytes == bytes.size());
   CHECK(checked->verification.intact);
@@ -228,15 +228,15 @@ TEST_CASE("a download with the server's checksum has the same facts, and any oth
   World world;
   world.apply(300);
   const Made made = make_backup(world.loop, *world.store);
-  REQUIRE(made.ok());
+  REQUIRE(made.has_value());
   base::Bytes bytes = read_all(world.loop, *world.store, *made);
   const TemporaryDirectory directory;
   const fs::path file = directory.path() / "ipam.db";
   write_file(file, bytes);
   const auto quick = state::check_download(files, file, made->checksum, made->rows);
-  REQUIRE(quick.ok());
+  REQUIRE(quick.has_value());
   check_equal(quick->loaded, world.node);
-  const ipam::Verification complete = state::check_backup(files, file).value().verification;
+  const ipam::Verification complete = state::check_backup(files, file)->verification;
   CHECK(quick->verification.rows == complete.rows);
   CHECK(quick->verification.entries == complete.entries);
   CHECK(quick->verification.head == complete.head);
@@ -250,7 +250,7 @@ TEST_CASE("a backup with a changed byte is refused, or says the very same") {
   World world;
   world.apply(900);
   const Made made = make_backup(world.loop, *world.store);
-  REQUIRE(made.ok());
+  REQUIRE(made.has_value());
   const base::Bytes bytes = read_all(world.loop, *world.store, *made);
   TemporaryDirectory directory;
   const fs::path file = directory.path() / "ipam.db";
@@ -264,7 +264,7 @@ TEST_CASE("a backup with a changed byte is refused, or says the very same") {
     changed[at] = static_cast<char>(changed[at] ^ (1 + random.below(255)));
     write_file(file, changed);
     const auto checked = state::check_backup(files, file);
-    if (checked.ok())
+    if (checked.has_value())
       check_equal(checked->loaded, world.node);
     else
       ++refused;

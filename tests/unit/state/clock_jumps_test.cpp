@@ -38,7 +38,7 @@ struct DatedLog {
 
   TemporaryDirectory directory;
   std::unique_ptr<state::Database> database =
-      state::Database::open(files, directory.path() / "state.db").value();
+      *state::Database::open(files, directory.path() / "state.db");
   ipam::StateMachine machine;
   state::Position position;
   ipam::TimeMs stamp = 20'000 * day;
@@ -70,8 +70,8 @@ TEST_CASE_FIXTURE(DatedLog, "a step back ages nothing and survives a restart") {
   CHECK(old_entries() == 3);
   database->commit();
   database.reset();
-  database = state::Database::open(files, directory.path() / "state.db").value();
-  CHECK(database->load().value().state_machine.counters().set_back == 500 * day);
+  database = *state::Database::open(files, directory.path() / "state.db");
+  CHECK(database->load()->state_machine.counters().set_back == 500 * day);
   CHECK(std::get<ipam::Verification>(database->query(ipam::VerifyQuery{})).intact);
 }
 

@@ -91,8 +91,8 @@ inline std::unique_ptr<state::StateStore> open(const fs::path& directory, Loop& 
                                                state::OnFailure on_failure = nullptr) {
   if (!on_failure) on_failure = [](const std::string& text) { FAIL(text); };
   auto store = state::StateStore::open(files, directory, loop.post(), std::move(on_failure));
-  REQUIRE_MESSAGE(store.ok(), (store.ok() ? "" : store.error()));
-  return std::move(store).value();
+  REQUIRE_MESSAGE(store.has_value(), (store.has_value() ? "" : store.error()));
+  return *std::move(store);
 }
 
 inline std::string refusal(const fs::path& directory) {
@@ -372,16 +372,16 @@ class Node {
 inline std::uint64_t flush(Loop& loop, state::StateStore& store) {
   const auto flushed =
       loop.get<state::StateStore::Flushed>([&](auto done) { store.flush(done); });
-  REQUIRE(flushed.ok());
+  REQUIRE(flushed.has_value());
   return *flushed;
 }
 
 template <class Row>
 std::vector<Row> ask(Loop& loop, state::StateStore& store, ipam::HistoryQuery query) {
-  auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
+  auto answer = loop.get<std::expected<ipam::HistoryAnswer, std::string>>(
       [&](auto done) { store.query(query, done); });
-  REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
-  return std::get<std::vector<Row>>(std::move(answer).value());
+  REQUIRE_MESSAGE(answer.has_value(), (answer.has_value() ? "" : answer.error()));
+  return std::get<std::vector<Row>>(*std::move(answer));
 }
 
 inline void check_equal(const state::Loaded& loaded, const Node& node) {

@@ -50,7 +50,7 @@ struct KeyFile {
 
   TemporaryDirectory directory;
   std::unique_ptr<state::Database> database =
-      state::Database::open(files, directory.path() / "state.db").value();
+      *state::Database::open(files, directory.path() / "state.db");
   state::Position position;
   std::map<ipam::Revision, ipam::KeyRecord> expected;
 };
@@ -65,9 +65,9 @@ TEST_CASE("keys of both versions survive the migration, a clock correction and a
   // Each command runs on a state machine that was loaded from the file.
   const auto write = [&](ipam::CommandVersion version, ipam::TimeMs now, const ipam::Command& one) {
     database.reset();
-    database = state::Database::open(files, directory.path() / "state.db").value();
+    database = *state::Database::open(files, directory.path() / "state.db");
     const std::uint64_t digest = machine.digest();
-    machine = std::move(database->load().value().state_machine);
+    machine = std::move(database->load()->state_machine);
     CHECK(machine.digest() == digest);
     ipam::Applied applied = machine.apply(ipam::Revision(++position.index), now, one, version);
     position.command_version = version;
@@ -147,7 +147,7 @@ TEST_CASE("keys of any size can be stored, read and removed in any order") {
       file.database->commit();
       REQUIRE(file.stored() == file.expected);
     }
-    CHECK(file.database->load().value().state_machine.key_usage().keys == file.expected.size());
+    CHECK(file.database->load()->state_machine.key_usage().keys == file.expected.size());
   }
 }
 

@@ -37,9 +37,9 @@ TEST_CASE("state.db finds the objects, versions and audit entries of each revisi
     for (const ipam::AuditEntry& entry : audit[revision])
       if (const auto id = ipam::parse_object_id(entry.resource))
         query.objects.emplace_back(*id, revision);
-    const auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
+    const auto answer = loop.get<std::expected<ipam::HistoryAnswer, std::string>>(
         [&](auto done) { store->query(query, done); });
-    REQUIRE(answer.ok());
+    REQUIRE(answer.has_value());
     REQUIRE((std::get<ipam::ObjectChanges>(*answer).changes == model.ask(query).changes));
   }
   CHECK(superseded > 10);

@@ -19,11 +19,11 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
       const auto applied = machine.apply(ipam::Revision(++position.index),
                                          ipam::TimeMs{86'400'000} * today, {"tester", body});
       REQUIRE_FALSE(std::holds_alternative<ipam::Error>(applied.outcome));
-      auto database = state::Database::open(files, file, sqlite::Check::now, migrations).value();
+      auto database = *state::Database::open(files, file, sqlite::Check::now, migrations);
       database->append(machine.counters(), position, applied.changes);
       database->commit();
       const auto loaded = database->load();
-      const ipam::StateMachine& stored = loaded.value().state_machine;
+      const ipam::StateMachine& stored = loaded->state_machine;
       CHECK(stored.digest() == machine.digest());
       machine.visit_observations(ipam::VrfId(2), {}, [&](const ipam::Observation& seen) {
         CHECK((stored.observation(seen.address, seen.vrf) == seen));
@@ -32,7 +32,7 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
       CHECK(std::get<ipam::Verification>(database->query(ipam::VerifyQuery{})).intact);
       return database->format();
     };
-    const auto prefix = [](const char* text) { return ipam::parse_prefix(text).value(); };
+    const auto prefix = [](const char* text) { return *ipam::parse_prefix(text); };
     const state::Migrations all = state::known_migrations();
     write(all.first(known), ipam::CreateVrf{"red", ""});
     write(all.first(known), ipam::CreateNetwork{prefix("10.0.0.0/16"), "", {}, 0, "red"});

@@ -7,7 +7,7 @@ using namespace state_test;
 
 namespace {
 
-using Queried = base::Result<ipam::HistoryAnswer, std::string>;
+using Queried = std::expected<ipam::HistoryAnswer, std::string>;
 
 void fill_history(const fs::path& directory) {
   Loop loop;
@@ -52,12 +52,12 @@ TEST_CASE("a damaged history row fails its query and the store keeps writing") {
   WatchedStore watched(directory.path());
   watched.node.apply_random(*watched.store);
   const Queried answer = watched.query(ipam::AtQuery<ipam::Allocation>{});
-  REQUIRE_FALSE(answer.ok());
+  REQUIRE_FALSE(answer.has_value());
   CHECK(contains(answer.error(), "damaged record"));
   CHECK(contains(watched.damage, "of table allocations: its checksum is wrong"));
   for (int i = 0; i < 50; ++i) watched.node.apply_random(*watched.store);
   CHECK(flush(watched.loop, *watched.store) == watched.node.position().index);
-  CHECK(watched.query(ipam::AuditQuery{.limit = 5}).ok());
+  CHECK(watched.query(ipam::AuditQuery{.limit = 5}).has_value());
   CHECK(watched.failure.empty());
 }
 
@@ -77,7 +77,7 @@ TEST_CASE("a query that reads a malformed page does not lose the open transactio
   flip_first_audit_page(directory.path(), page);
   REQUIRE_FALSE(std::get<ipam::Verification>(*watched.query(ipam::VerifyQuery{})).intact);
   for (int i = 0; i < 20; ++i) watched.node.apply_random(*watched.store);
-  CHECK_FALSE(watched.query(ipam::AuditQuery{.limit = 100'000}).ok());
+  CHECK_FALSE(watched.query(ipam::AuditQuery{.limit = 100'000}).has_value());
   CHECK(flush(watched.loop, *watched.store) == watched.node.position().index);
   CHECK(watched.failure.empty());
   watched.store.reset();
@@ -108,9 +108,9 @@ TEST_CASE("the background verification raises no false alarm under writes and re
   const TemporaryDirectory directory;
   fill_history(directory.path());
   Loop loop;
-  auto store = state::StateStore::open(
+  auto store = *state::StateStore::open(
       files, directory.path(), loop.post(), [](const std::string& text) { FAIL(text); },
-      state::Execution::caller).value();
+      state::Execution::caller);
   Node node(6, store->take_loaded());
   std::string damage;
   state::ProblemListeners listeners;
@@ -150,9 +150,9 @@ TEST_CASE("a damaged snapshot is neither sent nor installed") {
   const std::string bytes = read_file(source.path() / "state.db");
   WatchedStore sender(source.path());
   CHECK_FALSE(sender.loop
-                  .get<base::Result<state::StateStore::SnapshotFile, std::string>>(
+                  .get<std::expected<state::StateStore::SnapshotFile, std::string>>(
                       [&](auto done) { sender.store->make_snapshot(done); })
-                  .ok());
+                  .has_value());
   CHECK(contains(sender.damage, "row 9 of table audit"));
   CHECK_FALSE(fs::exists(source.path() / "snapshot.db"));
 
@@ -160,9 +160,9 @@ TEST_CASE("a damaged snapshot is neither sent nor installed") {
   WatchedStore receiver(target.path());
   receiver.store->begin_receive(bytes.size(), [](bool) {});
   receiver.store->write_chunk(0, base::share(bytes), [](bool) {});
-  const auto installed = receiver.loop.get<base::Result<state::Loaded, std::string>>(
+  const auto installed = receiver.loop.get<std::expected<state::Loaded, std::string>>(
       [&](auto done) { receiver.store->install_received(sender.node.position(), done); });
-  REQUIRE_FALSE(installed.ok());
+  REQUIRE_FALSE(installed.has_value());
   CHECK(contains(installed.error(), "row 9 of table audit"));
   CHECK(receiver.damage.empty());
 }
@@ -173,9 +173,9 @@ TEST_CASE("nothing is reported as durable after a file of the store was deleted"
     WatchedStore watched(directory.path());
     fs::remove(directory.path() / name);
     watched.node.apply_random(*watched.store);
-    CHECK_FALSE(watched.loop
-                    .get<state::StateStore::Flushed>([&](auto done) { watched.store->flush(done); })
-                    .ok());
+    CHECK_FALSE(
+        watched.loop.get<state::StateStore::Flushed>([&](auto done) { watched.store->flush(done); })
+            .has_value());
     CHECK(contains(watched.failure, fmt::format("{}: was deleted", name)));
   }
 }

@@ -6,9 +6,9 @@ using namespace state_test;
 
 namespace {
 
-using MadeSnapshot = base::Result<state::StateStore::SnapshotFile, std::string>;
-using Read = base::Result<base::Bytes, std::string>;
-using Installed = base::Result<state::Loaded, std::string>;
+using MadeSnapshot = std::expected<state::StateStore::SnapshotFile, std::string>;
+using Read = std::expected<base::Bytes, std::string>;
+using Installed = std::expected<state::Loaded, std::string>;
 
 MadeSnapshot make_snapshot(Loop& loop, state::StateStore& store) {
   return loop.get<MadeSnapshot>([&](auto done) { store.make_snapshot(done); });
@@ -19,9 +19,9 @@ base::Bytes read_all(Loop& loop, state::StateStore& store, std::size_t chunk_byt
   while (true) {
     const Read chunk = loop.get<Read>(
         [&](auto done) { store.read_snapshot(bytes.size(), chunk_bytes, done); });
-    REQUIRE(chunk.ok());
-    if (chunk.value().empty()) return bytes;
-    bytes += chunk.value();
+    REQUIRE(chunk.has_value());
+    if (chunk->empty()) return bytes;
+    bytes += *chunk;
   }
 }
 
@@ -51,10 +51,10 @@ struct Source {
   explicit Source(int commands) {
     for (int i = 0; i < commands; ++i) node.apply_random(*store);
     const MadeSnapshot made = make_snapshot(loop, *store);
-    REQUIRE(made.ok());
-    position = made.value().position;
+    REQUIRE(made.has_value());
+    position = made->position;
     bytes = read_all(loop, *store, 10'000);
-    CHECK(bytes.size() == made.value().bytes);
+    CHECK(bytes.size() == made->bytes);
     CHECK(position.index == node.position().index);
   }
 };
@@ -78,7 +78,7 @@ TEST_CASE("a snapshot is a standalone file as of the last entry, and goes when i
   source.store->delete_snapshot();
   const Read read = source.loop.get<Read>(
       [&](auto done) { source.store->read_snapshot(0, 10, done); });
-  CHECK_FALSE(read.ok());
+  CHECK_FALSE(read.has_value());
   CHECK_FALSE(fs::exists(file));
 }
 
@@ -108,10 +108,10 @@ TEST_CASE("a snapshot made while entries come in holds a whole prefix of them") 
     answered += made ? 0 : 1;
   }
   MESSAGE("queries answered while the snapshot was being made: " << answered);
-  REQUIRE(made->ok());
+  REQUIRE(made->has_value());
   REQUIRE(second.has_value());
-  CHECK_FALSE(second->ok());
-  const state::Position position = made->value().position;
+  CHECK_FALSE(second->has_value());
+  const state::Position position = (*made)->position;
   TemporaryDirectory backup;
   write_file(backup.path() / "state.db", read_all(loop, *store, 1 << 20));
   Loop other;
@@ -119,7 +119,7 @@ TEST_CASE("a snapshot made while entries come in holds a whole prefix of them") 
   CHECK(loaded.position.index == position.index);
   CHECK(loaded.position.index >= 6000);
   CHECK(loaded.state_machine.digest() == digests[position.index]);
-  CHECK(make_snapshot(loop, *store).ok());  // again, in the place of the finished one
+  CHECK(make_snapshot(loop, *store).has_value());  // again, in the place of the finished one
 }
 
 TEST_CASE("an installed snapshot replaces the state, and both go on from there") {
@@ -135,12 +135,12 @@ TEST_CASE("an installed snapshot replaces the state, and both go on from there")
   store->on_durable([&](std::uint64_t index) { durable = index; });
   REQUIRE(send(loop, *store, source.bytes, 5000));
   Installed installed = install(loop, *store, source.position);
-  REQUIRE_MESSAGE(installed.ok(), (installed.ok() ? "" : installed.error()));
-  check_equal(installed.value(), source.node);
+  REQUIRE_MESSAGE(installed.has_value(), (installed.has_value() ? "" : installed.error()));
+  check_equal(*installed, source.node);
   loop.run_pending();
   CHECK(durable == source.position.index);
   CHECK_FALSE(fs::exists(directory.path() / "incoming.db"));
-  Node node(10, std::move(installed).value());
+  Node node(10, *std::move(installed));
   for (int i = 0; i < 200; ++i) node.apply_random(*store);
   CHECK(flush(loop, *store) == node.position().index);
   TemporaryDirectory killed;
@@ -164,7 +164,7 @@ TEST_CASE("a received file that is not what was promised is refused, and the old
                            std::string_view what) {
     REQUIRE(send(loop, *store, bytes, 5000));
     const Installed installed = install(loop, *store, position);
-    REQUIRE_FALSE(installed.ok());
+    REQUIRE_FALSE(installed.has_value());
     CAPTURE(installed.error());
     CHECK(contains(installed.error(), "incoming.db"));
     CHECK(contains(installed.error(), what));
@@ -204,7 +204,7 @@ TEST_CASE("chunks must come without gaps and within the promised size") {
         [&](auto done) { store->write_chunk(offset, base::share(std::move(data)), done); });
   };
   CHECK_FALSE(chunk(0, "before begin"));
-  CHECK_FALSE(install(loop, *store, {}).ok());
+  CHECK_FALSE(install(loop, *store, {}).has_value());
   REQUIRE(loop.get<bool>([&](auto done) { store->begin_receive(10, done); }));
   CHECK(chunk(0, "12345"));
   CHECK_FALSE(chunk(6, "7"));
@@ -213,7 +213,7 @@ TEST_CASE("chunks must come without gaps and within the promised size") {
   CHECK_FALSE(chunk(3, "45678"));
   CHECK(chunk(0, "123"));
   const Installed installed = install(loop, *store, {});
-  REQUIRE_FALSE(installed.ok());
+  REQUIRE_FALSE(installed.has_value());
   CHECK(contains(installed.error(), "5 of 10 bytes"));
   CHECK_FALSE(chunk(5, "67890"));  // given up
 }
@@ -236,7 +236,7 @@ TEST_CASE("what a crash left of a snapshot is deleted at the next start") {
 TEST_CASE("a copy finishes although the database grows by more than a step between its steps") {
   TemporaryDirectory directory;
   sqlite::PosixFileSystem files;
-  const auto database = state::Database::open(files, directory.path() / "state.db").value();
+  const auto database = *state::Database::open(files, directory.path() / "state.db");
   std::uint64_t index = 0;
   const auto write_two_megabytes = [&] {
     for (int i = 0; i < 20; ++i) {

@@ -35,12 +35,12 @@ TEST_CASE("allocations with audit per second (printed)" * doctest::skip()) {
   }
   CHECK(flush(loop, *store) == count + 1);
   MESSAGE("written: " << static_cast<double>(count) / seconds() << " allocations with audit/s");
-  const auto made = loop.get<base::Result<state::StateStore::SnapshotFile, std::string>>(
+  const auto made = loop.get<std::expected<state::StateStore::SnapshotFile, std::string>>(
       [&](auto done) { store->make_snapshot(done); });
-  REQUIRE(made.ok());
+  REQUIRE(made.has_value());
   const double copying = seconds();
-  MESSAGE("snapshot: " << static_cast<double>(made.value().bytes) / 1e6 / copying << " MB/s of "
-                       << static_cast<double>(made.value().bytes) / 1e6 << " MB");
+  MESSAGE("snapshot: " << static_cast<double>(made->bytes) / 1e6 / copying << " MB/s of "
+                       << static_cast<double>(made->bytes) / 1e6 << " MB");
   store.reset();
   (void)seconds();
   store = open(directory.path(), loop);

@@ -329,25 +329,25 @@ TEST_CASE("a store that cannot write says so once and delivers failures from the
         files, directory.path(), loop.post(),
         [&](const std::string& text) { failures.push_back(text); });
     if (!store) ::_exit(1);
-    Node node(6, store.value()->take_loaded());
+    Node node(6, (*store)->take_loaded());
     ::signal(SIGXFSZ, SIG_IGN);
     const rlimit limit{150'000, 150'000};
     ::setrlimit(RLIMIT_FSIZE, &limit);
-    for (int i = 0; i < 5000; ++i) node.apply_random(*store.value());
+    for (int i = 0; i < 5000; ++i) node.apply_random(**store);
     using Flushed = state::StateStore::Flushed;
-    const Flushed flushed = loop.get<Flushed>([&](auto done) { store.value()->flush(done); });
-    auto query = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
-        [&](auto done) { store.value()->query(ipam::AuditQuery{}, done); });
-    const auto snapshot = loop.get<base::Result<state::StateStore::SnapshotFile, std::string>>(
-        [&](auto done) { store.value()->make_snapshot(done); });
-    const bool chunk = loop.get<bool>([&](auto done) { store.value()->begin_receive(10, done); });
-    using Backup = base::Result<state::StateStore::Backup, state::StateStore::BackupFailure>;
-    if (loop.get<Backup>([&](auto done) { store.value()->make_backup(done); }).ok()) ::_exit(5);
+    const Flushed flushed = loop.get<Flushed>([&](auto done) { (*store)->flush(done); });
+    auto query = loop.get<std::expected<ipam::HistoryAnswer, std::string>>(
+        [&](auto done) { (*store)->query(ipam::AuditQuery{}, done); });
+    const auto snapshot = loop.get<std::expected<state::StateStore::SnapshotFile, std::string>>(
+        [&](auto done) { (*store)->make_snapshot(done); });
+    const bool chunk = loop.get<bool>([&](auto done) { (*store)->begin_receive(10, done); });
+    using Backup = std::expected<state::StateStore::Backup, state::StateStore::BackupFailure>;
+    if (loop.get<Backup>([&](auto done) { (*store)->make_backup(done); })) ::_exit(5);
     std::fprintf(stderr, "poisoned: %s\n", failures.empty() ? "?" : failures[0].c_str());
     if (failures.size() != 1 || !contains(failures[0], "state.db: cannot be")) ::_exit(2);
-    if (flushed.ok() || query.ok() || snapshot.ok() || chunk) ::_exit(3);
-    if (query.error() != failures[0] || store.value()->queued_changes() != 0) ::_exit(4);
-    store.value().reset();
+    if (flushed || query.has_value() || snapshot.has_value() || chunk) ::_exit(3);
+    if (query.error() != failures[0] || (*store)->queued_changes() != 0) ::_exit(4);
+    store->reset();
     ::_exit(0);
   }
   int status = 0;

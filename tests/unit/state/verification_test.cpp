@@ -33,9 +33,9 @@ std::string contents(const fs::path& directory) {
 }
 
 ipam::Verification verify(Loop& loop, state::StateStore& store) {
-  auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
+  auto answer = loop.get<std::expected<ipam::HistoryAnswer, std::string>>(
       [&](auto done) { store.query(ipam::VerifyQuery{}, done); });
-  REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
+  REQUIRE_MESSAGE(answer.has_value(), (answer.has_value() ? "" : answer.error()));
   return std::get<ipam::Verification>(*answer);
 }
 

@@ -13,9 +13,9 @@ std::vector<Object> read_all(Loop& loop, state::StateStore& store,
                              ipam::AtQuery<Object> query) {
   std::vector<Object> objects;
   while (query.from < query.to) {
-    auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
+    auto answer = loop.get<std::expected<ipam::HistoryAnswer, std::string>>(
         [&](auto done) { store.query(query, done); });
-    REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
+    REQUIRE_MESSAGE(answer.has_value(), (answer.has_value() ? "" : answer.error()));
     const auto& piece = std::get<ipam::PieceAt<Object>>(*answer);
     REQUIRE(query.from < piece.next);
     for (const Object& object : piece.objects) REQUIRE(object.id < piece.next);
@@ -145,9 +145,9 @@ TEST_CASE("history that is too old goes, and what was there since stays known") 
       audited[node.elapsed()] = ipam::Revision(node.position().index);
   }
   const auto known = [&](ipam::RevisionQuery query) {
-    auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
+    auto answer = loop.get<std::expected<ipam::HistoryAnswer, std::string>>(
         [&](auto done) { store->query(query, done); });
-    REQUIRE_MESSAGE(answer.ok(), (answer.ok() ? "" : answer.error()));
+    REQUIRE_MESSAGE(answer.has_value(), (answer.has_value() ? "" : answer.error()));
     return std::get<ipam::KnownRevision>(*answer);
   };
   CHECK(brief > 20);

@@ -70,10 +70,10 @@ TEST_CASE("a lease database that is only in memory is found, also in an included
   const auto forgets = [](const std::string& database) {
     const KeaSettings settings = read_kea_settings(
         "main", [](std::string_view) { return false; },
-        [&](std::string_view path) -> base::Result<std::string, std::string> {
+        [&](std::string_view path) -> std::expected<std::string, std::string> {
           if (path == "main") return R"({"Dhcp4": {"lease-database": )" + database + "}}";
           if (path == "leases") return std::string(R"({"type":"memfile","persist":false})");
-          return base::fail(std::string("missing"));
+          return std::unexpected(std::string("missing"));
         });
     return bad_settings(Purpose::reloading, settings.configured, settings).has_value();
   };

@@ -28,7 +28,7 @@ class Site {
         "cd " + folder_.path().string() + "; cat hosts >> log; ! grep bad hosts";
   }
 
-  base::Result<Installed, std::string> install(const std::string& text) const {
+  std::expected<Installed, std::string> install(const std::string& text) const {
     return Installer(server, [](const std::string&) {}).install(text, nullptr);
   }
   std::string reloads() const { return *read_file(folder_ / "log"); }
@@ -88,7 +88,7 @@ TEST_CASE("a file is reloaded only if it has changed or a reload is pending") {
   CHECK(site.install("a")->kind == Installed::Kind::unchanged);
   CHECK(site.reloads() == "a");
   // Create the marker file that a crash would leave behind.
-  REQUIRE(replace_file(site.server.file + ".reload", "").ok());
+  REQUIRE(replace_file(site.server.file + ".reload", "").has_value());
   CHECK(site.install("a")->kind == Installed::Kind::reloaded);
   CHECK(site.reloads() == "aa");
   CHECK_FALSE(site.is_pending());
@@ -96,16 +96,16 @@ TEST_CASE("a file is reloaded only if it has changed or a reload is pending") {
 
 TEST_CASE("a new file is readable by everyone, and a replaced file keeps its mode") {
   const Site site;
-  REQUIRE(site.install("a").ok());
+  REQUIRE(site.install("a").has_value());
   CHECK(site.mode() == 0644);
   std::filesystem::permissions(site.server.file, static_cast<std::filesystem::perms>(0640));
-  REQUIRE(site.install("b").ok());
+  REQUIRE(site.install("b").has_value());
   CHECK(site.mode() == 0640);
 }
 
 TEST_CASE("a failed reload restores and reloads the previous file") {
   const Site site;
-  REQUIRE(site.install("a ").ok());
+  REQUIRE(site.install("a ").has_value());
   CHECK(site.install("bad ").error().ends_with("exited with code 1\n  bad"));
   CHECK(site.reloads() == "a bad a ");
   CHECK_FALSE(site.is_pending());
@@ -128,10 +128,10 @@ TEST_CASE("the new file stays while Kea cleans up its lease file, and is reloade
   site.server.socket = site.server.file + ".socket";
   site.server.reload_interval = std::chrono::seconds(3600);
   CleaningKea kea(site.server.socket);
-  REQUIRE(replace_file(site.server.file, "[]").ok());
+  REQUIRE(replace_file(site.server.file, "[]").has_value());
   const std::string text = R"([{"id":1,"subnet":"10.0.0.0/24"}])";
   const auto refused = site.install(text);
-  REQUIRE(refused.ok());
+  REQUIRE(refused.has_value());
   CHECK(refused->kind == Installed::Kind::busy);
   CHECK(refused->is_postponed());
   CHECK(*read_file(site.server.file) == text);

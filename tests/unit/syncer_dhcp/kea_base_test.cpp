@@ -14,25 +14,25 @@ constexpr std::string_view one_planned_subnet = R"([{"id": 1, "subnet": "10.0.0.
     "option-data": [{"name": "routers", "data": "10.0.0.1"}],
     "pools": [{"pool": "10.0.0.8 - 10.0.0.9"}], "reservations": []}])";
 
-base::Result<MergedSubnets, std::string> merged_with(
+std::expected<MergedSubnets, std::string> merged_with(
     const std::string& base_text, std::string_view exported = one_planned_subnet,
     const BaseContext& context = {}) {
-  const auto read = [&](std::string_view path) -> base::Result<std::string, std::string> {
+  const auto read = [&](std::string_view path) -> std::expected<std::string, std::string> {
     if (path == "base") return base_text;
     if (path == "more") return std::string(R"({"subnet": "10.9.0.0/24"})");
-    return base::fail(std::string("missing"));
+    return std::unexpected(std::string("missing"));
   };
   return merge_with_base(exported, "base", read, context);
 }
 
-boost::json::value merged_part(const base::Result<MergedSubnets, std::string>& merged,
+boost::json::value merged_part(const std::expected<MergedSubnets, std::string>& merged,
                                std::string_view pointer = "") {
-  REQUIRE(merged.ok());
+  REQUIRE(merged.has_value());
   return boost::json::parse(merged->text).at_pointer(pointer);
 }
 
-bool merge_warns(const base::Result<MergedSubnets, std::string>& merged, std::string_view text) {
-  REQUIRE(merged.ok());
+bool merge_warns(const std::expected<MergedSubnets, std::string>& merged, std::string_view text) {
+  REQUIRE(merged.has_value());
   return std::ranges::any_of(merged->warnings, [text](const std::string& warning) {
     return warning.find(text) != std::string::npos;
   });
@@ -112,7 +112,7 @@ TEST_CASE("after a split or a merge, a base entry serves one subnet and no restr
        {R"("client-class": "a")", R"("pools": [{"pool": "10.0.0.0/24", "client-classes": ["a"]}])",
         R"("reservations": [{"hw-address": "02:00:00:00:00:01", "client-classes": ["DROP"]}])"}) {
     const auto refused = merged_with(R"([{"subnet": "10.0.0.0/24", )" + limit + "}]", halves);
-    REQUIRE_FALSE(refused.ok());
+    REQUIRE_FALSE(refused.has_value());
     CHECK(refused.error().find("restricts access") != std::string::npos);
   }
 }
@@ -130,8 +130,9 @@ TEST_CASE("a planned pool keeps the client class of the base file, or the merge 
   CHECK(merged_part(mixed, "/0/pools/0").as_object().size() == 1);
   CHECK(merge_warns(mixed, "gets only the common ones"));
   CHECK(merged_part(with_pools(far + "," + open), "/0/pools/0").as_object().size() == 1);
-  CHECK_FALSE(with_pools(R"({"pool": "10.0.0.1-10.0.0.8", "client-class": "a"},)" + open).ok());
-  CHECK_FALSE(with_pools(far + R"(, {"pool": "10.0.0.128/26"})").ok());
+  CHECK_FALSE(
+      with_pools(R"({"pool": "10.0.0.1-10.0.0.8", "client-class": "a"},)" + open).has_value());
+  CHECK_FALSE(with_pools(far + R"(, {"pool": "10.0.0.128/26"})").has_value());
 }
 
 TEST_CASE("a host of the base file keeps its settings, but never its address") {
@@ -172,7 +173,8 @@ TEST_CASE("the IDs that Kea counted are kept, unless other subnets would be renu
       boost::json::parse(R"([{"subnet4": [{"subnet": "10.5.0.0/24"}]}])");
   const auto refused = merged_with(entries, one_planned_subnet, context);
   CHECK(refused.error().ends_with("1 for 10.9.0.0/24, 2 for 10.0.0.0/24, 3 for 10.5.0.0/24"));
-  CHECK(merged_with(R"([{"id": 2, "subnet": "10.0.0.0/24"}])", one_planned_subnet, context).ok());
+  CHECK(merged_with(R"([{"id": 2, "subnet": "10.0.0.0/24"}])", one_planned_subnet, context)
+            .has_value());
 }
 
 TEST_CASE("the router of a pool replaces an inherited router only if that is in another subnet") {

@@ -37,7 +37,7 @@ std::string command_names(const boost::json::array& present, const boost::json::
 KeaSettings settings_of(const std::string& members) {
   return read_kea_settings(
       "main", [](std::string_view path) { return path == "file"; },
-      [&](std::string_view) -> base::Result<std::string, std::string> {
+      [&](std::string_view) -> std::expected<std::string, std::string> {
         return R"({"Dhcp4": {)" + members + "}}";
       });
 }

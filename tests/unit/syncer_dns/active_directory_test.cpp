@@ -34,13 +34,14 @@ class ScriptedContext : public SecurityContext {
  public:
   explicit ScriptedContext(std::deque<Step> steps)
       : SecurityContext("key"), steps_(std::move(steps)) {}
-  base::Result<Step, std::string> step(std::string_view token) override {
-    if (steps_.empty() || token != std::exchange(awaited_, "reply")) return base::fail("refused"s);
+  std::expected<Step, std::string> step(std::string_view token) override {
+    if (steps_.empty() || token != std::exchange(awaited_, "reply"))
+      return std::unexpected("refused"s);
     Step next = steps_.front();
     steps_.pop_front();
     return next;
   }
-  base::Result<std::string, std::string> sign(std::string_view text) override {
+  std::expected<std::string, std::string> sign(std::string_view text) override {
     return std::string(text);
   }
   bool verify(std::string_view text, std::string_view mac) override { return text == mac; }

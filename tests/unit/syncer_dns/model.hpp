@@ -82,8 +82,8 @@ struct Ipam : PlanSource {
             machine.alias};
   }
 
-  base::Result<bool, SourceError> is_in_pool(std::uint64_t /*vrf*/,
-                                             std::string_view /*ip*/) override {
+  std::expected<bool, SourceError> is_in_pool(std::uint64_t /*vrf*/,
+                                              std::string_view /*ip*/) override {
     return false;  // The model's networks have no pools.
   }
 
@@ -120,24 +120,24 @@ struct Ipam : PlanSource {
   }
   Lines implied(const std::string& zone) const { return implied(zone, history.size() - 1); }
 
-  base::Result<Plan, SourceError> current() override { return at(1, history.size() - 1); }
-  base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override {
-    if (const auto probed = probe(revision); !probed) return base::fail(probed.error());
+  std::expected<Plan, SourceError> current() override { return at(1, history.size() - 1); }
+  std::expected<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override {
+    if (const auto probed = probe(revision); !probed) return std::unexpected(probed.error());
     Plan plan(vrf, forward_zone, revision, 2);
     plan.load(Network{1, vrf, *ipam::parse_prefix("10.0.0.0/17")});
     plan.load(Network{2, vrf, *ipam::parse_prefix("10.0.128.0/17")});
     for (const auto& [host, machine] : history.at(revision)) plan.load(allocation(host, machine));
     return plan;
   }
-  base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) override {
-    if (const auto probed = probe({}); !probed) return base::fail(probed.error());
+  std::expected<std::optional<Allocation>, SourceError> latest(std::uint64_t id) override {
+    if (const auto probed = probe({}); !probed) return std::unexpected(probed.error());
     const auto found = latest_states.find(id);
     return found != latest_states.end() ? std::optional(found->second) : std::nullopt;
   }
-  base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) override {
-    if (is_down) return base::fail(SourceError{SourceError::Kind::not_reachable, "down"});
+  std::expected<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) override {
+    if (is_down) return std::unexpected(SourceError{SourceError::Kind::not_reachable, "down"});
     if (revision && *revision < oldest)
-      return base::fail(SourceError{SourceError::Kind::no_such_revision, "compacted"});
+      return std::unexpected(SourceError{SourceError::Kind::no_such_revision, "compacted"});
     return revision.value_or(history.size() - 1);
   }
 };

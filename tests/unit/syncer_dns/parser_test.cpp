@@ -16,7 +16,7 @@ TEST_CASE("a key file has the format of tsig-keygen or one line") {
         "# a\r\nkey ipam{/* b */secret \"c2//cg==\";algorithm HMAC-SHA512;}; // c",
         "hmac-sha512:ipam:c2//cg==\r\n"}) {
     const auto key = parse_key_file(text);
-    REQUIRE_MESSAGE(key.ok(), text);
+    REQUIRE_MESSAGE(key.has_value(), text);
     CHECK(key->algorithm == "hmac-sha512");
     CHECK(key->name == "ipam");
     CHECK(key->secret == "c2//cg==");
@@ -30,7 +30,7 @@ TEST_CASE("an unusable key file is refused without quoting the secret") {
         "hmac-sha256:ipam:====", "hmac-sha256:a:c2VjcmV0\nhmac-sha256:b:c2VjcmV0",
         "key a { algorithm hmac-sha256; secret \"c2VjcmV0"}) {
     const auto key = parse_key_file(text);
-    REQUIRE_MESSAGE(!key.ok(), text);
+    REQUIRE_MESSAGE(!key, text);
     CHECK(key.error().find("c2Vj") == std::string::npos);
   }
 }

@@ -41,13 +41,13 @@ TEST_CASE("a request is signed with each secret, as openssl dgst -hmac computes 
 
 TEST_CASE("a secret file has one or two secrets of 24 to 64 bytes") {
   CHECK(parse_secrets(secret_of(24))->at(0) == std::string(24, '\xfb'));
-  CHECK(parse_secrets(secret_of(64)).ok());
+  CHECK(parse_secrets(secret_of(64)).has_value());
   const std::string line = secret_of(32) + "\n";
   for (const std::string& text :
        {std::string("\n"), secret_of(23), secret_of(65), secret_of(32).substr(6), line + "x",
         line + line + line, "whsec_" + std::string(32, '-')}) {
     const auto keys = parse_secrets(text);
-    REQUIRE_FALSE(keys.ok());
+    REQUIRE_FALSE(keys.has_value());
     CHECK(keys.error().find("+/v7") == std::string::npos);
   }
 }
@@ -59,7 +59,7 @@ TEST_CASE("a header file cannot change the framing or the signature") {
   CHECK(parse_headers("A: b\nBearer secret").error() ==
         "does not have the form 'Name: value' in line 2");
   for (const char* text : {"", "A: b\rC: d", "Content-Length: 0", "Webhook-Id: 1", "HOST: a"})
-    CHECK_FALSE(parse_headers(text).ok());
+    CHECK_FALSE(parse_headers(text).has_value());
 }
 
 TEST_CASE("the excerpt of a response repeats neither the URL nor a header") {

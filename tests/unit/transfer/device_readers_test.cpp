@@ -210,7 +210,7 @@ TEST_CASE("a zone includes files only through the caller") {
   std::string included = "x A 10.0.0.6\n";
   transfer::ReadOptions options;
   options.read_include = [&included](std::string_view) {
-    return base::Result<std::string, std::string>(included);
+    return std::expected<std::string, std::string>(included);
   };
   CHECK(rows_of(Format::zone, zone, options) ==
         "\n10.0.0.5 hostname=w.a.test\n10.0.0.6 hostname=x.lab.a.test\n");

@@ -59,17 +59,18 @@ std::string summary(const transfer::Object& object) {
 }
 
 void offer_files(transfer::ReadOptions& options, const Files& files) {
-  options.read_include = [&files](std::string_view path) -> base::Result<std::string, std::string> {
+  options.read_include =
+      [&files](std::string_view path) -> std::expected<std::string, std::string> {
     const auto file = files.find(std::string(path));
-    if (file == files.end()) return base::fail("no such file");
+    if (file == files.end()) return std::unexpected("no such file");
     return file->second;
   };
   using Paths = std::vector<std::string>;
-  options.list_include = [&files](std::string_view path) -> base::Result<Paths, std::string> {
+  options.list_include = [&files](std::string_view path) -> std::expected<Paths, std::string> {
     Paths paths;
     for (const auto& file : files)
       if (file.first.starts_with(std::string(path) + "/")) paths.push_back(file.first);
-    if (paths.empty()) return base::fail("no such directory");
+    if (paths.empty()) return std::unexpected("no such directory");
     return paths;
   };
 }

@@ -118,12 +118,12 @@ TEST_CASE("a part of a /24 has a reverse zone of its own") {
                                             host_of("192.0.2.128", "c.example.com")};
   for (const std::string name : {"64/26", "64-26", "64-127"}) {
     const std::string zone = name + ".2.0.192.in-addr.arpa";
-    CHECK(reverse_prefix(zone) == ipam::parse_prefix("192.0.2.64/26").value());
+    CHECK(reverse_prefix(zone) == *ipam::parse_prefix("192.0.2.64/26"));
     CHECK(zone_of({zone, "ns.example.com"}, hosts)
               .ends_with("\n@ IN NS ns.example.com.\n65." + zone + ". IN PTR b.example.com.\n"));
   }
-  CHECK(reverse_prefix("0-31.2.0.192.in-addr.arpa") == ipam::parse_prefix("192.0.2.0/27").value());
-  CHECK(reverse_prefix("0/31.2.0.192.in-addr.arpa") == ipam::parse_prefix("192.0.2.0/31").value());
+  CHECK(reverse_prefix("0-31.2.0.192.in-addr.arpa") == *ipam::parse_prefix("192.0.2.0/27"));
+  CHECK(reverse_prefix("0/31.2.0.192.in-addr.arpa") == *ipam::parse_prefix("192.0.2.0/31"));
 }
 
 TEST_CASE("the alias of a host that was refused its name is not exported") {
@@ -184,8 +184,8 @@ TEST_CASE("names of zones") {
   CHECK(*parse_host_name("NS1.example.com.") == "ns1.example.com");
   for (const char* bad : {"", ".", "ns_1.example.com", "-ns.example.com", "192.0.2.1"})
     CHECK_FALSE(parse_host_name(bad));
-  CHECK(reverse_prefix("0.10.in-addr.arpa") == ipam::parse_prefix("10.0.0.0/16").value());
-  CHECK(reverse_prefix("8.b.d.0.1.0.0.2.ip6.arpa") == ipam::parse_prefix("2001:db8::/32").value());
+  CHECK(reverse_prefix("0.10.in-addr.arpa") == *ipam::parse_prefix("10.0.0.0/16"));
+  CHECK(reverse_prefix("8.b.d.0.1.0.0.2.ip6.arpa") == *ipam::parse_prefix("2001:db8::/32"));
   CHECK_FALSE(reverse_prefix("example.com"));
 }
 

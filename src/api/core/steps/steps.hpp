@@ -8,6 +8,7 @@
 #pragma once
 
 #include <coroutine>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -18,7 +19,6 @@
 #include <vector>
 
 #include "api/core/steps/task.hpp"
-#include "base/result.hpp"
 #include "http/message.hpp"
 #include "ipam/decided.hpp"
 #include "ipam/model/history.hpp"
@@ -35,8 +35,8 @@ inline constexpr std::size_t list_step_bytes = 128 << 10;
 inline constexpr std::size_t list_piece_bytes = 64 << 10;
 
 // A value, or the response that refuses the request.
-template <class Value = base::Ok>
-using Refusable = base::Result<Value, http::Response>;
+template <class Value = void>
+using Refusable = std::expected<Value, http::Response>;
 
 class PastPlans;
 

@@ -60,7 +60,7 @@ http::Response grant_not_found(std::string_view id) {
                  "grant not found: " + std::string(id.substr(0, quoted_bytes_max)));
 }
 
-using OptionalNetwork = base::Result<std::optional<NetworkName>, http::Response>;
+using OptionalNetwork = std::expected<std::optional<NetworkName>, http::Response>;
 
 // Reads the parameter `network`, which is an id or a CIDR. The parameter `vrf` can give the VRF of
 // a CIDR.
@@ -70,10 +70,11 @@ OptionalNetwork read_network_parameter(const Call& call) {
   if (text == nullptr && vrf == nullptr) return std::optional<NetworkName>();
   const auto id = text != nullptr ? ipam::parse_network_id(*text) : std::nullopt;
   if (vrf != nullptr && (text == nullptr || id))
-    return base::fail(invalid_parameter("vrf can be used only together with a CIDR in network"));
+    return std::unexpected(
+        invalid_parameter("vrf can be used only together with a CIDR in network"));
   if (id) return std::optional(NetworkName(call.caller, *id));
   const auto prefix = parse_cidr(*text);
-  if (!prefix) return base::fail(invalid_cidr(prefix.error()));
+  if (!prefix) return std::unexpected(invalid_cidr(prefix.error()));
   return std::optional(NetworkName(call.caller, *prefix,
                                    vrf != nullptr ? std::optional(parse_vrf(*vrf)) : std::nullopt));
 }

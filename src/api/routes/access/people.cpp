@@ -114,12 +114,13 @@ Body revoke_own_token(const Call& call) {
   return revocation(call.id, {.body = ipam::RevokeOwnToken{parse_token(call.id)}});
 }
 
-base::Result<std::string, http::Response> read_user_parameter(const Call& call) {
+std::expected<std::string, http::Response> read_user_parameter(const Call& call) {
   const std::string* const user = call.query.find("user");
   if (user == nullptr || user->empty())
-    return base::fail(invalid_parameter("the user parameter is required, and must name a person"));
+    return std::unexpected(
+        invalid_parameter("the user parameter is required, and must name a person"));
   if (const auto complaint = check_text("user", *user, ipam::subject_bytes_max))
-    return base::fail(invalid_parameter(*complaint));
+    return std::unexpected(invalid_parameter(*complaint));
   return *user;
 }
 
@@ -129,7 +130,7 @@ bool matches_user(const ipam::TokenOwner& owner, std::string_view user) {
 }
 
 Body list_tokens_of_person(const Call& call) {
-  base::Result<std::string, http::Response> user = std::string();
+  std::expected<std::string, http::Response> user = std::string();
   if (call.query.find("user") != nullptr) user = read_user_parameter(call);
   if (!user) return Answer{user.error()};
   return list_matching_tokens(call.consistency, [name = *user](const ipam::Token& token) {

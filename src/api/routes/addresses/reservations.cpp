@@ -32,15 +32,15 @@ struct Named {
   ipam::NetworkId network;  // 0 in a transaction
   ipam::ReservationId id;
 };
-base::Result<Named, http::Response> read_name(const Call& call) {
+std::expected<Named, http::Response> read_name(const Call& call) {
   Named named;
   if (!call.id.empty()) {
     const auto network = ipam::parse_network_id(call.id);
-    if (!network) return base::fail(network_not_found(call.id));
+    if (!network) return std::unexpected(network_not_found(call.id));
     named.network = *network;
   }
   const auto id = ipam::parse_reservation_id(call.inner_id);
-  if (!id) return base::fail(reservation_not_found(call.inner_id));
+  if (!id) return std::unexpected(reservation_not_found(call.inner_id));
   named.id = *id;
   return named;
 }

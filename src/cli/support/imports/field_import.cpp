@@ -40,7 +40,7 @@ const std::pair<std::string, ipam::CustomField>* arrived_field(const StoredField
 
 }  // namespace
 
-base::Result<StoredFields, CommandError> read_stored_fields(Client& client) {
+std::expected<StoredFields, CommandError> read_stored_fields(Client& client) {
   TRY(const auto body, client.get("/custom-fields"));
   TRY(const auto list, client.list(body));
   StoredFields stored;
@@ -50,8 +50,8 @@ base::Result<StoredFields, CommandError> read_stored_fields(Client& client) {
   return stored;
 }
 
-base::Result<bool, CommandError> is_metadata_key_in_use(const Client& client,
-                                                        const std::string& key) {
+std::expected<bool, CommandError> is_metadata_key_in_use(const Client& client,
+                                                         const std::string& key) {
   // A filter cannot name such a key.
   if (key.size() > ipam::metadata_key_bytes_max || key.find_first_of("\"\\\n\r\t") != key.npos)
     return false;
@@ -61,7 +61,7 @@ base::Result<bool, CommandError> is_metadata_key_in_use(const Client& client,
   TRY(const auto search, quiet.get("/search", query));
   TRY(const auto found, quiet.object(search));
   const boost::json::value* const results = found.if_contains("results");
-  if (results == nullptr || !results->is_array()) return base::fail(quiet.not_ipam());
+  if (results == nullptr || !results->is_array()) return std::unexpected(quiet.not_ipam());
   if (!results->get_array().empty()) return true;
   TRY(const auto body, quiet.get("/labels", query));
   TRY(const auto labels, quiet.list(body));
@@ -90,7 +90,7 @@ void FieldImport::leave_out_secrets() {
                                     mapping.header));
 }
 
-base::Result<std::vector<transfer::Row>, CommandError> FieldImport::choose_rows() {
+std::expected<std::vector<transfer::Row>, CommandError> FieldImport::choose_rows() {
   TRY(const auto stored, read_stored_fields(context_.client));
   TRY(const auto networks, context_.client.get_first("/networks", {}, 1));
   std::vector<transfer::Row> rows;
@@ -163,7 +163,7 @@ void FieldImport::warn_of_losses() {
 // Objects that were there before a definition keep their values, and no row warns of them.
 void FieldImport::warn_of_misfits(const std::string& id, const std::string& key) {
   const auto body = context_.client.get_after_work("/custom-fields/" + id + "/invalid");
-  const auto misfits = body ? context_.client.object(*body) : base::fail(body.error());
+  const auto misfits = body ? context_.client.object(*body) : std::unexpected(body.error());
   if (!misfits)
     warn(fmt::format("the values of the field {:?} could not be checked: {}", key,
                      misfits.error().message));

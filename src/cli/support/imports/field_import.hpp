@@ -15,10 +15,10 @@ namespace cli {
 struct StoredFields {
   std::vector<std::pair<std::string, ipam::CustomField>> by_id = {};
 };
-base::Result<StoredFields, CommandError> read_stored_fields(Client& client);
+std::expected<StoredFields, CommandError> read_stored_fields(Client& client);
 // Returns whether an object that the client may see has a value under this metadata key.
-base::Result<bool, CommandError> is_metadata_key_in_use(const Client& client,
-                                                        const std::string& key);
+std::expected<bool, CommandError> is_metadata_key_in_use(const Client& client,
+                                                         const std::string& key);
 
 class FieldImport {
  public:
@@ -30,7 +30,7 @@ class FieldImport {
   // Call this first. The definition of a secret field would make the next run store its values.
   void leave_out_secrets();
   // Returns the rows that must precede all others.
-  base::Result<std::vector<transfer::Row>, CommandError> choose_rows();
+  std::expected<std::vector<transfer::Row>, CommandError> choose_rows();
   // The reader omits NetBox's status "active", which is a value once the status is a field.
   // REQUIRES: choose_rows() has succeeded.
   void mark_active_addresses(std::vector<transfer::Row>& rows) const;

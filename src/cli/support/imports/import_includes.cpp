@@ -35,47 +35,52 @@ std::optional<std::filesystem::path> ImportIncludes::locate(const std::filesyste
   return std::nullopt;
 }
 
-base::Result<std::string, std::string> ImportIncludes::read(std::string_view name,
-                                                            transfer::Findings& findings) {
+std::expected<std::string, std::string> ImportIncludes::read(std::string_view name,
+                                                             transfer::Findings& findings) {
   const Includer includer = includer_of(findings.source());
   if (includer.depth >= include_depth_max)
-    return base::fail(fmt::format("includes are nested more than {} levels deep; check whether a "
-                                  "file includes itself", include_depth_max));
+    return std::unexpected(
+        fmt::format("includes are nested more than {} levels deep; check whether a "
+                    "file includes itself",
+                    include_depth_max));
   if (++files_ > included_files_max)
-    return base::fail(fmt::format("more than {} files are included", included_files_max));
+    return std::unexpected(fmt::format("more than {} files are included", included_files_max));
   const auto file = locate(name, includer);
   if (!file)
-    return base::fail(std::string("the file does not exist; copy it next to the imported file, "
-                                  "keeping any relative path"));
+    return std::unexpected(
+        std::string("the file does not exist; copy it next to the imported file, "
+                    "keeping any relative path"));
   std::error_code ec;
   const std::uintmax_t size = std::filesystem::file_size(*file, ec);
-  if (ec) return base::fail(std::string("it is not a regular file"));
+  if (ec) return std::unexpected(std::string("it is not a regular file"));
   if (size > included_bytes_max - bytes_)
-    return base::fail(fmt::format("the included files are larger than {} MiB together",
-                                  included_bytes_max >> 20));
+    return std::unexpected(fmt::format("the included files are larger than {} MiB together",
+                                       included_bytes_max >> 20));
   bytes_ += size;
   const auto bytes = base::read_file(*file, size);
-  if (!bytes) return base::fail("the file cannot be read: " + bytes.error().message());
+  if (!bytes) return std::unexpected("the file cannot be read: " + bytes.error().message());
   included_[std::string(name)] = {file->parent_path(), includer.depth + 1};
   return transfer::decode_included_file(name, *bytes, encoding_, findings);
 }
 
-base::Result<std::vector<std::string>, std::string> ImportIncludes::list(
+std::expected<std::vector<std::string>, std::string> ImportIncludes::list(
     std::string_view name, const std::string& source) const {
   const auto directory = locate(name, includer_of(source));
   if (!directory)
-    return base::fail(std::string("the directory does not exist; copy it next to the imported "
-                                  "file, keeping any relative path"));
+    return std::unexpected(
+        std::string("the directory does not exist; copy it next to the imported "
+                    "file, keeping any relative path"));
   std::vector<std::string> files;
   std::error_code ec;
   for (std::filesystem::directory_iterator entry(*directory, ec), end; !ec && entry != end;
        entry.increment(ec)) {
     if (std::error_code ignored; !entry->is_regular_file(ignored)) continue;
     if (files.size() == included_files_max)
-      return base::fail(fmt::format("the directory has more than {} files", included_files_max));
+      return std::unexpected(
+          fmt::format("the directory has more than {} files", included_files_max));
     files.push_back((std::filesystem::path(name) / entry->path().filename()).string());
   }
-  if (ec) return base::fail("the directory cannot be read: " + ec.message());
+  if (ec) return std::unexpected("the directory cannot be read: " + ec.message());
   std::ranges::sort(files);
   return files;
 }

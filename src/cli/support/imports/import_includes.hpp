@@ -2,6 +2,7 @@
 // never open a file whose name comes from an upload.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -9,7 +10,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "transfer/rows/findings.hpp"
 #include "transfer/text/encoding.hpp"
 
@@ -27,11 +27,11 @@ class ImportIncludes {
   ImportIncludes(const std::string& main_file, const transfer::Encoding* encoding);
 
   // Returns the content of a file that the current source of `findings` includes.
-  base::Result<std::string, std::string> read(std::string_view path, transfer::Findings& findings);
+  std::expected<std::string, std::string> read(std::string_view path, transfer::Findings& findings);
   // Returns the sorted paths of a directory's files, in a form that read() accepts. `source` is the
   // path of the file that includes the directory, or empty if the main file does.
-  base::Result<std::vector<std::string>, std::string> list(std::string_view path,
-                                                           const std::string& source) const;
+  std::expected<std::vector<std::string>, std::string> list(std::string_view path,
+                                                            const std::string& source) const;
 
  private:
   struct Includer {

@@ -16,16 +16,17 @@ CommandResult check_source_options(const Arguments& arguments) {
   if (!arguments.has(source)) {
     for (const char* option : {"source-secret-file", "source-ca-file", "custom-fields"})
       if (arguments.has(option))
-        return base::fail(
+        return std::unexpected(
             usage(fmt::format("--{} requires --from-netbox or --from-phpipam", option)));
-    return base::Ok{};
+    return {};
   }
   for (const std::string option : {"from-phpipam", "format", "encoding", "omit", "clear-empty"})
     if (option != source && arguments.has(option))
-      return base::fail(usage(fmt::format("--{} cannot be combined with --{}", option, source)));
+      return std::unexpected(
+          usage(fmt::format("--{} cannot be combined with --{}", option, source)));
   const auto url = parse_source_url(*arguments.get(source));
-  if (!url) return base::fail(usage(fmt::format("--{} {}", source, url.error())));
-  return base::Ok{};
+  if (!url) return std::unexpected(usage(fmt::format("--{} {}", source, url.error())));
+  return {};
 }
 
 }  // namespace
@@ -101,27 +102,27 @@ CommandResult check_import(const Arguments& arguments) {
   if (auto checked = check_source_options(arguments); !checked) return checked;
   const std::string format = arguments.get("format").value_or("auto");
   if (!transfer::parse_format(format))
-    return base::fail(
+    return std::unexpected(
         usage(fmt::format("--format must be {}, not '{}'", transfer::format_names(), format)));
   if (const auto encoding = arguments.get("encoding");
       encoding && !transfer::find_encoding(*encoding))
-    return base::fail(usage(
+    return std::unexpected(usage(
         fmt::format("--encoding must be {}, not '{}'", transfer::encoding_advice, *encoding)));
   for (const std::string& text : arguments.all("column"))
     if (const auto column = transfer::parse_column_use(text); !column)
-      return base::fail(usage("--column " + column.error()));
+      return std::unexpected(usage("--column " + column.error()));
   if (const auto omitted = transfer::OmittedRows::parse(arguments.all("omit")); !omitted)
-    return base::fail(usage("--omit " + omitted.error()));
+    return std::unexpected(usage("--omit " + omitted.error()));
   if (const auto text = arguments.get("create-subnets"); text && !api::parse_subnet_lengths(*text))
-    return base::fail(usage(
+    return std::unexpected(usage(
         fmt::format("--create-subnets must be {}, not '{}'", api::subnet_lengths_syntax, *text)));
   const std::string on_conflict = import_conflict_mode(arguments);
   if (on_conflict != "fail" && on_conflict != "skip" && on_conflict != "update")
-    return base::fail(
+    return std::unexpected(
         usage("--on-conflict must be fail, skip or update, not '" + on_conflict + "'"));
   if (arguments.has("clear-empty") && on_conflict != "update")
-    return base::fail(usage("--clear-empty needs --on-conflict update"));
-  return base::Ok{};
+    return std::unexpected(usage("--clear-empty needs --on-conflict update"));
+  return {};
 }
 
 }  // namespace cli

@@ -22,14 +22,14 @@ constexpr client::Timeouts source_timeouts{.idle = std::chrono::minutes(2)};
 constexpr client::TlsSettingNames source_tls_names{
     "--source-ca-file FILE", "a local proxy, because an import sends none to its source"};
 
-base::Result<SourceCredentials, std::string> read_source_credentials(
+std::expected<SourceCredentials, std::string> read_source_credentials(
     const Arguments& arguments, const Environment& environment) {
   std::string secret = environment.get("IPAM_SOURCE_SECRET").value_or("");
   if (const auto file = arguments.get("source-secret-file")) {
     const auto content = base::read_file(*file, source_secret_bytes_max);
     // The name is not quoted, because the user may have given the secret in its place.
     if (!content)
-      return base::fail("cannot read --source-secret-file: " + content.error().message());
+      return std::unexpected("cannot read --source-secret-file: " + content.error().message());
     secret = *content;
   }
   constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
@@ -38,24 +38,25 @@ base::Result<SourceCredentials, std::string> read_source_credentials(
                                 std::string(base::trim(secret, "\r\n"))};
   if (std::ranges::any_of(credentials.user + credentials.secret,
                           [](unsigned char c) { return c < ' ' || c == 0x7f; }))
-    return base::fail(std::string("the source's user and secret must each be one line of UTF-8 "
-                                  "without control characters"));
+    return std::unexpected(
+        std::string("the source's user and secret must each be one line of UTF-8 "
+                    "without control characters"));
   return credentials;
 }
 
 }  // namespace
 
-base::Result<client::ServerUrl, std::string> parse_source_url(std::string_view text) {
+std::expected<client::ServerUrl, std::string> parse_source_url(std::string_view text) {
   if (text.find('@') != std::string_view::npos)
-    return base::fail(std::string("must not contain credentials: use --source-secret-file"));
+    return std::unexpected(std::string("must not contain credentials: use --source-secret-file"));
   auto url = client::parse_server_url(text);
   // Without a scheme, the secret would be sent unencrypted by default.
   if (!url || text.find("://") == std::string_view::npos)
-    return base::fail(std::string("must be a URL of the form https://HOST[:PORT][/PATH]"));
+    return std::unexpected(std::string("must be a URL of the form https://HOST[:PORT][/PATH]"));
   return url;
 }
 
-base::Result<std::unique_ptr<ImportSource>, std::string> ImportSource::open(
+std::expected<std::unique_ptr<ImportSource>, std::string> ImportSource::open(
     const client::ServerUrl& url, const Arguments& arguments, const Environment& environment,
     std::ostream& progress) {
   TRY(auto credentials, read_source_credentials(arguments, environment));
@@ -73,19 +74,20 @@ base::Result<std::unique_ptr<ImportSource>, std::string> ImportSource::open(
                                         progress);
 }
 
-base::Result<http::Response, std::string> ImportSource::perform(http::Request request) {
+std::expected<http::Response, std::string> ImportSource::perform(http::Request request) {
   request.headers.push_back({"Accept", "application/json"});
   // Behind nginx, phpIPAM before 1.8 refuses even a GET request without this header.
   request.headers.push_back({"Content-Type", "application/json"});
   auto response = connection_->perform(request);
   if (!response)
-    return base::fail(fmt::format("{} {}{} failed: {}", http::to_string(request.method),
-                                  url_.prefix, request.path, response.error().message));
+    return std::unexpected(fmt::format("{} {}{} failed: {}", http::to_string(request.method),
+                                       url_.prefix, request.path, response.error().message));
   if (response->status / 100 != 3) return *std::move(response);
   const std::string* const location = response->header("Location");
-  return base::fail(failure(request, *response, location != nullptr ? *location : "") +
-                    ". Redirects are not followed, so that the secret reaches no other host: "
-                    "give the part of the final URL before " + request.path);
+  return std::unexpected(failure(request, *response, location != nullptr ? *location : "") +
+                         ". Redirects are not followed, so that the secret reaches no other host: "
+                         "give the part of the final URL before " +
+                         request.path);
 }
 
 std::string ImportSource::failure(const http::Request& request, const http::Response& response,

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <ostream>
 #include <string>
@@ -11,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/common/arguments.hpp"
 #include "client/connection.hpp"
 #include "client/endpoint.hpp"
@@ -27,12 +27,12 @@ struct SourceCredentials {
 };
 
 // The error is a predicate. It does not quote the text, which may contain a password.
-base::Result<client::ServerUrl, std::string> parse_source_url(std::string_view text);
+std::expected<client::ServerUrl, std::string> parse_source_url(std::string_view text);
 
 class ImportSource {
  public:
   // Reads the credentials and the CA certificate that the --source options name.
-  static base::Result<std::unique_ptr<ImportSource>, std::string> open(
+  static std::expected<std::unique_ptr<ImportSource>, std::string> open(
       const client::ServerUrl& url, const Arguments& arguments, const Environment& environment,
       std::ostream& progress);
 
@@ -50,7 +50,7 @@ class ImportSource {
 
   // Sends a request that accepts JSON. Its path is appended to the URL's path. A broken connection
   // and a redirect are errors, and the caller judges every other status.
-  base::Result<http::Response, std::string> perform(http::Request request);
+  std::expected<http::Response, std::string> perform(http::Request request);
   // Returns an error such as `GET /api/vrf/ returned status 403: "Invalid token"`. `detail` is the
   // source's own explanation, which may be empty. It is shortened, and secrets are removed from it.
   std::string failure(const http::Request& request, const http::Response& response,
@@ -83,7 +83,7 @@ struct Download {
 };
 
 // The error gives the cause and the remedy. The caller adds that nothing was imported.
-using Downloaded = base::Result<Download, std::string>;
+using Downloaded = std::expected<Download, std::string>;
 
 // These functions report each field that is not kept with Findings::ignore().
 Downloaded download_netbox(ImportSource& source, transfer::Findings& findings);

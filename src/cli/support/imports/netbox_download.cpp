@@ -54,7 +54,7 @@ class NetboxDownload {
   }
 
  private:
-  using Added = base::Result<base::Ok, std::string>;
+  using Added = std::expected<void, std::string>;
   using Interface = std::pair<std::string, std::uint64_t>;  // its model and its ID
 
   // Addresses come last, because they change most often.
@@ -80,10 +80,12 @@ class NetboxDownload {
 
   // Pages are requested by ID, because an offset skips an object after a deletion. The URL in
   // `next` is not used, because it can name another host behind a proxy.
-  base::Result<boost::json::array, std::string> read_list(std::string_view list) {
+  std::expected<boost::json::array, std::string> read_list(std::string_view list) {
     const auto incomplete = [list](std::string_view cause) {
-      return base::fail(fmt::format("the list {} is incomplete, because {}: try again, and check "
-                                    "any proxy in front of NetBox", list, cause));
+      return std::unexpected(
+          fmt::format("the list {} is incomplete, because {}: try again, and check "
+                      "any proxy in front of NetBox",
+                      list, cause));
     };
     boost::json::array records;
     bool knows_start = true;
@@ -110,8 +112,8 @@ class NetboxDownload {
   }
 
   // The result has the members `next` and `results`, and each result is an object with an ID.
-  base::Result<boost::json::object, std::string> read_page(std::string_view list,
-                                                           const std::string& query) {
+  std::expected<boost::json::object, std::string> read_page(std::string_view list,
+                                                            const std::string& query) {
     http::Request request;
     request.path =
         fmt::format("{}/{}/", source_.url().prefix.ends_with("/api") ? "" : "/api", list);
@@ -131,7 +133,7 @@ class NetboxDownload {
     if (response.status == 200 && results != nullptr && page.as_object().contains("next") &&
         std::ranges::all_of(*results, has_id))
       return std::move(page.as_object());
-    return base::fail(fmt::format(
+    return std::unexpected(fmt::format(
         "{}. {}",
         source_.failure(request, response, client::view_of(client::member(page, "detail"))),
         advice_for(response.status)));
@@ -186,7 +188,7 @@ class NetboxDownload {
       if (page.at("next").is_null() || results.empty()) break;
       offset += results.size();
     }
-    return base::Ok{};
+    return {};
   }
 
   // A prefix or VLAN group whose scope is a location does not name the location's site.
@@ -194,7 +196,7 @@ class NetboxDownload {
     const auto is_in_location = [](const boost::json::value& record) {
       return client::view_of(client::member(record, "scope_type")) == "dcim.location";
     };
-    if (std::ranges::none_of(records_, is_in_location)) return base::Ok{};
+    if (std::ranges::none_of(records_, is_in_location)) return {};
     TRY(const auto locations, read_list("dcim/locations"));
     std::map<std::uint64_t, boost::json::value> sites;
     for (const boost::json::value& location : locations)
@@ -206,7 +208,7 @@ class NetboxDownload {
       else
         findings_.ignore("site of a location that the token cannot view");
     }
-    return base::Ok{};
+    return {};
   }
 
   static Interface interface_of(const boost::json::value& record) {
@@ -223,7 +225,7 @@ class NetboxDownload {
   }
 
   Added add_mac_addresses() {
-    if (std::ranges::none_of(records_, takes_mac)) return base::Ok{};
+    if (std::ranges::none_of(records_, takes_mac)) return {};
     TRY(const auto macs, read_list(mac_list));
     std::map<Interface, std::string> texts;
     for (const boost::json::value& mac : macs)
@@ -245,7 +247,7 @@ class NetboxDownload {
     if (list.left_out > 0)
       findings_.ignore("MAC address without an IP address of its own", list.left_out);
     lists_.push_back(std::move(list));
-    return base::Ok{};
+    return {};
   }
 
   ImportSource& source_;

@@ -132,7 +132,7 @@ class SourceComparison {
 
 }  // namespace
 
-base::Result<boost::json::array, CommandError> compare_with_source(
+std::expected<boost::json::array, CommandError> compare_with_source(
     Context& context, std::vector<transfer::Row>& rows, const transfer::Findings& findings) {
   std::string target_vrf = context.arguments.get("vrf").value_or("");
   if (ipam::parse_vrf_id(target_vrf)) {
@@ -156,11 +156,11 @@ base::Result<boost::json::array, CommandError> compare_with_source(
     const auto networks = context.client.get_first("/networks", {}, 1);
     if (networks && client::parse_or_null(*networks) == boost::json::array())
       return boost::json::array();
-    return base::fail(exported.error());
+    return std::unexpected(exported.error());
   }
   reader.finish();
   compare();
-  if (reader.findings().error_count() > 0) return base::fail(context.client.not_ipam());
+  if (reader.findings().error_count() > 0) return std::unexpected(context.client.not_ipam());
   return comparison.take_differences();
 }
 

@@ -12,7 +12,7 @@ namespace cli {
 
 // Compares the rows with an export, and returns the report's list `only_in_ipam`. A row that would
 // make an existing network active loses its status, so that the network stays closed.
-base::Result<boost::json::array, CommandError> compare_with_source(
+std::expected<boost::json::array, CommandError> compare_with_source(
     Context& context, std::vector<transfer::Row>& rows, const transfer::Findings& findings);
 
 }  // namespace cli

@@ -128,20 +128,23 @@ void run_xls_reader() {
   ::_exit(convert_with_freexl());
 }
 
-base::Result<std::vector<XlsSheet>, std::string> read_xls_cells(std::string_view bytes) {
+std::expected<std::vector<XlsSheet>, std::string> read_xls_cells(std::string_view bytes) {
   const AnonymousFile input, output;
   pid_t child = 0;
   if (const int error = input.write(bytes) ? spawn_xls_reader(child, input, output) : errno;
       child == 0)
-    return base::fail(fmt::format("cannot start the process that reads .xls files ({}): save the "
-                                  "workbook as .xlsx", std::generic_category().message(error)));
+    return std::unexpected(
+        fmt::format("cannot start the process that reads .xls files ({}): save the "
+                    "workbook as .xlsx",
+                    std::generic_category().message(error)));
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
   if (WIFEXITED(status) && WEXITSTATUS(status) == freexl_too_large)
-    return base::fail(transfer::workbook::too_large("its cells take", freexl_output_bytes_max));
+    return std::unexpected(
+        transfer::workbook::too_large("its cells take", freexl_output_bytes_max));
   if (status != 0)
-    return base::fail(transfer::workbook::damaged(
+    return std::unexpected(transfer::workbook::damaged(
         "it is damaged or uses a feature of .xls files that ipam does not support"));
   return read_freexl_output(output);
 }

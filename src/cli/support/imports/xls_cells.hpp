@@ -2,11 +2,11 @@
 // time and memory, because a damaged file can make it crash or loop. Only the CLI uses this.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "transfer/rows/workbook_options.hpp"
 
 namespace cli {
@@ -16,7 +16,7 @@ namespace cli {
 inline constexpr std::string_view xls_reader_name = "ipam-xls-reader";
 [[noreturn]] void run_xls_reader();
 
-base::Result<std::vector<transfer::workbook::XlsSheet>, std::string> read_xls_cells(
+std::expected<std::vector<transfer::workbook::XlsSheet>, std::string> read_xls_cells(
     std::string_view bytes);
 
 }  // namespace cli

@@ -407,7 +407,7 @@ Outcome Decision::decide(const Allocate& command) {
           ", because the networks of other tenants than {:.100} were left out: add a network, or "
           "name one instead of the filter", tenant);
     if (!chosen) return with_waiting(*this, with_skipped(chosen.error(), skipped), full);
-    state = chosen.value();
+    state = *chosen;
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
     state = plan.network(*id);
     if (state == nullptr) return network_not_found(*id);

@@ -165,7 +165,7 @@ struct PassedParents {
 
 }  // namespace
 
-base::Result<const NetworkState*, Error> select_parent(
+std::expected<const NetworkState*, Error> select_parent(
     Decision& decision, const CarveNetworks& command,
     const std::function<bool(const NetworkState&)>& has_room) {
   WantedRoom room{.count = command.count, .prefix_length = command.prefix_length};
@@ -201,7 +201,7 @@ base::Result<const NetworkState*, Error> select_parent(
     error = chosen.error();
   }
   passed.explain(decision, error.detail);
-  return base::fail(std::move(error));
+  return std::unexpected(std::move(error));
 }
 
 }  // namespace ipam

@@ -350,12 +350,13 @@ bool is_selected(const NetworkSelector& selector, const Network& network, Comman
          std::ranges::all_of(selector.tags, has_tag);
 }
 
-base::Result<const NetworkState*, Error> select_network(
+std::expected<const NetworkState*, Error> select_network(
     Decision& decision, const NetworkSelector& selector, Role role, const WantedRoom& room,
     std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room) {
   const VrfState* const named = selector.vrf ? decision.plan.vrf(*selector.vrf) : nullptr;
-  if (selector.vrf && named == nullptr) return base::fail(vrf_not_found(*selector.vrf));
-  if (auto error = check_one_vrf(decision, selector, role)) return base::fail(*std::move(error));
+  if (selector.vrf && named == nullptr) return std::unexpected(vrf_not_found(*selector.vrf));
+  if (auto error = check_one_vrf(decision, selector, role))
+    return std::unexpected(*std::move(error));
   NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role,
                        has_room);
   if (!decision.rules.selection_runs_in_order)
@@ -367,8 +368,8 @@ base::Result<const NetworkState*, Error> select_network(
                                 {selector, role, room, first_rank});
   if (choice.best() != nullptr) return choice.best();
   if (choice.matches() == 0 && choice.uncovered() != nullptr)
-    return base::fail(no_covered_match(decision, selector, role, *choice.uncovered()));
-  if (choice.matches() == 0) return base::fail(no_match(decision, selector));
+    return std::unexpected(no_covered_match(decision, selector, role, *choice.uncovered()));
+  if (choice.matches() == 0) return std::unexpected(no_match(decision, selector));
   std::string detail =
       choice.matches() == 1
           ? fmt::format("the only network that matches the filter has no room for {}", wanted)
@@ -376,7 +377,7 @@ base::Result<const NetworkState*, Error> select_network(
                         choice.matches(), wanted);
   if (decision.rules.selection_names_unmatched_subnets && room.prefix_length == 0)
     detail += choice.unmatched_subnet_hint();
-  return base::fail(Error{ErrorCode::network_full, std::move(detail)});
+  return std::unexpected(Error{ErrorCode::network_full, std::move(detail)});
 }
 
 bool has_match(Decision& decision, const NetworkSelector& selector, Role role,

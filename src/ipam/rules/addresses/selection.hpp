@@ -2,10 +2,10 @@
 // code does no I/O.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <vector>
 
-#include "base/result.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
@@ -19,14 +19,14 @@ bool is_selected(const NetworkSelector& selector, const Network& network, Comman
 // returns true. Networks are ordered by family (IPv4 first), address, prefix length and VRF.
 // `wanted` completes "has room for …" in the error message.
 // REQUIRES: `room` includes every part of the command on which `has_room` depends.
-base::Result<const NetworkState*, Error> select_network(
+std::expected<const NetworkState*, Error> select_network(
     Decision& decision, const NetworkSelector& selector, Role role, const WantedRoom& room,
     std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room);
 
 // Chooses the parent for a command with a filter. Subnets copy the values of their parent and thus
 // match its filter, so the outermost matches come first. Nested matches follow, unless they are
 // assigned to somebody else, and then networks that may be LANs. A network in use is spared.
-base::Result<const NetworkState*, Error> select_parent(
+std::expected<const NetworkState*, Error> select_parent(
     Decision& decision, const CarveNetworks& command,
     const std::function<bool(const NetworkState&)>& has_room);
 

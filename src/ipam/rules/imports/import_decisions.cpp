@@ -38,19 +38,19 @@ bool is_conflict(const Error& error) {
 }
 
 // The most specific network of the VRF that contains the address, which a row leaves to us.
-base::Result<const NetworkState*, Error> network_for(const AddressPlan& plan,
-                                                     const VrfReference& reference,
-                                                     const Address& address,
-                                                     const RowTerms& terms) {
+std::expected<const NetworkState*, Error> network_for(const AddressPlan& plan,
+                                                      const VrfReference& reference,
+                                                      const Address& address,
+                                                      const RowTerms& terms) {
   const VrfState* vrf = plan.vrf(reference);
-  if (vrf == nullptr) return base::fail(vrf_not_found(reference));
+  if (vrf == nullptr) return std::unexpected(vrf_not_found(reference));
   const NetworkState* state = plan.network_of(vrf->vrf.id, address);
   // The one that the row names may have been split since: a narrower one will do.
   const bool is_too_wide = state != nullptr && terms.network &&
                            state->network.prefix.length < terms.network->length;
   if (state != nullptr && !is_too_wide) return state;
-  if (terms.network) return base::fail(named_network_not_found(*terms.network, address));
-  return base::fail(
+  if (terms.network) return std::unexpected(named_network_not_found(*terms.network, address));
+  return std::unexpected(
       Error{ErrorCode::network_not_found,
             fmt::format("network not found: none contains {}", to_string(address))});
 }
@@ -60,7 +60,7 @@ Outcome decide_reservation(Decision& decision, CreateReservation row, const RowT
   if (row.network_id) return decision.decide(row);
   const auto state = network_for(decision.plan, row.vrf, row.first, terms);
   if (!state) return state.error();
-  row.network_id = state.value()->network.id;
+  row.network_id = (*state)->network.id;
   return decision.decide_any(row);
 }
 
@@ -147,7 +147,7 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
   const RowTerms no_terms;
   const auto found = network_for(decision.plan, allocate.vrf, ip, exists ? no_terms : terms);
   if (!found) return found.error();
-  const NetworkState* const state = found.value();
+  const NetworkState* const state = *found;
   AllocateOptions options = *allocate.options;
   options.force = false;
   // Earlier versions overrode nothing for an address in quarantine, which can give another error.
@@ -458,7 +458,7 @@ bool fill_gateway(Decision& decision, const CommandBody& body, const RowTerms& t
   const Address& ip = is_named ? *hints.network_gateway : *host->options->ip;
   const auto state = network_for(decision.plan, host->vrf, ip, terms);
   if (!state) return false;
-  const Network& network = state.value()->network;
+  const Network& network = (*state)->network;
   if (network.gateway() == ip) return false;
   std::string obstacle = "you may not edit its network";
   if (const auto held = network.gateway()) {

@@ -157,8 +157,8 @@ class ModelCopier {
     return std::nullopt;
   }
 
-  base::Result<const Network*, Error> create_network(CreateNetwork command, const ModelPart& part,
-                                                     VrfId vrf) {
+  std::expected<const Network*, Error> create_network(CreateNetwork command, const ModelPart& part,
+                                                      VrfId vrf) {
     const Prefix prefix = command.prefix;
     NetworkExtras extras = command.extras.value_or_default();
     values_.add_to_network(part, vrf, prefix, extras.metadata);
@@ -171,7 +171,7 @@ class ModelCopier {
     if (!is_outermost) command.nesting = Nesting::recorded;
     std::vector<Warning>& warnings = decision_.notes.warnings;
     const auto earlier_warnings = std::ssize(warnings);
-    if (auto error = decide_part(std::move(command))) return base::fail(*std::move(error));
+    if (auto error = decide_part(std::move(command))) return std::unexpected(*std::move(error));
     if (!is_outermost)
       warnings.erase(std::ranges::remove(warnings.begin() + earlier_warnings, warnings.end(),
                                          nested_network_reason, &Warning::reason)

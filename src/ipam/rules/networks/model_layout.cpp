@@ -183,30 +183,30 @@ std::optional<Error> check_moved_ranges(const BlockShift& shift, const ModelPart
   return std::nullopt;
 }
 
-base::Result<ModelPart, Error> shifted_part(const BlockShift& shift, const ModelPart& part) {
+std::expected<ModelPart, Error> shifted_part(const BlockShift& shift, const ModelPart& part) {
   ModelPart copy = part;
   copy.network.prefix.base = shift.from_start(part.network.prefix.base);
   if (const auto gateway = part.network.gateway()) {
     const auto moved = shift.moved_gateway(*gateway);
-    if (!moved) return base::fail(shift.misfit("the gateway " + to_string(*gateway)));
+    if (!moved) return std::unexpected(shift.misfit("the gateway " + to_string(*gateway)));
     NetworkExtras extras = *part.network.extras;
     extras.gateway = moved->first;
     copy.network.extras.set(std::move(extras));
   }
   for (Reservation& one : copy.reservations) {
     const auto moved = shift.moved_reservation(one);
-    if (!moved) return base::fail(shift.misfit(model_range_name(one)));
+    if (!moved) return std::unexpected(shift.misfit(model_range_name(one)));
     one.first = moved->first;
     one.last = moved->last;
   }
-  if (auto error = check_moved_ranges(shift, part, copy)) return base::fail(*std::move(error));
+  if (auto error = check_moved_ranges(shift, part, copy)) return std::unexpected(*std::move(error));
   return copy;
 }
 
 }  // namespace
 
-base::Result<const Network*, Error> find_model(Decision& decision, const NetworkModel& like,
-                                               VrfId vrf) {
+std::expected<const Network*, Error> find_model(Decision& decision, const NetworkModel& like,
+                                                VrfId vrf) {
   AddressPlan& plan = decision.plan;
   std::vector<const Network*> found;
   const auto consider = [&](const NetworkState* state) {
@@ -222,17 +222,19 @@ base::Result<const Network*, Error> find_model(Decision& decision, const Network
   if (found.size() == 1) return found.front();
   const std::string name = like.prefix ? to_string(*like.prefix) : to_string(like.id);
   if (found.empty())
-    return base::fail(Error{ErrorCode::network_not_found,
-                            fmt::format("nothing was created, because the model {} does not exist: "
-                                        "give the ID or the exact CIDR of a network",
-                                        name)});
+    return std::unexpected(
+        Error{ErrorCode::network_not_found,
+              fmt::format("nothing was created, because the model {} does not exist: "
+                          "give the ID or the exact CIDR of a network",
+                          name)});
   const auto choice = [&plan](const Network* one) {
     return fmt::format("{} in VRF {}", to_string(one->id), plan.vrf(one->vrf)->vrf.name);
   };
-  return base::fail(Error{ErrorCode::invalid_argument,
-                          fmt::format("nothing was created, because {} VRFs have the model {}: "
-                                      "give its ID, such as {} or {}",
-                                      found.size(), name, choice(found[0]), choice(found[1]))});
+  return std::unexpected(
+      Error{ErrorCode::invalid_argument,
+            fmt::format("nothing was created, because {} VRFs have the model {}: "
+                        "give its ID, such as {} or {}",
+                        found.size(), name, choice(found[0]), choice(found[1]))});
 }
 
 ModelLayout read_layout(Decision& decision, const Network& model) {
@@ -256,20 +258,22 @@ ModelLayout read_layout(Decision& decision, const Network& model) {
   return layout;
 }
 
-base::Result<std::vector<ModelPart>, Error> parts_in(const ModelLayout& layout, const Prefix& block,
-                                                     bool is_pool, const Rules& rules) {
+std::expected<std::vector<ModelPart>, Error> parts_in(const ModelLayout& layout,
+                                                      const Prefix& block, bool is_pool,
+                                                      const Rules& rules) {
   const Prefix& whole = layout.model().prefix;
   const BlockShift shift(layout, block, is_pool, rules);
   if (shift.resizes() && layout.parts.size() > 1)
-    return base::fail(Error{ErrorCode::invalid_argument,
-                            fmt::format("nothing was created, because the model {} has subnets, so "
-                                        "its copy cannot be a /{}: request a /{}",
-                                        to_string(whole), block.length, whole.length)});
+    return std::unexpected(
+        Error{ErrorCode::invalid_argument,
+              fmt::format("nothing was created, because the model {} has subnets, so "
+                          "its copy cannot be a /{}: request a /{}",
+                          to_string(whole), block.length, whole.length)});
   std::vector<ModelPart> parts;
   for (const ModelPart& part : layout.parts) {
     auto copy = shifted_part(shift, part);
-    if (!copy) return base::fail(copy.error());
-    parts.push_back(std::move(copy).value());
+    if (!copy) return std::unexpected(copy.error());
+    parts.push_back(*std::move(copy));
   }
   parts.front().network.prefix = block;
   return parts;

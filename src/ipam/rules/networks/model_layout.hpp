@@ -30,8 +30,8 @@ struct ModelLayout {
 
 // A CIDR is first looked up in `vrf`, which may be 0, and then in all VRFs that the caller can
 // read.
-base::Result<const Network*, Error> find_model(Decision& decision, const NetworkModel& like,
-                                               VrfId vrf);
+std::expected<const Network*, Error> find_model(Decision& decision, const NetworkModel& like,
+                                                VrfId vrf);
 
 // Stops reading soon after `object_count` has exceeded operations_max.
 ModelLayout read_layout(Decision& decision, const Network& model);
@@ -39,7 +39,8 @@ ModelLayout read_layout(Decision& decision, const Network& model);
 // Returns the parts with the addresses that they have in `block`, or an error if one does not fit.
 // `is_pool` is the setting of the outermost copy.
 // REQUIRES: `block` has the model's family.
-base::Result<std::vector<ModelPart>, Error> parts_in(const ModelLayout& layout, const Prefix& block,
-                                                     bool is_pool, const Rules& rules);
+std::expected<std::vector<ModelPart>, Error> parts_in(const ModelLayout& layout,
+                                                      const Prefix& block, bool is_pool,
+                                                      const Rules& rules);
 
 }  // namespace ipam

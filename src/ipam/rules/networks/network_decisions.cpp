@@ -323,8 +323,8 @@ Outcome Decision::decide(const CreateNetwork& command) {
 namespace {
 
 // As the command leaves it, but for its place.
-base::Result<Network, Error> updated(const Decision& decision, Network network,
-                                     const UpdateNetwork& command) {
+std::expected<Network, Error> updated(const Decision& decision, Network network,
+                                      const UpdateNetwork& command) {
   if (command.prefix) network.prefix = *command.prefix;
   if (command.description) network.description = *command.description;
   if (command.tags) network.tags = *command.tags;
@@ -336,13 +336,13 @@ base::Result<Network, Error> updated(const Decision& decision, Network network,
   if (command.gateway_position)
     extras.gateway = gateway_at(*command.gateway_position, network.prefix);
   if (auto error = check_gateway(network.prefix, extras.gateway))
-    return base::fail(*std::move(error));
+    return std::unexpected(*std::move(error));
   if (command.threshold_percent) extras.threshold_percent = *command.threshold_percent;
   if (command.metadata)
     if (auto error = patch_metadata(extras.metadata, *command.metadata))
-      return base::fail(*std::move(error));
+      return std::unexpected(*std::move(error));
   if (auto error = link_to_vlan(decision, network.vrf, command.vlan, extras.metadata))
-    return base::fail(*std::move(error));
+    return std::unexpected(*std::move(error));
   if (command.is_pool) extras.is_pool = *command.is_pool;
   if (command.comments) extras.comments = *command.comments;
   network.extras.set(std::move(extras));
@@ -356,7 +356,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   if (state == nullptr) return network_not_found(command.id);
   auto result = updated(*this, state->network, command);
   if (!result) return result.error();
-  Network network = std::move(result).value();
+  Network network = *std::move(result);
   if (command.vrf) {
     const VrfState* const vrf = plan.vrf(*command.vrf);
     if (vrf == nullptr) return vrf_not_found(*command.vrf);
@@ -436,11 +436,11 @@ const AddressSet& room_for_subnets(Decision& decision, const NetworkState& paren
   return decision.rules.choices_avoid_live_hosts ? choosable(decision, parent) : parent.free;
 }
 
-base::Result<const NetworkState*, Error> parent_for(Decision& decision,
-                                                    const CarveNetworks& command) {
+std::expected<const NetworkState*, Error> parent_for(Decision& decision,
+                                                     const CarveNetworks& command) {
   if (!command.where) {
     if (const NetworkState* const parent = decision.plan.network(command.parent)) return parent;
-    return base::fail(network_not_found(command.parent));
+    return std::unexpected(network_not_found(command.parent));
   }
   const auto has_room = [&](const NetworkState& state) {
     const Prefix& whole = state.network.prefix;
@@ -454,30 +454,30 @@ base::Result<const NetworkState*, Error> parent_for(Decision& decision,
 
 }  // namespace
 
-base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
-                                              const CarveNetworks& command) {
+std::expected<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
+                                               const CarveNetworks& command) {
   Metadata metadata = command.metadata;
   if (!decision.rules.subnets_inherit_site_and_tenant) return metadata;
   inherit_site_and_tenant(metadata_of(parent), metadata);
   if (auto error = link_to_vlan(decision, parent.vrf, command.vlan, metadata))
-    return base::fail(*std::move(error));
-  if (auto error = patch_metadata(metadata, {})) return base::fail(*std::move(error));
+    return std::unexpected(*std::move(error));
+  if (auto error = patch_metadata(metadata, {})) return std::unexpected(*std::move(error));
   return metadata;
 }
 
-base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveNetworks& command) {
+std::expected<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveNetworks& command) {
   const auto chosen = parent_for(decision, command);
-  if (!chosen) return base::fail(chosen.error());
+  if (!chosen) return std::unexpected(chosen.error());
   AddressPlan& plan = decision.plan;
-  const NetworkState* const parent = chosen.value();
+  const NetworkState* const parent = *chosen;
   const Prefix& whole = parent->network.prefix;
   if (!hands_out_blocks(parent->network.status()))
-    return base::fail(network_not_active(
+    return std::unexpected(network_not_active(
         parent->network,
         "it hands out no blocks by itself; a network in it can be added by its CIDR"));
   const int width = bits_of(whole.base.family);
   if (command.prefix_length <= whole.length || command.prefix_length > width)
-    return base::fail(not_longer(whole));
+    return std::unexpected(not_longer(whole));
   const bool is_best = command.strategy == CarveStrategy::best;
   const AddressSet& room = room_for_subnets(decision, *parent);
   if (is_best) plan.note_steps(room.run_count());
@@ -495,7 +495,7 @@ base::Result<ChosenBlocks, Error> choose_blocks(Decision& decision, const CarveN
                               "by its CIDR")};
   full = with_waiting(decision, std::move(full), parent);
   full.detail += alert_advice(decision, *parent);
-  return base::fail(std::move(full));
+  return std::unexpected(std::move(full));
 }
 
 Outcome Decision::decide(const CarveNetworks& command) {
@@ -507,7 +507,7 @@ Outcome Decision::decide(const CarveNetworks& command) {
   auto metadata = subnet_metadata(*this, parent, command);
   if (!metadata) return metadata.error();
   NetworkExtras extras;
-  extras.metadata = std::move(metadata).value();
+  extras.metadata = *std::move(metadata);
   std::vector<NetworkView> made;
   for (const Prefix& block : chosen->blocks) {
     if (command.gateway) extras.gateway = gateway_at(*command.gateway, block);

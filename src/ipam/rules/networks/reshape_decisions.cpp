@@ -167,15 +167,15 @@ Error not_mergeable(std::string detail) {
 }
 
 // The block that the networks are together; an Error where they are none.
-base::Result<Prefix, Error> block_together(const AddressPlan& plan,
-                                           std::vector<const NetworkState*> states) {
+std::expected<Prefix, Error> block_together(const AddressPlan& plan,
+                                            std::vector<const NetworkState*> states) {
   const Network& one = states.front()->network;
   const NetworkState* const parent = plan.parent_of(one.vrf, one.prefix);
   for (const NetworkState* state : states) {
     const Network& other = state->network;
     const auto apart = [&](std::string_view what) {
-      return base::fail(not_mergeable(fmt::format("{} and {} are {}", name_of(one),
-                                                  name_of(other), what)));
+      return std::unexpected(
+          not_mergeable(fmt::format("{} and {} are {}", name_of(one), name_of(other), what)));
     };
     if (other.vrf != one.vrf) return apart("in different VRFs");
     if (other.prefix.base.family != one.prefix.base.family)
@@ -191,23 +191,23 @@ base::Result<Prefix, Error> block_together(const AddressPlan& plan,
     const Network& before = states[i - 1]->network;
     const Network& after = states[i]->network;
     if (before.prefix.last().value + 1 != after.prefix.base.value)
-      return base::fail(not_mergeable(fmt::format("there is a gap between {} and {}",
-                                                  name_of(before), name_of(after))));
+      return std::unexpected(not_mergeable(
+          fmt::format("there is a gap between {} and {}", name_of(before), name_of(after))));
   }
   const Prefix& first = states.front()->network.prefix;
   const Address last = states.back()->network.prefix.last();
   Prefix block = first;
   while (!block.contains(last)) block = block_of(first.base, block.length - 1);
   if (block.base == first.base && block.last() == last) return block;
-  return base::fail(not_mergeable(fmt::format("{} to {} is not one CIDR block: the smallest that "
-                                              "contains it is {}",
-                                              to_string(first.base), to_string(last),
-                                              to_string(block))));
+  return std::unexpected(
+      not_mergeable(fmt::format("{} to {} is not one CIDR block: the smallest that "
+                                "contains it is {}",
+                                to_string(first.base), to_string(last), to_string(block))));
 }
 
 // As the first of them is, with what the others add to it.
-base::Result<Network, Error> merged(const std::vector<const NetworkState*>& states,
-                                    const Prefix& block) {
+std::expected<Network, Error> merged(const std::vector<const NetworkState*>& states,
+                                     const Prefix& block) {
   Network network = states.front()->network;
   network.prefix = block;
   NetworkExtras extras = network.extras.value_or_default();
@@ -217,8 +217,8 @@ base::Result<Network, Error> merged(const std::vector<const NetworkState*>& stat
       if (std::find(network.tags.begin(), network.tags.end(), tag) == network.tags.end())
         network.tags.push_back(tag);
     if (network.tags.size() > tags_max)
-      return base::fail(Error{ErrorCode::invalid_argument,
-                              fmt::format("together they have more than {} tags", tags_max)});
+      return std::unexpected(Error{ErrorCode::invalid_argument,
+                                   fmt::format("together they have more than {} tags", tags_max)});
   }
   network.extras.set(std::move(extras));
   return network;
@@ -449,11 +449,10 @@ Outcome Decision::decide(const MergeNetworks& command) {
     take_out(plan, *state, holdings);
     remove(parts.emplace_back(state->network));
   }
-  network.value().quarantine_seconds =
-      rules.quarantine_periods_follow_hosts
-          ? holdings.quarantine_seconds
-          : quarantine_period_for(*this, holdings, *network, false);
-  const Network& whole = create(std::move(network).value());
+  network->quarantine_seconds = rules.quarantine_periods_follow_hosts
+                                    ? holdings.quarantine_seconds
+                                    : quarantine_period_for(*this, holdings, *network, false);
+  const Network& whole = create(*std::move(network));
   put_in(*this, std::move(holdings), [&](const Address&) { return &whole; });
   audit("network_merged", to_string(whole.id),
         fmt::format("Merged {} networks into {}{}: {}", states.size(), to_string(whole.prefix),

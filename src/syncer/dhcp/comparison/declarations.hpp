@@ -5,6 +5,7 @@
 
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
@@ -12,7 +13,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "syncer/dhcp/kea_base.hpp"
 #include "transfer/rows/values.hpp"
 
@@ -54,7 +54,7 @@ struct Surroundings {
 };
 
 // Each function reads the text of the file. The error says why it cannot be parsed.
-using ParsedDeclarations = base::Result<Declarations, std::string>;
+using ParsedDeclarations = std::expected<Declarations, std::string>;
 ParsedDeclarations kea_declarations(std::string_view text, const Surroundings& around);
 ParsedDeclarations dhcpd_declarations(std::string_view text, const Surroundings& around);
 Declarations dnsmasq_declarations(std::string_view text);

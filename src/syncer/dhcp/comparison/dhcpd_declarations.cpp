@@ -67,7 +67,8 @@ class DhcpdScopes {
     if (!has_read_file_) parse_file(top);
     if (!findings_.errors().empty()) {
       const transfer::ReadError& error = findings_.errors().front();
-      return base::fail(fmt::format("{}, line {}: {}", error.source, error.position, error.text));
+      return std::unexpected(
+          fmt::format("{}, line {}: {}", error.source, error.position, error.text));
     }
     for (const Scope& scope : scopes_)
       if (!scope.is_in_file && scope.keyword != "host") note_naming(scope);

@@ -136,15 +136,15 @@ Declaration kea_host(const boost::json::value& json, const std::string& subnet) 
   return host;
 }
 
-base::Result<base::Ok, std::string> add_kea_subnet(
+std::expected<void, std::string> add_kea_subnet(
     Declarations& all, const boost::json::value& subnet, const boost::json::value& server,
     const std::shared_ptr<const OpaqueSettings>& outer) {
   const auto prefix = parse_kea_prefix(string_at(subnet, "subnet"));
-  if (!prefix) return base::fail("an entry has no valid \"subnet\"");
+  if (!prefix) return std::unexpected("an entry has no valid \"subnet\"");
   const std::string name = ipam::to_string(*prefix);
   for (const char* const key : {"pools", "reservations"})
     if (const auto& list = client::member(subnet, key); !list.is_null() && !list.is_array())
-      return base::fail(fmt::format("\"{}\" of {} is not a list", key, name));
+      return std::unexpected(fmt::format("\"{}\" of {} is not a list", key, name));
   OpaqueSettings own = kea_members(subnet, {"subnet", "pools", "reservations"});
   if (own.contains(id_setting) && own.at(id_setting) == "0") own.erase(id_setting);
   const auto inner = std::make_shared<const OpaqueSettings>(
@@ -154,7 +154,7 @@ base::Result<base::Ok, std::string> add_kea_subnet(
   std::map<ipam::Address, std::size_t> pool_by_end;
   for (const auto& pool : list_at(subnet, "pools")) {
     const auto range = parse_kea_pool(string_at(pool, "pool"));
-    if (!range) return base::fail(fmt::format("a pool of {} has no valid range", name));
+    if (!range) return std::unexpected(fmt::format("a pool of {} has no valid range", name));
     pool_by_end[range->last] = all.size();
     all.push_back({Declaration::Kind::pool, transfer::range_text(*range), name,
                    without_unset(kea_members(pool, {"pool"})), inner, *range});
@@ -170,14 +170,15 @@ base::Result<base::Ok, std::string> add_kea_subnet(
     }
     all.push_back(std::move(host));
   }
-  return base::Ok{};
+  return {};
 }
 
 }  // namespace
 
 ParsedDeclarations kea_declarations(std::string_view text, const Surroundings& around) {
   TRY(const auto subnets, parse_kea_text(text, around.read_file));
-  if (!subnets.is_null() && !subnets.is_array()) return base::fail("it is not a list of subnets");
+  if (!subnets.is_null() && !subnets.is_array())
+    return std::unexpected("it is not a list of subnets");
   const auto members_of = [](const boost::json::value& owner) {
     return kea_members(owner, {"subnet4", "shared-networks", "reservations"});
   };

@@ -69,12 +69,13 @@ class Api {
 
   // Exchanges a password for a token. The token is not revoked afterwards, because phpIPAM gives
   // the same token to all clients of a user.
-  base::Result<base::Ok, std::string> sign_in() {
+  std::expected<void, std::string> sign_in() {
     const SourceCredentials& credentials = source_.credentials();
     if (credentials.secret.empty())
-      return base::fail(std::string("phpIPAM needs an application code or a password: use "
-                                    "--source-secret-file or IPAM_SOURCE_SECRET"));
-    if (credentials.user.empty()) return base::Ok{};
+      return std::unexpected(
+          std::string("phpIPAM needs an application code or a password: use "
+                      "--source-secret-file or IPAM_SOURCE_SECRET"));
+    if (credentials.user.empty()) return {};
     const std::string basic = net::encode_base64(credentials.user + ":" + credentials.secret);
     source_.add_secret(basic);
     http::Request request;
@@ -86,9 +87,9 @@ class Api {
     token_ = text_in(client::member(body, "data"), "token");
     const bool is_printable = std::ranges::all_of(token_, [](char c) { return c >= ' '; });
     if (response.status != 200 || token_.empty() || !is_printable)
-      return base::fail(failure(request, response, text_in(body, "message")));
+      return std::unexpected(failure(request, response, text_in(body, "message")));
     source_.add_secret(token_);
-    return base::Ok{};
+    return {};
   }
 
   List list(std::string path) {
@@ -102,12 +103,12 @@ class Api {
     };
     const boost::json::array* const data = client::member(body, "data").if_array();
     if (response.status != 200 || data == nullptr || !std::ranges::all_of(*data, has_id))
-      return base::fail(failure(request, response, message));
+      return std::unexpected(failure(request, response, message));
     return std::move(body.get_object()["data"].get_array());
   }
 
   // Returns the custom columns of a table by their names.
-  base::Result<boost::json::object, std::string> custom_columns(std::string_view table) {
+  std::expected<boost::json::object, std::string> custom_columns(std::string_view table) {
     const http::Request request = request_for(fmt::format("/{}/custom_fields/", table));
     TRY(const auto response, source_.perform(request));
     const boost::json::value body = client::parse_or_null(response.body);
@@ -117,7 +118,7 @@ class Api {
       return boost::json::object();
     const boost::json::object* const data = client::member(body, "data").if_object();
     if (response.status != 200 || data == nullptr)
-      return base::fail(failure(request, response, message));
+      return std::unexpected(failure(request, response, message));
     return *data;
   }
 
@@ -174,7 +175,7 @@ Downloaded download(ImportSource& source, transfer::Findings& findings) {
   Lists lists;
   for (const auto& [path, objects] : list_paths) {
     List list = api.list(path);
-    if (!list) return base::fail(list.error());
+    if (!list) return std::unexpected(list.error());
     source.note_progress(list->size());
     lists.*objects = *std::move(list);
   }
@@ -194,9 +195,9 @@ Downloaded download(ImportSource& source, transfer::Findings& findings) {
   result.fields = std::move(fields);
   // Splitting a subnet moves its addresses to new subnets, which were not requested.
   const List subnets = api.list("/subnets/");
-  if (!subnets) return base::fail(subnets.error());
+  if (!subnets) return std::unexpected(subnets.error());
   if (layout_of(*subnets) != layout_of(lists.subnets))
-    return base::fail(std::string(subnets_changed));
+    return std::unexpected(std::string(subnets_changed));
   return result;
 }
 

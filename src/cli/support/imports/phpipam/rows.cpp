@@ -137,7 +137,7 @@ class Conversion {
       std::vector<Row> rows;
       for (const std::uint64_t id : ids) {
         const List addresses = addresses_of(id);
-        if (!addresses) return base::fail(addresses.error());
+        if (!addresses) return std::unexpected(addresses.error());
         read_subnet(*subnets_.at(id), *addresses, rows);
       }
       const std::string vrf = vrf_for_tree(top, rows);
@@ -145,7 +145,7 @@ class Conversion {
     }
     for (const auto& [id, folder] : by_id(lists_.folders)) {
       const List addresses = addresses_of(id);
-      if (!addresses) return base::fail(addresses.error());
+      if (!addresses) return std::unexpected(addresses.error());
       for (const boost::json::value& address : *addresses)
         if (auto row = read_address(address, folder))
           place(*std::move(row), vrfs_.path_of(number_in(*folder, "vrfId")));

@@ -17,7 +17,7 @@ struct Lists {
   boost::json::array locations, customers, nameservers, devices, tags;
 };
 
-using List = base::Result<boost::json::array, std::string>;
+using List = std::expected<boost::json::array, std::string>;
 // Returns the addresses of a subnet or a folder. Only one such list is in memory at a time.
 using AddressesOf = std::function<List(std::uint64_t id)>;
 
