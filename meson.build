@@ -51,11 +51,11 @@ elif cpp.get_id() == 'gcc'
 endif
 
 if not is_clang
-  # Coroutine frames and variant visits give g++ false positives here.
-  add_project_arguments('-Wno-maybe-uninitialized', '-Wno-stringop-overflow',
-    '-Wno-array-bounds', '-Wno-restrict', '-Wno-dangling-pointer', language: 'cpp')
-  # It sees a read past the end when an empty vector is assigned a list of one element.
-  add_project_arguments('-Wno-stringop-overread', language: 'cpp')
+  # These warnings are false alarms. The first sees an empty std::optional being read behind its
+  # check, and the others see a copy past the end when a vector is assigned a list of one element.
+  add_project_arguments('-Wno-maybe-uninitialized', '-Wno-array-bounds', '-Wno-stringop-overread',
+    language: 'cpp')
+  pass_arguments = []
   if get_option('optimization') == '1'
     # These passes take much of the time that g++ spends on generating code, and gain little.
     pass_arguments = ['-fno-inline-functions-called-once', '-fno-tree-pta', '-fno-ipa-modref',
@@ -63,9 +63,6 @@ if not is_clang
       '-fno-tree-ch', '-fno-tree-slsr', '-fno-tree-reassoc', '-fno-tree-sink', '-fno-tree-bit-ccp',
       '-fno-ssa-backprop', '-fno-thread-jumps', '-fno-ipa-reference', '-fno-dse',
       '-fno-if-conversion', '-fno-if-conversion2']
-  else
-    # The one thing of -O3 that we need: a loop over the eight bytes of a number is one load.
-    pass_arguments = ['-fpeel-loops']
   endif
   add_project_arguments(pass_arguments, language: 'cpp')
 endif

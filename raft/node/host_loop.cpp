@@ -48,7 +48,7 @@ void HostLoop::read(std::move_only_function<void(bool)> done) {
 }
 
 void HostLoop::change_members(const MemberChange& change,
-                              std::function<void(MemberChangeReply)> done) {
+                              std::move_only_function<void(MemberChangeReply)> done) {
   const std::uint64_t id = new_request_id();
   member_changes_.emplace(id, std::move(done));
   driver_.change_members(id, change);

@@ -46,7 +46,8 @@ class HostLoop {
   std::optional<ProposalId> propose(base::SharedBytes command);
   // `done(true)`: the host's state is at least as new as everything acknowledged before this call.
   void read(std::move_only_function<void(bool ok)> done);
-  void change_members(const MemberChange& change, std::function<void(MemberChangeReply)> done);
+  void change_members(const MemberChange& change,
+                      std::move_only_function<void(MemberChangeReply)> done);
   // See Driver. True where a successor was asked.
   bool hand_over(HandOverCause cause);
   void on_bytes_arriving(NodeId peer) { driver_.on_bytes_arriving(peer); }
@@ -110,7 +111,8 @@ class HostLoop {
   bool failed_ = false;
   std::uint64_t request_count_ = 0;
   std::unordered_map<std::uint64_t, std::move_only_function<void(bool)>> reads_;
-  std::unordered_map<std::uint64_t, std::function<void(MemberChangeReply)>> member_changes_;
+  std::unordered_map<std::uint64_t, std::move_only_function<void(MemberChangeReply)>>
+      member_changes_;
 };
 
 }  // namespace raft

@@ -114,7 +114,7 @@ void Node::read(std::move_only_function<void(bool)> done) {
 }
 
 void Node::change_members(const MemberChange& change,
-                          std::function<void(MemberChangeReply)> done) {
+                          std::move_only_function<void(MemberChangeReply)> done) {
   loop_.change_members(change, std::move(done));
 }
 

@@ -69,7 +69,8 @@ class Node : public Proposer, private HostLoop::Shell {
   std::optional<ProposalId> propose(base::SharedBytes command) override;
   // `done(true)`: the host's state is at least as new as everything acknowledged before this call.
   void read(std::move_only_function<void(bool ok)> done);
-  void change_members(const MemberChange& change, std::function<void(MemberChangeReply)> done);
+  void change_members(const MemberChange& change,
+                      std::move_only_function<void(MemberChangeReply)> done);
   // Sends `data` once to each other member, without the log and without a leader. A member misses
   // it if it is not connected, or if its queue is full.
   // REQUIRES: `data` is not null.

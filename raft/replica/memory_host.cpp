@@ -169,10 +169,10 @@ void MemoryHost::change_members(const MemberChange& change, Reply<Outcome<>> rep
   if (phase_ != Phase::running) return reply(not_running());
   // A follower learns of its own removal, but never receives the entry that completes it.
   const bool leaves = change.action == MemberAction::remove && change.node_id == node_->core().id();
-  const auto shared = std::make_shared<Reply<Outcome<>>>(std::move(reply));
-  node_->change_members(change, [this, leaves, shared](const MemberChangeReply& result) {
-    (*shared)(leaves && is_removed_ ? Outcome<>() : outcome_of(result));
-  });
+  node_->change_members(
+      change, [this, leaves, reply = std::move(reply)](const MemberChangeReply& result) mutable {
+        reply(leaves && is_removed_ ? Outcome<>() : outcome_of(result));
+      });
 }
 
 ReplicaStatus MemoryHost::status() const {

@@ -50,7 +50,7 @@ class Dialer::Race : public std::enable_shared_from_this<Race> {
   std::string failure(const std::vector<Endpoint>& of, bool with_addresses) const {
     std::string text;
     for (const auto& attempt : attempts_) {
-      if (std::find(of.begin(), of.end(), attempt->endpoint) == of.end()) continue;
+      if (!std::ranges::contains(of, attempt->endpoint)) continue;
       const bool is_silent = attempt->timed_out || !attempt->is_over;
       const std::string reason = is_silent ? "timed out" : text_of(attempt->error);
       text += text.empty() ? reason : ", " + reason;
@@ -150,7 +150,7 @@ asio::awaitable<asio::error_code> Dialer::resolve() {
 }
 
 bool Dialer::is_guess(const std::optional<Endpoint>& endpoint) const {
-  return endpoint && std::find(known_.begin(), known_.end(), *endpoint) == known_.end();
+  return endpoint && !std::ranges::contains(known_, *endpoint);
 }
 
 std::vector<Dialer::Endpoint> Dialer::in_order() const {
@@ -159,7 +159,7 @@ std::vector<Dialer::Endpoint> Dialer::in_order() const {
   std::vector<Endpoint> endpoints, last;
   for (const Endpoint& endpoint : all)
     (elsewhere_.contains(endpoint) ? last : endpoints).push_back(endpoint);
-  endpoints.insert(endpoints.end(), last.begin(), last.end());
+  endpoints.append_range(last);
   return endpoints;
 }
 

@@ -24,7 +24,7 @@ namespace server {
 
 std::expected<Invitation, cli::CommandError> read_invitation(const std::string& source,
                                                              cli::Io& io) {
-  if (source.empty() || source.find("ipam_invitation_1.") != std::string::npos)
+  if (source.empty() || source.contains("ipam_invitation_1."))
     return std::unexpected(
         cli::usage("--invitation takes a file, or - for standard input, because "
                    "other users can read a command line"));

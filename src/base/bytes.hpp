@@ -3,8 +3,10 @@
 // that comes from outside is checked in one place.
 #pragma once
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -18,6 +20,11 @@ using BytesView = std::string_view;
 using SharedBytes = std::shared_ptr<const Bytes>;
 
 inline SharedBytes share(Bytes bytes) { return std::make_shared<const Bytes>(std::move(bytes)); }
+
+// Converts between this machine's byte order and little-endian, in either direction.
+constexpr std::uint64_t little_endian(std::uint64_t v) {
+  return std::endian::native == std::endian::little ? v : std::byteswap(v);
+}
 
 // Collects bytes in an inline array, and moves them to a string only when the array is full. Most
 // records fit, so they need no memory allocation and no call into std::string for each field.
@@ -73,7 +80,8 @@ class BasicWriter {
   template <std::size_t bytes>
   void fixed(std::uint64_t v) {
     char little[bytes];
-    for (std::size_t i = 0; i < bytes; ++i) little[i] = static_cast<char>(v >> (8 * i));
+    v = little_endian(v);
+    std::memcpy(little, &v, bytes);
     raw({little, bytes});
   }
 };
@@ -113,7 +121,6 @@ class ByteReader {
   }
 
  private:
-  // The compilers make one load of it.
   template <std::size_t bytes>
   std::uint64_t fixed() {
     if (in_.size() < bytes) {
@@ -121,10 +128,9 @@ class ByteReader {
       return 0;
     }
     std::uint64_t v = 0;
-    for (std::size_t i = 0; i < bytes; ++i)
-      v |= static_cast<std::uint64_t>(static_cast<unsigned char>(in_[i])) << (8 * i);
+    std::memcpy(&v, in_.data(), bytes);
     in_.remove_prefix(bytes);
-    return v;
+    return little_endian(v);
   }
   BytesView in_;
   bool ok_ = true;

@@ -5,10 +5,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <ctime>
 
 #include "base/log_queue.hpp"
 #include "base/unicode.hpp"
+#include "base/utc_text.hpp"
 
 namespace base {
 namespace {
@@ -27,11 +27,7 @@ const char* name_of(LogLevel level) {
 std::string now_rfc3339() {
   timeval now{};
   gettimeofday(&now, nullptr);
-  std::tm utc{};
-  gmtime_r(&now.tv_sec, &utc);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", utc.tm_year + 1900,
-                     utc.tm_mon + 1, utc.tm_mday, utc.tm_hour, utc.tm_min, utc.tm_sec,
-                     now.tv_usec / 1000);
+  return fmt::format("{}.{:03}Z", utc_text("{:%FT%T}", now.tv_sec), now.tv_usec / 1000);
 }
 
 // One line of printable UTF-8, whatever the text is: it may come from a peer, a client or a file.

@@ -41,7 +41,7 @@ constexpr std::string_view trim(std::string_view text) {
 
 // Removes any of `characters` from both ends.
 constexpr std::string_view trim(std::string_view text, std::string_view characters) {
-  const auto is_removed = [characters](char c) { return characters.find(c) != characters.npos; };
+  const auto is_removed = [characters](char c) { return characters.contains(c); };
   while (!text.empty() && is_removed(text.front())) text.remove_prefix(1);
   while (!text.empty() && is_removed(text.back())) text.remove_suffix(1);
   return text;

@@ -53,7 +53,7 @@ constexpr Synonyms suggested_commands[] = {
 
 std::vector<std::string> meanings_of(std::span<const Synonyms> table, const std::string& typed) {
   for (const Synonyms& row : table)
-    if (std::ranges::count(split_list(row.typed), typed) > 0) return split_list(row.meant);
+    if (std::ranges::contains(split_list(row.typed), typed)) return split_list(row.meant);
   return {};
 }
 

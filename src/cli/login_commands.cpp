@@ -113,7 +113,7 @@ HolderResult check_login(const Hooks& hooks, const net::ClientTls& tls, const Sa
     CommandError error = found.error();
     if (error.status == 401 && login.token.empty())
       error.message = "a token is needed. Enter it at the prompt, or pass it on standard input";
-    if (error.message.find(to_string(url)) == std::string::npos)
+    if (!error.message.contains(to_string(url)))
       error.message = fmt::format("{}: {}", to_string(url), error.message);
     const bool is_down = error.code == ExitCode::not_reachable || error.status >= 500;
     if (!is_down || (!user && &url == &login.urls.back())) {

@@ -29,7 +29,7 @@ std::optional<SavedLogin> parse_login(const std::string& file, std::string_view 
   SavedLogin login{
       .file = file,
       .token = client::string_of(client::member(settings, "token")),
-      .authorities = std::string(text.find("-----BEGIN") == std::string_view::npos ? "" : text),
+      .authorities = std::string(!text.contains("-----BEGIN") ? "" : text),
       .client_certificate_file = client::string_of(client::member(settings, "client_cert")),
       .client_key_file = client::string_of(client::member(settings, "client_key"))};
   for (const std::string& item : split_list(client::view_of(client::member(settings, "urls")))) {

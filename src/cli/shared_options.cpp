@@ -34,14 +34,14 @@ constexpr std::string_view lookup_vrf_help =
     "look only in this VRF; needed if the same CIDR or address exists in several VRFs";
 
 bool is_list_command(const CommandSpec& spec) {
-  return spec.words.ends_with("list") || std::ranges::count(other_lists, spec.words) > 0;
+  return spec.words.ends_with("list") || std::ranges::contains(other_lists, spec.words);
 }
 
 }  // namespace
 
 bool is_read_command(const CommandSpec& spec) {
   return is_list_command(spec) || spec.words.ends_with(" show") ||
-         std::ranges::count(other_reads, spec.words) > 0;
+         std::ranges::contains(other_reads, spec.words);
 }
 
 bool only_reads(const CommandSpec& spec, const Arguments& arguments) {
@@ -51,17 +51,17 @@ bool only_reads(const CommandSpec& spec, const Arguments& arguments) {
 
 void add_shared_options(CommandSpec& spec) {
   const auto add = [&spec](const OptionSpec& option) {
-    if (std::ranges::count(spec.options, option.name, &OptionSpec::name) == 0)
+    if (!std::ranges::contains(spec.options, option.name, &OptionSpec::name))
       spec.options.push_back(option);
   };
-  if (std::ranges::count(commands_with_network, spec.words) > 0)
+  if (std::ranges::contains(commands_with_network, spec.words))
     add({"vrf", 0, "VRF", std::string(lookup_vrf_help)});
   if (is_read_command(spec))
     add({"stale", 0, "",
          "in a cluster, read from the node that you connect to, even if it cannot reach the "
          "cluster's leader. The result may lack recent changes"});
   const std::string group = spec.words.substr(0, spec.words.find(' '));
-  if (!is_read_command(spec) && std::ranges::count(groups_without_message, group) == 0)
+  if (!is_read_command(spec) && !std::ranges::contains(groups_without_message, group))
     add(message_option());
   if (!is_list_command(spec)) return;
   add({"sort", 0, "A,-B",
@@ -78,7 +78,7 @@ CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arg
     if (arguments.has(option) && names_in(arguments, option).empty())
       return std::unexpected(usage(fmt::format("--{} needs at least one name", option)));
   // An unset variable in a script must not select every VRF.
-  if (arguments.get("vrf") == "" && std::ranges::count(commands_with_network, spec.words) > 0)
+  if (arguments.get("vrf") == "" && std::ranges::contains(commands_with_network, spec.words))
     return std::unexpected(usage("--vrf must not be empty"));
   return {};
 }

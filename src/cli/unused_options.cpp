@@ -25,8 +25,8 @@ constexpr std::string_view options_that_may_stay_unread[] = {"force", "output", 
 
 void warn_of_missing_format(const CommandSpec& spec, const Arguments& arguments, const Io& io) {
   const std::string format = arguments.get("output").value_or("table");
-  const bool has_only_text = std::ranges::count(commands_with_only_text, spec.words) > 0;
-  const bool lacks_csv = std::ranges::count(commands_without_csv, spec.words) > 0;
+  const bool has_only_text = std::ranges::contains(commands_with_only_text, spec.words);
+  const bool lacks_csv = std::ranges::contains(commands_without_csv, spec.words);
   if ((has_only_text && format != "table" && format != "wide") || (lacks_csv && format == "csv"))
     io.print_note(
         fmt::format("Warning: --output {} is not available, because 'ipam {}' prints only {}",
@@ -41,7 +41,7 @@ void warn_of_empty_vrf(const Arguments& arguments, const Io& io) {
 void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments, const Hints& hints,
                             const Io& io) {
   for (const std::string& option : arguments.unread_options())
-    if (std::ranges::count(options_that_may_stay_unread, option) == 0)
+    if (!std::ranges::contains(options_that_may_stay_unread, option))
       io.err << fmt::format("Warning: --{} had no effect here (see '{}')\n", option,
                             hints.command(spec.words + " --help"));
 }

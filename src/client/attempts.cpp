@@ -16,7 +16,7 @@ namespace {
 bool reports_outcome(const http::Response& response) {
   if (response.status < 300) return true;
   return response.status < 500 && response.status != 408 && response.status != 413 &&
-         !is_about_sender(response) && response.content_type.find("json") != std::string::npos;
+         !is_about_sender(response) && response.content_type.contains("json");
 }
 
 }  // namespace

@@ -81,7 +81,7 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request, 
       // After a silent node, however, the next one may be at the same failed site.
       if (!has_working_node_ && (was_silent || clock.now() - start < options_.probe_time))
         current_ = choose_node(untried, request);
-      while (std::ranges::count(untried, current_) == 0) current_ = (current_ + 1) % nodes_.size();
+      while (!std::ranges::contains(untried, current_)) current_ = (current_ + 1) % nodes_.size();
       if (limits_.are_reached()) return std::unexpected(attempts.error());
       avoided_.reset();
       const Node& node = nodes_[current_];
@@ -135,7 +135,7 @@ std::size_t FailoverConnection::choose_node(std::vector<std::size_t> candidates,
   // The request keeps at least half of the remaining time.
   Duration time = std::min<Duration>(options_.probe_time, (limits_.deadline - now) / 2);
   // A node that is not ready can serve a stale read, so a slow one is not worth waiting for.
-  if (request.query.find("consistency=stale") != std::string::npos)
+  if (request.query.contains("consistency=stale"))
     time = std::min<Duration>(time, probe_head_start * std::ssize(candidates));
   return candidates[race_probes(std::move(probed), {now + time, limits_.interrupt})];
 }

@@ -31,12 +31,12 @@ bool no_proxy_item_matches(std::string_view item, const Endpoint& target) {
 std::optional<Proxy> parse_proxy_url(std::string_view text) {
   constexpr std::string_view scheme = "http://";
   if (text.starts_with(scheme)) text.remove_prefix(scheme.size());
-  if (text.find("://") != std::string_view::npos) return std::nullopt;
+  if (text.contains("://")) return std::nullopt;
   Proxy proxy;
   if (const std::size_t at = text.rfind('@'); at != std::string_view::npos) {
     std::string credentials;
     if (!http::percent_decode(text.substr(0, at), credentials)) return std::nullopt;
-    if (credentials.find(':') == std::string::npos) credentials += ':';
+    if (!credentials.contains(':')) credentials += ':';
     proxy.authorization = "Basic " + net::encode_base64(credentials);
     text.remove_prefix(at + 1);
   }

@@ -18,7 +18,7 @@ std::expected<std::string, std::string> read_secret_file(std::string_view what,
   if (secret.ends_with('\n')) secret.remove_suffix(1);
   if (secret.ends_with('\r')) secret.remove_suffix(1);
   if (secret.empty()) return std::unexpected(place + " is empty");
-  if (secret.find('\0') != std::string_view::npos)
+  if (secret.contains('\0'))
     return std::unexpected(place + " has a zero byte. Save the file as UTF-8, and not as UTF-16");
   return std::string(secret);
 }

@@ -26,11 +26,11 @@ void Secrets::add(std::string_view secret) {
 }
 
 bool Secrets::are_in(std::string_view text) const {
-  if (text.find(jwt_beginning) != std::string_view::npos) return true;
+  if (text.contains(jwt_beginning)) return true;
   for (const std::string& form : forms_) {
     const std::size_t part = std::min(form.size(), secret_part_bytes);
     for (std::size_t at = 0; at + part <= text.size(); ++at)
-      if (form.find(text.substr(at, part)) != std::string::npos) return true;
+      if (form.contains(text.substr(at, part))) return true;
   }
   return false;
 }

@@ -131,9 +131,9 @@ bool may_be_in_vrf_of(const std::vector<NetworkConfig>& configs, const Network& 
 Result<bool> is_in_their_vrfs(const ConfiguredNetworks& networks, const Allocation& allocation,
                               PlanClient& client) {
   const std::vector<Network>& found = networks.found;
-  if (std::ranges::find(found, allocation.network_id, &Network::id) != found.end()) return true;
+  if (std::ranges::contains(found, allocation.network_id, &Network::id)) return true;
   TRY(const auto own, client.network({allocation.network_id, "", std::nullopt}));
-  return std::ranges::find(found, own.vrf, &Network::vrf) != found.end() ||
+  return std::ranges::contains(found, own.vrf, &Network::vrf) ||
          may_be_in_vrf_of(networks.missing, own);
 }
 

@@ -104,7 +104,7 @@ class Collector {
     const Done listed = for_each_entry([&](const std::filesystem::path&, const CacheEntry& entry) {
       if (const auto cached = attachment_of(entry)) namespaces_.learn_from(cached->netns);
       for (PluginSection& one : sections_of(entry))
-        if (std::ranges::find(sections, one) == sections.end()) sections.push_back(std::move(one));
+        if (!std::ranges::contains(sections, one)) sections.push_back(std::move(one));
     });
     if (!listed) return std::unexpected(listed.error());
     for (std::size_t i = 0; i < sections.size(); ++i) {
@@ -174,30 +174,29 @@ class Collector {
                        std::max(known->second.ttl_seconds, use.ttl_seconds)};
       return true;
     };
-    const Done listed =
-        for_each_entry([&](const std::filesystem::path& file, const CacheEntry& entry) {
-          const auto cached = attachment_of(entry);
-          if (!cached) {
-            for (const std::string& owner : possible_owners(config, entry.file_name))
-              note_use(owner, {Liveness::unknown, config.ttl_seconds});
-            return;
-          }
-          if (cached->network != config.name) return;
-          findings.has_entry = true;
-          const Liveness liveness = namespaces_.liveness_of(cached->netns);
-          if (liveness == Liveness::gone) return;
-          const Setup* const setup = setup_of(entry);
-          const std::string owner = config.owner_of(cached->attachment);
-          const bool is_holder =
-              note_use(owner, {liveness, (setup != nullptr ? setup->config : config).ttl_seconds});
-          const auto is_found = [&](const ipam::Address& one) { return was_found(owner, one); };
-          if (std::ranges::find(group, setup) == group.end() ||
-              std::ranges::all_of(cached->addresses, is_found))
-            return;
-          if (is_holder || liveness == Liveness::running ||
-              ++findings.doubtful_count <= doubtful_entries_max)
-            findings.containers.push_back({file, *cached, setup, liveness});
-        });
+    const Done listed = for_each_entry([&](const std::filesystem::path& file,
+                                           const CacheEntry& entry) {
+      const auto cached = attachment_of(entry);
+      if (!cached) {
+        for (const std::string& owner : possible_owners(config, entry.file_name))
+          note_use(owner, {Liveness::unknown, config.ttl_seconds});
+        return;
+      }
+      if (cached->network != config.name) return;
+      findings.has_entry = true;
+      const Liveness liveness = namespaces_.liveness_of(cached->netns);
+      if (liveness == Liveness::gone) return;
+      const Setup* const setup = setup_of(entry);
+      const std::string owner = config.owner_of(cached->attachment);
+      const bool is_holder =
+          note_use(owner, {liveness, (setup != nullptr ? setup->config : config).ttl_seconds});
+      const auto is_found = [&](const ipam::Address& one) { return was_found(owner, one); };
+      if (!std::ranges::contains(group, setup) || std::ranges::all_of(cached->addresses, is_found))
+        return;
+      if (is_holder || liveness == Liveness::running ||
+          ++findings.doubtful_count <= doubtful_entries_max)
+        findings.containers.push_back({file, *cached, setup, liveness});
+    });
     if (!listed) return std::unexpected(listed.error());
     return findings;
   }
@@ -291,8 +290,8 @@ class Collector {
     ConfiguredNetworks all;
     for (const Setup* const setup : group) {
       TRY(const auto own, look_up(setup->config.networks, client));
-      all.found.insert(all.found.end(), own.found.begin(), own.found.end());
-      all.missing.insert(all.missing.end(), own.missing.begin(), own.missing.end());
+      all.found.append_range(own.found);
+      all.missing.append_range(own.missing);
       if (!setup->is_in_file || own.missing.empty()) continue;
       const Error error{Code::invalid_configuration,
                         fmt::format("{} does not exist in ipam, or the token may not use its VRF",

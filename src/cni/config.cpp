@@ -39,7 +39,7 @@ class SectionReader {
     if (!object_.is_object()) return;
     for (const auto& entry : object_.get_object()) {
       const std::string_view key = entry.key();
-      if (error_ || std::ranges::find(known, key) != known.end()) continue;
+      if (error_ || std::ranges::contains(known, key)) continue;
       // Hide the value of `token`, because the error message appears in logs and Kubernetes events.
       const std::string value = key == "token" ? "(hidden)" : json::serialize(entry.value());
       error_ = {Code::unsupported_field,
@@ -109,7 +109,7 @@ NetworkConfig read_network(const json::value& value, std::size_t index,
   SectionReader reader(value, fmt::format("ipam.networks[{}]", index), error);
   reader.allow_only(network_keys);
   const std::string id = reader.text("network");
-  const bool has_cidr_as_id = id.find('/') != std::string::npos;
+  const bool has_cidr_as_id = id.contains('/');
   NetworkConfig network{reader.cidr(has_cidr_as_id ? "network" : "cidr"), reader.text("vrf"),
                         reader.address("gateway"), reader.text("reservation")};
   // An unset variable in a template must not give the containers the rest of the LAN.

@@ -49,7 +49,7 @@ Result<std::vector<PluginSection>> sections_in_files(const cli::Arguments& argum
   for (const fs::path& file : files) {
     TRY(const auto text, read_file(file));
     const json::value configuration = parse_or_null(text);
-    if (!configuration.is_object() && text.find(plugin_name) != std::string::npos)
+    if (!configuration.is_object() && text.contains(plugin_name))
       return std::unexpected(Error{Code::invalid_json, file.string() + " is not valid JSON"});
     for (PluginSection& one : sections_of(configuration)) sections.push_back(std::move(one));
   }

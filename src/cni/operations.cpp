@@ -123,7 +123,7 @@ Result<std::string> add(const Call& call, PlanClient& client) {
   }
   if (!requests.empty()) {
     TRY(const auto made, allocate(std::move(requests), client));
-    held.insert(held.end(), made.begin(), made.end());
+    held.append_range(made);
   }
   std::vector<Assignment> assignments;
   for (const Network& network : networks) {
@@ -174,7 +174,7 @@ Done check(const Call& call, PlanClient& client) {
               "The address was released or has expired. Restart the container."});
   };
   for (const ipam::Address& address : call.previous) {
-    if (std::ranges::find(held, address, &Allocation::address) != held.end()) continue;
+    if (std::ranges::contains(held, address, &Allocation::address)) continue;
     TRY(const auto is_own, is_from_plugin(call.config, call.previous.size(), address, client));
     if (is_own) return lost(ipam::to_string(address));
   }

@@ -62,11 +62,12 @@ class BodySource {
     std::string bytes;  // may be empty
     After after = After::end;
   };
+  using TakePiece = std::move_only_function<void(Piece)>;
 
   virtual ~BodySource() = default;
   // Calls `done` once, from within this call or later. Not called again before that, nor after a
   // piece that is not followed by more.
-  virtual void next(std::function<void(Piece)> done) = 0;
+  virtual void next(TakePiece done) = 0;
   // The reader is gone, or the server stops: a `done` that is waiting must be called soon.
   virtual void cancel() = 0;
   // It waits for things to happen, and so has to be told where its reader has gone meanwhile.

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "base/share.hpp"
+#include "base/utc_text.hpp"
 #include "http/response_writer.hpp"
 
 namespace http {
@@ -51,19 +52,19 @@ asio::awaitable<BodySource::Piece> next_piece(std::shared_ptr<BodySource> source
                                               asio::any_io_executor executor) {
   const Lane lane = source->is_of_events() ? Lane::events : Lane::reads;
   auto start = [=](auto handler) {
-    auto shared = std::make_shared<decltype(handler)>(std::move(handler));
-    auto made = [shared, client, lane, executor](BodySource::Piece piece) {
+    auto made = [handler = std::move(handler), client, lane,
+                 executor](BodySource::Piece piece) mutable {
       const std::size_t bytes = piece.bytes.size();
-      auto resume = [shared, piece = std::move(piece)]() mutable {
-        std::move (*shared)(std::move(piece));
+      auto resume = [handler = std::move(handler), piece = std::move(piece)]() mutable {
+        std::move(handler)(std::move(piece));
       };
       auto send = [executor, resume = std::move(resume)]() mutable {
         asio::post(executor, std::move(resume));
       };
       client.in_turn(lane, std::move(send), bytes);
     };
-    client.in_turn(lane, [source, is_cancelled, made] {
-      source->next(made);
+    client.in_turn(lane, [source, is_cancelled, made = std::move(made)]() mutable {
+      source->next(std::move(made));
       if (*is_cancelled) source->cancel();  // while it waited for its turn
     });
   };
@@ -89,17 +90,7 @@ constexpr std::string_view connections_text =
 std::string_view DateCache::now() {
   const std::time_t second = std::time(nullptr);
   if (second != second_) {
-    // IMF-fixdate of RFC 9110 §5.6.7; strftime would speak the locale's language.
-    static constexpr std::array<const char*, 7> days{"Sun", "Mon", "Tue", "Wed",
-                                                     "Thu", "Fri", "Sat"};
-    static constexpr std::array<const char*, 12> months{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
-                                                        "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-    std::tm utc{};
-    gmtime_r(&second, &utc);
-    text_ = fmt::format("{}, {:02} {} {:04} {:02}:{:02}:{:02} GMT",
-                        days[static_cast<std::size_t>(utc.tm_wday)], utc.tm_mday,
-                        months[static_cast<std::size_t>(utc.tm_mon)], utc.tm_year + 1900,
-                        utc.tm_hour, utc.tm_min, utc.tm_sec);
+    text_ = base::utc_text("{:%a, %d %b %Y %T} GMT", second);  // IMF-fixdate of RFC 9110 §5.6.7
     second_ = second;
   }
   return text_;
@@ -190,8 +181,7 @@ asio::awaitable<void> Session::serve() {
         if (begin_receiving()) {
           const std::span<char> room = parser_.prepare();
           const asio::mutable_buffer buffer(room.data(), room.size());
-          const auto outcome = co_await stream_.read_some(buffer);
-          const auto& [ec, bytes] = outcome;
+          const auto [ec, bytes] = co_await stream_.read_some(buffer);
           if (!ec) {
             parser_.commit(bytes);
             break;

@@ -548,7 +548,7 @@ class WriteReview {
   const Network& dhcp_subnet_of(const Network& network) const {
     const Network* subnet = nullptr;
     state_.for_each_network_containing(network.vrf, network.prefix, [&](const Network& around) {
-      if (subnet == nullptr && std::ranges::count(around.tags, dhcp_pool_tag) > 0) subnet = &around;
+      if (subnet == nullptr && std::ranges::contains(around.tags, dhcp_pool_tag)) subnet = &around;
     });
     return *(subnet != nullptr ? subnet : &network);
   }

@@ -45,7 +45,7 @@ std::optional<std::string_view> stated_cause(const Reply& reply) {
   if (reply.policy_error == PolicyError::locked) return "the account is locked or disabled";
   if (reply.policy_error == PolicyError::must_change) return "the password must be changed";
   for (const auto& [code, cause] : bind_causes)
-    if (reply.diagnostic.find(code) != std::string::npos) return cause;
+    if (reply.diagnostic.contains(code)) return cause;
   return std::nullopt;
 }
 
@@ -170,8 +170,7 @@ std::string guid_bytes(const std::string& subject) {
 Outcome<void> AccountLookup::find(std::string_view typed_name, std::int64_t now_seconds) {
   TRY_VOID(identify_server());
   std::string_view name = base::trim(typed_name);
-  if (person_.is_in_active_directory && name.find('\\') != std::string_view::npos)
-    base::take_until(name, '\\');
+  if (person_.is_in_active_directory && name.contains('\\')) base::take_until(name, '\\');
   if (name.empty()) return refused("the name is empty");
   TRY(const Entry entry, only_entry_named({std::string(name)}));
   TRY_VOID(adopt(entry));
@@ -268,7 +267,7 @@ Outcome<void> AccountLookup::identify_server() {
     return step_failed(step, with_remedy(connection_, *reply));
   const Entry root = reply->entries.empty() ? Entry() : reply->entries.front();
   person_.is_in_active_directory =
-      std::ranges::count(root.values("supportedCapabilities"), active_directory_capability) > 0;
+      std::ranges::contains(root.values("supportedCapabilities"), active_directory_capability);
   // A domain's groups have unique names, and are often outside the unit that contains the people.
   if (person_.is_in_active_directory) group_base_ = root.value("defaultNamingContext");
   if (group_base_.empty()) group_base_ = settings_.search_base;
@@ -351,7 +350,7 @@ Outcome<std::vector<Entry>> AccountLookup::groups_with(const Names& attributes,
       request.attributes = {"sAMAccountName", "objectSid"};
     }
     TRY(const auto entries, search("read the groups", request));
-    groups.insert(groups.end(), entries.begin(), entries.end());
+    groups.append_range(entries);
   }
   return groups;
 }
@@ -362,7 +361,7 @@ Outcome<Reply> AccountLookup::bind(std::string_view step, std::string_view dn,
   auto reply = connection_.bind(dn, password);
   if (!reply) return step_failed(step, reply.error());
   if (reply->code == ResultCode::success) return *std::move(reply);
-  if (reply->diagnostic.find("80090346") != std::string::npos)
+  if (reply->diagnostic.contains("80090346"))
     return step_failed(step, "the server requires channel binding (error 80090346), which a simple "
                              "bind cannot provide. Check its policy LdapEnforceChannelBinding, or "
                              "sign in with OpenID Connect");

@@ -23,7 +23,7 @@ std::string comparable_dn(std::string_view dn) {
 
 // Returns "ops" for "cn=ops,dc=example", "EXAMPLE\ops" and "ops@example.com".
 std::string bare_name(std::string_view name) {
-  if (name.find('=') == std::string_view::npos) {
+  if (!name.contains('=')) {
     name.remove_prefix(name.find('\\') + 1);
     return std::string(base::take_until(name, '@'));
   }

@@ -2,15 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "base/utc_text.hpp"
+
 namespace net {
 namespace {
 
-std::string utc_text(std::time_t second) {
-  std::tm utc{};
-  gmtime_r(&second, &utc);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z", utc.tm_year + 1900, utc.tm_mon + 1,
-                     utc.tm_mday, utc.tm_hour, utc.tm_min, utc.tm_sec);
-}
+std::string utc_text(std::time_t second) { return base::utc_text("{:%FT%TZ}", second); }
 
 }  // namespace
 

@@ -16,7 +16,7 @@ bool is_loopback(std::string_view host) {
   const std::string lower = base::lower_case(host);
   const bool is_ipv4 = lower.find_first_not_of("0123456789.") == std::string::npos;
   return (is_ipv4 && lower.starts_with("127.")) || lower.ends_with(".localhost") ||  // RFC 6761
-         std::find(names.begin(), names.end(), lower) != names.end();
+         std::ranges::contains(names, lower);
 }
 
 }  // namespace net

@@ -82,7 +82,7 @@ api::Route available_route(std::string pattern, api::Handler* handler) {
 api::Route list_route(std::string pattern, api::Handler* handler, const ParameterNames& filters) {
   api::Route list = read_route(std::move(pattern), handler,
                                {"limit", "offset", "start", "brief", "fields", "omit"});
-  list.parameters.insert(list.parameters.end(), filters.begin(), filters.end());
+  list.parameters.append_range(filters);
   list.filters = filters;
   return list;
 }

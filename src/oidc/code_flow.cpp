@@ -26,7 +26,7 @@ std::vector<std::string> requested_scopes(const Settings& settings, const Discov
     scopes = {"profile", "email"};
     if (discovery.has_groups_scope) scopes.emplace_back("groups");
   }
-  if (std::ranges::find(scopes, "openid") == scopes.end()) scopes.insert(scopes.begin(), "openid");
+  if (!std::ranges::contains(scopes, "openid")) scopes.insert(scopes.begin(), "openid");
   return scopes;
 }
 
@@ -48,7 +48,7 @@ std::string authorization_url(const Settings& settings, const Discovery& discove
       {"code_challenge", url_safe_hash(verifier)},
       {"code_challenge_method", "S256"}};
   const std::string& endpoint = discovery.authorization.text;
-  const char separator = endpoint.find('?') == std::string::npos ? '?' : '&';
+  const char separator = !endpoint.contains('?') ? '?' : '&';
   return endpoint + separator + client::encode_query(query);
 }
 

@@ -22,7 +22,7 @@ constexpr std::array<std::string_view, 8> standard_errors = {
 std::string describe_oauth_error(const boost::json::value& body, const Secrets& secrets) {
   const std::string_view error = client::view_of(client::member(body, "error"));
   if (error.empty()) return {};
-  const bool is_standard = std::ranges::find(standard_errors, error) != standard_errors.end();
+  const bool is_standard = std::ranges::contains(standard_errors, error);
   std::string text = " with the error " + (is_standard ? std::string(error) : secrets.quote(error));
   const std::string_view description = client::view_of(client::member(body, "error_description"));
   if (!description.empty()) text += ": " + secrets.quote(description);

@@ -14,7 +14,7 @@ constexpr const char* security_policy =
 
 bool has(const http::Request& request, std::string_view header, std::string_view word) {
   const std::string* const value = request.header(header);
-  return value != nullptr && value->find(word) != std::string::npos;
+  return value != nullptr && value->contains(word);
 }
 
 http::Response response_of(const http::Request& request, const File& file) {

@@ -69,9 +69,8 @@ RouterSummary merge_tables(const std::vector<RouterTable>& tables,
     add_table_messages(table, findings);
     ++(table.failure.empty() ? summary.read : summary.failed);
     for (const auto& [reason, count] : table.skipped) summary.skipped[reason] += count;
-    listed.insert(listed.end(), table.hosts.begin(), table.hosts.end());
-    if (table.failure.empty())
-      covered.insert(covered.end(), table.hosts.begin(), table.hosts.end());
+    listed.append_range(table.hosts);
+    if (table.failure.empty()) covered.append_range(table.hosts);
   }
   sort_unique(covered);
   sort_unique(listed);

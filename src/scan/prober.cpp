@@ -86,7 +86,7 @@ void explain_silence(const Network& network, const Targets& targets,
 bool is_own_reply(const Host& reply, const Targets& targets,
                   const std::vector<LocalAddress>& locals) {
   return !entries_in(targets.own, {reply.ip, reply.ip}).empty() &&
-         std::ranges::count(locals, reply.mac, &LocalAddress::mac) > 0;
+         std::ranges::contains(locals, reply.mac, &LocalAddress::mac);
 }
 
 std::expected<void, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
@@ -136,7 +136,7 @@ std::vector<Range> ranges_to_probe(const std::vector<Network>& networks, std::ve
     if (is_ipv6(local.ip)) on_link.push_back({local.ip});
   std::vector<Range> ranges;
   for (const Network& network : networks) {
-    ranges.insert(ranges.end(), network.candidates.begin(), network.candidates.end());
+    ranges.append_range(network.candidates);
     for (const Host& host : on_link)
       if (network.range.contains(host.ip) && !transfer::is_link_local(host.ip))
         ranges.push_back({host.ip, host.ip});
@@ -159,7 +159,7 @@ std::expected<Findings, std::string> probe(const Options& options, const ShowPro
                      is_privileged, [&](const Address& ip) { return routes->find(ip); });
   Findings findings{.hosts = targets.own, .has_probed = !targets.probed.empty()};
   findings.lacked_arp =
-      std::ranges::count(targets.probed, Method::attached_echo, &Target::method) > 0;
+      std::ranges::contains(targets.probed, Method::attached_echo, &Target::method);
   for (const Network& network : options.networks) {
     explain_unreachable(network, targets, findings);
     const auto probed = entries_in(targets.probed, network.range);

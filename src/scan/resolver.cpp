@@ -153,7 +153,7 @@ class Resolver {
 
 std::optional<client::Endpoint> parse_name_server(const std::string& text) {
   if (is_numeric_host(text)) return client::Endpoint{text, name_server_port};
-  const bool has_port = text.find(':') != std::string::npos && !text.ends_with(']');
+  const bool has_port = text.contains(':') && !text.ends_with(']');
   const auto endpoint =
       client::parse_endpoint(has_port ? text : fmt::format("{}:{}", text, name_server_port));
   if (!endpoint || !is_numeric_host(endpoint->host)) return std::nullopt;

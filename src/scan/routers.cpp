@@ -35,7 +35,7 @@ bool has_snmpbulkwalk() {
 std::string walk_failure(std::string_view error) {
   std::vector<std::string> parts = {fmt::format("snmpbulkwalk {}", base::take_until(error, '\n'))};
   const auto add = [&parts](std::string_view part) {
-    if (std::ranges::count(parts, part) == 0) parts.emplace_back(part);
+    if (!std::ranges::contains(parts, part)) parts.emplace_back(part);
   };
   for (const std::string_view line : base::split_list(error, "\n")) {
     if (const std::size_t at = line.find(": line "); at != std::string_view::npos) {
@@ -86,7 +86,7 @@ void read_router(RouterTable& table, std::atomic<std::size_t>& lines) {
          .take_output = take});
     if (!walked && table.failure.empty()) table.failure = walk_failure(walked.error());
     // A router that has never responded would only time out again.
-    if (!walked && output.empty() && walked.error().find("Error in packet") == output.npos) break;
+    if (!walked && output.empty() && !walked.error().contains("Error in packet")) break;
     output += '\n';
   }
   parse_walks(output, table);
@@ -114,7 +114,7 @@ void read_routers(std::vector<RouterTable>& tables,
 
 RouterReader::RouterReader(const std::vector<std::string>& routers) {
   for (const std::string& router : routers)
-    if (std::ranges::count(tables_, router, &RouterTable::router) == 0) tables_.push_back({router});
+    if (!std::ranges::contains(tables_, router, &RouterTable::router)) tables_.push_back({router});
   if (tables_.empty() || !has_snmpbulkwalk()) return;
   early_readings_ = std::async(std::launch::async, [this, end = end_of_probes_.get_future()] {
     while (end.wait_for(router_reading_pause) != std::future_status::ready)

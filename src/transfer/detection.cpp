@@ -45,7 +45,7 @@ constexpr auto unsupported_signatures = std::to_array<Signature>({
 });
 
 bool has_part(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
+  return text.contains(part);
 }
 
 // Returns whether a Microsoft compound file has a stream with this name. The file's directory

@@ -52,8 +52,8 @@ std::string_view json_after_comments(std::string_view head) {
   if (!head.starts_with('[')) return head.starts_with('{') ? head : std::string_view();
   // "[section]" and the prompt "[admin@router]" are not arrays.
   const std::size_t next = head.find_first_not_of(" \t\n", 1);
-  const bool is_array = next == std::string_view::npos ||
-                        std::string_view("{[]\"/#").find(head[next]) != std::string_view::npos;
+  const bool is_array =
+      next == std::string_view::npos || std::string_view("{[]\"/#").contains(head[next]);
   return is_array ? head : std::string_view();
 }
 
@@ -87,7 +87,7 @@ std::vector<SampledMember> first_members(std::string_view text) {
 }
 
 bool is_netbox_member(const SampledMember& member) {
-  return std::ranges::count(netbox_only_keys, member.key) > 0;
+  return std::ranges::contains(netbox_only_keys, member.key);
 }
 
 bool is_own_member(const SampledMember& member) {
@@ -103,7 +103,7 @@ bool is_address_member(const SampledMember& member) {
 
 bool mentions_netbox_key(std::string_view head) {
   return std::ranges::any_of(netbox_only_keys, [head](std::string_view key) {
-    return head.find('"' + std::string(key) + '"') != std::string_view::npos;
+    return head.contains('"' + std::string(key) + '"');
   });
 }
 

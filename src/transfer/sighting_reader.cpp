@@ -106,7 +106,7 @@ SeenFile read_seen_file(std::string_view bytes, std::string_view format, ipam::T
   file.errors = findings.errors();
   file.warnings = findings.warnings();
   file.ignored = findings.ignored();
-  file.is_damaged = std::ranges::count(file.ignored, unreadable_lease, &Ignored::kind) > 0;
+  file.is_damaged = std::ranges::contains(file.ignored, unreadable_lease, &Ignored::kind);
   if (!file.errors.empty()) file.hosts.clear();
   return file;
 }

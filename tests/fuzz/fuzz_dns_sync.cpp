@@ -37,7 +37,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ASSERT(again.has_value() && again->name == key->name && again->secret == key->secret);
   }
   if (const auto account = principal_in_keytab(text))
-    ASSERT(!account->name.empty() && account->text().find('\0') == std::string::npos);
+    ASSERT(!account->name.empty() && !account->text().contains('\0'));
   for (const std::string& rdata : {std::string(text), static_cast<char>(size) + std::string(text)})
     if (const auto bookmark = parse_bookmark(rdata))
       ASSERT(parse_bookmark(to_rdata(*bookmark)) == bookmark);

@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto read = server::decode_invitation(line);
     if (!read) continue;
     ASSERT(read->config.join && !read->config.initial_members.contains(read->config.node_id));
-    for (const auto& file : read->files) ASSERT(file.first.find('/') == std::string::npos);
+    for (const auto& file : read->files) ASSERT(!file.first.contains('/'));
     const auto again = server::decode_invitation(server::encode_invitation(*read));
     ASSERT(again.has_value() && again->config == read->config && again->files == read->files);
   }

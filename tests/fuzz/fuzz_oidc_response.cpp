@@ -37,7 +37,7 @@ void read_as_token(std::string_view text, const oidc::KeySet& keys, const oidc::
   if (verdict == oidc::Verdict::valid)
     ASSERT(!keys.empty() && !token->signature.empty());
   else
-    ASSERT(oidc::describe(verdict, *token, url, secrets).find(client_secret) == text.npos);
+    ASSERT(!oidc::describe(verdict, *token, url, secrets).contains(client_secret));
 }
 
 }  // namespace

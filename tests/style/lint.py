@@ -101,6 +101,8 @@ CANARIES = [
      'void keep(Text);\ninline void old' + MOVED_TWICE, None),
     ('src/new.hpp', '#pragma once\n#include "old.hpp"\ninline void header' + MOVED_TWICE,
      'use-after-move'),
+    ('src/throws.hpp', '#pragma once\n#include <expected>\n'
+     'inline int read(std::expected<int, int> one) { return one.value(); }\n', 'unsafe-functions'),
     # These two files cannot be compiled as one translation unit, because both define `own`.
     ('src/good.cpp', '#include "new.hpp"\nnamespace { int own = 1; }\nint two() { return own; }\n',
      None),

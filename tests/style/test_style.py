@@ -115,8 +115,6 @@ FORK = re.compile(CALL + r'v?fork\s*\(')
 # A command describes its view, and cli/view or the list printer chooses the format.
 DESCRIBES_VIEWS = re.compile(r'src/cli/(?:piped|commands|support)/')
 CHOOSES_FORMAT = re.compile(r'\bOutputFormat::|\bis_(?:for_)?terminal\b')
-# In libstdc++ 12, these call a deprecated function. Only the builds with clang would report that.
-BUFFERED = re.compile(r'\bstd::(?:ranges::)?(?:stable_sort|stable_partition|inplace_merge)\b')
 
 # Code that sees command versions names a rule of versions.hpp. Only that table and the code for
 # stored formats compare versions.
@@ -279,9 +277,6 @@ def check_cpp(path, text):
     for number, line in enumerate(lines, 1):
         if len(line) > COLUMNS_MAX:
             yield number, f'{len(line)} columns; the limit is {COLUMNS_MAX}'
-    for number, line in enumerate(code, 1):
-        if BUFFERED.search(line):
-            yield number, 'clang rejects this algorithm of libstdc++ 12; use base::stable_sort'
     if path.startswith('tests/'):
         for number, line in enumerate(code, 1):
             if TEST_SLEEP.search(line):
@@ -343,8 +338,6 @@ CANARIES = [
     ('src/cli/lists/a.cpp', 'if (context.format == OutputFormat::csv) return;', 0),
     ('src/cli/piped/a.cpp', '#include "cli/support/records.hpp"', 1),
     ('src/cli/a.cpp', 'Random other = random.fork();', 0),
-    ('src/cli/a.cpp', 'std::ranges::stable_partition(all, is_used);', 1),
-    ('src/cli/a.cpp', 'base::stable_sort(all, is_before);', 0),
     ('raft/core/a.cpp', '#include "ipam/model/address.hpp"', 1),
     ('raft/core/a.cpp', '#include <sqlite3.h>', 1),
     ('raft/core/a.cpp', '#include "base/bytes.hpp"\n#include "raft/core/types.hpp"\n#include <map>', 0),

@@ -8,6 +8,7 @@
 #include <ctime>
 #include <filesystem>
 
+#include "base/utc_text.hpp"
 #include "bench/fixture.hpp"
 #include "bench/host_turnover.hpp"
 #include "bench/machine.hpp"
@@ -164,11 +165,7 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
 // When, of what, where and how something was measured.
 boost::json::object about(const cli::Arguments& arguments, const std::string& command,
                           const bench::Settings& settings) {
-  char date[32] = "";
-  const std::time_t now = std::time(nullptr);
-  std::tm utc{};
-  std::strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%SZ", ::gmtime_r(&now, &utc));
-  return {{"date", date},
+  return {{"date", base::utc_text("{:%FT%TZ}", std::time(nullptr))},
           {"commit", arguments.get("commit").value_or("")},
           {"command", command},
           {"machine", bench::describe_machine(settings.parent)}};

@@ -123,7 +123,7 @@ void Postgres::run_pgbench(std::size_t clients, const std::vector<std::string>& 
   std::vector<std::string> words{"pgbench", "--no-vacuum", "--protocol=prepared", "--jobs=1",
                                  "--define=step=0", fmt::format("--client={}", clients),
                                  "--file=" + folder_.path() + "/script.sql"};
-  words.insert(words.end(), options.begin(), options.end());
+  words.append_range(options);
   words.push_back(connection_);
   run_program(std::move(words));
   wait_for_standbys();
@@ -148,8 +148,8 @@ void Postgres::start_server(std::size_t node) {
   servers_.back()->start();
   wait_until("the start of PostgreSQL", postgres_wait_seconds_max, [&] {
     const std::string text = read_file(log);
-    if (text.find("database system is ready to accept") != std::string::npos) return true;
-    if (text.find("FATAL:") == std::string::npos) return false;
+    if (text.contains("database system is ready to accept")) return true;
+    if (!text.contains("FATAL:")) return false;
     throw std::runtime_error("PostgreSQL did not start: " + text);
   });
 }

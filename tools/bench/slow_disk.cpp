@@ -21,7 +21,7 @@ std::vector<std::string> SlowDisk::launcher() const {
 }
 
 void SlowDisk::require_in(const Process& process) const {
-  if (read_file(fmt::format("/proc/{}/maps", process.pid())).find(library_) == std::string::npos)
+  if (!read_file(fmt::format("/proc/{}/maps", process.pid())).contains(library_))
     throw std::runtime_error(fmt::format(
         "ipam has not loaded {}, so its disk cannot be slowed down. Keep that file beside this "
         "tool, in a path without spaces or colons",

@@ -244,12 +244,7 @@ const originOf = (/** @type {Item} */ {user, timestamp, message}) =>
  * @param {{summary: string, name?: string, revision?: number, fields: string[]}[]} conflicts
  */
 async function explainConflicts(conflicts) {
-  /** @type {Map<string, typeof conflicts>} */
-  const groups = new Map();
-  for (const conflict of conflicts) {
-    const key = `${conflict.revision} ${conflict.fields}`;
-    groups.set(key, [...groups.get(key) ?? [], conflict]);
-  }
+  const groups = Map.groupBy(conflicts, ({revision, fields}) => `${revision} ${fields}`);
   return Promise.all([...groups.values()].map(async (group) => {
     const [{revision, fields}] = group;
     const [later] = revision ? (await read('history', {revision, limit: 1})).data : [];

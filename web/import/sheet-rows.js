@@ -30,18 +30,6 @@
 export const keyOf = (/** @type {{source?: string, position?: number}} */
   {source = '', position}) => `${source}:${position}`;
 
-/** @template Item @param {Item[]} items @param {(item: Item) => string} key */
-function grouped(items, key) {
-  /** @type {Map<string, Item[]>} */
-  const groups = new Map();
-  for (const item of items) {
-    const group = groups.get(key(item)) ?? [];
-    group.push(item);
-    groups.set(key(item), group);
-  }
-  return groups;
-}
-
 /** @param {Table} table @param {SheetRow} row */
 const repeatsColumns = (table, {position, state, cells}) => position === table.position &&
   (state === 'heading' || (state === 'omitted' && table.recognized)) &&
@@ -62,8 +50,8 @@ function keysOfAlike(groups) {
  * @param {import('./preview.js').Report} report
  */
 export function joinRows(tables, {rows: records = [], warnings = [], unused_groups: groups = []}) {
-  const [recordsAt, warningsAt] = [grouped(records, keyOf), grouped(warnings, keyOf)];
-  const bySource = grouped(tables, ({source = ''}) => source);
+  const [recordsAt, warningsAt] = [Map.groupBy(records, keyOf), Map.groupBy(warnings, keyOf)];
+  const bySource = Map.groupBy(tables, ({source = ''}) => source);
   const alike = keysOfAlike(groups);
   /** @type {SheetRow[][]} */
   const rowsByTable = tables.map((table) => table.rows.map(({position, state, cells}) => {
@@ -76,7 +64,7 @@ export function joinRows(tables, {rows: records = [], warnings = [], unused_grou
         /** @type {const} */ ('waiting') : state,
       isAlike: state === 'unused' && alike.has(key)};
   }).filter((row) => row.records.length > 0 || !repeatsColumns(table, row)));
-  const rowsAt = grouped(rowsByTable.flat(), keyOf);
+  const rowsAt = Map.groupBy(rowsByTable.flat(), keyOf);
   // Tables side by side share positions. An unused row must not show the result of its neighbor.
   for (const rows of rowsAt.values()) {
     const unused = rows.filter(({state}) => state === 'unused');

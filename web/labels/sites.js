@@ -94,12 +94,8 @@ class LabelList {
       hasTotals && !isPast() ? readAll('networks', {filter: 'capacity=low'}) : []]);
     /** @type {Map<string, Row>} */
     const rows = new Map();
-    /** @type {Map<string, Api.Label[]>} */
-    const alike = new Map();
-    for (const label of labels ?? []) {
-      rows.set(label.name, label);
-      alike.set(label.name.toLowerCase(), [...alike.get(label.name.toLowerCase()) ?? [], label]);
-    }
+    const alike = Map.groupBy(labels ?? [], ({name}) => name.toLowerCase());
+    for (const label of labels ?? []) rows.set(label.name, label);
     // Add a row for each total that has no label. A user who is limited to certain VRFs may see
     // totals but no labels.
     for (const one of rows.size > 0 || totals?.data[0]?.name ? totals?.data ?? [] : [])

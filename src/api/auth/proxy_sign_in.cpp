@@ -57,7 +57,7 @@ std::string why_no_token(const ProxyRules& rules, const std::string& name, std::
 
 std::optional<std::string> check_person_name(std::string_view source, const std::string& name) {
   if (auto complaint = check_text(source, name, ipam::actor_bytes_max)) return complaint;
-  if (name.find('\n') != std::string::npos) return fmt::format("{} has several lines", source);
+  if (name.contains('\n')) return fmt::format("{} has several lines", source);
   if (name != "system" && name != "cli") return std::nullopt;
   return fmt::format("the user name {} is reserved for the audit log; use another name", name);
 }
@@ -74,8 +74,7 @@ std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
 Peer peer_of(const ProxyRules& rules, const http::Request& request) {
   // An IPv4 address has only one notation, so it need not be parsed unless it may be a proxy's.
   const bool has_proxies = !rules.addresses.empty() || rules.secret_hash.has_value();
-  if (!has_proxies && request.client_address.find(':') == std::string::npos)
-    return {false, request.client_address};
+  if (!has_proxies && !request.client_address.contains(':')) return {false, request.client_address};
   auto address = ipam::parse_address(request.client_address);
   const bool is_proxy = is_trusted(rules, request, address);
   if (is_proxy) {
@@ -113,9 +112,7 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
   caller.granted_groups = groups_with_grants(caller.person_groups, state.grants());
   const GroupToken* without_token = nullptr;
   for (const GroupToken& rule : rules.groups) {
-    if (rule.group != any_group &&
-        std::find(groups.begin(), groups.end(), rule.group) == groups.end())
-      continue;
+    if (rule.group != any_group && !std::ranges::contains(groups, rule.group)) continue;
     const ipam::Token* const token = state.token(ipam::TokenReference(rule.token));
     if (token != nullptr && !clock.has_expired(*token)) {
       caller.role = token->role;

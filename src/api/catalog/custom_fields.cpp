@@ -254,7 +254,7 @@ Task<http::Response> read_definitions(Steps& steps, const Query& query,
   const auto add = [&](const ipam::CustomField& field) {
     const std::string* const kind = query.find("for");
     if (query.text("key").value_or(field.key) == field.key &&
-        (kind == nullptr || std::ranges::count(field.kinds, *kind) > 0))
+        (kind == nullptr || std::ranges::contains(field.kinds, *kind)))
       write_record(json, field);
   };
   json.begin_array();

@@ -70,7 +70,7 @@ std::expected<ipam::Prefix, std::string> parse_cidr(std::string_view text) {
 }
 
 std::optional<ipam::AddressRange> parse_range(std::string_view text) {
-  if (text.find('/') != std::string_view::npos) {
+  if (text.contains('/')) {
     const auto prefix = ipam::parse_prefix(text);
     if (!prefix) return std::nullopt;
     return ipam::AddressRange{prefix->base, prefix->last()};

@@ -22,8 +22,7 @@ std::string_view url_part(const http::Request& request, std::string_view name,
   const std::string_view first = std::string_view(*header).substr(0, header->find(','));
   const bool is_plain = std::all_of(first.begin(), first.end(), [signs](char c) {
     const char letter = base::lower_case(c);
-    return (letter >= 'a' && letter <= 'z') || (c >= '0' && c <= '9') ||
-           signs.find(c) != std::string_view::npos;
+    return (letter >= 'a' && letter <= 'z') || (c >= '0' && c <= '9') || signs.contains(c);
   });
   return is_plain && first.size() <= url_part_bytes_max ? first : std::string_view();
 }

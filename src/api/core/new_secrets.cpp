@@ -171,7 +171,7 @@ bool refers_to_record(const SecretText& secret, const ipam::StateMachine& state)
     const ipam::CustomField& field = entry.second;
     if (secret.field == "a key of metadata") return field.key == secret.text;
     return field.key == secret.key && (field.default_value == secret.text ||
-                                       std::ranges::count(field.choices, secret.text) > 0);
+                                       std::ranges::contains(field.choices, secret.text));
   });
 }
 

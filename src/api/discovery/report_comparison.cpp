@@ -6,7 +6,6 @@
 #include "api/core/render.hpp"
 #include "api/discovery/false_answers.hpp"
 #include "api/filter/finding.hpp"
-#include "base/stable_sort.hpp"
 #include "ipam/model/addresses/host_macs.hpp"
 
 namespace api {
@@ -19,7 +18,7 @@ bool is_cached(const ipam::Sighting& sighting) {
 // Puts the strongest evidence for an address last, so that it prevails, and names the rivals.
 void arrange_sightings(std::vector<ipam::Sighting>& sightings, bool is_leasable) {
   if (sightings.size() < 2) return;
-  base::stable_sort(sightings, [](const ipam::Sighting& a, const ipam::Sighting& b) {
+  std::ranges::stable_sort(sightings, [](const ipam::Sighting& a, const ipam::Sighting& b) {
     return evidence_of(a) < evidence_of(b);
   });
   ipam::Sighting* previous = nullptr;
@@ -38,7 +37,7 @@ void put_holder_first(std::vector<ipam::Sighting>& sightings,
   const auto is_holder = [&](const ipam::Sighting& one) {
     return ipam::main_mac(context.recorded_macs, one.mac) == context.planned_mac;
   };
-  base::stable_sort(sightings, [&](const ipam::Sighting& a, const ipam::Sighting& b) {
+  std::ranges::stable_sort(sightings, [&](const ipam::Sighting& a, const ipam::Sighting& b) {
     return is_holder(a) && !is_holder(b);
   });
 }
@@ -169,7 +168,7 @@ bool ReportComparison::drop_if_false(const Reported& reported, const ipam::Sight
   const auto suspect = suspects_.find({reported.network_id, sighting.mac});
   if (suspect == suspects_.end() || sighting.evidence == ipam::Evidence::lease) return false;
   if (sighting.mac != 0 &&
-      (reported.is_gateway || std::ranges::count(reported.context.recorded_macs, sighting.mac) > 0))
+      (reported.is_gateway || std::ranges::contains(reported.context.recorded_macs, sighting.mac)))
     return false;
   if (sighting.evidence == ipam::Evidence::reply && !suspect->second.has_false_replies)
     return false;

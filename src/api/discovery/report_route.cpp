@@ -159,7 +159,7 @@ Body forget_observations(const Call& call) {
     vrf = parse_vrf(*name);
   }
   const auto range = parse_range(*within);
-  const bool has_dash = within->find('-') != std::string::npos;
+  const bool has_dash = within->contains('-');
   if (has_dash && *vacated && !range)
     return Answer{invalid_parameter("within must be a range such as 10.0.0.5-10.0.0.9, not " +
                                     quoted(*within))};

@@ -19,7 +19,7 @@ namespace api {
 namespace {
 
 bool carries_tag(const auto& object, std::string_view tag) {
-  return std::ranges::find(object.tags, tag) != object.tags.end();
+  return std::ranges::contains(object.tags, tag);
 }
 
 class DhcpSource final : public http::BodySource {
@@ -33,7 +33,7 @@ class DhcpSource final : public http::BodySource {
     if (!writer_.is_rehearsal()) writer_.begin(out_);
   }
 
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     if (is_cancelled_ || !plan_.is_valid()) return done({{}, After::broken});
     for (left_ = list_visits_max; left_ > 0 && stage_ != Stage::done;) {
       --left_;

@@ -117,7 +117,7 @@ class ExportSource final : public http::BodySource {
       write_field(definitions_, field, selection_, file_);
   }
 
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     Piece piece;
     if (is_cancelled_ || !plan_.is_valid()) {
       piece.after = After::broken;

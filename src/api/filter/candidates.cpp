@@ -42,7 +42,7 @@ bool has_one_of(const ipam::Network& network, const std::vector<ipam::Term>& ter
   bool is_found = false;
   ipam::for_each_term_of(network, [&](ipam::Term term) {
     for (const ipam::Term one : {term, term.in_vrf(network.vrf)})
-      is_found = is_found || std::ranges::find(terms, one.hash(), &ipam::Term::hash) != terms.end();
+      is_found = is_found || std::ranges::contains(terms, one.hash(), &ipam::Term::hash);
   });
   return is_found;
 }
@@ -228,7 +228,7 @@ void Candidates::gather(const ipam::StateMachine& state, const ipam::StateMachin
 
 bool Candidates::is_gathering() const {
   return is_indexing_hostnames() ||
-         std::ranges::count(groups_, Group::Stage::gathering, &Group::stage) > 0;
+         std::ranges::contains(groups_, Group::Stage::gathering, &Group::stage);
 }
 
 void Candidates::index_hostnames(const ipam::StateMachine& state) {
@@ -342,7 +342,7 @@ std::uint64_t Candidates::next_gathered(const Group& group, std::uint64_t from) 
 
 bool Candidates::is_sieve_due(std::uint64_t id) const {
   const bool is_narrowed =
-      !hostnames_.empty() || std::ranges::count(groups_, Group::Stage::complete, &Group::stage) > 0;
+      !hostnames_.empty() || std::ranges::contains(groups_, Group::Stage::complete, &Group::stage);
   if (!is_narrowed || dense_count_ >= dense_ids_min) return true;
   if (id < dense_id_ || id - dense_id_ > ipam::block_rows_max) {
     dense_id_ = id;

@@ -37,7 +37,7 @@ std::vector<const ipam::CustomField*> definitions_of(const ipam::Catalog* catalo
   for (const auto& [kind, type] : types_with_fields) {
     if (catalog == nullptr || (types & type) == 0) continue;
     const ipam::CustomField* const field = catalog->custom_field(kind, key);
-    if (field != nullptr && std::ranges::count(fields, field) == 0) fields.push_back(field);
+    if (field != nullptr && !std::ranges::contains(fields, field)) fields.push_back(field);
   }
   return fields;
 }

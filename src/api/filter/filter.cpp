@@ -68,7 +68,7 @@ void Filter::resolve_vrfs(const ipam::StateMachine& plan) {
 }
 
 bool Filter::has(Field* field) const {
-  return std::ranges::find(conditions_, field, &Condition::field) != conditions_.end();
+  return std::ranges::contains(conditions_, field, &Condition::field);
 }
 
 bool Filter::needs_surroundings() const {

@@ -32,7 +32,7 @@ ParsedValue must_be(const GivenValue& given, std::string_view expected) {
 }
 
 ParsedValue as_choice(const GivenValue& given, std::span<const std::string_view> choices) {
-  if (std::ranges::find(choices, given.text) != choices.end()) return FilterValue(given.text);
+  if (std::ranges::contains(choices, given.text)) return FilterValue(given.text);
   return must_be(given, fmt::format("{} or {}", fmt::join(choices.first(choices.size() - 1), ", "),
                                     choices.back()));
 }
@@ -114,7 +114,7 @@ ParsedValue as_block(const GivenValue& given) {
 ParsedValue as_address(const GivenValue& given) {
   if (ipam::parse_address(given.text)) return as_block(given);
   const auto range = transfer::read_range(given.text);
-  if (range && given.text.find('-') != std::string::npos && !given.text.ends_with('-') &&
+  if (range && given.text.contains('-') && !given.text.ends_with('-') &&
       range->first.family == range->last.family && range->first <= range->last)
     return FilterValue(WantedAddresses(range->first, range->last));
   const auto host = transfer::read_interface(given.text);

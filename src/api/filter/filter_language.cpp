@@ -173,7 +173,7 @@ TermCondition condition_of_word(const FilterTerm& term, const FilterScope& scope
   const std::string& word = term.value;
   if (word.empty()) return std::unexpected(std::string("the filter has an empty word"));
   constexpr std::array<std::string_view, 5> connectives = {"AND", "OR", "NOT", "&&", "||"};
-  if (!term.is_quoted && std::ranges::count(connectives, word) > 0)
+  if (!term.is_quoted && std::ranges::contains(connectives, word))
     return std::unexpected(
         fmt::format("{} is not an operator. All terms must match. Repeat a field to "
                     "allow several values, and use != to exclude one",

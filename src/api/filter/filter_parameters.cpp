@@ -70,7 +70,7 @@ std::expected<Filter, http::Response> read_filter_in(
   Filter filter;
   for (const auto rows : {catalog_keys(), plan_keys()})
     for (const FilterKey& row : rows) {
-      if (std::ranges::find(others, row.name) != others.end()) continue;
+      if (std::ranges::contains(others, row.name)) continue;
       if (auto refusal = add_conditions(row, pairs, scope, filter))
         return std::unexpected(*std::move(refusal));
     }
@@ -97,7 +97,7 @@ bool is_single_equation(std::string_view text, const IsField& is_field) {
 }  // namespace
 
 bool is_filter_name(std::string_view name) {
-  return metadata_key_of(name) || std::ranges::count(plan_keys(), name, &FilterKey::name) > 0;
+  return metadata_key_of(name) || std::ranges::contains(plan_keys(), name, &FilterKey::name);
 }
 
 std::vector<std::string_view> filter_field_names() {
@@ -130,8 +130,7 @@ std::pair<std::string, std::string> parameter_of_where(const std::string& text,
   const std::string value = text.substr(key.size() + 1);
   Filter trial;
   const bool is_text_only = find_filter_key(key) != nullptr &&
-                            !is_filter_name(base::fold_case(key)) &&
-                            value.find('"') == std::string::npos &&
+                            !is_filter_name(base::fold_case(key)) && !value.contains('"') &&
                             !add_filter_terms({{key, "=", value}}, {listed::all}, trial);
   const bool finds_misfits = key == misfit_filter && is_field && is_field(value);
   if (!is_text_only && !finds_misfits) return {filter_name_of_term(key), value};

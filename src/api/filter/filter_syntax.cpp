@@ -85,7 +85,7 @@ std::expected<FilterTerms, std::string> split_filter(std::string_view text,
       continue;
     }
     if (!part.is_word()) {
-      if (std::ranges::count(filter_operators, part.operation) == 0)
+      if (!std::ranges::contains(filter_operators, part.operation))
         return std::unexpected(
             fmt::format("{} is not an operator. Use =, !=, ~, !~, <, <=, > or >=",
                         api::quoted(part.operation)));
@@ -132,7 +132,7 @@ FilterTerms with_spoken_terms(const FilterTerms& terms) {
     const std::string key = base::fold_case(terms[i].value);
     const bool is_pair = terms[i].is_word() && i + 1 < terms.size() && terms[i + 1].is_word();
     if (is_pair && (key == ipam::vlan_key ? ipam::parse_vid(terms[i + 1].value).has_value()
-                                          : std::ranges::count(keys, key) > 0))
+                                          : std::ranges::contains(keys, key)))
       joined.push_back({key, "=", terms[++i].value, true});
     else
       joined.push_back(terms[i]);

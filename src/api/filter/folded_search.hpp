@@ -32,7 +32,7 @@ inline bool has_folded(std::string_view text, std::string_view wanted) {
   }
   if (all_bytes < 0x80) return false;
   count_work(text.size() * decoded_byte_work);
-  return base::fold_case(text).find(wanted) != std::string_view::npos;
+  return base::fold_case(text).contains(wanted);
 }
 
 }  // namespace api

@@ -342,7 +342,7 @@ bool reads_network(Field* field) {
 bool reads_present(Field* field) {
   const std::array fields = {used_percent, free_count, contents,  capacity,     network_count,
                              use_count,    discovery,  last_seen, observed_mac, observed_hostname};
-  return std::ranges::count(fields, field) > 0;
+  return std::ranges::contains(fields, field);
 }
 
 }  // namespace api::object_fields

@@ -24,7 +24,7 @@ std::string_view host_of_pasted(std::string_view text) {
                         text.find_first_not_of("0123456789", colon + 1) == std::string_view::npos;
   if (has_port) text = text.substr(0, colon);
   if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
-  return text.find(':') == std::string_view::npos ? text : text.substr(0, text.find('%'));
+  return !text.contains(':') ? text : text.substr(0, text.find('%'));
 }
 
 std::optional<std::string> pasted_address(std::string_view text) {

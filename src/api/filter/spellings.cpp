@@ -17,9 +17,9 @@ std::vector<std::string> folded_spellings(std::string_view text) {
     // The result is null for a text that is not UTF-8.
     const std::unique_ptr<utf8proc_uint8_t, void (*)(void*)> form(
         normalize(reinterpret_cast<const utf8proc_uint8_t*>(terminated.c_str())), std::free);
-    if (!form || terminated.find('\0') != std::string::npos) break;
+    if (!form || terminated.contains('\0')) break;
     std::string folded = base::fold_case(reinterpret_cast<const char*>(form.get()));
-    if (std::ranges::count(spellings, folded) == 0) spellings.push_back(std::move(folded));
+    if (!std::ranges::contains(spellings, folded)) spellings.push_back(std::move(folded));
   }
   return spellings;
 }

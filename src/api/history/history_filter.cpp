@@ -82,7 +82,7 @@ std::optional<http::Response> read_history_actions(const Query& query, HistoryFi
       if (!ipam::is_audit_action(action))
         return invalid_parameter(fmt::format("unknown action {}; known actions: {}", quoted(action),
                                              fmt::join(ipam::audit_actions, ", ")));
-      if (std::ranges::count(filter.actions, action) == 0) filter.actions.emplace_back(action);
+      if (!std::ranges::contains(filter.actions, action)) filter.actions.emplace_back(action);
     }
   return std::nullopt;
 }

@@ -121,8 +121,7 @@ class UndoBuilder {
 
   std::optional<http::Response> complete(ipam::Command& command) {
     if (refusal_) return refusal_;
-    if (!undo_.reversals.empty() || !caller_.is_limited())
-      undo_.reversals.insert(undo_.reversals.end(), namings_.begin(), namings_.end());
+    if (!undo_.reversals.empty() || !caller_.is_limited()) undo_.reversals.append_range(namings_);
     if (undo_.reversals.empty()) return no_write();
     if (needless_count_ == undo_.reversals.size())
       return render_conflicts("there is nothing left to undo", undo_.revision);

@@ -14,7 +14,6 @@
 #include "api/import/import_report.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/import/import_write.hpp"
-#include "base/stable_sort.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/plan.hpp"
@@ -151,7 +150,7 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
     piece.plan.advice = names.advice(findings);
     return std::nullopt;
   }
-  base::stable_sort(errors, std::cref(piece.order));
+  std::ranges::stable_sort(errors, std::cref(piece.order));
   errors.resize(std::min(errors.size(), transfer::Findings::errors_max));
   return problem_with_file(Problem::invalid_argument, errors, piece);
 }

@@ -51,7 +51,7 @@ NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t row
 bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
   return transfer::is_secret_heading(key) ||
          (options.custom_fields &&
-          std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0);
+          std::ranges::contains(options.custom_fields(), key, &ipam::CustomField::key));
 }
 
 bool was_mapped_by_user(const transfer::ColumnUse& column, const transfer::ReadOptions& options) {
@@ -206,7 +206,7 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
     std::vector<const Column*> chosen;
     const bool has_hosts = place.second == "name";
     const bool is_field_used =
-        sheet.has_names && std::ranges::count(uses, place.second, &transfer::ColumnUse::field) > 0;
+        sheet.has_names && std::ranges::contains(uses, place.second, &transfer::ColumnUse::field);
     // Each rank has two passes. The first omits the columns whose rows mostly have names already.
     for (std::size_t i = 0; i < 2 * name_ranks.size() * uses.size(); ++i) {
       const std::size_t pass = i / uses.size();

@@ -135,7 +135,7 @@ class FieldDiffer {
 
  private:
   bool resets(std::string_view name) const {
-    return std::find(terms_.resets.begin(), terms_.resets.end(), name) != terms_.resets.end();
+    return std::ranges::contains(terms_.resets, name);
   }
 
   std::vector<ImportChange::Field>& fields_;

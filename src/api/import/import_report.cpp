@@ -10,7 +10,6 @@
 #include "api/core/text.hpp"
 #include "api/import/account_json.hpp"
 #include "api/import/missing_subnets.hpp"
-#include "base/stable_sort.hpp"
 #include "ipam/model/released_text.hpp"
 
 namespace api {
@@ -159,7 +158,7 @@ void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
   }
   for (const ImportPlan::Refused& row : refused)
     rows.push_back({row.position, row.source, nullptr, &row});
-  base::stable_sort(rows, std::cref(file.order));
+  std::ranges::stable_sort(rows, std::cref(file.order));
   const std::string_view kept = file.on_conflict == ipam::OnConflict::skip ? "skip" : "unchanged";
   json.key("rows");
   json.begin_array();
@@ -271,7 +270,7 @@ std::uint64_t decided_rows(const ipam::ImportReport& report) {
 std::vector<ImportPlan::Refused> all_refused_rows(const ipam::ImportReport& report,
                                                   const ImportedFile& file) {
   std::vector<ImportPlan::Refused> refused = file.plan.refused;
-  refused.insert(refused.end(), file.plan.not_allowed.begin(), file.plan.not_allowed.end());
+  refused.append_range(file.plan.not_allowed);
   for (const ipam::Error& error : report.refused) {
     refused.push_back(refused_by_command(error, decided_rows(report), file.plan));
     // A missing grant refuses only this row, so the others may have changed something.
@@ -306,7 +305,7 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
                                                   const ImportedFile& file) {
   const std::vector<transfer::Row>& rows = file.plan.rows;
   std::vector<transfer::ReadError> warnings = file.warnings;
-  warnings.insert(warnings.end(), file.plan.warnings.begin(), file.plan.warnings.end());
+  warnings.append_range(file.plan.warnings);
   for (const ipam::RowWarning& warning : report.warnings) {
     if (warning.detail.empty()) continue;
     warnings.push_back({0, file.is_dry_run ? without_undo_advice(warning.detail) : warning.detail,
@@ -420,7 +419,7 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
   std::vector<transfer::ReadError> warnings = file.warnings;
   std::erase_if(warnings, [&errors](const transfer::ReadError& warning) {
     return warning.concern == transfer::ColumnConcern::addresses &&
-           std::ranges::count(errors, warning.column, &transfer::ReadError::column) > 0;
+           std::ranges::contains(errors, warning.column, &transfer::ReadError::column);
   });
   return api::problem(refusal, [&](JsonWriter& json) {
     write_file_position(json, first);
@@ -440,7 +439,7 @@ std::optional<http::Response> check_strictly(const ipam::ImportReport& report,
     errors.push_back(
         {row.position, row.detail, row.source, std::string(row_of(row.problem).reason)});
   if (errors.empty()) return std::nullopt;
-  base::stable_sort(errors, std::cref(file.order));
+  std::ranges::stable_sort(errors, std::cref(file.order));
   errors.resize(std::min(errors.size(), transfer::Findings::errors_max));
   return problem_with_file(Problem::import_not_clean, errors, file);
 }

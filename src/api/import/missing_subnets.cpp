@@ -131,7 +131,7 @@ class RouterRows {
     const KnownSubnets::Subnet subnet = known_.around(vrf, ip).value_or(*own);
     const bool may_reserve = router.is_mapped || subnet.is_made_for_hosts;
     const bool is_sheet_cell =
-        std::ranges::count(row.hints.column_addresses, ip, &ipam::ColumnAddress::address) > 0;
+        std::ranges::contains(row.hints.column_addresses, ip, &ipam::ColumnAddress::address);
     if (host != nullptr && subnet.prefix == own->prefix && subnet.is_usable(ip) &&
         (may_reserve || (is_sheet_cell && !subnet.is_container())))
       offer(row, *host, subnet, ip);
@@ -197,7 +197,7 @@ void tag_subnets_with_pools(const std::vector<transfer::Row>& rows, const KnownS
   for (const transfer::Row& row : rows) {
     const auto* const pool = std::get_if<transfer::ReservationRow>(&row.object);
     if (pool == nullptr || pool->first.family != ipam::Family::ipv4 ||
-        std::ranges::count(pool->tags, tag) == 0)
+        !std::ranges::contains(pool->tags, tag))
       continue;
     const auto subnet = known.around(pool->vrf, pool->first);
     if (subnet && subnet->is_made_for_hosts) subnet->row->tags = {tag};

@@ -110,7 +110,7 @@ json::object operation_schema(const Route& route) {
         fmt::format("An ID such as {}, or a reference such as $0.id", operation.example_id));
     // The id is optional if the route has `where`, because that filter can select the parent of a
     // new subnet instead.
-    if (std::ranges::find(route.body, "where", &BodyField::name) == route.body.end())
+    if (!std::ranges::contains(route.body, "where", &BodyField::name))
       required.emplace_back(operation.id_field);
   }
   for (const BodyField& field : route.body) {
@@ -143,7 +143,7 @@ std::string readable_name(const Route& route) {
   std::vector<std::string_view> segments = base::split_list(route.pattern, "/");
   ASSERT(!segments.empty());
   std::string name(verb_of(route));
-  const bool is_action = std::ranges::count(action_segments, segments.back()) > 0;
+  const bool is_action = std::ranges::contains(action_segments, segments.back());
   if (is_action) name = segments.back();
   const bool creates_one =
       route.method == http::Method::post && !is_action && !route.returns.starts_with("[]");
@@ -169,7 +169,7 @@ std::vector<RecordSchema> operation_schemas() {
     operations.push_back(schema_reference(name));
     mapping[route.operation.name] = operations.back().at("$ref");
     const json::value result = result_schema(route);
-    if (std::ranges::count(results, result) == 0) results.push_back(result);
+    if (!std::ranges::contains(results, result)) results.push_back(result);
   }
   const json::object any_operation{
       {"description",

@@ -74,7 +74,7 @@ Task<bool> add_own_values(Steps& steps, Condition own, ipam::Revision at,
   constexpr Comparison equalities[] = {Comparison::equal, Comparison::equal_folded,
                                        Comparison::same_host, Comparison::same_mac,
                                        Comparison::same_vid};
-  if (std::ranges::count(equalities, own.comparison) == 0) co_return false;
+  if (!std::ranges::contains(equalities, own.comparison)) co_return false;
   for (FilterValue& value : own.any_of) {
     auto* const text = std::get_if<std::string>(&value);
     if (text == nullptr) co_return false;

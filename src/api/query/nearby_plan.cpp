@@ -23,7 +23,7 @@ Task<Refusable<std::vector<Record>>> find_by_ids_at(Steps& steps, ipam::Revision
       const ipam::AtQuery<Record> query{.at = at, .from = id, .to = id + 1};
       const auto piece = co_await steps.ask<ipam::PieceAt<Record>>(query);
       if (piece.oldest > at) co_return std::unexpected(history_compacted(at, piece.oldest));
-      found.insert(found.end(), piece.objects.begin(), piece.objects.end());
+      found.append_range(piece.objects);
     }
   }
   co_return found;

@@ -57,7 +57,7 @@ FilterTerms with_address_terms(const FilterTerms& terms) {
     };
     if (term.is_word() && !term.is_quoted && std::ranges::all_of(parts, is_address)) {
       has_address = has_address || !parts.empty();
-      read.insert(read.end(), parts.begin(), parts.end());
+      read.append_range(parts);
     } else {
       read.push_back(term);
     }

@@ -463,9 +463,9 @@ Task<> review_response(Steps& steps, FilterReview review, const std::string& sea
   // A short export counts as empty, which only means that more of its terms are tried.
   review.has_matches = response.body.starts_with("[{") ||
                        response.body.size() >= list_piece_bytes ||
-                       response.body.find(R"("results":[{)") != std::string::npos;
+                       response.body.contains(R"("results":[{)");
   // A search also tries `site survey` as two words, so its text needs no warning if that worked.
-  if (!search.empty() && (!review.has_matches || search.find('!') != std::string::npos))
+  if (!search.empty() && (!review.has_matches || search.contains('!')))
     review.pairs.emplace_back(filter_parameter, search);
   const std::vector<ipam::Warning> warnings = co_await filter_warnings(steps, review);
   add_warnings(response, warnings);
@@ -527,7 +527,7 @@ Task<std::vector<ipam::Warning>> filter_warnings(Steps& steps, const FilterRevie
     if (key && warning.text.empty() && tried_keys.insert(*key).second)
       warning.text = co_await term.key_warning(*key);
     if (!warning.text.empty() &&
-        std::ranges::count(warnings, warning.text, &ipam::Warning::text) == 0)
+        !std::ranges::contains(warnings, warning.text, &ipam::Warning::text))
       warnings.push_back(std::move(warning));
   }
   co_return warnings;

@@ -19,8 +19,7 @@ namespace {
 bool has_fields(const Route& route, const Call& call) {
   if (route.has(Trait::own_body)) return false;
   return route.has_json_body() || call.object != nullptr ||
-         (route.method == http::Method::delete_ &&
-          call.request.body.find("dry_run") != std::string::npos);
+         (route.method == http::Method::delete_ && call.request.body.contains("dry_run"));
 }
 
 // This has one return statement, so that the large result is not moved.
@@ -43,7 +42,7 @@ Body run_handler(const Route& route, const Call& call) {
 bool needs_custom_fields(const Route& route, const Call& call) {
   if (route.method != http::Method::get || call.query.pairs().empty()) return false;
   // The error about an invalid `status` points to the field of that name, which imports define.
-  return std::ranges::count(route.parameters, filter_parameter) > 0 &&
+  return std::ranges::contains(route.parameters, filter_parameter) &&
          std::ranges::any_of(call.query.pairs(), [](const auto& pair) {
            return pair.first == filter_parameter || pair.first == "status" ||
                   metadata_key_of(pair.first);

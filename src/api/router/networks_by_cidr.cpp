@@ -23,7 +23,7 @@ namespace {
 // needs one lookup in every VRF.
 constexpr std::size_t cidr_lookups_max = 200'000;
 
-bool looks_like_cidr(std::string_view name) { return name.find('/') != std::string_view::npos; }
+bool looks_like_cidr(std::string_view name) { return name.contains('/'); }
 
 bool is_cidr_parameter(const std::pair<std::string, std::string>& parameter) {
   return parameter.first == "network_id" && looks_like_cidr(parameter.second);

@@ -198,7 +198,7 @@ std::vector<std::string> retagged([[maybe_unused]] const Object& object,
       std::erase_if(tags, ipam::means_dhcp_pool);
   for (const std::string& tag : change.removed_tags) std::erase(tags, tag);
   for (const std::string& tag : change.added_tags)
-    if (std::ranges::find(tags, tag) == tags.end()) tags.push_back(tag);
+    if (!std::ranges::contains(tags, tag)) tags.push_back(tag);
   return tags;
 }
 
@@ -329,7 +329,7 @@ std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& t
   if (type.table == ipam::Table::reservations) known = {"network_id", "vrf", "within"};
   for (const Route& route : route_table())
     if (route.method == http::Method::get && route.pattern == type.list)
-      known.insert(known.end(), route.filters.begin(), route.filters.end());
+      known.append_range(route.filters);
   const Query query(read_where(fields, known));
   if (fields.problem()) return fields.problem();
   change.review = {change.caller, query.pairs(), {types_in_table(type.table), type.table}, true};

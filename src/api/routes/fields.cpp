@@ -281,7 +281,7 @@ class FieldCounter {
     const auto kind = ipam::kinds_with_fields.at(static_cast<std::size_t>(wanted_.table));
     for (const auto& [id, field] : catalog.custom_fields()) {
       if (ipam::applies_to(field, kind)) keys.push_back(field.key);
-      if (std::ranges::count(fields_of_key(scope, field.key), &field) == 0) continue;
+      if (!std::ranges::contains(fields_of_key(scope, field.key), &field)) continue;
       Values values(field.choices.begin(), field.choices.end());
       if (field.type == ipam::FieldType::boolean) values = {std::string_view("true"), "false"};
       write(filter_name_of_field(scope, field.key), values);

@@ -119,7 +119,7 @@ bool ServiceTable::remove(const std::string& id) {
 // Queues a changed entry for sending to the other nodes. If the queue is full, the oldest change is
 // dropped. The queue fills only if a client keeps adding and removing entries.
 void ServiceTable::add_news(const std::string& id) {
-  if (std::ranges::find(news_, id) != news_.end()) return;
+  if (std::ranges::contains(news_, id)) return;
   if (news_.size() == 2 * services_max) news_.pop_front();
   news_.push_back(id);
 }

@@ -54,7 +54,7 @@ class TouchedWatches::Watcher : public http::BodySource {
   }
   ~Watcher() override { watchers_->all.erase(this); }
 
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     ASSERT(!waiting_);
     waiting_ = std::move(done);
     if (!is_greeted_) {
@@ -145,7 +145,7 @@ class TouchedWatches::Watcher : public http::BodySource {
   bool is_greeted_ = false;
   std::uint32_t since_last_ms_ = 0;
   std::string last_words_;
-  std::function<void(Piece)> waiting_;
+  TakePiece waiting_;
 };
 
 TouchedWatches::TouchedWatches() : watchers_(std::make_shared<Watchers>()) {}

@@ -60,7 +60,7 @@ class WatchHub::Watcher : public http::BodySource {
   }
   ~Watcher() override { shared_->watchers.erase(this); }
 
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     ASSERT(!waiting_);
     if (!greeted_) {
       greeted_ = true;
@@ -136,7 +136,7 @@ class WatchHub::Watcher : public http::BodySource {
   std::optional<Denial> denial_;
   std::string dismissal_;
   bool greeted_ = false;
-  std::function<void(Piece)> waiting_;
+  TakePiece waiting_;
 };
 
 WatchHub::WatchHub(ipam::Revision revision, std::size_t bytes_max)

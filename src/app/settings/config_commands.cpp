@@ -44,7 +44,7 @@ const Setting* setting_of_key(const std::string& key) {
 }
 
 cli::CommandResult check_config_key(const std::string& key) {
-  if (std::ranges::count(keys_of_identity, key) > 0)
+  if (std::ranges::contains(keys_of_identity, key))
     return std::unexpected(cli::usage(fmt::format(
         "{} is fixed when the node is created. To replace a node, see docs/run/membership.md",
         key)));
@@ -60,7 +60,7 @@ cli::CommandResult check_config_key(const std::string& key) {
                           setting.variable)
             : fmt::format("the key for --{} is {}", option, setting.file_key)));
   }
-  if (std::ranges::count(known, key) > 0) return {};
+  if (std::ranges::contains(known, key)) return {};
   const std::string similar = cli::nearest(key, known);
   return std::unexpected(cli::usage(fmt::format(
       "unknown setting '{}'; {}", cli::printable(key),
@@ -187,7 +187,7 @@ void print_remaining_steps(const ConfigEdits& edits, const ClusterConfig& before
   for (const auto& [key, value] : edits) {
     const Setting* const setting = setting_of_key(key);
     if (setting != nullptr && !setting->is_local) is_shared = true;
-    if (value.empty() || std::ranges::count(keys_of_reloaded_files, key) == 0) needs_restart = true;
+    if (value.empty() || !std::ranges::contains(keys_of_reloaded_files, key)) needs_restart = true;
   }
   out << '\n';
   if (is_shared) out << "Make the same change on the other nodes.\n";

@@ -201,7 +201,7 @@ std::string with_host(std::string message, std::string_view id, std::string_view
 }
 
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr) {
-  if (message.find(cidr) == std::string::npos) replace_phrase(message, id, cidr);
+  if (!message.contains(cidr)) replace_phrase(message, id, cidr);
   return message;
 }
 

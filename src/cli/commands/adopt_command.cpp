@@ -60,7 +60,7 @@ boost::json::object adoption_of(const boost::json::object& seen, const std::stri
 }
 
 bool has_dhcp_tag(const boost::json::object& record) {
-  return std::ranges::count(split_list(text_of(record, "tags")), transfer::dhcp::dhcp_tag) > 0;
+  return std::ranges::contains(split_list(text_of(record, "tags")), transfer::dhcp::dhcp_tag);
 }
 
 bool is_in_dhcp_pool(const boost::json::object& address) {
@@ -130,7 +130,7 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
                                boost::json::array& accepted) {
   const auto tried = post_adoptions(context, operations, true);
   if (tried) {
-    accepted.insert(accepted.end(), operations.begin(), operations.end());
+    accepted.append_range(operations);
     return {};
   }
   if (tried.error().status != 409) return std::unexpected(tried.error());
@@ -158,7 +158,7 @@ CommandResult adopt_batch(Context& context, Adoptions operations, boost::json::a
                                       context.arguments.has("dry-run")));
   name_new_records(context, body);
   TRY(const auto results, context.client.list(body));
-  adopted.insert(adopted.end(), results.begin(), results.end());
+  adopted.append_range(results);
   return {};
 }
 

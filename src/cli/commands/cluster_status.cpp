@@ -37,7 +37,7 @@ std::vector<std::string> cluster_alerts(const boost::json::object& status,
   const std::string node = fmt::format("Node {}: ", text_of(status, "node_id"));
   const auto add_once = [&](std::string_view title, const std::string& text) {
     const auto has_text = [&](const std::string& alert) {
-      return alert.starts_with(node) && alert.find(text) != std::string::npos;
+      return alert.starts_with(node) && alert.contains(text);
     };
     if (!text.empty() && std::ranges::none_of(alerts, has_text))
       alerts.push_back(fmt::format("{}: {}", title, text));

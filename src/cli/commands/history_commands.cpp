@@ -35,11 +35,11 @@ bool is_evident(const boost::json::object& item, const std::string& key, const s
       {"ip", "end_ip", "cidr", "start", "end", "vid", "name", "key", "group"});
   constexpr auto defaults = std::to_array<std::string_view>(
       {"status=allocated", "status=active", "strategy=first", "vrf_id=vrf-1"});
-  if (value.empty() || key == "network_id" || std::ranges::count(defaults, key + "=" + value) > 0)
+  if (value.empty() || key == "network_id" || std::ranges::contains(defaults, key + "=" + value))
     return true;
   const std::string name = text_of(item, "name");
-  return std::ranges::count(keys, key) > 0 && (name == value || std::ranges::count(
-      base::split(name, " -"), std::string_view(value)) > 0);
+  return std::ranges::contains(keys, key) &&
+         (name == value || std::ranges::contains(base::split(name, " -"), std::string_view(value)));
 }
 
 // Says where a host came from or went to. Its values were copied, so they are not listed again.
@@ -93,7 +93,7 @@ std::vector<Column> history_columns_for_people(bool with_networks, const VrfName
   const auto changes = [with_networks, &vrfs](const boost::json::object& item) {
     const std::string lines = change_lines(item, vrfs);
     const std::string tenant = prefixed("tenant:", printable(changed_tenant(item)));
-    const bool adds_tenant = with_networks && lines.find(tenant) == std::string::npos;
+    const bool adds_tenant = with_networks && !lines.contains(tenant);
     return joined({lines, adds_tenant ? tenant : "",
                    prefixed("Message:", printable(text_of(item, "message")))}, "\n");
   };
@@ -148,12 +148,12 @@ std::expected<Query, CommandError> subject_query(Context& context, std::string s
   if (has_host_bits(subject)) {
     TRY(subject, plain_address(context, subject));
   }
-  if (subject.find('/') != std::string::npos) return Query{{"within", subject}};
+  if (subject.contains('/')) return Query{{"within", subject}};
   // A secret is not a hostname, and the server's refusal says how to find the token's name.
   if (subject.empty() || ipam::parse_object_id(subject) || api::has_secret(subject))
     return Query{{"resource", subject}};
-  const bool is_like_address = subject.find(':') != std::string::npos ||
-                               subject.find_first_not_of("0123456789.") == std::string::npos;
+  const bool is_like_address =
+      subject.contains(':') || subject.find_first_not_of("0123456789.") == std::string::npos;
   if (is_like_address && !ipam::parse_address(subject))
     return std::unexpected(failed(
         fmt::format("invalid IP address '{}'{}", printable(subject), search_advice(subject))));

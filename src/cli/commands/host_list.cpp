@@ -46,7 +46,7 @@ CommandResult check_list(const Arguments& arguments) {
 bool may_list_ended_hosts(const Arguments& arguments) {
   return arguments.has("all") || arguments.has("status") ||
          std::ranges::any_of(arguments.all("where"), [](const std::string& filter) {
-           return base::lower_case(filter).find("status") != std::string::npos;
+           return base::lower_case(filter).contains("status");
          });
 }
 

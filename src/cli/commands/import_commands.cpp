@@ -15,7 +15,6 @@
 #include <set>
 
 #include "api/import/import_rows.hpp"
-#include "base/stable_sort.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
@@ -251,7 +250,7 @@ class Importer {
     for (const transfer::ReadError& warning : findings.warnings())
       if (is_strict_ && !warning.reason.empty()) errors_.push_back(warning);
     if (errors_.empty()) return {};
-    base::stable_sort(errors_, std::cref(findings.source_order()));
+    std::ranges::stable_sort(errors_, std::cref(findings.source_order()));
     context_.io.print_notes(how_read_text(context_.hints, reader_) +
                             import_errors_text(context_.hints, reader_, errors_));
     totals_.has_printed_warnings = true;
@@ -511,7 +510,8 @@ class Importer {
     std::vector<PlacedRow> placed;
     for (const boost::json::value& row : rows->get_array())
       if (const auto* object = row.if_object()) placed.push_back({place_of(*object), *object});
-    if (list == "rows") base::stable_sort(placed, std::cref(reader_.findings().source_order()));
+    if (list == "rows")
+      std::ranges::stable_sort(placed, std::cref(reader_.findings().source_order()));
     for (PlacedRow& row : placed) {
       row.object["position"] = row.position;
       if (!row.source.empty()) row.object["source"] = row.source;

@@ -26,7 +26,7 @@ constexpr std::string_view observation_statuses[] = {"unseen",   "reserved", "co
 CommandResult check_observation_import(const Arguments& arguments) {
   const std::vector<std::string> formats = transfer::sightings::seen_formats();
   const std::string format = arguments.get("format").value_or("auto");
-  if (std::ranges::count(formats, format) == 0)
+  if (!std::ranges::contains(formats, format))
     return std::unexpected(usage(
         fmt::format("--format must be one of {}, not '{}'", fmt::join(formats, ", "), format)));
   if (const auto name = arguments.get("encoding"); name && !transfer::find_encoding(*name))
@@ -88,7 +88,7 @@ CommandResult check_observation_list(const Arguments& arguments) {
   if (!arguments.positionals().empty() && arguments.positional(0).empty())
     return std::unexpected(usage("NETWORK must not be empty"));
   for (const std::string& status : split_list(arguments.get("status").value_or("")))
-    if (std::ranges::count(observation_statuses, status) == 0)
+    if (!std::ranges::contains(observation_statuses, status))
       return std::unexpected(usage(fmt::format("--status must be one of {}, not '{}'",
                                                fmt::join(observation_statuses, ", "), status)));
   return check_limit(arguments);
@@ -124,7 +124,7 @@ CommandResult observation_list(Context& context) {
   if (!arguments.has("all")) {
     TRY(const auto id, find_observed_network(context, arguments.positional(0)));
     if (!arguments.has("subnets")) own_id = id;
-    else if (auto added = add_block_of_network(context, id, query); !added) return added;
+    else TRY_VOID(add_block_of_network(context, id, query));
   } else if (const auto vrf = arguments.get("vrf")) {
     query.emplace_back("vrf", *vrf);
   }
@@ -202,7 +202,7 @@ CommandResult observation_forget(Context& context) {
 
 std::expected<std::string, CommandError> find_observed_network(Context& context,
                                                                const std::string& name) {
-  if (name.find('/') != std::string::npos && !context.arguments.has("vrf")) {
+  if (name.contains('/') && !context.arguments.has("vrf")) {
     TRY(const VrfMatch match, find_vrf(context, name));
     if (match.vrf) return find_network_in(context, name, match.vrf, "vrf");
   }

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "base/stable_sort.hpp"
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
@@ -31,8 +30,8 @@ std::string vlan_networks_text(const boost::json::object& vlan) {
     names.push_back(text_of(one.as_object(), "cidr") + (vrf.empty() ? "" : " (" + vrf + ")"));
   }
   // IPv4 comes first, because a narrow list shows only the first networks.
-  base::stable_sort(names, [](const std::string& a, const std::string& b) {
-    return a.find(':') == std::string::npos && b.find(':') != std::string::npos;
+  std::ranges::stable_sort(names, [](const std::string& a, const std::string& b) {
+    return !a.contains(':') && b.contains(':');
   });
   const auto count = client::whole_number_of(client::member(vlan, "network_count")).value_or(0);
   if (count > names.size()) names.push_back(fmt::format("and {} more", count - names.size()));

@@ -56,7 +56,7 @@ std::string Card::render_heading(const Canvas& canvas) const {
       joined({paint(state, tone_of_state(state), canvas), paint(id, Tone::quiet, canvas)}, " ");
   const std::string line = joined({subject, printable(heading_.name, canvas), end}, "  ");
   const bool fits = canvas.width == 0 || width_of(line, canvas) <= canvas.width;
-  if (fits && heading_.name.find('\n') == std::string::npos) return line + '\n';
+  if (fits && !heading_.name.contains('\n')) return line + '\n';
   // The state stays in the first line, so a long name moves to the second.
   std::string first = joined({subject, end}, "  ");
   if (canvas.width > 0 && width_of(first, canvas) > canvas.width)

@@ -35,8 +35,7 @@ bool is_help_hint(std::string_view words) {
 
 // The ID of a network or an allocation implies its VRF.
 bool hint_implies_vrf(std::string_view words) {
-  return words.find(" --vrf") != words.npos || words.find(" net-") != words.npos ||
-         words.find(" alloc-") != words.npos;
+  return words.contains(" --vrf") || words.contains(" net-") || words.contains(" alloc-");
 }
 
 // Returns the position of the first backtick that a shell would not see as quoted.
@@ -86,7 +85,7 @@ std::string Hints::in_message(std::string_view message) const {
     const std::string_view words = message.substr(0, end);
     const bool is_hint = mark == '`' || (mark == '\'' && is_help_hint(words));
     const std::string span = fmt::format("{0}{1}{2}{0}", mark, name, words);
-    const auto has_span = [&span](const std::string& word) { return word.find(span) != word.npos; };
+    const auto has_span = [&span](const std::string& word) { return word.contains(span); };
     if (!is_hint || end == message.npos || std::ranges::any_of(typed, has_span)) {
       text += name;
       continue;
@@ -101,7 +100,7 @@ std::string Hints::in_steps(std::string_view text) const {
   constexpr std::string_view opening = "  ipam ";
   std::string steps;
   while (!text.empty()) {
-    const bool has_end = text.find('\n') != text.npos;
+    const bool has_end = text.contains('\n');
     const std::string_view line = base::take_until(text, '\n');
     steps += line.starts_with(opening) ? "  " + command(line.substr(opening.size()))
                                        : in_message(line);

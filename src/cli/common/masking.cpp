@@ -45,7 +45,7 @@ void mask_url_passwords(std::string& text) {
 std::string without_credentials(std::string_view text) {
   std::string masked = api::without_secrets(text);
   mask_invitations(masked);
-  if (masked.find('@') != masked.npos) mask_url_passwords(masked);
+  if (masked.contains('@')) mask_url_passwords(masked);
   return masked;
 }
 

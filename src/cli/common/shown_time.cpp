@@ -15,8 +15,7 @@ std::string shown_time(std::string_view time, TimeDetail detail) {
 }
 
 std::string aligned_time(std::string time) {
-  if (time.ends_with('Z') && time.find('.') == std::string::npos)
-    time.insert(time.size() - 1, ".000");
+  if (time.ends_with('Z') && !time.contains('.')) time.insert(time.size() - 1, ".000");
   return time;
 }
 

@@ -66,7 +66,7 @@ ShownFields shown_fields_of(Context& context, const std::string& kind, bool is_f
   if (!all) return shown;
   for (const boost::json::value& value : *all) {
     boost::json::object definition = value.as_object();
-    const bool is_own = std::ranges::count(split_list(text_of(definition, "kinds")), kind) > 0;
+    const bool is_own = std::ranges::contains(split_list(text_of(definition, "kinds")), kind);
     const bool is_inherited = inherits && text_of(definition, "inherited") == "true";
     if (is_inherited) shown.from_network.inherited_keys.push_back(text_of(definition, "key"));
     if (is_own || is_inherited) shown.definitions.emplace_back(std::move(definition));

@@ -53,7 +53,7 @@ class LayoutChooser {
       if (printed || !route->is_refusal(printed.error())) return printed;
     }
     const Query& added = layout.for_people.query;
-    request.query.insert(request.query.end(), added.begin(), added.end());
+    request.query.append_range(added);
     return print_one(request, choose(layout));
   }
 

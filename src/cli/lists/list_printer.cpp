@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/try.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 
@@ -14,8 +15,7 @@ constexpr std::size_t list_text_bytes = std::size_t{32} << 10;
 
 std::vector<std::string> sort_names(const Context& context, const ChosenLayout& layout) {
   std::vector<std::string> names = names_in(context.arguments, "sort");
-  if (context.format != OutputFormat::json)
-    names.insert(names.end(), layout.order.begin(), layout.order.end());
+  if (context.format != OutputFormat::json) names.append_range(layout.order);
   return names;
 }
 
@@ -63,9 +63,9 @@ std::vector<Column> ListPrinter::nameable_columns(const ChosenLayout& layout) {
     if (column.shown == Shown::table_only && context_.format == OutputFormat::csv) continue;
     columns.emplace_back(column).shown = Shown::always;
   }
-  columns.insert(columns.end(), layout.columns.begin(), layout.columns.end());
+  columns.append_range(layout.columns);
   for (const Column& column : layout.shown_columns)
-    if (std::ranges::count(columns, column.title, &Column::title) == 0) columns.push_back(column);
+    if (!std::ranges::contains(columns, column.title, &Column::title)) columns.push_back(column);
   return columns_with_names(std::move(columns));
 }
 
@@ -157,7 +157,7 @@ CommandResult ListPrinter::finish() {
     boost::json::value row = client::parse_or_null(*text);
     if (!row.is_object()) return std::unexpected(unreadable_spool());
     names_.add_inherited(row.get_object());
-    if (auto read = names_.result(); !read) return read;
+    TRY_VOID(names_.result());
     arrange(row.get_object(), *text);
   }
   if (unnamed.has_failed()) return std::unexpected(unreadable_spool());
@@ -173,7 +173,7 @@ CommandResult ListPrinter::finish() {
     for (const UnusedName& unused : unused_names_)
       context_.io.print_note(
           fmt::format("Note: no row has a value for '{}' in --{}", unused.name, unused.option));
-  if (auto printed = print_table(); !printed) return printed;
+  TRY_VOID(print_table());
   if (context_.format == OutputFormat::json) text_ += "]\n";
   output_.write(text_);
   return {};

@@ -19,8 +19,7 @@ RowParser::State RowParser::state_after(char punctuation) const {
   if (punctuation == ',' && state_ == State::after_row) return State::before_row;
   if (punctuation == '[' && state_ == State::before_array) return State::before_first_row;
   if (punctuation == ']' && may_end) return State::after_array;
-  return std::string_view(" \t\r\n").find(punctuation) != std::string_view::npos ? state_
-                                                                                 : State::invalid;
+  return std::string_view(" \t\r\n").contains(punctuation) ? state_ : State::invalid;
 }
 
 // Returns the position after the closing brace of the row, or npos.

@@ -71,7 +71,7 @@ std::expected<std::string, CommandError> plain_address(Context& context, const s
   TRY(const auto cidrs, cidrs_of_address(context, ip, scope));
   const auto other = std::ranges::find_if(cidrs, [&](const auto& one) { return one != cidr; });
   if (other == cidrs.end()) return ip;
-  if (std::ranges::count(cidrs, cidr) > 0)
+  if (std::ranges::contains(cidrs, cidr))
     return std::unexpected(failed(
         fmt::format("{} exists in several VRFs; choose one with --{}", ip, scope.vrf_option)));
   return std::unexpected(
@@ -103,7 +103,7 @@ std::expected<std::vector<std::string>, CommandError> plain_range(Context& conte
   }
   // read_range() would ignore a prefix length, and thereby turn a network into one address.
   if (bounds.size() != 2 || !ipam::parse_address(bounds[0]) || ipam::parse_address(bounds[1]) ||
-      bounds[1].find('/') != std::string::npos)
+      bounds[1].contains('/'))
     return bounds;
   const auto range = transfer::read_range(bounds[0], bounds[1]);
   if (!range) return std::unexpected(failed(printable(range.error())));

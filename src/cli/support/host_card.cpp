@@ -102,7 +102,7 @@ void add_sighting(Card& card, const KnownAddress& known) {
   const std::string planned = text_of(known.host, "mac");
   const auto untold = [&](std::string_view key) {
     const std::string mac = text_of(known.seen, key);
-    return mac == planned || alert.find(mac) != std::string::npos ? "" : mac;
+    return mac == planned || alert.contains(mac) ? "" : mac;
   };
   const std::string name = text_of(known.seen, "hostname");
   const std::string day = seen_day(known.seen);
@@ -150,7 +150,7 @@ Card known_host_card(Context& context, const KnownAddress& known, const std::str
     card.fact("IP range", address_text(host));
   add_host_network(context, card, host, known.network, is_active);
   add_reservation_fact(card, known.reservation);
-  if (std::ranges::count(split_list(text_of(known.reservation, "tags")), "dhcp") > 0)
+  if (std::ranges::contains(split_list(text_of(known.reservation, "tags")), "dhcp"))
     card.alert("The address lies in a DHCP pool.", Tone::plain);
   card.gap();
   card.fact("Description", text_of(host, "description"));

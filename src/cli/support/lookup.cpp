@@ -95,7 +95,7 @@ bool may_add_networks(Context& context, const std::string& vrf) {
   const auto vrfs = get_candidates(context, "/vrfs", {}, std::nullopt);
   return vrfs && std::ranges::any_of(*vrfs, [&](const boost::json::value& one) {
            return (text_of(one, "name") == vrf || text_of(one, "id") == vrf) &&
-                  std::ranges::count(own, client::member(one, "id")) > 0;
+                  std::ranges::contains(own, client::member(one, "id"));
          });
 }
 
@@ -202,7 +202,7 @@ FoundId find_network(Context& context, const std::string& name, const std::strin
 
 FoundId find_network_in(Context& context, const std::string& name,
                         const std::optional<std::string>& vrf, const std::string& vrf_option) {
-  if (name.find('/') == std::string::npos) {
+  if (!name.contains('/')) {
     if (vrf) return confirm_network_vrf(context, name, *vrf, vrf_option);
     return name;  // The command's own request reports an unknown ID.
   }
@@ -221,8 +221,7 @@ FoundId find_network_in(Context& context, const std::string& name,
 
 std::string search_advice(const std::string& name) {
   const bool is_numeric = name.find_first_not_of("0123456789.-") == name.npos;
-  const bool is_mistyped_address =
-      name.find('/') != name.npos || (is_numeric && !ipam::parse_mac(name));
+  const bool is_mistyped_address = name.contains('/') || (is_numeric && !ipam::parse_mac(name));
   if (is_mistyped_address) return "";
   // Unlike `ipam search`, this command also finds a released host.
   return fmt::format("; to find the address of a host, run `ipam list --all --query {}`",

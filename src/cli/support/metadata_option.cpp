@@ -14,7 +14,7 @@ constexpr std::string_view metadata_comma_advice =
 // Returns true if `item` is a further element of the list in `pair`. In an edit, a name after
 // dns.aliases is a key to remove.
 bool continues_list(std::string_view pair, std::string_view item, bool removes) {
-  if (item.find('=') != std::string_view::npos) return false;
+  if (item.contains('=')) return false;
   if (pair.starts_with("dns.aliases=")) return !removes;
   return (pair.starts_with("dhcp.dns=") || pair.starts_with("dhcp.ntp=")) &&
          (!removes || ipam::parse_address(item));
@@ -78,7 +78,7 @@ std::expected<boost::json::value, CommandError> read_metadata(const std::string&
 void warn_of_cut_values(Context& context) {
   bool follows_value = false;
   for (const std::string& item : edited_metadata(context.arguments)) {
-    if (item.find('=') != std::string::npos)
+    if (item.contains('='))
       follows_value = true;
     else if (follows_value)
       context.client.warn(fmt::format("'{}' was read as a metadata key to remove. {}",
@@ -88,7 +88,7 @@ void warn_of_cut_values(Context& context) {
 
 void warn_of_missing_keys(Context& context, const std::string& path) {
   std::vector<std::string> keys = edited_metadata(context.arguments);
-  std::erase_if(keys, [](const std::string& item) { return item.find('=') != std::string::npos; });
+  std::erase_if(keys, [](const std::string& item) { return item.contains('='); });
   if (keys.empty()) return;
   const auto body = context.client.get(path);
   if (!body) return;  // The edit reports the error.

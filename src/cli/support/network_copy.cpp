@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "base/ascii.hpp"
-#include "base/stable_sort.hpp"
 #include "cli/support/drawing.hpp"
 #include "cli/support/dry_run.hpp"
 #include "ipam/model/address.hpp"
@@ -46,7 +45,7 @@ std::vector<CopiedPart> parts_of_copy(const boost::json::value& copy) {
   for (const char* const key : {"networks", "reservations"}) {
     std::ranges::for_each(client::elements_of(client::member(contents, key)), add);
   }
-  base::stable_sort(parts, [](const CopiedPart& a, const CopiedPart& b) {
+  std::ranges::stable_sort(parts, [](const CopiedPart& a, const CopiedPart& b) {
     return a.first != b.first ? a.first < b.first : b.last < a.last;
   });
   return parts;
@@ -72,7 +71,7 @@ std::string copied_network_text(const boost::json::object& network, bool is_oute
 
 std::string copied_reservation_text(const boost::json::object& reservation, const Canvas& canvas) {
   const boost::json::array& tags = client::elements_of(client::member(reservation, "tags"));
-  const bool is_pool = std::ranges::count(tags, boost::json::value(ipam::dhcp_pool_tag)) > 0;
+  const bool is_pool = std::ranges::contains(tags, boost::json::value(ipam::dhcp_pool_tag));
   const std::string kind = is_pool ? "DHCP pool" : "reserved";
   const std::string start = text_of(reservation, "start");
   const std::string end = text_of(reservation, "end");
@@ -103,7 +102,7 @@ std::vector<std::string> copied_values(const boost::json::object& part) {
     for (const auto& entry : *metadata) {
       const std::string key(entry.key());
       const std::string value = client::string_of(entry.value());
-      if (!value.empty() && std::ranges::count(shown_keys, key) == 0) {
+      if (!value.empty() && !std::ranges::contains(shown_keys, key)) {
         values.push_back(printable(fmt::format("{}: {}", key, value)));
       }
     }

@@ -46,7 +46,7 @@ std::string vlan_fact(Context& context, ipam::Metadata entries, const std::strin
 
 bool has_field_values(const boost::json::object& object) {
   const auto is_field = [](const auto& entry) {
-    return std::ranges::count(place_fact_keys, std::string_view(entry.key())) == 0;
+    return !std::ranges::contains(place_fact_keys, std::string_view(entry.key()));
   };
   return std::ranges::any_of(client::object_of(client::member(object, "metadata")), is_field);
 }

@@ -6,7 +6,6 @@
 #include <span>
 #include <utility>
 
-#include "base/stable_sort.hpp"
 #include "base/try.hpp"
 #include "cli/view.hpp"
 #include "ipam/model/timestamp.hpp"
@@ -192,7 +191,7 @@ ReportedHosts report_hosts(Context& context, HostReport report) {
   std::vector<transfer::SeenHost>& hosts = report.hosts;
   if (context.arguments.has("partial"))
     for (transfer::SeenHost& host : hosts) host.is_partial = true;
-  base::stable_sort(hosts, [](const transfer::SeenHost& a, const transfer::SeenHost& b) {
+  std::ranges::stable_sort(hosts, [](const transfer::SeenHost& a, const transfer::SeenHost& b) {
     return a.ip < b.ip;
   });
   ReportedHosts reported;

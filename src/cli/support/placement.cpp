@@ -96,7 +96,7 @@ class NewRecords {
     const bool is_new =
         is_preview() ? text_of(match, "result") == "creates"
                      : text_of(match, "created_in") == context_.client.written_revisions().back();
-    if (is_new && std::ranges::count(titles_, title) == 0) titles_.push_back(std::move(title));
+    if (is_new && !std::ranges::contains(titles_, title)) titles_.push_back(std::move(title));
   }
 
   Context& context_;

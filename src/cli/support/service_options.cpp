@@ -23,7 +23,7 @@ CommandSpec with_service_options(CommandSpec spec) {
                           "name to show for this process in 'ipam service list' (default: "
                           "generated from the command and this machine's host name)"});
   // A command without --once, such as `ipam scan`, always exits after one run.
-  const bool runs_continuously = std::ranges::count(spec.options, "once", &OptionSpec::name) != 0;
+  const bool runs_continuously = std::ranges::contains(spec.options, "once", &OptionSpec::name);
   spec.options.push_back(
       {"expect-every", 0, "SECONDS",
        runs_continuously
@@ -37,7 +37,7 @@ CommandSpec with_service_options(CommandSpec spec) {
 }
 
 CommandResult check_service_options(const CommandSpec& spec, const Arguments& arguments) {
-  if (std::ranges::count(spec.options, "expect-every", &OptionSpec::name) == 0) return {};
+  if (!std::ranges::contains(spec.options, "expect-every", &OptionSpec::name)) return {};
   if (const auto name = arguments.get("name"); name && !api::is_service_name(*name))
     return std::unexpected(usage(fmt::format("--name must have {}", api::service_name_rule)));
   const auto interval = expected_interval_seconds(arguments);

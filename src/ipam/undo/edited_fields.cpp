@@ -81,9 +81,7 @@ void list_editable(const ThreeVersions<Visit, Allocation>& field) {
 
 // ---- the visitors ----
 
-bool has_tag(const Tags& tags, const std::string& tag) {
-  return std::ranges::find(tags, tag) != tags.end();
-}
+bool has_tag(const Tags& tags, const std::string& tag) { return std::ranges::contains(tags, tag); }
 
 std::optional<std::string> entry_of(const Metadata& metadata, const std::string& key) {
   const std::string* const value = find_value(metadata, key);

@@ -68,8 +68,7 @@ bool Undoing::follow_labels(PlanObject& object) const {
       std::string name = name_now(LabelKind::tag, tag, ignored);
       // A renamed tag is dropped if the object already has the new name. Duplicates that the object
       // already had are kept.
-      if (name == tag || std::ranges::find(tags, name) == tags.end())
-        renamed.push_back(std::move(name));
+      if (name == tag || !std::ranges::contains(tags, name)) renamed.push_back(std::move(name));
     }
     tags = std::move(renamed);
   };

@@ -14,7 +14,7 @@ ipam::UpdateVrf read_vrf_fields(Item& item) {
   if (const auto& name = fields.name) {
     form.reject("name", api::check_tag("name", *name));
     form.reject("name", api::check_text("name", *name, ipam::vrf_name_bytes_max));
-    if (ipam::parse_vrf_id(*name) || name->find('/') != std::string::npos)
+    if (ipam::parse_vrf_id(*name) || name->contains('/'))
       form.reject("name", "must not contain a slash or look like an id such as vrf-7");
   }
   if (!form.boolean("enforce_unique").value_or(true))

@@ -102,7 +102,7 @@ json::object CatalogDisplay::selected(json::object object) const {
   const std::string names = "," + (fields_.empty() ? omitted_ : fields_) + ",";
   json::object some;
   for (auto& field : object)
-    if ((names.find("," + std::string(field.key()) + ",") == std::string::npos) == fields_.empty())
+    if ((!names.contains("," + std::string(field.key()) + ",")) == fields_.empty())
       some[field.key()] = std::move(field.value());
   return some;
 }

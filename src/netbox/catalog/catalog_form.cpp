@@ -178,7 +178,7 @@ void CatalogForm::store_tags(const ipam::MetadataPatch& patch) {
   const auto entry = patch.entries.find("tags");
   if (request_.model.kind == ipam::LabelKind::tag || entry == patch.entries.end()) return;
   for (const std::string& name : transfer::split_tags(entry->second.value_or(""))) {
-    if (std::ranges::count(request_.new_tags, name) > 0) continue;
+    if (std::ranges::contains(request_.new_tags, name)) continue;
     const auto tag = request_.state.catalog().labels().find_name(ipam::LabelKind::tag, name);
     if (tag && !tag->is_implicit) continue;
     request_.new_tags.push_back(name);

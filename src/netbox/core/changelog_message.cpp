@@ -10,7 +10,7 @@ namespace netbox {
 
 void use_changelog_message(const http::Request& request, api::Body& body) {
   auto* const write = std::get_if<api::Write>(&body);
-  if (write == nullptr || request.body.find(changelog_message_field) == std::string::npos) return;
+  if (write == nullptr || !request.body.contains(changelog_message_field)) return;
   // A parse error is ignored here. The handler reports invalid JSON if it reads the body.
   boost::system::error_code not_json;
   json::value parsed = json::parse(request.body, not_json);

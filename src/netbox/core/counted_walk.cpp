@@ -95,8 +95,7 @@ api::Task<http::Response> CountedWalk::read(api::Steps& steps, Bookmarks* cache)
   std::size_t section = 0;
   if (!page_.start()) {  // Paging by `start` needs no total count.
     const std::vector<bool> is_outdated = load_bookmarks(cache);
-    if (std::find(is_outdated.begin(), is_outdated.end(), true) != is_outdated.end())
-      co_await count_sections(steps, is_outdated);
+    if (std::ranges::contains(is_outdated, true)) co_await count_sections(steps, is_outdated);
     // A list with only one section is not cached, so that it does not evict a longer list.
     if (cache != nullptr && list_.bookmarks->size() > 1) cache->keep(list_);
     section = skip_to_page();

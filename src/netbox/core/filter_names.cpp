@@ -83,7 +83,7 @@ void resolve_distinguishers(api::Filter& filter, const ipam::StateMachine& state
       if (name == nullptr || ids[*name].empty())
         values.push_back(value);
       else
-        values.insert(values.end(), ids[*name].begin(), ids[*name].end());
+        values.append_range(ids[*name]);
     }
     condition.any_of = std::move(values);
     resolved.add(std::move(condition));

@@ -271,7 +271,7 @@ std::optional<std::vector<std::string>> Form::tags(const ipam::StateMachine& sta
                                 R"(such as {{"name": "web"}})",
                                 api::quoted(text_of(tag))));
     reject(field, api::check_tag("a tag", name));
-    if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(std::move(name));
+    if (!std::ranges::contains(all, name)) all.push_back(std::move(name));
   }
   return all;
 }

@@ -109,7 +109,7 @@ std::optional<std::vector<std::string>> Item::tags(const std::vector<std::string
   if (revision.value() != 0) if_revision = revision;
   std::vector<std::string> all = current;
   for (const std::string& tag : added)
-    if (std::ranges::find(all, tag) == all.end()) all.push_back(tag);
+    if (!std::ranges::contains(all, tag)) all.push_back(tag);
   for (const std::string& tag : removed) std::erase(all, tag);
   if (all.size() > ipam::tags_max)
     form.reject("add_tags", fmt::format("an object can have at most {} tags", ipam::tags_max));

@@ -296,7 +296,7 @@ json::object Display::selected(json::object object, std::string_view brief) cons
   json::object some;
   if (names.empty())
     for (auto& field : object)
-      if (omitted_.find(fmt::format(",{},", std::string_view(field.key()))) == std::string::npos)
+      if (!omitted_.contains(fmt::format(",{},", std::string_view(field.key()))))
         some[field.key()] = std::move(field.value());
   while (!names.empty()) {
     const std::string_view name = base::take_until(names, ',');

@@ -26,8 +26,8 @@ inline std::vector<std::string> values_in_description(const ipam::Vrf& vrf, std:
 }
 
 inline bool is_in_description(const ipam::Vrf& vrf, std::string_view key, std::string_view value) {
-  return vrf.description.find(value) != std::string::npos &&
-         std::ranges::count(values_in_description(vrf, key), value) > 0;
+  return vrf.description.contains(value) &&
+         std::ranges::contains(values_in_description(vrf, key), value);
 }
 
 }  // namespace netbox

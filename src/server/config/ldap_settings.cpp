@@ -29,7 +29,7 @@ std::expected<client::Endpoint, std::string> parse_ldap_url(std::string_view url
   // A group of another domain could have the name of a group that has a grant.
   if (authority.ends_with(":3269"))
     return std::unexpected("is a global catalog, which mixes several domains. Use port 636");
-  const bool has_port = authority.find(':') != std::string::npos && !authority.ends_with(']');
+  const bool has_port = authority.contains(':') && !authority.ends_with(']');
   return client::parse_endpoint(has_port ? authority : authority + ":636");
 }
 
@@ -84,8 +84,7 @@ Step check_ldap_settings(const ServerOptions& options) {
         "--ldap-url needs --auth required, because otherwise every client has full access");
   if (options.public_origin.empty())
     return refuse("--ldap-url needs --public-url, at which the web UI asks for passwords");
-  if (settings.search_base.find('=') == std::string::npos ||
-      settings.issuer().size() > ipam::issuer_bytes_max)
+  if (!settings.search_base.contains('=') || settings.issuer().size() > ipam::issuer_bytes_max)
     return refuse("--ldap-base must be a distinguished name such as dc=example,dc=com");
   return {};
 }

@@ -19,7 +19,7 @@ std::expected<oidc::Url, cli::CommandError> read_url_setting(std::string_view na
                                                              std::string_view example,
                                                              bool allows_query = false) {
   auto url = oidc::parse_url(text);
-  if (url && (allows_query || text.find('?') == std::string::npos)) return std::move(*url);
+  if (url && (allows_query || !text.contains('?'))) return std::move(*url);
   return std::unexpected(
       cli::usage(fmt::format("{} must be a URL such as {}, but '{}' {}", name, example,
                              cli::printable(text), url ? "has a query" : url.error())));

@@ -66,7 +66,7 @@ Step read_origins(std::string_view name, const std::string& text, ServerOptions&
     const bool is_tls = origin.starts_with("https://");
     const std::string host =
         is_tls || origin.starts_with("http://") ? origin.substr(origin.find('/') + 2) : "";
-    if (host.empty() || !http::is_host(host) || host.find('*') != std::string::npos)
+    if (host.empty() || !http::is_host(host) || host.contains('*'))
       return std::unexpected(
           usage(fmt::format("{} must name each origin in full, such as "
                             "https://portal.example.com, separated by commas, not "

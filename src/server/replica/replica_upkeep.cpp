@@ -33,8 +33,9 @@ void Replica::ask_store(ipam::HistoryQuery query, AnsweredByStore done) {
   }
   const bool is_lengthy = std::holds_alternative<ipam::VerifyQuery>(query);
   store_->query(std::move(query),
-                store_waits_.limit(is_lengthy ? StoreWaits::Job::lengthy : StoreWaits::Job::brief,
-                                   std::move(done), timed_out));
+                store_waits_.limit<StoreAnswer>(
+                    is_lengthy ? StoreWaits::Job::lengthy : StoreWaits::Job::brief, std::move(done),
+                    timed_out));
 }
 
 void Replica::advance(std::chrono::milliseconds elapsed) {

@@ -30,8 +30,9 @@ class StoreWaits {
   // store. `done` is called exactly once. It receives the store's result, or the result of
   // `timed_out()` if the time limit passes first.
   template <class Value>
-  std::function<void(Value)> limit(Job job, std::function<void(Value)> done, Value (*timed_out)()) {
-    const auto shared = std::make_shared<std::function<void(Value)>>(std::move(done));
+  std::function<void(Value)> limit(Job job, std::move_only_function<void(Value)> done,
+                                   Value (*timed_out)()) {
+    const auto shared = std::make_shared<decltype(done)>(std::move(done));
     const std::uint64_t id = next_id_++;
     waits_.emplace(id, Wait{job, now_, [shared, timed_out] { (*shared)(timed_out()); }});
     return [this, id, weak = std::weak_ptr(shared)](Value value) {

@@ -41,7 +41,7 @@ struct AuditedChange {
 
 void change_members_as(std::string actor, raft::MemberChange change, asio::io_context& io,
                        Replica& replica, raft::Node& node,
-                       std::function<void(raft::MemberChangeReply)> done) {
+                       std::move_only_function<void(raft::MemberChangeReply)> done) {
   if (change.action == raft::MemberAction::lead)
     return node.change_members(change, std::move(done));
   ipam::RecordEvent event{std::string(ipam::member_request_action),
@@ -50,14 +50,15 @@ void change_members_as(std::string actor, raft::MemberChange change, asio::io_co
       replica, {std::move(actor), std::move(event)}, asio::steady_timer(io, event_patience)});
   // The result of the event cancels the timer, so this runs once in either case.
   audited->timer.async_wait([audited, &node, change = std::move(change),
-                             done = std::move(done)](const std::error_code&) {
+                             done = std::move(done)](const std::error_code&) mutable {
     if (node.stopping() || !audited->replica.failure().empty())
       return done({.outcome = raft::MemberChangeOutcome::no_leader});
-    node.change_members(change, [audited, done](raft::MemberChangeReply reply) {
-      audited->is_committed = reply.outcome == raft::MemberChangeOutcome::committed;
-      audited->repeat_failed_event();
-      done(std::move(reply));
-    });
+    node.change_members(
+        change, [audited, done = std::move(done)](raft::MemberChangeReply reply) mutable {
+          audited->is_committed = reply.outcome == raft::MemberChangeOutcome::committed;
+          audited->repeat_failed_event();
+          done(std::move(reply));
+        });
   });
   replica.write(audited->event, [audited](const WriteResult& result) {
     audited->has_event_failed = !std::holds_alternative<Decided>(result);

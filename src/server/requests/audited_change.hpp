@@ -17,6 +17,6 @@ namespace server {
 // because it may be what repairs the cluster. The replica and the node must outlive the io loop.
 void change_members_as(std::string actor, raft::MemberChange change, asio::io_context& io,
                        Replica& replica, raft::Node& node,
-                       std::function<void(raft::MemberChangeReply)> done);
+                       std::move_only_function<void(raft::MemberChangeReply)> done);
 
 }  // namespace server

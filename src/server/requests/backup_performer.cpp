@@ -34,7 +34,7 @@ class BackupPerformer::Stream : public http::BodySource {
       : shared_(std::move(shared)), backup_(backup), client_(std::move(client)) {}
   ~Stream() override { abandon(); }
 
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     const auto shared = shared_.lock();
     if (!shared || is_dropped_) return done({{}, After::broken});
     const std::size_t size = static_cast<std::size_t>(

@@ -170,8 +170,8 @@ class Executor::Effects {
     if (runner().is_write()) reply().skip_access_check();
     if (!on_piece_) return reply()(std::move(response));
     // The status has been sent, so only a truncated body can report an error.
-    if (response.status != 200) return on_piece_({{}, After::broken});
-    on_piece_({std::move(response.body), After::end});
+    if (response.status != 200) return (*on_piece_)({{}, After::broken});
+    (*on_piece_)({std::move(response.body), After::end});
   }
 
   void fail(http::Response failure) const { perform(runner().end(std::move(failure))); }
@@ -187,7 +187,7 @@ class Executor::Effects {
   std::shared_ptr<Request> request_;
   // Receives the next piece once the headers have been sent. It can own the connection, which owns
   // the stream, so storing it in the Request would create a cycle.
-  std::function<void(http::BodySource::Piece)> on_piece_;
+  std::shared_ptr<http::BodySource::TakePiece> on_piece_;
 };
 
 // A body that is sent in pieces. The coroutine runs only while the connection waits for a piece.
@@ -196,11 +196,11 @@ class Executor::Effects::Stream final : public http::BodySource {
   Stream(Effects effects, std::string first)
       : effects_(std::move(effects)), first_(std::move(first)) {}
 
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     if (first_) return done({*std::exchange(first_, std::nullopt), After::more});
     if (effects_.request_->is_cancelled) return done({{}, After::broken});
     Effects effects = effects_;
-    effects.on_piece_ = std::move(done);
+    effects.on_piece_ = std::make_shared<TakePiece>(std::move(done));
     effects.step_in_turn();
   }
   void cancel() override { effects_.request_->is_cancelled = true; }
@@ -211,7 +211,7 @@ class Executor::Effects::Stream final : public http::BodySource {
 };
 
 void Executor::Effects::perform(api::effect::Send send) const {
-  if (on_piece_) return on_piece_({std::move(send.piece.body), After::more});
+  if (on_piece_) return (*on_piece_)({std::move(send.piece.body), After::more});
   send.piece.stream = std::make_shared<Stream>(*this, std::exchange(send.piece.body, {}));
   reply()(std::move(send.piece));
 }

@@ -60,14 +60,6 @@ bool is_of_cluster(const api::Body& body) {
          std::holds_alternative<api::CutLog>(body);
 }
 
-// For those who want to copy what they call.
-template <class Reply>
-std::function<void(http::Response)> shared(Reply reply) {
-  return [held = std::make_shared<Reply>(std::move(reply))](http::Response response) {
-    (*held)(std::move(response));
-  };
-}
-
 double seconds_since(std::chrono::steady_clock::time_point began) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
@@ -364,8 +356,8 @@ void Executor::perform(api::Watch&& watch, Reply&& reply) {
 void Executor::perform(api::ChangeMembers&& change, Reply&& reply) {
   if (!spec_.cluster_mode) return reply(change.render(api::MemberChangeResult::not_a_cluster, {}));
   if (is_over()) return reply(api::problem_shutting_down());
-  auto finished = [render = std::move(change.render), done = shared(std::move(reply)),
-                   named = change.node_id != 0](const raft::MemberChangeReply& result) {
+  auto finished = [render = std::move(change.render), done = std::move(reply),
+                   named = change.node_id != 0](const raft::MemberChangeReply& result) mutable {
     std::vector<std::uint64_t> silent;
     for (const raft::NodeId id : result.silent) silent.push_back(id.value());
     done(render(result_of(result, named), silent));
@@ -377,8 +369,8 @@ void Executor::perform(api::ChangeMembers&& change, Reply&& reply) {
 }
 
 std::function<void(http::Response)> Executor::limited(Reply&& reply) {
-  return replica_.store_waits().limit<http::Response>(
-      StoreWaits::Job::lengthy, shared(std::move(reply)), api::problem_store_timeout);
+  return replica_.store_waits().limit<http::Response>(StoreWaits::Job::lengthy, std::move(reply),
+                                                      api::problem_store_timeout);
 }
 
 void Executor::perform(api::MakeBackup&& backup, Reply&& reply) {

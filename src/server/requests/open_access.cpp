@@ -138,7 +138,7 @@ std::optional<std::string> OpenAccess::why_not_local(const http::Request& reques
   }
   // A website can point its own name at this machine (DNS rebinding). The visitor's browser then
   // sends that name, and it never omits the header.
-  if (std::ranges::count(own_names_, host) > 0) return {};
+  if (std::ranges::contains(own_names_, host)) return {};
   return "was sent to the name " + api::quoted(host);
 }
 

@@ -137,8 +137,7 @@ api::ClusterView ClusterJudge::own_view(const OwnEvidence& own, Time now) const 
   if (std::ranges::all_of(out.members, may_respond))
     for (api::MemberView& member : out.members)
       if (const NodeReport* const report = fresh_report(member.id, own, now))
-        member.problems.insert(member.problems.end(), report->peer_problems.begin(),
-                               report->peer_problems.end());
+        member.problems.append_range(report->peer_problems);
   const bool has_majority = out.is_from_leader
                                 ? spare_voters(out, own.configuration, may_respond) >= 0
                                 : own.status.leader_id != 0 && !own.report.awaits_leader;

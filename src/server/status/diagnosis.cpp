@@ -149,7 +149,7 @@ class ProblemList {
     if (!cause.empty()) problems_.push_back({condition, std::move(cause), std::move(subject)});
   }
   bool has(Condition condition) const {
-    return std::ranges::find(problems_, condition, &Problem::condition) != problems_.end();
+    return std::ranges::contains(problems_, condition, &Problem::condition);
   }
   std::vector<Problem> take() { return std::move(problems_); }
 

@@ -126,7 +126,7 @@ std::string connection_problem(const PeerView& peer, const Surroundings& now) {
                          peer.node_id, why);
     return fmt::format("node {} is unreachable: {}", peer.node_id, why);
   }
-  if (peer.reaches_us && std::ranges::count(now.silent_peers, peer.node_id) > 0)
+  if (peer.reaches_us && std::ranges::contains(now.silent_peers, peer.node_id))
     return fmt::format("node {} is unreachable: it has stopped responding", peer.node_id);
   if (peer.reaches_us || !now.is_member) return {};
   if (is_loopback(now.own_address) && !is_loopback(peer.address))

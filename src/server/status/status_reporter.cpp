@@ -149,7 +149,7 @@ std::string StatusReporter::two_histories() const {
   std::string text;
   for (const raft::Fork& fork : forks) text += fork.describe() + ' ';
   for (const raft::NodeId id : node_.undecided_forks())
-    if (std::ranges::find(forks, id, &raft::Fork::other) == forks.end())
+    if (!std::ranges::contains(forks, id, &raft::Fork::other))
       text += fmt::format("before its last restart, this node found that its Raft log has diverged "
                           "from that of node {}. One of the two nodes was rolled back to an old "
                           "disk snapshot, but ipam cannot tell which one. ",

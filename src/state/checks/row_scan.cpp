@@ -116,7 +116,7 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
                    const ipam::AuditCut& cut) {
   cut_ = cut;
   std::optional<MessageLookup> messages;
-  if (std::ranges::count(tables_, "audit_messages", &Table::name) > 0) messages.emplace(connection);
+  if (std::ranges::contains(tables_, "audit_messages", &Table::name)) messages.emplace(connection);
   for (std::size_t count = 0; table_ < tables_.size(); ++table_) {
     const Table& table = tables_.at(table_);
     const std::vector<KeyPart> after = std::exchange(last_key_, {});

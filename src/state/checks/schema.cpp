@@ -108,7 +108,7 @@ void run_last_migration(sqlite::Connection& connection, Migrations migrations) {
   if (!migrations.back().keeps_checksums && may_redefine_tables(migrations.back())) {
     const std::vector<Table> after = expected_schema(migrations).tables;
     std::vector<Table> changed = expected_schema(migrations.first(migrations.size() - 1)).tables;
-    std::erase_if(changed, [&](const Table& one) { return std::ranges::count(after, one) > 0; });
+    std::erase_if(changed, [&](const Table& one) { return std::ranges::contains(after, one); });
     RowScan(std::move(changed)).step(connection, std::numeric_limits<std::size_t>::max());
   }
 

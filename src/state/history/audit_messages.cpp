@@ -19,7 +19,7 @@ constexpr int message_checksum_column = 4;
 }  // namespace
 
 bool StoredMessage::is_visible_in(const std::vector<ipam::VrfId>& readable) const {
-  const auto is_readable = [&](ipam::VrfId vrf) { return std::ranges::count(readable, vrf) > 0; };
+  const auto is_readable = [&](ipam::VrfId vrf) { return std::ranges::contains(readable, vrf); };
   return readable.empty() || (!vrfs.empty() && std::ranges::all_of(vrfs, is_readable));
 }
 

@@ -203,7 +203,7 @@ bool AuditSets::may_be_in_vrfs(const AuditKey& key) {
   const auto [known, is_new] = is_in_vrfs_.try_emplace(key.network_id, false);
   if (!is_new) return known->second;
   for (select_vrfs_.start(key.network_id); !known->second && select_vrfs_.step();)
-    known->second = std::ranges::count(wanted_.vrfs, ipam::VrfId(select_vrfs_.number(0))) > 0;
+    known->second = std::ranges::contains(wanted_.vrfs, ipam::VrfId(select_vrfs_.number(0)));
   select_vrfs_.reset();
   return known->second;
 }

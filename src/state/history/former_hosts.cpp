@@ -111,7 +111,7 @@ void FormerHosts::build_terms() {
       const auto is_same = [&](int column) { return old.text(column) == latest.text(column); };
       if (is_same(0) && is_same(1) && is_same(2)) continue;
       for (const std::int64_t term : terms_of_row(old))
-        if (std::ranges::count(kept, term) == 0) waiting_.push_back({term, id, old.integer(4)});
+        if (!std::ranges::contains(kept, term)) waiting_.push_back({term, id, old.integer(4)});
     }
     if (has_ended)
       for (const std::int64_t term : kept) waiting_.push_back({term, id, latest.integer(4)});

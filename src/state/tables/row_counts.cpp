@@ -95,7 +95,7 @@ void RowCounts::watch_tables() {
   const std::size_t watched = changes_.size();
   changes_.resize(counted_tables_in(connection_).size());
   for (std::size_t i = watched; i < changes_.size(); ++i) {
-    if (std::ranges::count(untriggered_tables, counted_tables.at(i)) > 0) continue;
+    if (std::ranges::contains(untriggered_tables, counted_tables.at(i))) continue;
     connection_.execute(fmt::format(
         "CREATE TEMP TRIGGER {0}_in AFTER INSERT ON main.{0} BEGIN SELECT count_row({1},1); END;"
         "CREATE TEMP TRIGGER {0}_out AFTER DELETE ON main.{0} BEGIN SELECT count_row({1},-1); END",

@@ -289,7 +289,7 @@ class Synchronizer {
                                   .is_first_round = is_first_round_,
                                   .has_boot_settings = has_boot_settings});
     if (!proposal) return unchanged(cli::failed(proposal.error()));
-    proposal->warnings.insert(proposal->warnings.end(), omissions.begin(), omissions.end());
+    proposal->warnings.append_range(omissions);
     return *std::move(proposal);
   }
 

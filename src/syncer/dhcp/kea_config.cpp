@@ -62,7 +62,7 @@ void read_other_subnets(const boost::json::value& owner, KeaSettings& settings) 
 void add_dependent_classes(const boost::json::value& server, std::set<std::string>& classes) {
   for (const auto& definition : list_at(server, "client-classes")) {
     const auto is_tested = [&definition](const std::string& name) {
-      return string_at(definition, "test").find('\'' + name + '\'') != std::string_view::npos;
+      return string_at(definition, "test").contains('\'' + name + '\'');
     };
     if (std::ranges::any_of(classes, is_tested)) classes.emplace(string_at(definition, "name"));
   }

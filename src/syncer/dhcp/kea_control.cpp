@@ -25,7 +25,7 @@ std::string recovered_interface_in(const boost::json::value& sockets) {
   for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next)
     if (one->ifa_addr != nullptr && one->ifa_addr->sa_family == AF_INET &&
         (one->ifa_flags & IFF_RUNNING) != 0 &&
-        errors.find(fmt::format("the interface {} ", one->ifa_name)) != std::string::npos)
+        errors.contains(fmt::format("the interface {} ", one->ifa_name)))
       return one->ifa_name;
   return {};
 }
@@ -69,7 +69,7 @@ std::expected<std::vector<KeaCommand>, ReloadNeeded> commands_for_kea(
   if (!listed) return std::unexpected(ReloadNeeded{listed.error().message});
   const boost::json::array& known = client::elements_of(*listed);
   for (const KeaCommand& command : *commands)
-    if (std::ranges::find(known, std::string_view(command.name), client::view_of) == known.end())
+    if (!std::ranges::contains(known, std::string_view(command.name), client::view_of))
       return std::unexpected(
           ReloadNeeded{fmt::format("Kea lacks the command {}", command.name), true});
   if (!is_top_level &&

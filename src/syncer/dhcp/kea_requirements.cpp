@@ -24,8 +24,8 @@ bool has_interfaces(const boost::json::value& server, const KeaSettings& /*setti
 
 bool identifies_by_mac(const boost::json::value& server, const KeaSettings& /*settings*/) {
   const auto& names = client::member(server, "host-reservation-identifiers");
-  return names.is_null() || std::ranges::count(client::elements_of(names),
-                                               std::string_view("hw-address"), client::view_of) > 0;
+  return names.is_null() || std::ranges::contains(client::elements_of(names),
+                                                  std::string_view("hw-address"), client::view_of);
 }
 
 // A subnet inherits the setting from its shared network, which inherits it from the server.

@@ -45,7 +45,7 @@ FindAllocations PlanReader::allocation_finder() {
       const auto allocations = list("/allocations", std::move(query));
       if (!allocations) return std::unexpected(allocations.error().message);
       client_.take_warnings(false);  // It is no mistake if no allocation has the key.
-      found.insert(found.end(), allocations->begin(), allocations->end());
+      found.append_range(*allocations);
     }
     return found;
   };

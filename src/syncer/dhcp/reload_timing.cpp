@@ -58,9 +58,9 @@ std::optional<Outage> outage_in(const boost::json::value& status) {
   for (const auto& pair : client::elements_of(member(status, "high-availability"))) {
     const std::string_view state =
         client::view_of(member(member(member(pair, "ha-servers"), "local"), "state"));
-    if (std::ranges::count(rejoining_states, state) > 0)
+    if (std::ranges::contains(rejoining_states, state))
       return Outage{"Kea serves no clients until it has rejoined its high-availability pair", true};
-    if (std::ranges::count(working_states, state) == 0)
+    if (!std::ranges::contains(working_states, state))
       return Outage{fmt::format("Kea's high-availability state is '{}', so failover may not work. "
                                 "Correct the cause that Kea's log names, and restart both members",
                                 state)};

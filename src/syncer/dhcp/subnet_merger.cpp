@@ -90,7 +90,7 @@ bool is_router_option(const KeaNode* option) { return is_kea_option(*option, "ro
 
 bool lists_gateway(const KeaNode* option, const std::string& gateway) {
   const std::vector<std::string> routers = kea_option_values(*option, true);
-  return std::ranges::count(routers, gateway) > 0;
+  return std::ranges::contains(routers, gateway);
 }
 
 KeaNodes router_options_of(const KeaNode& owner) {
@@ -132,7 +132,7 @@ bool inherits_setting(const KeaNodes& levels, const KeaSetting& planned) {
   for (const KeaNode* const level : levels) {
     std::vector<KeaSetting> found = kea_settings_of(*level);
     std::erase_if(found, [&](const KeaSetting& one) { return one.kind != planned.kind; });
-    if (!found.empty()) return std::ranges::count(found, planned.value, &KeaSetting::value) > 0;
+    if (!found.empty()) return std::ranges::contains(found, planned.value, &KeaSetting::value);
   }
   return false;
 }
@@ -192,8 +192,7 @@ void assign_entries(EntryByPrefix& planned, const KeaNodes& entries) {
 KeaNodes kea_elements(const KeaNode& owner, std::string_view key) {
   KeaNodes elements;
   for (const KeaNode* const member : owner.children)
-    if (member->key == key)
-      elements.insert(elements.end(), member->children.begin(), member->children.end());
+    if (member->key == key) elements.append_range(member->children);
   return elements;
 }
 

@@ -50,7 +50,7 @@ std::expected<Credentials, cli::CommandError> read_key_file(const std::string& f
 std::expected<client::Endpoint, std::string> parse_dns_server(const std::string& text) {
   constexpr std::uint16_t dns_port = 53;
   if (ipam::parse_address(text)) return client::Endpoint{text, dns_port};
-  const bool has_port = text.find(':') != std::string::npos && !text.ends_with(']');
+  const bool has_port = text.contains(':') && !text.ends_with(']');
   return client::parse_endpoint(has_port ? text : fmt::format("{}:{}", text, dns_port));
 }
 
@@ -60,7 +60,7 @@ std::expected<Options, cli::CommandError> read_sync_options(const cli::Arguments
     const auto zone = transfer::parse_zone_name(text);
     if (!zone)
       return std::unexpected(cli::usage(fmt::format("invalid zone '{}': {}", text, zone.error())));
-    if (std::ranges::count(options.zones, *zone) == 0) options.zones.push_back(*zone);
+    if (!std::ranges::contains(options.zones, *zone)) options.zones.push_back(*zone);
   }
   if (arguments.has("once")) options.mode = Mode::once;
   if (arguments.has("dry-run")) options.mode = Mode::dry_run;

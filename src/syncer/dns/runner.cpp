@@ -180,7 +180,7 @@ class Runner {
     for (const ZoneStatus& zone : statuses) {
       status.counts["records"] += zone.records;
       status.counts["conflicts"] += zone.conflicts;
-      status.messages.insert(status.messages.end(), zone.held_back.begin(), zone.held_back.end());
+      status.messages.append_range(zone.held_back);
       const bool serves_plan = zone.is_in_sync && zone.conflicts == 0;
       if (!serves_plan && recent_errors_.empty()) status.state = ServiceState::pending;
     }

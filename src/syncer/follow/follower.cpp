@@ -88,7 +88,7 @@ void Follower::follow(std::uint64_t revision, const cli::Query& query) {
   state.failure.reset();
   state.revision = revision;
   cli::Query parameters{{"since", std::to_string(revision)}};
-  parameters.insert(parameters.end(), query.begin(), query.end());
+  parameters.append_range(query);
   auto body = state.client.open("/watch", parameters);
   if (body)
     state.body = std::move(*body);

@@ -92,7 +92,7 @@ std::string repeated_options(const cli::Arguments& arguments) {
   std::vector<std::string> words;
   for (const cli::OptionSpec& option : cli::all_options(notify_spec())) {
     const auto value = arguments.get(option.name);
-    if (!value || std::ranges::count(replaced, option.name) > 0) continue;
+    if (!value || std::ranges::contains(replaced, option.name)) continue;
     words.push_back("--" + option.name);
     const bool is_secret = option.name == "url" || option.name == "token";
     if (!option.value_name.empty())

@@ -194,7 +194,7 @@ bool can_execute(const std::string& program, const cli::Environment& environment
     std::error_code ignored;
     return std::filesystem::is_regular_file(file, ignored) && ::access(file.c_str(), X_OK) == 0;
   };
-  if (program.find('/') != std::string::npos) return is_executable(program);
+  if (program.contains('/')) return is_executable(program);
   const std::string folders = environment.get("PATH").value_or("/bin:/usr/bin");
   return std::ranges::any_of(base::split(folders, ":"), [&](std::string_view folder) {
     return is_executable(std::filesystem::path(folder) / program);

@@ -113,7 +113,7 @@ std::expected<std::vector<http::Header>, std::string> parse_headers(std::string_
     if (http::parse_field_line(line, field) != nullptr)
       return std::unexpected(
           fmt::format("does not have the form 'Name: value' in line {}", number));
-    if (std::ranges::count(own_headers, base::lower_case(field.name)) > 0)
+    if (std::ranges::contains(own_headers, base::lower_case(field.name)))
       return std::unexpected(fmt::format("has the header {}, which ipam sets itself", field.name));
     headers.push_back({std::string(field.name), std::string(field.value)});
   }

@@ -8,7 +8,6 @@
 #include <span>
 #include <utility>
 
-#include "base/stable_sort.hpp"
 #include "base/text.hpp"
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/devices/readers.hpp"
@@ -140,7 +139,7 @@ class CloudReader : public DocumentReader {
     walk(root, findings);
     if (entries_.empty() && findings.error_count() == 0)
       return findings.refuse(0, fmt::format("the file has no {} subnets or networks", provider_));
-    base::stable_sort(entries_, [](const Entry& a, const Entry& b) {
+    std::ranges::stable_sort(entries_, [](const Entry& a, const Entry& b) {
       return std::pair(a.row.prefix, a.block) < std::pair(b.row.prefix, b.block);
     });
     const std::map<std::string, std::string> vrfs = separate_vrfs(findings);

@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "base/stable_sort.hpp"
+#include <algorithm>
+
 #include "transfer/devices/readers.hpp"
 #include "transfer/rows/row_values.hpp"
 
@@ -42,8 +43,8 @@ void RouterVrfs::check() {
       "make a copy of the file for each VRF with only its addresses and no VRF definitions, "
       "create the VRFs, and import each copy into its own VRF (--vrf in the CLI)";
   Findings& findings = inventory_.findings();
-  base::stable_sort(attached_,
-                    [](const Attached& a, const Attached& b) { return a.network < b.network; });
+  std::ranges::stable_sort(
+      attached_, [](const Attached& a, const Attached& b) { return a.network < b.network; });
   // Two prefixes overlap only if one contains the other, so it is enough to compare each network
   // with the outermost network that contains it.
   const Attached* outer = nullptr;

@@ -70,7 +70,7 @@ class ZoneEntries {
       if (line[at] == ')' && depth_ > 0) --depth_;
       const std::size_t start = at;
       bool is_quoted = false;
-      while (at < line.size() && (is_quoted || delimiters.find(line[at]) == delimiters.npos)) {
+      while (at < line.size() && (is_quoted || !delimiters.contains(line[at]))) {
         if (line[at] == '"') is_quoted = !is_quoted;
         at += line[at] == '\\' ? 2 : 1;
       }

@@ -88,7 +88,7 @@ void check_transfers(std::string_view text, Findings& findings) {
     }
     if (line.empty() || line.starts_with(';')) continue;
     transfer.has_records = true;
-    if (std::ranges::count(base::split_list(line, base::blanks), "SOA") == 0) continue;
+    if (!std::ranges::contains(base::split_list(line, base::blanks), "SOA")) continue;
     transfer.error_line = 0;
     if (transfer.missing_soa_count > 0) --transfer.missing_soa_count;
   }

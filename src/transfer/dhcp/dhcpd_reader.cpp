@@ -235,7 +235,7 @@ class DhcpdParser {
     if (block.addresses.empty()) findings_.ignore("host without a fixed address");
     for (const std::string& text : block.addresses) {
       if (findings_.is_over()) return;
-      if (text.find(':') == std::string::npos && !consists_of(text, "0123456789./")) {
+      if (!text.contains(':') && !consists_of(text, "0123456789./")) {
         findings_.ignore("host whose fixed address is a name");
         findings_.warn(block.line, fmt::format("the fixed address {:?} is a name, which ipam does "
                                                "not resolve: allocate its address manually",
@@ -320,8 +320,8 @@ class DhcpdParser {
     if (first >= words.size())
       return findings_.refuse(statement.line, "the range statement has no addresses");
     std::string block = statement.joined(first);
-    if (is_temporary && block.find('/') == std::string::npos) block += "/64";
-    if (block.find('/') != std::string::npos) {
+    if (is_temporary && !block.contains('/')) block += "/64";
+    if (block.contains('/')) {
       const auto parsed = read_interface(block);
       if (!parsed) return findings_.refuse(statement.line, parsed.error());
       const Range all{parsed->network.base, parsed->network.last()};

@@ -36,7 +36,7 @@ DnsmasqLine split_dnsmasq_line(std::string_view text) {
       value += c == '\\' && at + 1 < text.size() ? text[++at] : c;
     } else if (c == ',') {
       end_value();
-    } else if (c == '#' && at > 0 && std::string_view(",:/").find(text[at - 1]) == text.npos) {
+    } else if (c == '#' && at > 0 && !std::string_view(",:/").contains(text[at - 1])) {
       // The rest of the line is a comment. Directly after ",", ":" or "/", a "#" does not start a
       // comment, because there it negates a tag or matches any domain.
       line.comment = base::trim(text.substr(at + 1));
@@ -52,7 +52,7 @@ DnsmasqLine split_dnsmasq_line(std::string_view text) {
 std::optional<std::string> dnsmasq_mac(std::string_view value) {
   const bool has_groups =
       base::split_list(value, ":-").size() == 6 || base::split_list(value, ".").size() == 3;
-  return has_groups && value.find("::") == value.npos ? ipam::parse_mac(value) : std::nullopt;
+  return has_groups && !value.contains("::") ? ipam::parse_mac(value) : std::nullopt;
 }
 
 bool is_written_as_address(std::string_view value) {
@@ -65,7 +65,7 @@ bool is_written_as_address(std::string_view value) {
   // A hardware address of eight bytes is excluded, because it would also parse as an IPv6 address.
   const auto is_byte = [](std::string_view group) { return group.size() == 2; };
   const bool is_hardware =
-      value.find("::") == value.npos && std::ranges::all_of(base::split_list(value, ":"), is_byte);
+      !value.contains("::") && std::ranges::all_of(base::split_list(value, ":"), is_byte);
   return !is_hardware && read_address(value).has_value();
 }
 

@@ -133,8 +133,7 @@ class DnsmasqParser {
                                                 "read: import them separately", setting));
     for (const std::string& value : line.values) {
       // Without a router option, dnsmasq announces its own address as the router.
-      if (setting == "listen-address" && ipam::parse_address(value) &&
-          value.find(':') == std::string::npos)
+      if (setting == "listen-address" && ipam::parse_address(value) && !value.contains(':'))
         add_router_option(number, value, RouterRank::listen_address, std::nullopt, inventory_);
       else if (is_one_of(setting, {"listen-address", "server", "local", "rev-server", "address",
                                    "dhcp-boot", "pxe-service", "dhcp-relay", "dhcp-proxy",
@@ -166,7 +165,7 @@ class DnsmasqParser {
     if (addresses.empty()) return findings_.ignore("dhcp-host without an address");
     // The address of a host with "ignore" is imported, because dnsmasq also keeps that address out
     // of its pools.
-    if (std::ranges::count(line.values, "ignore") > 0)
+    if (std::ranges::contains(line.values, "ignore"))
       findings_.warn(number, "dnsmasq ignores this host, but its address is imported: release "
                              "the address if it is not in use");
     const Host host{.name = hostname,
@@ -219,7 +218,7 @@ class DnsmasqParser {
     std::string mask, tag, settings;
     bool is_dynamic = true;
     for (const std::string& value : line.values) {
-      const bool is_ipv6 = !addresses.empty() && addresses[0].find(':') != std::string::npos;
+      const bool is_ipv6 = !addresses.empty() && addresses[0].contains(':');
       const bool is_address = is_written_as_address(value);
       const bool is_mask =
           is_ipv6 ? base::parse_integer<std::uint64_t>(value).value_or(INT32_MAX) <= 128
@@ -340,7 +339,7 @@ Match match_values(const std::vector<std::string>& values) {
   if (values.size() < 2) return Match::none;
   if (dnsmasq_mac(values[0]) || starts_with_any(values[0], {"id:", "set:", "tag:", "option:"}))
     return Match::likely;
-  const auto has_space = [](const std::string& value) { return value.find(' ') != value.npos; };
+  const auto has_space = [](const std::string& value) { return value.contains(' '); };
   const bool is_host = std::ranges::any_of(values, is_written_as_address) &&
                        std::ranges::none_of(values, has_space);
   return is_host ? Match::possible : Match::none;

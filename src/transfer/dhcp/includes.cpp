@@ -22,7 +22,7 @@ std::string shown_path(std::string_view path) {
 
 void Includes::read_file(const std::string& path, std::uint64_t line, const Parse& parse) {
   if (!findings_.options().read_include) return note_unread(path, line, not_followed);
-  if (std::ranges::find(open_, path) != open_.end())
+  if (std::ranges::contains(open_, path))
     return findings_.stop(line, fmt::format("{} includes itself, directly or through other files: "
                                             "remove this include", shown_path(path)));
   if (open_.size() >= include_depth_max)

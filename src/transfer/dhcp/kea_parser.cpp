@@ -129,7 +129,7 @@ std::size_t KeaParser::read_string(std::string_view text, std::uint32_t line) {
   if (end >= text.size() || text[end] != '"')
     return fail(line, "a string has no closing quotation mark");
   std::string value(text.substr(1, end - 1));
-  if (value.find('\\') != std::string::npos) {
+  if (value.contains('\\')) {
     boost::system::error_code ec;
     // Kea escapes each byte of an accented letter, whereas other programs escape the letter.
     const std::string_view written = text.substr(0, end + 1);

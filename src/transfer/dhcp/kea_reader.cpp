@@ -251,7 +251,7 @@ class KeaConfiguration {
   // Reads a pool, which Kea writes as "FIRST - LAST" or as a prefix.
   void read_pool(const KeaNode& node, const Level& level) {
     const std::string text = node.text_of("pool");
-    if (text.find('/') != std::string::npos && text.find('-') == std::string::npos) {
+    if (text.contains('/') && !text.contains('-')) {
       const auto block = read_interface(text);
       if (!block) return findings_.refuse(at(node), "pool: " + block.error());
       const ipam::Address last = block->has_network ? block->network.last() : block->address;

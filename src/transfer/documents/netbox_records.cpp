@@ -39,7 +39,7 @@ std::string model_of(const json::object& fields) {
                                     {"/ipam/roles/", "ipam.role"},
                                     {"/ipam/vlan-groups/", "ipam.vlangroup"},
                                     {"/extras/tags/", "extras.tag"}})
-    if (url != nullptr && text_of(*url).find(path) != std::string::npos) return model;
+    if (url != nullptr && text_of(*url).contains(path)) return model;
   return "other";
 }
 

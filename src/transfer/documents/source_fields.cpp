@@ -68,7 +68,7 @@ SourceField netbox_field_of(const boost::json::object& record) {
       is_served = is_served || !kind.empty() ||
                   is_one_of(text_of(model),
                             {"dcim.site", "tenancy.tenant", "ipam.role", "ipam.vlangroup"});
-      if (kind.empty() || std::ranges::count(field.kinds, kind) > 0) continue;
+      if (kind.empty() || std::ranges::contains(field.kinds, kind)) continue;
       // If only some models use the prefix, the others have a key that cannot be defined.
       const std::string key = key_of_netbox_field(text_of(model), name);
       if (key != name && std::exchange(field.key, key) == name) field.kinds.clear();
@@ -130,7 +130,7 @@ void add_choice(SourceField& source, std::string_view text) {
   std::vector<std::string>& choices = source.field.choices;
   std::string choice(base::trim(as_arriving_value(text)));
   if (!choice.empty() && choices.size() <= ipam::field_choices_max &&
-      std::ranges::count(choices, choice) == 0)
+      !std::ranges::contains(choices, choice))
     choices.push_back(std::move(choice));
 }
 

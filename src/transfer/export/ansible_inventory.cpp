@@ -59,8 +59,7 @@ struct InventoryVariables {
   void add(std::string_view name, std::string_view value,
            ipam::FieldType type = ipam::FieldType::text) {
     // One brace is enough, because a playbook may join values. The header sets other delimiters.
-    const bool may_be_template = value.find('{') != std::string_view::npos ||
-                                 value.find("#jinja2") != std::string_view::npos;
+    const bool may_be_template = value.contains('{') || value.contains("#jinja2");
     if (replaces_earlier_line && (value.empty() || may_be_template))
       active += fmt::format(" ipam_{}=None", name);
     if (value.empty()) return;
@@ -89,7 +88,7 @@ std::string ansible_group(std::string_view kind, std::string_view name) {
 void AnsibleWriter::add_field(const ipam::CustomField& field) {
   const bool is_of_hosts = applies_to(field, ipam::ObjectKind::allocation);
   if (!is_of_hosts && !field.is_inherited) return;
-  if (std::ranges::count(inventory_label_keys, std::string_view(field.key)) > 0) return;
+  if (std::ranges::contains(inventory_label_keys, std::string_view(field.key))) return;
   // Networks and allocations can have separate definitions of one key.
   for (HostField& known : fields_) {
     if (known.definition.key != field.key) continue;
@@ -100,7 +99,7 @@ void AnsibleWriter::add_field(const ipam::CustomField& field) {
   std::string key = field.key;
   std::ranges::replace_if(key, [](unsigned char c) { return c >= 0x80; }, '_');
   std::string name = ansible_group("field", key);
-  while (std::ranges::count(fields_, name, &HostField::name) > 0)
+  while (std::ranges::contains(fields_, name, &HostField::name))
     name += fmt::format("_{}", field.id.value());
   fields_.push_back({field, std::move(name)});
 }

@@ -19,7 +19,7 @@ constexpr std::size_t boot_file_bytes_max = 127;
 
 bool is_plain_setting_character(char c) {
   return base::is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-         std::string_view("._/:-").find(c) != std::string_view::npos;
+         std::string_view("._/:-").contains(c);
 }
 
 bool is_boot_file_character(char c) { return c == '\\' || is_plain_setting_character(c); }
@@ -39,8 +39,7 @@ std::optional<std::string> parse_server_list(std::string_view text) {
 // For 0.0.0.0, which means "no server" in Kea, it returns an empty string.
 std::optional<std::string> parse_next_server(std::string_view text) {
   auto list = parse_server_list(text);
-  if (!list || list->find(' ') != std::string::npos || *list == "255.255.255.255")
-    return std::nullopt;
+  if (!list || list->contains(' ') || *list == "255.255.255.255") return std::nullopt;
   return *list == "0.0.0.0" ? std::string() : *list;
 }
 

@@ -35,7 +35,7 @@ bool is_letter_or_digit(char c) {
 // Returns true for a name that follows RFC 1123 §2.1 and has no final dot. A single invalid name
 // makes a name server refuse the whole zone.
 bool is_host_name(std::string_view text) {
-  if (!is_domain_name(text) || text.find('_') != std::string_view::npos) return false;
+  if (!is_domain_name(text) || text.contains('_')) return false;
   const auto labels = base::split(text, ".");
   return !std::all_of(labels.back().begin(), labels.back().end(), base::is_digit) &&
          std::all_of(labels.begin(), labels.end(), [](std::string_view label) {

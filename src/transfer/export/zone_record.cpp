@@ -25,8 +25,7 @@ std::string pointer_owner(std::string_view zone, const ipam::Prefix& reverse,
 std::string qualified_name(std::string_view hostname, std::string_view domain) {
   if (hostname.ends_with('.')) hostname.remove_suffix(1);
   if (domain.ends_with('.')) domain.remove_suffix(1);
-  if (domain.empty() || hostname.find('.') != std::string_view::npos)
-    return base::lower_case(hostname);
+  if (domain.empty() || hostname.contains('.')) return base::lower_case(hostname);
   return base::lower_case(fmt::format("{}.{}", hostname, domain));
 }
 
@@ -49,7 +48,7 @@ std::vector<std::string> qualified_aliases(std::string_view aliases, std::string
   if (!base::equal_ignoring_case(host, domain)) base::take_until(host, '.');
   for (const std::string_view alias : base::split_list(aliases, " \t,")) {
     std::string name = qualified_name(alias, host);
-    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+    if (!std::ranges::contains(names, name)) names.push_back(std::move(name));
   }
   return names;
 }
@@ -63,7 +62,7 @@ std::optional<ZoneRecord> zone_record(std::string_view zone,
                                       const std::optional<ipam::Prefix>& reverse,
                                       const ipam::Address& address, std::string_view host) {
   if (reverse && !reverse->contains(address)) return std::nullopt;
-  const bool has_domain = host.find('.') != std::string_view::npos;
+  const bool has_domain = host.contains('.');
   // A wildcard such as "*.apps.example.com" can have addresses, but no PTR record points to it.
   const std::string_view name = host.substr(!reverse && host.starts_with("*.") ? 2 : 0);
   if (!reverse && has_domain && !is_in_zone(host, zone) && is_domain_name(name))
@@ -84,8 +83,7 @@ std::optional<ZoneRecord> alias_record(std::string_view zone, std::string_view a
   auto record = zone_record(zone, std::nullopt, {}, alias);
   if (!record) return std::nullopt;
   record->value = host;
-  const bool is_valid_target =
-      host.find('.') != std::string_view::npos && !host.ends_with('.') && parse_host_name(host);
+  const bool is_valid_target = host.contains('.') && !host.ends_with('.') && parse_host_name(host);
   if (record->defect.empty() && !is_valid_target) record->defect = "points to an invalid host name";
   return record;
 }

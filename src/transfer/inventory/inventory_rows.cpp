@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "base/stable_sort.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "transfer/inventory/inventory.hpp"
@@ -214,7 +213,7 @@ bool Inventory::reserve_if_free(std::uint64_t line, const ipam::Address& at,
 
 // Sorts the pools, and extends the first pool of each overlapping group to cover the entire group.
 void Inventory::join_pools() {
-  base::stable_sort(pools_, [](const Located<Pool>& a, const Located<Pool>& b) {
+  std::ranges::stable_sort(pools_, [](const Located<Pool>& a, const Located<Pool>& b) {
     return a.item.range.first < b.item.range.first;
   });
   std::vector<Located<Pool>> joined;

@@ -175,13 +175,13 @@ std::vector<std::string> fields_of(const std::vector<std::string>& columns) {
 
 bool is_place(std::string_view field) {
   constexpr std::array<std::string_view, 5> places = {"cidr", "ip", "start", "range", "name"};
-  return std::find(places.begin(), places.end(), field) != places.end();
+  return std::ranges::contains(places, field);
 }
 
 bool is_export_header(const std::vector<std::string>& header) {
   if (header.size() > 3 && header[0] == "type" && header[1] == "name" && header[2] == "vrf")
-    return std::ranges::find(header, "end_ip") != header.end();
-  return std::ranges::find(header, web_type_column) != header.end();
+    return std::ranges::contains(header, "end_ip");
+  return std::ranges::contains(header, web_type_column);
 }
 
 std::string on_one_line(std::string_view column) {

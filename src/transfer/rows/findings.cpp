@@ -125,7 +125,7 @@ void Findings::note_reserved_addresses(const std::string& setting) {
 void Findings::warn(std::uint64_t position, std::string text) {
   if (omits(position)) return;
   const std::size_t count = warnings_.size() - secret_warnings_.size() - include_warning_count_;
-  if (count > errors_max || std::ranges::count(warnings_, text, &ReadError::text) > 0) return;
+  if (count > errors_max || std::ranges::contains(warnings_, text, &ReadError::text)) return;
   if (count == errors_max)
     text = fmt::format("there are more than {} warnings, and those from here on are not shown",
                        errors_max);
@@ -134,7 +134,7 @@ void Findings::warn(std::uint64_t position, std::string text) {
 
 void Findings::warn_about_include(std::uint64_t position, std::string text) {
   if (include_warning_count_ == errors_max ||
-      std::ranges::count(warnings_, text, &ReadError::text) > 0)
+      std::ranges::contains(warnings_, text, &ReadError::text))
     return;
   ++include_warning_count_;
   warnings_.push_back({position, std::move(text), source_, "ADDRESS_UNPROTECTED"});
@@ -235,7 +235,7 @@ void Findings::note_column(ColumnUse use) {
 }
 
 void Findings::note_neighbor(ColumnUse use) {
-  if (std::ranges::count(columns_, use.header, &ColumnUse::header) > 0)
+  if (std::ranges::contains(columns_, use.header, &ColumnUse::header))
     neighbors_.emplace(std::move(use.header), std::move(use.field));
 }
 

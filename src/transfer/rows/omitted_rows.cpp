@@ -22,7 +22,7 @@ std::pair<std::string_view, std::string_view> sheet_and_rows_of(std::string_view
 }
 
 std::optional<RowRange> parse_row_range(std::string_view text) {
-  const bool has_dash = text.find('-') != std::string_view::npos;
+  const bool has_dash = text.contains('-');
   const auto first = base::parse_integer<std::uint32_t>(base::trim(base::take_until(text, '-')));
   if (!first || *first == 0) return std::nullopt;
   if (text.empty()) return RowRange(*first, has_dash ? UINT64_MAX : *first);

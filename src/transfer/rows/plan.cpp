@@ -6,8 +6,6 @@
 #include <set>
 #include <string>
 
-#include "base/stable_sort.hpp"
-
 namespace transfer {
 
 namespace {
@@ -81,7 +79,7 @@ void arrange(std::vector<Row>& rows) {
     else
       arranged.push_back(std::move(row));
   }
-  base::stable_sort(arranged, is_before);
+  std::ranges::stable_sort(arranged, is_before);
   rows = std::move(arranged);
 }
 

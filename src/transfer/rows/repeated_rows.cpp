@@ -47,7 +47,7 @@ bool move_shared_texts(AllocationRow& row, AllocationRow& later, Findings& findi
   const auto join = [&](std::string_view name, std::string& held, const std::string& value,
                         std::size_t bytes_max, std::string_view separator = ", ") {
     const std::string list = fmt::format("{0}{1}{0}", separator, held);
-    if (value.empty() || list.find(fmt::format("{0}{1}{0}", separator, value)) != list.npos) return;
+    if (value.empty() || list.contains(fmt::format("{0}{1}{0}", separator, value))) return;
     differs = true;
     if (held.empty())
       held = value;
@@ -304,7 +304,7 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
       const std::string& a = std::get<AllocationRow>(combined).hostname;
       const std::string& b = std::get<AllocationRow>(later).hostname;
       // A list of devices has short names, and a table of their DNS records has qualified ones.
-      if (const bool is_short = a.find('.') == a.npos; is_short != (b.find('.') == b.npos))
+      if (const bool is_short = !a.contains('.'); is_short != (!b.contains('.')))
         text += fmt::format(". If they are the same host, replace the name {:?} with {:?}",
                             is_short ? a : b, is_short ? b : a);
     }
@@ -348,7 +348,7 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
     first.netbox_id = row.netbox_id;
   // A field is cleared only if both rows leave it empty.
   std::erase_if(first.resets, [&row](const std::string& name) {
-    return std::ranges::count(row.resets, name) == 0;
+    return !std::ranges::contains(row.resets, name);
   });
   first.hints.merge(row.hints);
   if (has_stated_site) std::erase(first.hints.derived, ipam::site_key);

@@ -74,7 +74,7 @@ void extend_list(std::string& list, std::string_view separator, std::string_view
     const auto enclosed = [separator](std::string_view text) {
       return fmt::format("{0}{1}{0}", separator, text);
     };
-    if (enclosed(list).find(enclosed(item)) != std::string::npos) return;
+    if (enclosed(list).contains(enclosed(item))) return;
     list += separator;
   }
   list += item;

@@ -107,7 +107,7 @@ bool is_ascii_word(std::string_view word) {
 }
 
 bool is_secret_compound(std::string_view word) {
-  const auto is_inside = [word](std::string_view stem) { return word.find(stem) != word.npos; };
+  const auto is_inside = [word](std::string_view stem) { return word.contains(stem); };
   const auto follows_qualifier = [word](std::string_view end) {
     return word.ends_with(end) &&
            sense_of_word(word.substr(0, word.size() - end.size())) == WordSense::qualifier;
@@ -180,7 +180,7 @@ HeadingWords words_in_heading(std::string_view heading) {
     follows_sign = follows_sign || c == '/' || c == '\\' || c == '.' || c == '&';
   }
   // These letters remain of the versions in "SNMPv3" and "SNMP v1/v2c".
-  if (std::ranges::count(words, "snmp") > 0)
+  if (std::ranges::contains(words, "snmp"))
     std::erase_if(words, [](const auto& one) { return is_listed_word(one, "v c v/v c/v"); });
   return words;
 }
@@ -206,14 +206,14 @@ bool names_a_secret(const HeadingWords& words) {
   using enum WordSense;
   std::vector<WordSense> senses(words.size());
   std::ranges::transform(words, senses.begin(), sense_in_heading);
-  const auto has = [&senses](WordSense sense) { return std::ranges::count(senses, sense) > 0; };
+  const auto has = [&senses](WordSense sense) { return std::ranges::contains(senses, sense); };
   const auto is_qualified_key = [](WordSense a, WordSense b) { return a == qualifier && b == key; };
   return has(secret) || (has(usually_secret) && !has(harmless)) ||
          (senses.size() == 1 && (has(key) || has(foreign_key))) ||
          (has(foreign_key) && has(qualifier)) ||
          std::ranges::adjacent_find(senses, is_qualified_key) != senses.end() ||
          has_secret_phrase(words) ||
-         (std::ranges::count(words, "snmp") > 0 && has_listed_word(words, snmp_access_words) &&
+         (std::ranges::contains(words, "snmp") && has_listed_word(words, snmp_access_words) &&
           !has_listed_word(words, setting_words));
 }
 

@@ -20,7 +20,7 @@ void settle_secret_column(ColumnUse& column, std::string_view key, const ReadOpt
   if (column.header.starts_with("metadata.") || mapping_for(column.header, options) != nullptr)
     return;
   if (options.custom_fields &&
-      std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0)
+      std::ranges::contains(options.custom_fields(), key, &ipam::CustomField::key))
     return;
   column.field = "ignore";
   column.is_left_out = true;

@@ -8,7 +8,6 @@
 #include <span>
 
 #include "base/assert.hpp"
-#include "base/stable_sort.hpp"
 #include "base/text.hpp"
 
 namespace transfer {
@@ -94,7 +93,7 @@ std::string skipped_warning_text(std::string_view location, std::string_view add
         "these addresses are not allocated again",
         location, addresses, is_one ? "is" : "are");
   const std::string ending = remedy.empty() ? "" : fmt::format(". {}", remedy);
-  if (is_one && addresses.find('-') == std::string_view::npos)
+  if (is_one && !addresses.contains('-'))
     return fmt::format(
         "{} names {}, which is not a host of the file and remains free: allocate "
         "or reserve it if it is in use{}",
@@ -136,7 +135,7 @@ ipam::Prefix prefix_around(const ipam::Address& address, int length) {
 bool is_secret_name(std::string_view name) {
   const std::string lower = base::lower_case(name);
   for (const std::string_view word : {"passw", "passphrase", "secret", "token", "credential"})
-    if (lower.find(word) != std::string::npos) return true;
+    if (lower.contains(word)) return true;
   return lower.ends_with("key") ||
          is_one_of(lower, {"psk", "pw", "pwd", "pass", "passe", "pin", "kennwort", "community"});
 }
@@ -380,8 +379,8 @@ std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t co
   std::size_t unnamed_count = 0;
   for (auto& [key, found] : free_addresses(reported)) {
     const auto& [source, name, remedy] = *locations.at(key.first);
-    base::stable_sort(found,
-                      [](const Finding& a, const Finding& b) { return a.position < b.position; });
+    std::ranges::stable_sort(
+        found, [](const Finding& a, const Finding& b) { return a.position < b.position; });
     const std::size_t step =
         std::min((found.size() - 1) / warnings_per_place + 1, addresses_per_warning_max);
     std::span<const Finding> rest = found;

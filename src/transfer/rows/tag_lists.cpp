@@ -40,7 +40,7 @@ std::vector<std::string> split_tags(std::string_view text) {
 }
 
 bool add_tag(std::vector<std::string>& tags, std::string_view tag) {
-  if (!tag.empty() && std::ranges::find(tags, tag) == tags.end()) tags.emplace_back(tag);
+  if (!tag.empty() && !std::ranges::contains(tags, tag)) tags.emplace_back(tag);
   return tags.size() <= ipam::tags_max;
 }
 

@@ -163,10 +163,8 @@ std::string cleaned(std::string_view text) {
     if (!text.starts_with('\n')) result += '\n';
   }
   result += text;
-  if (result.find('\xc2') != std::string::npos)
-    result = replaced(std::move(result), "\xc2\xa0", " ");
-  if (result.find('\xe2') != std::string::npos)
-    result = replaced(std::move(result), "\xe2\x80\xaf", " ");
+  if (result.contains('\xc2')) result = replaced(std::move(result), "\xc2\xa0", " ");
+  if (result.contains('\xe2')) result = replaced(std::move(result), "\xe2\x80\xaf", " ");
   for (std::size_t at = 0; (at = result.find("\x1b[", at)) != std::string::npos;) {
     const std::size_t end = result.find_first_not_of("0123456789;", at + 2);
     if (end == std::string::npos || result[end] != 'm')
@@ -185,7 +183,7 @@ std::string word_of(std::string_view text) {
 }
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::find(words.begin(), words.end(), word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 bool says_nothing(std::string_view text) {
@@ -197,7 +195,7 @@ bool says_nothing(std::string_view text) {
   if (text.size() > longest_ascii_nothing && is_visible_ascii(text)) return false;
   constexpr auto words = std::to_array<std::string_view>(
       {"", "-", "--", "–", "—", "n/a", "#n/a", "[n/a]", "[n/s]", "na", "none", "null", "nil", "/"});
-  return std::find(words.begin(), words.end(), word_of(text)) != words.end();
+  return std::ranges::contains(words, word_of(text));
 }
 
 std::expected<Address, std::string> read_address(std::string_view text) {
@@ -212,7 +210,7 @@ std::expected<Prefix, std::string> read_network(std::string_view text, std::stri
     if (const auto prefix = ipam::parse_prefix(text)) return *prefix;
   const std::string plain_text = plain(text);
   const std::string plain_mask = plain(mask);
-  if (with_plain_dashes(text).find('-') != std::string::npos)
+  if (with_plain_dashes(text).contains('-'))
     if (const auto range = read_range(text)) {
       if (std::ranges::count(plain_text, '/') > 1)
         return std::unexpected(shown(text) + " is a range of networks: give each network a row");

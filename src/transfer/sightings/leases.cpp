@@ -160,7 +160,7 @@ std::optional<char> windows_csv_separator(std::string_view text) {
     const std::string line = base::lower_case(base::trim(lines.text()));
     if (line.empty() || line.starts_with('#') || line.starts_with("sep=")) continue;
     const std::vector<std::string_view> names = base::split_list(line, ",;\t\"");
-    const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
+    const auto has = [&](std::string_view name) { return std::ranges::contains(names, name); };
     const std::size_t at = line.find_first_of(",;\t");
     if (at != line.npos && has("ipaddress") && (has("addressstate") || has("leaseexpirytime")))
       return line[at];
@@ -191,8 +191,7 @@ bool is_kea_lease_file(std::string_view text) {
     if (base::trim(lines.text()).empty()) continue;
     const std::vector<std::string_view> names = base::split_list(lines.text(), ", \"");
     return names.size() > 2 && names[0] == "address" &&
-           std::ranges::count(names, "valid_lifetime") > 0 &&
-           std::ranges::count(names, "expire") > 0;
+           std::ranges::contains(names, "valid_lifetime") && std::ranges::contains(names, "expire");
   }
   return false;
 }

@@ -97,7 +97,7 @@ std::optional<std::uint32_t> neighbor_age(const std::vector<std::string_view>& w
   const auto confirmed = base::parse_integer<std::uint32_t>(ages[1]);
   const auto updated = base::parse_integer<std::uint32_t>(ages[2]);
   if (!confirmed || !updated) return std::nullopt;
-  return std::ranges::count(words, "STALE") > 0 ? std::min(*confirmed, *updated) : *confirmed;
+  return std::ranges::contains(words, "STALE") ? std::min(*confirmed, *updated) : *confirmed;
 }
 
 NeighborLine split_neighbor(std::string_view line) {

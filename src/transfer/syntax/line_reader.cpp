@@ -45,7 +45,7 @@ void PrefixReader::line(std::string_view text, std::string_view, std::uint64_t n
   NetworkRow row;
   auto prefix = read_network(text);
   const std::size_t end = text.find_first_of(" \t,;");
-  if (!prefix && end != std::string_view::npos && text.substr(0, end).find('/') != text.npos) {
+  if (!prefix && end != std::string_view::npos && text.substr(0, end).contains('/')) {
     // A line has the form "10.0.0.0/24 Office", "10.0.0.0/24, Office" or "10.0.0.0/24 - Office".
     prefix = read_network(text.substr(0, end));
     const std::size_t start = text.find_first_not_of(" \t,;-", end);

@@ -34,8 +34,6 @@ class Lines {
 // error and returns false.
 bool check_statement_size(std::size_t bytes, std::uint64_t line, Findings& findings);
 
-inline bool has_text(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
+inline bool has_text(std::string_view text, std::string_view part) { return text.contains(part); }
 
 }  // namespace transfer::devices

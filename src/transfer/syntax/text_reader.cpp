@@ -83,8 +83,7 @@ void TextReader::check_for_utf8(std::string_view bytes) {
   if (!as_utf8_) return;
   // UTF-16 can pass as UTF-8 with NUL bytes.
   std::string text;
-  if (bytes.find('\0') != std::string_view::npos || !as_utf8_->feed(bytes, text))
-    return as_utf8_.reset();
+  if (bytes.contains('\0') || !as_utf8_->feed(bytes, text)) return as_utf8_.reset();
   if (utf8_line_ > 0) return;
   for (const char c : text) {
     if ((c & 0x80) != 0) {
@@ -184,7 +183,7 @@ void TextReader::append(std::string_view piece, bool ends_line, std::string& tex
   if (is_empty_ && encoding_.name.empty()) {
     // Without a byte order mark, UTF-16 can pass as UTF-8 with NUL bytes. In a later line, they are
     // damage, which the format's reader judges.
-    if (piece.find('\0') != std::string_view::npos) return stop_at_invalid_byte(findings);
+    if (piece.contains('\0')) return stop_at_invalid_byte(findings);
     if (!declared_) declared_ = declared_encoding(piece);
   }
   if (declared_ && !declared_decoder_ && utf8_line_ == 0 && !base::is_utf8(piece)) {

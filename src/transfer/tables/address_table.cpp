@@ -78,7 +78,7 @@ ipam::BlankCells blank_cells_of(const CsvRecord& row, const TableColumns& column
     if (!name.starts_with("metadata.") || blanks.entries.size() >= ipam::metadata_entries_max)
       continue;
     if (!has_json ||
-        (columns[i].header == name && std::ranges::count(fields, name, &Field::name) > 0))
+        (columns[i].header == name && std::ranges::contains(fields, name, &Field::name)))
       blanks.entries.push_back(name);
   }
   return blanks;
@@ -338,7 +338,7 @@ bool AddressTable::skips_heading(const CsvRecord& row, Findings& findings) {
   const bool is_remark =
       is_alone && index < columns_.size() && is_address_field(columns_[index].field) &&
       kind_of_cell(*first) == CellKind::text && (first->front() < '0' || first->front() > '9') &&
-      !mentions_address(*first) && first->find("::") == std::string::npos;
+      !mentions_address(*first) && !first->contains("::");
   if (!is_remark && (!says_total(*first) || std::ranges::any_of(row.cells, mentions_address)))
     return false;
   if (!findings.omits(row.line)) findings.ignore(std::string(placeless_row_kind));
@@ -404,7 +404,7 @@ std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& r
                                             row.cells.size(), columns_.size()));
       return std::nullopt;
     } else if (columns_[i].field == "metadata" && !value.empty()) {
-      fields.insert(fields.end(), entries->begin(), entries->end());
+      fields.append_range(*entries);
     } else {
       findings.count_column_name(row.line, header_.cells[i].size());
       cells.add_cell(i, columns_[i], value, *entries, fields);
@@ -466,9 +466,9 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
       lists_hosts_of_other_ipam(setting_.dialect, header_.cells))
     fields.push_back(hints_field({.is_from_other_ipam = true}));
   // In a list of hosts, a value that is a network prefix is imported as a network.
-  if (Field* const ip = filled_field(fields, "ip");
-      ip != nullptr && has_hosts_ && has_plain_hosts_ && ip->value.find('/') != std::string::npos &&
-      names_network(ip->value))
+  if (Field* const ip = filled_field(fields, "ip"); ip != nullptr && has_hosts_ &&
+                                                    has_plain_hosts_ && ip->value.contains('/') &&
+                                                    names_network(ip->value))
     ip->name = "cidr";
   // In a sheet, a subnet of one address is usually a loopback, which could still be allocated.
   if (const Field* const cidr = filled_field(fields, "cidr");

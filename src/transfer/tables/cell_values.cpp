@@ -58,8 +58,8 @@ void extend_mention(std::string_view text, Mention& mention) {
     const std::string_view run =
         run_of_bytes(text.substr(next), is_dotted ? dotted_bytes : ipv6_bytes);
     // In "10.0.0.1 / 10.0.0.2" the slash separates two addresses.
-    const bool is_list = sign == "/" && run.find('.') != std::string_view::npos &&
-                         !run.starts_with("255.") && !run.starts_with("0.");
+    const bool is_list =
+        sign == "/" && run.contains('.') && !run.starts_with("255.") && !run.starts_with("0.");
     if (run.empty() || is_list) return;
     (sign == "/" ? mention.mask : mention.last) = run;
     mention.end = next + run.size();
@@ -86,7 +86,7 @@ bool Mention::is_mask() const {
 }
 
 ipam::Family Mention::family() const {
-  return first.find(':') == std::string::npos ? ipam::Family::ipv4 : ipam::Family::ipv6;
+  return !first.contains(':') ? ipam::Family::ipv4 : ipam::Family::ipv6;
 }
 
 std::vector<Mention> mentions_in(std::string_view text) {

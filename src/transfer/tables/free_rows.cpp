@@ -104,7 +104,7 @@ bool FreeRows::is_boundary(const Evidence& evidence,
   const bool is_named = evidence.names_boundary(*address, smallest_subnet_size);
   if (!is_named && !lists_every_address_) return false;
   if (is_named && !has_words_for_hosts_ &&
-      (!evidence.has_detail || std::ranges::count(paired_boundaries_, *address) > 0))
+      (!evidence.has_detail || std::ranges::contains(paired_boundaries_, *address)))
     return true;
   // Outside a list of all addresses, such a row can define its network.
   if (evidence.has_network_word && evidence.has_detail && !lists_every_address_) return false;

@@ -19,7 +19,7 @@ class ExportHeader {
 
   bool has(std::initializer_list<std::string_view> names) const {
     return std::ranges::all_of(names, [this](std::string_view name) {
-      return std::ranges::count(words_, folded_heading(name)) > 0;
+      return std::ranges::contains(words_, folded_heading(name));
     });
   }
   bool has_at(std::size_t index, std::string_view name) const {

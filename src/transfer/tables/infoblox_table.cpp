@@ -142,7 +142,7 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
     if (Host* host = host_of(fields, record.line, findings)) {
       findings.ledger().mark(host->line, RowState::used);
       (kind.starts_with("ipv6") ? host->has_ipv6_records : host->has_ipv4_records) = true;
-      fields.insert(fields.end(), host->fields.begin(), host->fields.end());
+      fields.append_range(host->fields);
       if (infoblox_value(fields, "vrf").empty() && !host->view.empty())
         fields.push_back({"vrf", host->view, {}});
     }
@@ -201,7 +201,7 @@ InfobloxTable::Host* InfobloxTable::host_of(const std::vector<Field>& fields, st
   for (auto entry = first; entry != last; ++entry) {
     Host& host = entry->second;
     if (!view.empty() && !host.view.empty() && host.view != view) continue;
-    const bool lists_it = ("," + host.addresses + ",").find(ip) != std::string::npos;
+    const bool lists_it = ("," + host.addresses + ",").contains(ip);
     if (best == nullptr || (lists_it && !is_listed)) {
       best = &host;
       is_listed = lists_it;
@@ -234,7 +234,7 @@ void InfobloxTable::finish(Findings& findings) {
     std::string_view rest = host.addresses;
     while (!rest.empty()) {
       const std::string_view address = base::trim(base::take_until(rest, ','));
-      const bool is_ipv6 = address.find(':') != std::string_view::npos;
+      const bool is_ipv6 = address.contains(':');
       if (is_ipv6 ? host.has_ipv6_records : host.has_ipv4_records) continue;
       std::vector<Field> fields = host.fields;
       fields.push_back({"type", "allocation", {}});

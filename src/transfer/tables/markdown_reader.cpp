@@ -18,8 +18,8 @@ constexpr std::size_t heading_level_max = 6;
 
 // Returns whether this is the line below a table header, such as "|---|:--:|".
 bool is_delimiter_row(std::string_view line) {
-  return line.find_first_not_of("|-: \t") == std::string_view::npos &&
-         line.find('|') != std::string_view::npos && line.find('-') != std::string_view::npos;
+  return line.find_first_not_of("|-: \t") == std::string_view::npos && line.contains('|') &&
+         line.contains('-');
 }
 
 // Removes code marks, emphasis, escapes and the targets of links.
@@ -28,8 +28,7 @@ std::string without_markup(std::string_view text) {
   std::size_t link = std::string::npos;  // the position in `plain` of the last opening bracket
   while (!text.empty()) {
     std::size_t size = 1;
-    if (text.size() > 1 && text[0] == '\\' &&
-        std::string_view("|*_`[]#<>.-").find(text[1]) != std::string_view::npos) {
+    if (text.size() > 1 && text[0] == '\\' && std::string_view("|*_`[]#<>.-").contains(text[1])) {
       plain += text[size++];
     } else if (text.starts_with("<br>") || text.starts_with("<br/>") ||
                text.starts_with("<br />")) {
@@ -94,8 +93,7 @@ Match MarkdownReader::match(std::string_view head) {
   std::string_view previous;
   while (!head.empty()) {
     const std::string_view line = base::take_until(head, '\n');
-    if (is_delimiter_row(line) && previous.find('|') != std::string_view::npos)
-      return Match::certain;
+    if (is_delimiter_row(line) && previous.contains('|')) return Match::certain;
     previous = line;
   }
   return Match::none;
@@ -128,13 +126,13 @@ void MarkdownReader::finish(Findings& findings) {
 // contain tables.
 bool MarkdownReader::skips_line(std::string_view line) {
   if (!hidden_until_.empty()) {
-    if (line.find(hidden_until_) != std::string_view::npos) hidden_until_.clear();
+    if (line.contains(hidden_until_)) hidden_until_.clear();
     return true;
   }
   const bool is_fence = line.starts_with("```") || line.starts_with("~~~");
   if (is_fence && line.find(line[0], line.find_first_not_of(line[0])) == std::string_view::npos)
     hidden_until_ = line.substr(0, 3);
-  if (line.starts_with("<!--") && line.find("-->") == std::string_view::npos) hidden_until_ = "-->";
+  if (line.starts_with("<!--") && !line.contains("-->")) hidden_until_ = "-->";
   return is_fence || line.starts_with("<!--");
 }
 
@@ -150,7 +148,7 @@ void MarkdownReader::read_line(std::string_view line, Findings& findings) {
   const bool is_heading =
       level > 0 && level <= heading_level_max && line.substr(level).starts_with(' ') &&
       !line.substr(level).starts_with(" |");
-  if (header_ && !is_heading && line.find('|') != std::string_view::npos) {
+  if (header_ && !is_heading && line.contains('|')) {
     if (!is_delimiter_row(line)) read_row(markdown_row_of(line_, line), findings);
     return;
   }

@@ -18,8 +18,8 @@ bool may_have_address(std::string_view text) {
     if (base::is_digit(text[at + 1])) ++dots;
   if (dots >= 3) return true;
   constexpr int ipv6_colons = 7;
-  return text.find(':') != text.npos &&
-         (text.find("::") != text.npos || std::ranges::count(text, ':') >= ipv6_colons);
+  return text.contains(':') &&
+         (text.contains("::") || std::ranges::count(text, ':') >= ipv6_colons);
 }
 
 // Returns the addresses of a complete mention. "10.0.0.5/24" is a host, and not its network.

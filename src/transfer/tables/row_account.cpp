@@ -4,7 +4,6 @@
 #include <array>
 #include <utility>
 
-#include "base/stable_sort.hpp"
 #include "base/text.hpp"
 #include "transfer/rows/secret_headings.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -45,7 +44,7 @@ std::string addresses_in_cell(std::string_view cell) {
 }
 
 std::string without_numbers(std::string text) {
-  const bool is_hex = text.find(':') != std::string::npos;
+  const bool is_hex = text.contains(':');
   std::erase_if(text,
                 [=](char c) { return base::is_digit(c) || (is_hex && c >= 'a' && c <= 'f'); });
   return text;
@@ -71,7 +70,7 @@ class SheetAccount {
     tables_.reserve(sheet.tables.size() + 1);
     tables_.push_back({sheet.name, unrecognized_table_of(sheet)});
     for (const RowLedger::Table& table : sheet.tables) tables_.push_back({sheet.name, table});
-    base::stable_sort(tables_, [](const RowAccount::Table& a, const RowAccount::Table& b) {
+    std::ranges::stable_sort(tables_, [](const RowAccount::Table& a, const RowAccount::Table& b) {
       return a.layout.start < b.layout.start;
     });
     // The rows above all tables are shown with the first one.
@@ -290,9 +289,9 @@ RowAccount account_for_rows(const RowLedger& ledger, const RowsBySheet& refused,
       rows.add(i, found != refused.end() && found->second.contains(sheet.rows[i].position));
     rows.finish();
   }
-  base::stable_sort(account.groups, [](const RowAccount::Group& a, const RowAccount::Group& b) {
-    return a.count < b.count;
-  });
+  std::ranges::stable_sort(
+      account.groups,
+      [](const RowAccount::Group& a, const RowAccount::Group& b) { return a.count < b.count; });
   account.groups.resize(std::min(account.groups.size(), unused_runs_max));
   return account;
 }

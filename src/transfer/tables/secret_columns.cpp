@@ -25,7 +25,7 @@ std::size_t end_of_quotation(std::string_view text, std::size_t begin) {
   for (std::size_t at = begin + 1; at + 1 < text.size(); ++at) {
     if (text[at] == '\\')
       ++at;
-    else if (text[at] == '"' && std::string_view(" ,.:;)").find(text[at + 1]) != text.npos)
+    else if (text[at] == '"' && std::string_view(" ,.:;)").contains(text[at + 1]))
       return at + 1;
   }
   return text.size();
@@ -83,8 +83,7 @@ std::string SecretMask::masked(std::string_view message) const {
   const auto is_named = [message](const std::string& word) {
     return has_whole_word(message, word);
   };
-  if (message.find('"') == message.npos || std::ranges::none_of(words_, is_named))
-    return std::string(message);
+  if (!message.contains('"') || std::ranges::none_of(words_, is_named)) return std::string(message);
   std::string text;
   for (std::size_t begin = 0; (begin = message.find('"')) != message.npos;) {
     const std::size_t end = end_of_quotation(message, begin);

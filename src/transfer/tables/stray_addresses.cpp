@@ -76,8 +76,7 @@ void note_skipped_row(const CsvRecord& row, Findings& findings) {
 std::string mapping_remedy(const CsvRecord& header, const CsvRecord& row) {
   constexpr std::string_view remedy = "map its columns to fields";
   const auto is_ipv4_subnet = [](const std::string& cell) {
-    return kind_of_cell(cell) == CellKind::prefix && cell.find(':') == std::string::npos &&
-           !cell.ends_with("/32");
+    return kind_of_cell(cell) == CellKind::prefix && !cell.contains(':') && !cell.ends_with("/32");
   };
   if (std::ranges::count_if(row.cells, is_ipv4_subnet) > 1)
     return "to import several subnets from one row, give each one a row in a table with the "

@@ -66,7 +66,7 @@ class ColumnContent {
       if (kind == CellKind::empty || says_no_address(cell) || says_total(cell)) continue;
       ++counts_.at(static_cast<std::size_t>(kind));
       ++filled;
-      if (is_address_kind(kind) && cell.find(':') != std::string_view::npos) is_ipv6 = true;
+      if (is_address_kind(kind) && cell.contains(':')) is_ipv6 = true;
       if (is_one_of(cell, {"48", "56", "64", "/48", "/56", "/64"})) is_ipv6 = true;
       if (ipam::parse_network_id(cell)) has_network_ids = true;
       if (ipam::parse_export_stamp(cell)) has_stamps = true;
@@ -136,7 +136,7 @@ class ColumnJudge {
       const std::string& field = columns_[i].field;
       if (is_address_field(field)) key = std::min(key, i);
       // "Router" can also stand above the passwords of routers.
-      const bool is_doubtful = std::ranges::count(guessed_, i) > 0 ||
+      const bool is_doubtful = std::ranges::contains(guessed_, i) ||
                                (field == "gateway" && contents_[i].is_something_else());
       fields.push_back(is_doubtful ? std::string_view() : field);
     }
@@ -312,7 +312,7 @@ class ColumnJudge {
       field = "cidr";
     } else if (name == "revision" && content.has_stamps) {
       field = "revision";
-    } else if (field.empty() && name.find("gateway") != std::string::npos &&
+    } else if (field.empty() && name.contains("gateway") &&
                content.is_mostly({address, interface, partial})) {
       field = "gateway";
     }
@@ -635,7 +635,7 @@ void check_column_corrections(Findings& findings) {
   for (const ColumnUse& use : findings.options().columns) {
     const bool is_key = use.field.starts_with(metadata_column_prefix) &&
                         use.field.size() > metadata_column_prefix.size();
-    if (is_key || std::ranges::count(correctable_fields, use.field) > 0) continue;
+    if (is_key || std::ranges::contains(correctable_fields, use.field)) continue;
     return findings.stop(0,
                          fmt::format("the column {:?} cannot be mapped to the unknown field "
                                      "{:?}: use one of {} or metadata.KEY",

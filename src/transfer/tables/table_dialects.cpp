@@ -36,8 +36,7 @@ void add_l2_domain(std::vector<Field>& fields) {
 // Restores the text that phpIPAM shows to its users.
 void restore_phpipam_text(Field& field, std::uint64_t line, Findings& findings) {
   field.value = without_html_entities(field.value);
-  if (field.value.starts_with("Syntax error: ") &&
-      field.value.find(", lookahead: ") != std::string::npos)
+  if (field.value.starts_with("Syntax error: ") && field.value.contains(", lookahead: "))
     findings.warn(line, "phpIPAM exported \"Syntax error\" in place of text that begins with "
                         "\"=\": to keep that text, use `ipam import --from-phpipam URL`");
   if (field.name != "comments" || field.value.size() <= ipam::comments_bytes_max) return;
@@ -90,7 +89,7 @@ void take_netbox_notation(std::vector<Field>& fields) {
     more.push_back({"", field.value.substr(0, open), "vlan_name"});
     field.value = field.value.substr(open + 2, field.value.size() - open - 3);
   }
-  fields.insert(fields.end(), more.begin(), more.end());
+  fields.append_range(more);
 }
 
 std::string labelled_value(const std::vector<Field>& fields, std::string_view label) {
@@ -287,7 +286,7 @@ bool lists_phpipam_names(std::string_view sheet, const std::vector<std::string>&
 bool lists_phpipam_addresses(const std::vector<std::string>& header) {
   return is_phpipam_dump(header) ||
          (header.size() > 1 && header[0] == "Section" && header[1] == "IP Address" &&
-          std::ranges::count(header, "Subnet") > 0);
+          std::ranges::contains(header, "Subnet"));
 }
 
 std::string_view unmarked_cell(TableDialect dialect, std::string_view cell) {
@@ -302,7 +301,7 @@ TableDialect dialect_of_header(const std::vector<std::string>& header) {
     return header[0] == "type" ? TableDialect::ipam_export : TableDialect::ipam_web_table;
   std::vector<std::string> names(header.size());
   std::ranges::transform(header, names.begin(), folded_heading);
-  const auto has = [&names](std::string_view name) { return std::ranges::count(names, name) > 0; };
+  const auto has = [&names](std::string_view name) { return std::ranges::contains(names, name); };
   if (has("valid_lifetime") && has("expire") && has("address")) return TableDialect::kea;
   if (has("scopeid") || has("addressstate")) return TableDialect::windows_dhcp;
   for (const std::string_view name : {"status__name", "namespace__name", "parent__namespace__name"})
@@ -318,7 +317,7 @@ TableDialect dialect_of_header(const std::vector<std::string>& header) {
 
 bool has_unknown_revisions(TableDialect dialect, const std::vector<std::string>& header) {
   const auto has = [&header](std::string_view name) {
-    return std::ranges::count(header, name) > 0;
+    return std::ranges::contains(header, name);
   };
   switch (dialect) {
     case TableDialect::ipam_export: return !has("revision");
@@ -348,7 +347,7 @@ bool is_spreadsheet(TableDialect dialect, const std::vector<std::string>& header
 
 void add_netbox_id(const std::vector<std::string>& header, std::vector<Field>& fields) {
   const auto has = [&header](std::string_view name) {
-    return std::ranges::count(header, name) > 0;
+    return std::ranges::contains(header, name);
   };
   if (!has("Tenant") && !has("Mandant")) return;
   const auto number = base::parse_integer<std::uint64_t>(labelled_value(fields, "id"));
@@ -371,7 +370,7 @@ void name_dialect_columns(TableDialect dialect, TableColumns& columns) {
   const bool has_comments = std::ranges::any_of(columns, [](const TableColumn& column) {
     return folded_heading(column.header) == "comments";
   });
-  const bool has_labels = std::ranges::count(columns, web_kind_column, &TableColumn::header) > 0;
+  const bool has_labels = std::ranges::contains(columns, web_kind_column, &TableColumn::header);
   for (TableColumn& column : columns) {
     const std::string name = folded_heading(column.header);
     switch (dialect) {

@@ -60,7 +60,7 @@ CsvLayout csv_layout_with(char separator, std::string_view text, const ReadOptio
       if (layout.data_rows++ == 0) layout.has_text_header = texts_above == record.cells.size();
     } else {
       const auto is_value = [](const std::string& cell) {
-        return mentions_address(cell) || cell.find('=') != std::string::npos;
+        return mentions_address(cell) || cell.contains('=');
       };
       texts_above = std::ranges::any_of(record.cells, is_value) ? 0 : record.cells.size();
     }

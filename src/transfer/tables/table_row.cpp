@@ -96,7 +96,7 @@ void split_cells(std::vector<Field>& fields) {
         says_no_address(field.value))
       field.name.clear();
   }
-  fields.insert(fields.end(), more.begin(), more.end());
+  fields.append_range(more);
 }
 
 // Returns the address family of the field's value, or nothing if the field applies to both
@@ -111,7 +111,7 @@ std::optional<ipam::Family> family_of_field(const Field& field) {
   if (!is_address_field(field.name) && !field.name.starts_with("dhcp_") &&
       !is_one_of(field.name, {"gateway", "end", "end_ip"}))
     return std::nullopt;
-  return field.value.find(':') == std::string::npos ? ipam::Family::ipv4 : ipam::Family::ipv6;
+  return !field.value.contains(':') ? ipam::Family::ipv4 : ipam::Family::ipv6;
 }
 
 bool has_both_families(const std::vector<Field>& fields) {
@@ -119,9 +119,9 @@ bool has_both_families(const std::vector<Field>& fields) {
   bool has_ipv6 = false;
   for (const Field& field : fields) {
     if (!is_one_of(field.name, {"ip", "cidr"})) continue;
-    if (field.value.find(':') != std::string::npos)
+    if (field.value.contains(':'))
       has_ipv6 = true;
-    else if (field.value.find('.') != std::string::npos)
+    else if (field.value.contains('.'))
       has_ipv4 = true;
   }
   return has_ipv4 && has_ipv6;
@@ -152,7 +152,7 @@ void mark_dhcp_block(std::vector<Field>& fields) {
   if (ip == nullptr || kind_of_cell(ip->value) != CellKind::range) return;
   Field* const type = filled_field(fields, "type");
   const auto says_dhcp = [](const Field& field) {
-    return word_of(field.value).find("dhcp") != std::string::npos;
+    return word_of(field.value).contains("dhcp");
   };
   if ((type != nullptr && !row_type_named(type->value).empty()) ||
       std::ranges::none_of(fields, says_dhcp))
@@ -165,7 +165,7 @@ void mark_dhcp_block(std::vector<Field>& fields) {
 // pool". A mere mention is not enough, because a DHCP server would then lease "static, no DHCP".
 bool describes_dhcp_pool(const std::vector<Field>& fields) {
   // Another program's export states the type, and its free text is not interpreted.
-  const bool is_exported = std::ranges::count(fields, "revision", &Field::name) > 0;
+  const bool is_exported = std::ranges::contains(fields, "revision", &Field::name);
   bool is_pool = false;
   for (const Field& field : fields) {
     if (field.value.empty()) continue;
@@ -207,7 +207,7 @@ bool holds_dhcp_range(const Field& field) {
 // Returns whether the field shows that its row is the scope of a DHCP server.
 bool indicates_scope(const Field& field) {
   const std::string name = squeezed(field.label);
-  if (field.name.starts_with("dhcp_") && name.find("exclu") != std::string::npos) return true;
+  if (field.name.starts_with("dhcp_") && name.contains("exclu")) return true;
   return folded_heading(field.label) == "startrange" ||
          is_one_of(name, {"scope", "scopename", "dhcpscope", "dhcpscopename", "leaseduration",
                           "leasetime"});
@@ -656,7 +656,7 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   auto* const range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
   // A range is displayed by its reason. As a derived field, this never replaces a recorded one.
   if (range != nullptr && range->reason.empty() && !chosen_name.empty() &&
-      std::ranges::count(reading.resets, "reason") == 0) {
+      !std::ranges::contains(reading.resets, "reason")) {
     range->reason = description_from(chosen_name);
     reading.hints.derived.emplace_back("reason");
   }

@@ -32,7 +32,7 @@ std::optional<ipam::Prefix> subnet_of_title(std::string_view address, std::strin
 std::optional<NetworkRow> phpipam_heading_of(std::string_view text) {
   const std::size_t end = text.find(" -");
   const auto prefix = read_network(text.substr(0, end));
-  if (!prefix || text.find('/') == text.npos) return std::nullopt;
+  if (!prefix || !text.contains('/')) return std::nullopt;
   NetworkRow row{.prefix = *prefix, .is_implied = true};
   if (end == text.npos) return row;
   text = base::trim(text.substr(end + 2));
@@ -104,7 +104,7 @@ class TitleParser {
     const std::size_t known = networks_.size();
     auto heading =
         mentions.size() == 1 || context_.is_phpipam_dump ? phpipam_heading_of(text) : std::nullopt;
-    if (heading && context_.is_phpipam_dump && text.find(" -") != text.npos) {
+    if (heading && context_.is_phpipam_dump && text.contains(" -")) {
       if (!context_.sheet_name.empty())
         heading->metadata.emplace("section", without_html_entities(context_.sheet_name));
       networks_.push_back({title.line, *std::move(heading)});
@@ -206,7 +206,7 @@ class TitleParser {
 
   bool is_host(const Mention& mention) const {
     const auto address = ipam::parse_address(mention.first);
-    return address && mention.last.empty() && std::ranges::count(context_.hosts, *address) > 0;
+    return address && mention.last.empty() && std::ranges::contains(context_.hosts, *address);
   }
 
   bool is_wanted(const ipam::Prefix& network) const {
@@ -261,7 +261,7 @@ TitleLine title_line_of(const CsvRecord& record) {
 std::string title_of_sheet_name(std::string name) {
   for (const Mention& mention : mentions_in(name)) {
     const std::size_t sign = mention.begin + mention.first.size();
-    if (sign + 1 >= name.size() || std::string_view("_- |").find(name[sign]) == name.npos) continue;
+    if (sign + 1 >= name.size() || !std::string_view("_- |").contains(name[sign])) continue;
     const std::size_t end = name.find_first_not_of("0123456789", sign + 1);
     if (subnet_of_title(mention.first, name.substr(sign + 1, end - sign - 1))) name[sign] = '/';
   }

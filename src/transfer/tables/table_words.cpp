@@ -26,8 +26,7 @@ bool is_in_word_list(std::string_view word, std::string_view list) {
 std::string bare_word(std::string_view text) {
   if (text.size() > fixed_word_bytes_max) return {};
   std::string word = squeezed(text);
-  std::erase_if(word,
-                [](char c) { return std::string_view("<>[]!'").find(c) != std::string::npos; });
+  std::erase_if(word, [](char c) { return std::string_view("<>[]!'").contains(c); });
   return word;
 }
 
@@ -71,8 +70,7 @@ std::string_view listed_loose_field(std::string_view name) {
 
 // Returns the field for a column name such as "DHCP", "DHCP range start" or "Exclusion 2 end".
 std::string_view dhcp_field_of(std::string column) {
-  if (column.find("exclu") != std::string::npos)
-    std::erase_if(column, [](char c) { return c >= '0' && c <= '9'; });
+  if (column.contains("exclu")) std::erase_if(column, [](char c) { return c >= '0' && c <= '9'; });
   std::string_view name = column;
   for (const std::string_view word : {"dhcp", "exclusion", "excluded", "exclude"})
     if (name.starts_with(word)) name.remove_prefix(word.size());
@@ -232,7 +230,7 @@ std::string_view table_field_of(std::string_view column) {
 
 bool says_excluded(std::string_view label) {
   const std::string name = squeezed(label);
-  return name.find("reserved") != std::string::npos || name.find("exclu") != std::string::npos;
+  return name.contains("reserved") || name.contains("exclu");
 }
 
 }  // namespace transfer

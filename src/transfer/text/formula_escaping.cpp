@@ -42,7 +42,7 @@ bool is_number(std::string_view text) {
 
 bool is_telephone_number(std::string_view text) {
   const auto count = std::count_if(text.begin(), text.end(), [](char c) {
-    return digits.find(c) != std::string_view::npos;
+    return digits.contains(c);
   });
   return static_cast<std::size_t>(count) >= telephone_digits_min &&
          consists_of(text, "0123456789 -./()");
@@ -57,7 +57,7 @@ bool is_word_byte(char c) {
 // because it contains no formula to evaluate.
 bool is_spoken_name(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) {
-    return is_word_byte(c) || std::string_view(" ._-@").find(c) != std::string_view::npos;
+    return is_word_byte(c) || std::string_view(" ._-@").contains(c);
   });
 }
 

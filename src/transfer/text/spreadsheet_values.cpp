@@ -126,7 +126,7 @@ CellMeanings integer_meanings(std::string_view text) {
   CellMeanings meanings{integer_with(notation, '.', ", '"), integer_with(notation, ',', ". '")};
   // The fractions of a workbook have a point in every locale, so 2.125 need not be 2125.
   if (meanings.american.empty() && !meanings.european.empty() &&
-      std::ranges::count(notation, '.') == 1 && notation.find(',') == notation.npos)
+      std::ranges::count(notation, '.') == 1 && !notation.contains(','))
     meanings.american = notation;
   return meanings;
 }

@@ -37,7 +37,7 @@ std::string fill_pattern(std::string_view pattern, std::string digits) {
   const std::size_t first = pattern.find_first_of(placeholders);
   std::string text;
   for (std::size_t i = pattern.size(); i-- > 0;) {
-    if (placeholders.find(pattern[i]) == placeholders.npos) {
+    if (!placeholders.contains(pattern[i])) {
       text += pattern[i];
     } else if (digits.empty()) {
       if (pattern[i] == required_digit) text += '0';
@@ -120,7 +120,7 @@ NumberFormat parse_number_format(std::string_view code) {
       code.remove_prefix(std::min<std::size_t>(1, code.size()));
     } else if (c == '0' || c == '#' || c == '?' || c == '@') {
       format.pattern += c == '0' ? required_digit : optional_digit;
-    } else if (std::string_view("ymdhs").find(c) != std::string_view::npos) {
+    } else if (std::string_view("ymdhs").contains(c)) {
       return {.kind = Kind::date};
     } else if (c == '%') {
       format.kind = Kind::percent;
@@ -227,7 +227,7 @@ std::string escaped(std::string_view text) {
 }
 
 std::string unescaped(std::string_view text) {
-  if (text.find("_x") == text.npos) return std::string(text);
+  if (!text.contains("_x")) return std::string(text);
   // Earlier versions of ipam escaped a leading apostrophe instead of doubling it.
   const bool has_own_apostrophe = text.starts_with("_x0027_");
   std::string out;

@@ -101,7 +101,7 @@ void XlsxWriter::set_header(std::vector<std::string> header,
                             const std::vector<std::string>& figures) {
   header_ = std::move(header);
   for (const std::string& heading : header_)
-    has_figures_.push_back(std::ranges::find(figures, heading) != figures.end());
+    has_figures_.push_back(std::ranges::contains(figures, heading));
 }
 
 void XlsxWriter::begin(std::string& out) {

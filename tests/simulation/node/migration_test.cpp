@@ -176,9 +176,7 @@ class MigratingNode {
   int format() { return format_of_copy(snapshot().bytes); }
   std::uint64_t index() const { return replica_->applied().value(); }
   std::uint64_t digest() const { return replica_->state_machine().digest(); }
-  bool has_failed_with(std::string_view part) const {
-    return failure_.find(part) != std::string::npos;
-  }
+  bool has_failed_with(std::string_view part) const { return failure_.contains(part); }
   server::Replica& replica() { return *replica_; }
   simulation::SimulatedDisk& disk() { return disk_; }
 

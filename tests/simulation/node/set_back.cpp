@@ -75,7 +75,7 @@ std::vector<NodeId> SetBack::draw_nodes() {
 bool SetBack::may_go_on(const std::vector<NodeId>& nodes) {
   if (other_->oracle.records() == 0) return false;
   return raft::has_quorum(other_->oracle.configuration(),
-                          [&](NodeId id) { return std::ranges::count(nodes, id) > 0; });
+                          [&](NodeId id) { return std::ranges::contains(nodes, id); });
 }
 
 void SetBack::restart() {
@@ -88,7 +88,7 @@ void SetBack::part() {
   for (const NodeId one : nodes_)
     for (std::size_t i = 0; i < cluster_.size(); ++i) {
       const NodeId other = cluster_.id_at(i);
-      if (std::ranges::count(nodes_, other) > 0) continue;
+      if (std::ranges::contains(nodes_, other)) continue;
       world_.network.cut(one, other);
       world_.network.cut(other, one);
     }
@@ -97,7 +97,7 @@ void SetBack::part() {
 bool SetBack::begin() {
   if (other_ == nullptr || cluster_.damaged() || cluster_.recovering()) return false;
   const raft::Configuration& members = world_.oracle.configuration();
-  const auto is_left = [&](NodeId id) { return std::ranges::count(nodes_, id) == 0; };
+  const auto is_left = [&](NodeId id) { return !std::ranges::contains(nodes_, id); };
   // A random choice rarely gives both sides a quorum, so runs that have added members for this
   // purpose try several times.
   for (int tries = grows_ ? 30 : 1; tries > 0; --tries) {

@@ -42,8 +42,7 @@ class Refusals {
 
   bool shows(const ipam::Rewording& row) const {
     return std::ranges::any_of(refusals_, [&row](const api::Refusal& refusal) {
-      return refusal.problem == api::problem_of(row.code) &&
-             refusal.detail.find(row.shown) != std::string::npos;
+      return refusal.problem == api::problem_of(row.code) && refusal.detail.contains(row.shown);
     });
   }
 

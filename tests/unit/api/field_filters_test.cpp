@@ -37,9 +37,9 @@ World world_with_typed_values() {
 // Returns N if the response has the network, followed by the numbers of its allocations.
 std::string typed_matches(World& world, const std::string& target) {
   const std::string body = succeed(world, get(target));
-  std::string found = body.find(R"("id":"net-1")") != std::string::npos ? "N" : "";
+  std::string found = body.contains(R"("id":"net-1")") ? "N" : "";
   for (const char digit : {'1', '2', '3', '4'})
-    if (body.find(fmt::format("alloc-{}", digit)) != std::string::npos) found += digit;
+    if (body.contains(fmt::format("alloc-{}", digit))) found += digit;
   return found;
 }
 

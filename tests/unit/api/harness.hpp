@@ -95,7 +95,7 @@ inline std::string text_at(const http::Response& response, std::string_view name
 class FixedBody : public http::BodySource {
  public:
   explicit FixedBody(std::string bytes) : bytes_(std::move(bytes)) {}
-  void next(std::function<void(Piece)> done) override { done({bytes_, After::end}); }
+  void next(TakePiece done) override { done({bytes_, After::end}); }
   void cancel() override {}
 
  private:

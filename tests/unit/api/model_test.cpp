@@ -599,7 +599,7 @@ int run_undo_model(std::uint64_t seed) {
       const http::Response response =
           send(world, post(fmt::format("revisions/{}/undo", writes.back().first.value())));
       const auto says = [&](const char* text) {
-        return response.body.find(text) != std::string::npos;
+        return response.body.contains(text);
       };
       // Stop if a quarantine blocks this undo. Undoing a later allocation starts a new quarantine,
       // which keeps an earlier holder from the address and a network from shrinking past it.

@@ -93,7 +93,7 @@ TEST_CASE("only a request with a CIDR in the place of an id waits for a lookup")
 TEST_CASE("every route with a network_id field names it as a place for a CIDR") {
   for (const api::Route& route : api::route_table()) {
     INFO(route.pattern);
-    const bool has_field = std::ranges::count(route.body, "network_id", &api::BodyField::name) > 0;
+    const bool has_field = std::ranges::contains(route.body, "network_id", &api::BodyField::name);
     CHECK(has_field == (route.networks.in_field == "network_id"));
   }
 }

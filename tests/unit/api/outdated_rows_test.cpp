@@ -129,7 +129,7 @@ TEST_CASE("outdated rows: a copy of a renamed VRF may have a new name or one fro
   succeed(world, patch("vrfs/green", R"({"name":"grey"})"));
   for (const std::string name : {"red", "blue"}) {
     std::string copy = old;
-    while (copy.find("green") != std::string::npos) copy = edited_file(copy, "green", name);
+    while (copy.contains("green")) copy = edited_file(copy, "green", name);
     CHECK(world.warnings_of(copy) == "[]");
     CHECK(world.state.network_count_in(world.state.vrf(name)->id) == 1);
   }

@@ -108,7 +108,7 @@ TEST_CASE("command version 4 names the gateway and the hosts that it cannot prot
     // A network that is created by name takes its parent's period before the command is proposed.
     const bool inherits = change.method == http::Method::post && !change.path.ends_with("merge") &&
                           !change.path.ends_with("import");
-    CHECK((warnings.find("10.0.1.5 drops from 600 to 0") == std::string::npos) == inherits);
+    CHECK(warnings.contains("10.0.1.5 drops from 600 to 0") != inherits);
     CHECK(world.status_of("10.0.1.1") == "free");
   }
 }

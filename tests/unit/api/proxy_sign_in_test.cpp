@@ -46,7 +46,7 @@ http::Request of_person(const std::string& name, const std::string& groups) {
 }
 
 bool has(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 }  // namespace

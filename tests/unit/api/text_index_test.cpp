@@ -120,8 +120,7 @@ class SearchedPlan {
       return;
     }
     // Observations have no history, so the words that can match them are read without writes.
-    if (text.find(' ') == std::string::npos && !text.starts_with('"') &&
-        !text.starts_with("observed"))
+    if (!text.contains(' ') && !text.starts_with('"') && !text.starts_with("observed"))
       world_.between_steps = [this, steps = 0]() mutable {
         REQUIRE(++steps < 2000);
         if (steps <= 6) change();
@@ -132,7 +131,7 @@ class SearchedPlan {
 
   void check_search() {
     const std::string text = random_.below(2) == 0 ? one_of(random_, searched_words) : term();
-    if (text.find("db8::") != std::string::npos) return;  // A search reads this as an address.
+    if (text.contains("db8::")) return;  // A search reads this as an address.
     INFO("search for ", text);
     api::SearchTerms terms(text, true, world_.state.catalog());
     terms.resolve(world_.state);
@@ -154,7 +153,7 @@ class SearchedPlan {
     const std::string text = one_of(random_, {"ü", "strasse", "t-12", "10.2.0.9", "10.1.3.7/1"});
     INFO("NetBox's search for ", text);
     const auto hosts = scan([&](const ipam::Allocation& one) {
-      return base::fold_case(one.hostname + " " + one.description).find(text) != text.npos ||
+      return base::fold_case(one.hostname + " " + one.description).contains(text) ||
              (ipam::to_string(one.first) + "/16").starts_with(text);
     });
     const std::string target = "/api/ipam/ip-addresses/?limit=1000&q=" + escaped_for_query(text) +

@@ -177,7 +177,7 @@ class Teams {
           if (parameter == "q")
             queries.insert(queries.end(), {"q=10.0.0", "q=web", "q=" + any("alloc-", 30)});
         }
-        const bool has_past = std::ranges::count(route.parameters, "at") > 0;
+        const bool has_past = std::ranges::contains(route.parameters, "at");
         for (const std::string& query : queries) {
           read(target, query, false);
           if (has_past) read(target, query, true);

@@ -296,7 +296,7 @@ TEST_CASE("a named VLAN stays in its group when a network joins it by a site and
     keeps_label = false;
   }
   const auto has_group = [&] {
-    return succeed(world, get("labels?kind=vlan_group")).find("east") != std::string::npos;
+    return succeed(world, get("labels?kind=vlan_group")).contains("east");
   };
   REQUIRE(has_group());
   const http::Request joining = undo_of(

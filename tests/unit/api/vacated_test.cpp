@@ -20,7 +20,7 @@ struct VacatedWorld : World {
     REQUIRE_MESSAGE(response.status < 300, response.body);
     std::string all;
     for (const http::Header& header : response.headers)
-      if (header.name.find("Warning") != std::string::npos) all += header.value + '\n';
+      if (header.name.contains("Warning")) all += header.value + '\n';
     return all;
   }
   std::string patch(const std::string& path, const std::string& body) {
@@ -482,7 +482,7 @@ TEST_CASE("the end of a vacated range makes only the watchers of its VRF reload"
     for (int i = 0; i < 2; ++i)
       watch.stream->next([&](const http::BodySource::Piece& piece) { events += piece.bytes; });
     world.hub->tick(1000);
-    CHECK((events.find(R"("more":true)") != std::string::npos) == (vrf == ipam::vrf_default));
+    CHECK(events.contains(R"("more":true)") == (vrf == ipam::vrf_default));
     watch.stream->cancel();
     for (const char* const edit : {R"({"gateway":"first"})", R"({"gateway":null})"})
       world.patch("networks/net-1", edit);

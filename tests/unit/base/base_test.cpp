@@ -9,7 +9,6 @@
 #include "base/crc32c.hpp"
 #include "base/random.hpp"
 #include "base/sha256.hpp"
-#include "base/stable_sort.hpp"
 
 TEST_CASE("crc32c gives the check value of RFC 3720 and can be built in parts") {
   CHECK(base::crc32c("123456789") == 0xe3069283);
@@ -111,18 +110,5 @@ TEST_CASE("equal seeds give equal numbers, and bounds hold") {
     CHECK(x == b.between(5, 9));
     CHECK(x >= 5);
     CHECK(x <= 9);
-  }
-}
-
-TEST_CASE("a stable sort keeps the order of what is equal") {
-  base::Random random(20261220);
-  for (int round = 0; round < 100; ++round) {
-    std::vector<std::pair<std::uint64_t, std::size_t>> all;
-    for (std::size_t i = random.below(50); i > 0; --i)
-      all.emplace_back(random.below(6), all.size());
-    auto sorted = all;
-    std::sort(sorted.begin(), sorted.end());
-    base::stable_sort(all, [](const auto& a, const auto& b) { return a.first < b.first; });
-    CHECK(all == sorted);
   }
 }

@@ -22,7 +22,7 @@ std::string outcome_of_guess(const std::string& line) {
   };
   if (world.run(typed_words(line + " --help")) == 0)
     return world.out.starts_with('\'') ? quoted_after(world.out, "same as 'ipam ") : line;
-  if (world.err.find(" commands are: ") != std::string::npos) return "-";
+  if (world.err.contains(" commands are: ")) return "-";
   return quoted_after(world.err, "did you mean '").insert(0, 1, '?');
 }
 

@@ -155,7 +155,7 @@ TEST_CASE("a list that breaks is an error, unless another node can send it again
         CHECK((out.str() == complete.str()) == result.has_value());
         if (result) continue;
         CHECK(out.str().empty() != has_printed);
-        CHECK((result.error().message.find("incomplete") != std::string::npos) == has_printed);
+        CHECK(result.error().message.contains("incomplete") == has_printed);
       }
     }
   }

@@ -155,7 +155,7 @@ std::vector<ipam::Allocation> superseded_hosts(::state::Database& file,
   std::vector<ipam::Allocation> all;
   while (query.from != query.to) {
     const auto piece = std::get<ipam::PieceAt<ipam::Allocation>>(file.query(query));
-    all.insert(all.end(), piece.objects.begin(), piece.objects.end());
+    all.append_range(piece.objects);
     query.from = piece.next;
   }
   return all;

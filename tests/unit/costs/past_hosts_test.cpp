@@ -74,7 +74,7 @@ struct HostsOnDisk : CountingWorld {
     std::vector<ipam::Allocation> all;
     for (ipam::AtQuery<ipam::Allocation> query{.at = at}; query.from != query.to;) {
       const auto piece = std::get<ipam::PieceAt<ipam::Allocation>>(database->query(query));
-      all.insert(all.end(), piece.objects.begin(), piece.objects.end());
+      all.append_range(piece.objects);
       query.from = piece.next;
     }
     return all;

@@ -134,7 +134,7 @@ struct PlainFindings {
       ++counts[api::to_string(status)];
       if (seen) ++counts["total"];
       if (seen && seen->hostname == word) named.push_back(ipam::to_string(address));
-      if (wanted.find(api::to_string(status)) != std::string::npos &&
+      if (wanted.contains(api::to_string(status)) &&
           api::admits_finding(*filter, state, *network, finding, status))
         findings.push_back(ipam::to_string(address));
     }

@@ -21,9 +21,7 @@ inline std::string warnings_of(const http::Response& response) {
   return text;
 }
 
-inline bool has(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
-}
+inline bool has(const std::string& text, std::string_view part) { return text.contains(part); }
 
 // Returns the id of the new network.
 inline std::string add(World& world, const std::string& fields) {

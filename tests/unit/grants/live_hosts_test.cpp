@@ -223,7 +223,7 @@ TEST_CASE("a move warns about a contested DHCP reservation, but not about aliase
   for (const int host : {1, 2}) world.add_host(host, mac_member(1));
   const auto only_vacates = [](const http::Response& response) {
     return std::ranges::count(response.headers, "Warning", &http::Header::name) == 1 &&
-           copies::warnings_of(response).find("forget --vacated") != std::string::npos;
+           copies::warnings_of(response).contains("forget --vacated");
   };
   CHECK(only_vacates(world.move_first(R"(,"dry_run":true)")));
   for (const char* more : {R"(,"dry_run":true)", ""})
@@ -240,7 +240,7 @@ TEST_CASE("a host keeps its NetBox mask only within its network") {
     world.add_host(1, R"(,"metadata":{"prefix_length":"16"})");
     REQUIRE(world.move_first("", to).status == 200);
     const std::string moved = succeed(world, get("allocations/alloc-2"));
-    CHECK((moved.find("prefix_length") != std::string::npos) == (to == "net-1"));
+    CHECK(moved.contains("prefix_length") == (to == "net-1"));
   }
 }
 

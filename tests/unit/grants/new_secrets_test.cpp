@@ -27,7 +27,7 @@ bool stores(World& world, const std::string& text) {
   for (const char* list : {"audit", "export?format=json", "services"})
     all += send(world, get(list)).body;
   for (const api::ChangeMembers& change : world.member_changes) all += change.address;
-  return all.find(text) != std::string::npos;
+  return all.contains(text);
 }
 
 http::Request with_leak(http::Request sent) {

@@ -21,7 +21,7 @@ struct PeopleWorld : GuardedWorld {
   // Sends the request with the credentials in its headers, as a client would. Unlike as(), this
   // function authenticates the actual request and post-processes the response as the server does.
   http::Response through_gate(const Credentials& who, http::Request sent) {
-    sent.headers.insert(sent.headers.end(), who.begin(), who.end());
+    sent.headers.append_range(who);
     sent.client_address = "127.0.0.1";
     const api::Authentication authentication(sign_in, sent);
     const api::Identity identity = authentication.identify(state, now);
@@ -59,7 +59,7 @@ struct PeopleWorld : GuardedWorld {
 };
 
 inline bool mentions(const http::Response& response, std::string_view text) {
-  return text_at(response, "detail").find(text) != std::string::npos;
+  return text_at(response, "detail").contains(text);
 }
 
 }  // namespace api_test

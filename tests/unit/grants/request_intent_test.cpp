@@ -72,7 +72,7 @@ struct MovingWorld : GuardedWorld {
 
 bool has_warning_about(const http::Response& response, std::string_view text) {
   return std::ranges::any_of(response.headers, [text](const http::Header& header) {
-    return header.name == "Warning" && header.value.find(text) != std::string::npos;
+    return header.name == "Warning" && header.value.contains(text);
   });
 }
 

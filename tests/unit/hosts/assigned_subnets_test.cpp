@@ -115,7 +115,7 @@ class Provider {
   void order(int length) {
     const auto before = holders_;
     const bool wants_container =
-        random_.chance(30) && std::ranges::count(areas_, Area::block, &Area::kind) > 0;
+        random_.chance(30) && std::ranges::contains(areas_, Area::block, &Area::kind);
     bool needs_warning = false;
     const std::string status = wants_container ? R"(,"status":"container")" : "";
     std::string operations;
@@ -221,7 +221,7 @@ TEST_CASE("assigned subnets are divided under command version 7, and LANs under 
   const auto failures = [](ipam::CommandVersion version, std::string_view kind) {
     int count = 0;
     for (std::uint64_t seed = 1; seed <= 30; ++seed)
-      count += Provider(seed, version).run().find(kind) != std::string::npos;
+      count += Provider(seed, version).run().contains(kind);
     return count;
   };
   CHECK(failures(7, "lies in") >= 5);

@@ -21,7 +21,7 @@ struct Option {
   }
 
   bool is_set_in(const http::Request& request) const {
-    if (is_in_query) return (request.query + "&").find(assignment() + "&") != std::string::npos;
+    if (is_in_query) return (request.query + "&").contains(assignment() + "&");
     if (request.body.empty()) return false;
     const json::value body = json::parse(request.body);
     const json::value* const given = body.as_object().if_contains(name);
@@ -70,8 +70,7 @@ class Options {
     if (schema.is_null()) return;
     add_values(option, part(schema, "/items"));
     json::array values;
-    if (json::serialize(part(schema, "/type")).find("boolean") != std::string::npos)
-      values = {false, true};
+    if (json::serialize(part(schema, "/type")).contains("boolean")) values = {false, true};
     if (const json::value list = part(schema, "/enum"); list.is_array()) values = list.get_array();
     if (const json::value ops = part(schema, "/discriminator/mapping"); ops.is_object())
       for (const auto& op : ops.get_object()) values.emplace_back(op.key());
@@ -87,7 +86,7 @@ class Options {
 bool is_exempt(const Option& option) {
   // These routes do not write to the address plan.
   for (const char* const path : {"/cluster", "/export", "/grants", "/services", "/tokens"})
-    if (option.route.find(path) != std::string::npos) return true;
+    if (option.route.contains(path)) return true;
   // One schema lists the strategies for both addresses and subnets, and each refuses the others.
   if (option.name == "strategy" && option.value != "first")
     return option.route.ends_with("/subnets") != (option.value == "best");

@@ -76,7 +76,7 @@ Driver::Driver(std::uint64_t seed, ipam::CommandVersion version, Delegation dele
   // Each run favors a few routes, which makes long chains of their requests likely.
   std::uint64_t total = 0;
   for (const Generator& generator : all_generators()) {
-    const bool is_about_fields = generator.route().find("/custom-fields") != std::string::npos;
+    const bool is_about_fields = generator.route().contains("/custom-fields");
     if (is_about_fields ? has_fields : scene_.has_delegation || !generator.needs_delegation)
       total += generator.weight * api_test::one_of(random, {1U, 1U, 2U, 2U, 6U});
     weights_.push_back(total);
@@ -407,7 +407,7 @@ void Driver::restore() {
   note("restore of the last backup");
   const std::shared_ptr<const Plan> lost = std::exchange(scene_.plan, backup_->scene.plan);
   for (auto& exports : scene_.exports)
-    if (exports->plan != scene_.plan && std::ranges::count(backup_->scene.exports, exports) == 0)
+    if (exports->plan != scene_.plan && !std::ranges::contains(backup_->scene.exports, exports))
       exports = std::make_shared<const Exports>(Exports{exports->plan, exports->files, true});
   server_.restore(backup_->data);
   oracle_ = backup_->oracle;

@@ -262,7 +262,7 @@ class GrantJudge {
   // because an allocator may record the host that was seen there.
   bool was_free(const Spot& spot) const {
     if (is_withheld_in(before_, spot) && is_withheld_in(after_, spot)) return false;
-    if (std::ranges::count(quarantined_, spot) > 0 && !returns_to_holder(spot)) return false;
+    if (std::ranges::contains(quarantined_, spot) && !returns_to_holder(spot)) return false;
     const ipam::VacatedRange* const vacated = before_.vacated_at(spot, step_.now);
     if (vacated != nullptr && vacated->cause == ipam::VacatedBy::pool && !step_.intent.undoes &&
         !step_.intent.is_import)

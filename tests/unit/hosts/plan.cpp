@@ -166,7 +166,7 @@ bool is_usable_in(const ipam::Network& network, const ipam::Address& address) {
 }
 
 bool has_tag(const std::vector<std::string>& tags, std::string_view tag) {
-  return std::ranges::find(tags, tag) != tags.end();
+  return std::ranges::contains(tags, tag);
 }
 
 std::string describe(const Spot& spot) {

@@ -37,7 +37,7 @@ Ownership ownership_of(const Plan& plan, ipam::VrfId vrf, const ipam::Prefix& pr
 }
 
 bool Right::reads(ipam::VrfId vrf) const {
-  return vrfs.empty() || std::ranges::count(vrfs, vrf) > 0;
+  return vrfs.empty() || std::ranges::contains(vrfs, vrf);
 }
 
 bool Right::reaches(const Plan& plan, ipam::VrfId vrf, const ipam::Prefix& prefix) const {

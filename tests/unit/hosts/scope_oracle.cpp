@@ -76,7 +76,7 @@ void ScopeOracle::check_names(const Step& step) const {
   };
   for (const auto& [name, audience] : audiences_) {
     if (name.starts_with(private_name_prefix) && std::ranges::none_of(audience, is_own) &&
-        response.find(name) != std::string::npos)
+        response.contains(name))
       throw Violation("foreign VLAN name disclosed", name);
   }
 }

@@ -16,7 +16,7 @@ constexpr std::array<ipam::TimeMs, 2> pauses_ms = {1000, 1'200'000};
 // Checks that a dry run names the same addresses as the operation that was just performed.
 void check_dry_run(Driver& driver, const Driver::Checkpoint& start, const Operation& operation) {
   const Warnings warnings = driver.last_warnings();
-  const bool is_netbox = operation.text.find("/api/ipam/") != std::string::npos;
+  const bool is_netbox = operation.text.contains("/api/ipam/");
   if (warnings == Warnings() || is_netbox) return;
   driver.rewind(start);
   driver.perform(operation, [](http::Request& request, Intent& intent) {

@@ -16,7 +16,7 @@ Warnings::Warnings(const http::Response& response, const boost::json::value& bod
   for (const boost::json::value& warning : body.at("warnings").as_array()) {
     // The warning about a shared pool names all of its addresses, but excuses no loss.
     const std::string text = boost::json::serialize(warning);
-    read(text, text.find("hosts without a MAC address") == text.npos);
+    read(text, !text.contains("hosts without a MAC address"));
   }
 }
 

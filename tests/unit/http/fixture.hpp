@@ -48,14 +48,14 @@ class Pieces : public http::BodySource {
  public:
   Pieces(asio::io_context& io, std::size_t pieces, bool broken, std::size_t& asked)
       : io_(io), left_(pieces), broken_(broken), asked_(asked) {}
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     ++asked_;
     Piece piece;
     if (left_ > 0) piece = {std::string(1000, 's'), After::more};
     else piece.after = broken_ ? After::broken : After::end;
     if (left_ > 0) --left_;
     if (left_ % 2 == 0) return done(std::move(piece));
-    asio::post(io_, [done, piece] { done(piece); });
+    asio::post(io_, [done = std::move(done), piece]() mutable { done(piece); });
   }
   void cancel() override { left_ = 0; }
 
@@ -70,9 +70,11 @@ class Pieces : public http::BodySource {
 class LatePiece : public http::BodySource {
  public:
   explicit LatePiece(asio::steady_timer& gate) : gate_(gate) {}
-  void next(std::function<void(Piece)> done) override {
+  void next(TakePiece done) override {
     if (!std::exchange(has_begun_, true)) done({"", After::more});
-    else gate_.async_wait([done](const std::error_code&) { done({"late", After::end}); });
+    else
+      gate_.async_wait(
+          [done = std::move(done)](const std::error_code&) mutable { done({"late", After::end}); });
   }
   void cancel() override {}
 

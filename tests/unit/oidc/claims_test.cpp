@@ -118,7 +118,7 @@ TEST_CASE("a groups claim that is ignored gets an explanation") {
            {R"({"access":{"roles":[]}})", "give its path"}}) {
     const Strings problems = oidc::person_of(json_object(claims), {}, settings).group_problems;
     REQUIRE(problems.size() == 1);
-    const bool names_cause = problems.front().find(cause) != std::string::npos;
+    const bool names_cause = problems.front().contains(cause);
     CHECK_MESSAGE(names_cause, problems.front());
   }
 }

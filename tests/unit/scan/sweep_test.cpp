@@ -59,7 +59,7 @@ TEST_CASE("attached addresses get ARP, routed ones get ICMP, and own addresses a
   CHECK(targets.own == std::vector<Host>{{lan(1), own_mac}});
   CHECK(std::ranges::count(targets.probed, Method::neighbor, &Target::method) == 253);
   CHECK(std::ranges::count(targets.probed, Method::echo, &Target::method) == 255);
-  CHECK(std::ranges::count(targets.probed, lan(255), &Target::ip) == 0);
+  CHECK(!std::ranges::contains(targets.probed, lan(255), &Target::ip));
 }
 
 TEST_CASE("the longest prefix chooses the interface, and a tunnel gets ICMP") {

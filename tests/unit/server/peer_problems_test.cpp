@@ -23,7 +23,7 @@ Surroundings cluster(std::vector<PeerView> peers) {
 }
 
 bool contains(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 }  // namespace

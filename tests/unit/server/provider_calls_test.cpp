@@ -2,40 +2,14 @@
 
 #include <doctest/doctest.h>
 
-#include <condition_variable>
-#include <mutex>
-
-namespace {
-
-// A counting semaphore. std::counting_semaphore is not used, because in libstdc++ 12 it can miss a
-// wake-up if several threads wait.
-class Permits {
- public:
-  void release(std::size_t count = 1) {
-    const std::scoped_lock lock(mutex_);
-    count_ += count;
-    changed_.notify_all();
-  }
-  void acquire() {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return count_ > 0; });
-    --count_;
-  }
-
- private:
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::size_t count_ = 0;
-};
-
-}  // namespace
+#include <semaphore>
 
 TEST_CASE("one source that fills the queue of provider calls cannot keep others out") {
   using server::provider_calls_waiting_max;
   using server::provider_threads_max;
   asio::io_context io;
-  Permits begun;
-  Permits released;
+  std::counting_semaphore<> begun{0};
+  std::counting_semaphore<> released{0};
   std::uint64_t last_begun = 0;
   server::ProviderCalls calls(io);
   const auto submit = [&](std::uint64_t id, const char* source) {

@@ -16,7 +16,7 @@ std::string why_not(std::vector<std::string> args) {
 }
 
 bool has(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 }  // namespace

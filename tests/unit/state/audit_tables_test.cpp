@@ -89,8 +89,8 @@ bool lies_in(const ipam::AuditPlacesQuery& places, const ipam::ObjectId& id,
   };
   return id == network || (change.before && std::visit(holds, *change.before)) ||
          (change.after && std::visit(holds, *change.after)) ||
-         std::ranges::count(places.vrfs, change.vrf_before) > 0 ||
-         std::ranges::count(places.vrfs, change.vrf_after) > 0;
+         std::ranges::contains(places.vrfs, change.vrf_before) ||
+         std::ranges::contains(places.vrfs, change.vrf_after);
 }
 
 std::set<ipam::AuditId> all_pages(Store& store, ipam::AuditQuery query) {
@@ -342,11 +342,11 @@ bool passes(Store& store, const ipam::AuditQuery& query, const ScannedEntry& ent
   const auto holds = [&](const ipam::AuditCondition& one) {
     if (one.field == ipam::AuditField::site) return has_site(store, audit, one.any_of.front());
     const bool is_actor = one.field == ipam::AuditField::actor;
-    return std::ranges::count(one.any_of, is_actor ? audit.user : audit.action) > 0;
+    return std::ranges::contains(one.any_of, is_actor ? audit.user : audit.action);
   };
   return audit.id >= query.from && query.revision.value_or(audit.revision) == audit.revision &&
          query.matches_message(audit.message) &&
-         (places.resources.empty() || std::ranges::count(places.resources, audit.resource) > 0) &&
+         (places.resources.empty() || std::ranges::contains(places.resources, audit.resource)) &&
          (!places.prefix || lies_in({.prefix = places.prefix}, entry.id, entry.change)) &&
          (!places.network || lies_in({.network = places.network}, entry.id, entry.change)) &&
          (places.vrfs.empty() || lies_in({.vrfs = places.vrfs}, entry.id, entry.change)) &&

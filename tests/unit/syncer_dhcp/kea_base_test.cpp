@@ -34,7 +34,7 @@ boost::json::value merged_part(const std::expected<MergedSubnets, std::string>& 
 bool merge_warns(const std::expected<MergedSubnets, std::string>& merged, std::string_view text) {
   REQUIRE(merged.has_value());
   return std::ranges::any_of(merged->warnings, [text](const std::string& warning) {
-    return warning.find(text) != std::string::npos;
+    return warning.contains(text);
   });
 }
 

@@ -150,7 +150,7 @@ TEST_CASE("a negotiation sends every token, in at most ten queries") {
 TEST_CASE("a negotiation fails unless the server proves the requested key") {
   const auto fails = [](const KeyResponse& response, const char* part, bool completes = true) {
     KeyNegotiation negotiation = scripted({{"hello"}, {"", completes}});
-    return response.give_to(negotiation).find(part) != std::string::npos;
+    return response.give_to(negotiation).contains(part);
   };
   CHECK(fails({.name = "other"}, "requested key"));
   CHECK(fails({.algorithm = "hmac-sha256"}, "requested key"));

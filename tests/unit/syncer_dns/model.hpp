@@ -275,7 +275,7 @@ struct Site {
 };
 
 inline bool has_error(const Process& process, std::string_view part) {
-  return process.errors.size() == 1 && process.errors.front().find(part) != std::string::npos;
+  return process.errors.size() == 1 && process.errors.front().contains(part);
 }
 
 }  // namespace dns_model

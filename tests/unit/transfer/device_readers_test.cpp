@@ -89,7 +89,7 @@ std::string rows_of(Format format, std::string_view text, transfer::ReadOptions 
 }
 
 bool mentions(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 const std::vector<std::pair<Format, std::string_view>> all_samples = {

@@ -46,7 +46,7 @@ std::string site_rows(Format format, std::string_view text) {
 
 bool has_site_warning(const Findings& findings, std::string_view part) {
   return std::ranges::any_of(findings.warnings(), [part](const ReadError& warning) {
-    return warning.text.find(part) != std::string::npos;
+    return warning.text.contains(part);
   });
 }
 

@@ -74,7 +74,7 @@ struct Imported {
   }
   bool warns_of(std::string_view text) const {
     for (const ReadError& warning : findings.warnings())
-      if (warning.text.find(text) != std::string::npos) return true;
+      if (warning.text.contains(text)) return true;
     return false;
   }
 };

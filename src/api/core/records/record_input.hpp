@@ -92,7 +92,7 @@ std::vector<BodyField> create_body(std::string_view example = {},
     body.push_back(field.is_required() ? required(field.name) : BodyField(field.name));
     if (field.name == example) body.back().is_in_example = true;
   });
-  body.insert(body.end(), more.begin(), more.end());
+  body.append_range(more);
   return body;
 }
 

@@ -38,7 +38,7 @@ class WriteSteps {
   }
   static void warn(Steps& steps, const std::vector<std::string>& texts) {
     std::vector<ipam::Warning>& warnings = steps.decided_.value().warnings;
-    warnings.insert(warnings.end(), texts.begin(), texts.end());
+    warnings.append_range(texts);
   }
   static std::optional<ipam::HistoryAnswer> take_answer(Steps& steps) {
     return std::exchange(steps.answer_, std::nullopt);

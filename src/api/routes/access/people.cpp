@@ -48,7 +48,7 @@ Body finish_sign_in(const Call& call) {
 // field. A directory that is written in C could take a zero byte for the end of the value.
 std::string read_credential(Fields& fields, std::string_view name) {
   std::string text = fields.unchecked_text(name).value_or("");
-  if (text.empty() || text.size() > credential_bytes_max || text.find('\0') != std::string::npos)
+  if (text.empty() || text.size() > credential_bytes_max || text.contains('\0'))
     fields.refuse(name, fmt::format("{} must have 1 to {} bytes, none of which is zero", name,
                                     credential_bytes_max));
   return text;

@@ -21,7 +21,7 @@ base::Boxed<ipam::NetworkModel> read_model_field(Fields& fields) {
                            .has_own_pool = fields.given("pool")};
   if (const auto id = ipam::parse_network_id(*text)) {
     model.id = *id;
-  } else if (text->find('/') == std::string::npos) {
+  } else if (!text->contains('/')) {
     fields.complain(
         Problem::invalid_field,
         fmt::format("\"like\" must be the ID or the CIDR of a network, not {}", quoted(*text)));

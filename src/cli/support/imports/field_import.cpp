@@ -25,7 +25,7 @@ const std::pair<std::string, ipam::CustomField>* arrived_field(const StoredField
   for (const auto& entry : stored.by_id) {
     const ipam::CustomField& held = entry.second;
     const auto has_kind = [&held](const std::string& kind) {
-      return std::ranges::count(held.kinds, kind) > 0;
+      return std::ranges::contains(held.kinds, kind);
     };
     const auto has_choice = [&held](const std::string& choice) {
       return ipam::normalized_value(held, choice).has_value();

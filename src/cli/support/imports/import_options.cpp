@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "base/try.hpp"
 #include "cli/support/imports/import_output.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "transfer/reader.hpp"
@@ -99,7 +100,7 @@ CommandSpec import_spec() {
 }
 
 CommandResult check_import(const Arguments& arguments) {
-  if (auto checked = check_source_options(arguments); !checked) return checked;
+  TRY_VOID(check_source_options(arguments));
   const std::string format = arguments.get("format").value_or("auto");
   if (!transfer::parse_format(format))
     return std::unexpected(

@@ -10,7 +10,6 @@
 #include "api/core/warnings.hpp"
 #include "api/import/account_json.hpp"
 #include "base/shell_quoting.hpp"
-#include "base/stable_sort.hpp"
 #include "cli/common/wrapping.hpp"
 #include "cli/lists/list.hpp"
 #include "transfer/tables/secret_columns.hpp"
@@ -102,9 +101,10 @@ std::vector<transfer::ReadError> shown_import_warnings(const transfer::Findings&
     warning.text = secrets.masked(warning.text);
     append_column_options(warning, remedies);
   }
-  base::stable_sort(warnings, [](const transfer::ReadError& a, const transfer::ReadError& b) {
-    return a.earlier_host && !b.earlier_host;
-  });
+  std::ranges::stable_sort(warnings,
+                           [](const transfer::ReadError& a, const transfer::ReadError& b) {
+                             return a.earlier_host && !b.earlier_host;
+                           });
   return warnings;
 }
 
@@ -322,9 +322,9 @@ void advise_on_columns(Context& context, const ImportTotals& totals,
                        const transfer::Reader& reader) {
   const std::string mapping = mapping_against_sites(totals, reader);
   const bool needs_choice =
-      !mapping.empty() || std::ranges::count(reader.findings().warnings(),
-                                             transfer::ColumnConcern::addresses,
-                                             &transfer::ReadError::concern) > 0;
+      !mapping.empty() ||
+      std::ranges::contains(reader.findings().warnings(), transfer::ColumnConcern::addresses,
+                            &transfer::ReadError::concern);
   std::string out;
   if (!mapping.empty())
     out += fmt::format("advice: new sites come from the column {:?}. To store it without making "

@@ -47,11 +47,11 @@ std::expected<SourceCredentials, std::string> read_source_credentials(
 }  // namespace
 
 std::expected<client::ServerUrl, std::string> parse_source_url(std::string_view text) {
-  if (text.find('@') != std::string_view::npos)
+  if (text.contains('@'))
     return std::unexpected(std::string("must not contain credentials: use --source-secret-file"));
   auto url = client::parse_server_url(text);
   // Without a scheme, the secret would be sent unencrypted by default.
-  if (!url || text.find("://") == std::string_view::npos)
+  if (!url || !text.contains("://"))
     return std::unexpected(std::string("must be a URL of the form https://HOST[:PORT][/PATH]"));
   return url;
 }

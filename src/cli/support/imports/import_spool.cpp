@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/stable_sort.hpp"
-
 namespace cli {
 
 bool ImportSpool::add(const transfer::Row& row) {
@@ -73,7 +71,7 @@ bool ImportSpool::read(std::FILE* file, Line& line) {
 
 bool ImportSpool::next(Line& line) {
   if (!std::exchange(is_reading_, true)) {
-    base::stable_sort(held_, [](const Held& a, const Held& b) { return a.order < b.order; });
+    std::ranges::stable_sort(held_, [](const Held& a, const Held& b) { return a.order < b.order; });
     for (const auto& file : files_)
       // The seek also flushes the buffer.
       if (file && std::fseek(file.get(), 0, SEEK_SET) != 0) is_broken_ = true;

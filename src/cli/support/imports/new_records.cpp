@@ -20,8 +20,8 @@ void NewRecordTotals::add(const boost::json::object& report) {
       std::string name(client::view_of(value));
       // A token that is limited to VRFs cannot see a site that only hosts have, so several batches
       // can report the same one. Masked names cannot be compared.
-      const bool is_masked = name.find(transfer::masked_value) != name.npos;
-      if (!is_masked && std::ranges::count(kind.names, name) > 0)
+      const bool is_masked = name.contains(transfer::masked_value);
+      if (!is_masked && std::ranges::contains(kind.names, name))
         --kind.count;
       else if (kind.names.size() < ipam::NewNames::names_max)
         kind.names.push_back(std::move(name));

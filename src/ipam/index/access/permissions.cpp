@@ -106,7 +106,7 @@ std::vector<const Grant*> Permissions::grants() const {
 
 std::vector<std::string_view> Permissions::group_names() const {
   std::vector<std::string_view> names(person_groups_.begin(), person_groups_.end());
-  if (token_ != nullptr) names.insert(names.end(), token_->groups.begin(), token_->groups.end());
+  if (token_ != nullptr) names.append_range(token_->groups);
   return names;
 }
 

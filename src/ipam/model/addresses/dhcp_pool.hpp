@@ -39,7 +39,7 @@ inline bool means_dhcp_pool(std::string_view tag) {
 }
 
 inline bool is_dhcp_pool(const Reservation& reservation) {
-  return std::ranges::find(reservation.tags, dhcp_pool_tag) != reservation.tags.end();
+  return std::ranges::contains(reservation.tags, dhcp_pool_tag);
 }
 
 // Returns true if the addresses are in quarantine because they left a DHCP pool under a command

@@ -17,7 +17,7 @@ std::vector<MacNumber> recorded_macs(const Allocation& host) {
 }
 
 MacNumber main_mac(const std::vector<MacNumber>& macs, MacNumber mac) {
-  return std::ranges::count(macs, mac) > 0 ? macs.front() : mac;
+  return std::ranges::contains(macs, mac) ? macs.front() : mac;
 }
 
 Observation with_main_mac(Observation seen, const std::vector<MacNumber>& macs) {

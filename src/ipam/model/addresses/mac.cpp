@@ -43,8 +43,7 @@ std::optional<MacNumber> parse_mac_number(std::string_view text) {
 
 // The lowest bit of the first byte marks a multicast address.
 bool is_interface_mac(std::string_view mac) {
-  return std::string_view("02468ace").find(mac[1]) != std::string_view::npos &&
-         mac != "00:00:00:00:00:00";
+  return std::string_view("02468ace").contains(mac[1]) && mac != "00:00:00:00:00:00";
 }
 
 std::optional<std::string> mac_of(const Allocation& allocation) {

@@ -205,7 +205,7 @@ bool is_replacement(const Observation& known, const Sighting& sighting,
   return sighting.mac != 0 && sighting.mac == context.planned_mac && known.mac != 0 &&
          sighting.mac != known.mac && sighting.mac != known.other_mac &&
          sighting.day >= known.mac_seen &&
-         std::ranges::count(context.departures, known.mac, &Departure::mac) > 0;
+         std::ranges::contains(context.departures, known.mac, &Departure::mac);
 }
 
 Observation follow_devices(Observation known, const Sighting& sighting,

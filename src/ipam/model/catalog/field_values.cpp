@@ -126,7 +126,7 @@ std::string_view to_string(FieldType type) {
 }
 
 bool applies_to(const CustomField& field, ObjectKind kind) {
-  return std::ranges::count(field.kinds, to_string(kind)) > 0;
+  return std::ranges::contains(field.kinds, to_string(kind));
 }
 
 bool is_built_in_key(std::string_view key) {
@@ -137,7 +137,7 @@ bool is_maintained_key(std::string_view key) {
   constexpr auto keys = std::to_array<std::string_view>(
       {vlan_key, vlan_group_key, vlan_name_key, "prefix_length", "dns_name_final_dot", "more_macs",
        "pod", "namespace", "labels", "added_at"});
-  return key.starts_with("dhcp.") || key.starts_with("dns.") || std::ranges::count(keys, key) > 0;
+  return key.starts_with("dhcp.") || key.starts_with("dns.") || std::ranges::contains(keys, key);
 }
 
 std::optional<Error> normalize_definition(CustomField& field) {
@@ -185,7 +185,7 @@ bool is_normal_value(const CustomField& field, std::string_view value) {
                               base::parse_integer<std::int64_t>(value));
     case FieldType::boolean: return value == "true" || value == "false";
     case FieldType::date: return is_calendar_date(value);
-    case FieldType::choice: return std::ranges::find(field.choices, value) != field.choices.end();
+    case FieldType::choice: return std::ranges::contains(field.choices, value);
   }
   UNREACHABLE();
 }

@@ -95,8 +95,8 @@ std::vector<LabelName> references_of(const Label& label) {
 Metadata with_renamed_reference(const Label& label, const LabelName& from, const std::string& to) {
   Metadata metadata = label.metadata;
   std::vector<std::string> names = referenced_names(label, from.kind);
-  if (std::ranges::count(names, from.name) == 0) return metadata;
-  if (std::ranges::count(names, to) > 0) std::erase(names, from.name);
+  if (!std::ranges::contains(names, from.name)) return metadata;
+  if (std::ranges::contains(names, to)) std::erase(names, from.name);
   std::ranges::replace(names, from.name, to);
   metadata[std::string(reference_key(from.kind))] =
       from.kind == LabelKind::tag ? stored_text_of(names) : to;

@@ -48,7 +48,7 @@ constexpr auto clearable_columns = std::to_array<std::string_view>(
 template <class Hint>
 void add_missing_hints(std::vector<Hint>& hints, const std::vector<Hint>& others) {
   for (const Hint& other : others)
-    if (std::ranges::count(hints, other) == 0) hints.push_back(other);
+    if (!std::ranges::contains(hints, other)) hints.push_back(other);
 }
 
 void decode_hint(std::string_view text, RowHints& hints) {
@@ -94,7 +94,7 @@ std::vector<std::string> BlankCells::names() const {
 }
 
 bool RowHints::derives(std::string_view field) const {
-  return std::ranges::find(derived, field) != derived.end();
+  return std::ranges::contains(derived, field);
 }
 
 void RowHints::merge(const RowHints& later) {

@@ -96,7 +96,7 @@ std::string scopes_with(const Decision& decision, Role role) {
     for (const auto& [id, grant] : group->all()) {
       if (++read > grants_read_for_refusal_max) return listed(", among others");
       std::string scope = includes(grant->role, role) ? scope_name(decision.plan, *grant) : "";
-      if (scope.empty() || std::ranges::find(names, scope) != names.end()) continue;
+      if (scope.empty() || std::ranges::contains(names, scope)) continue;
       if (names.size() == scopes_in_refusal_max) return listed(", among others");
       names.push_back(std::move(scope));
     }

@@ -182,7 +182,7 @@ void note_move(Decision& decision, const Network& network, const Allocation& end
        observations_between(decision, network.vrf, ended.first, ended.last.value)) {
     const bool is_latest_unidentified = seen.mac == 0 || seen.mac_seen < seen.last_seen;
     if (macs.empty() || is_latest_unidentified || seen.released_on != 0 ||
-        std::ranges::count(macs, seen.mac) > 0 || has_departed(seen))
+        std::ranges::contains(macs, seen.mac) || has_departed(seen))
       record_leaving(decision, std::move(seen));
   }
 }
@@ -249,13 +249,13 @@ void note_replacement(Decision& decision, const Allocation& before, const Alloca
   std::vector<MacNumber> gone = recorded_macs(before);
   if (macs.empty() || macs == gone) return;
   const bool was_recorded = !gone.empty();
-  std::erase_if(gone, [&](MacNumber mac) { return std::ranges::count(macs, mac) > 0; });
+  std::erase_if(gone, [&](MacNumber mac) { return std::ranges::contains(macs, mac); });
   const VrfId vrf = decision.plan.network(after.network_id)->network.vrf;
   record_departures(decision, vrf, after.first, gone);
   for (const Observation& stored :
        observations_between(decision, vrf, after.first, after.last.value)) {
     Observation seen = with_main_mac(stored, macs);
-    const bool is_replaced = std::ranges::count(gone, seen.mac) > 0;
+    const bool is_replaced = std::ranges::contains(gone, seen.mac);
     // A first MAC address may just be wrong, so the mismatch stays until its device appears.
     const bool may_be_replaced =
         !was_recorded && seen.mac != 0 && seen.mac != macs.front() && !is_conflict(seen);

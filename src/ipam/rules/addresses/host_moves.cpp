@@ -41,7 +41,7 @@ HostDetails details_of_host(const Catalog& catalog, const Allocation& host) {
   const auto& fields = catalog.custom_fields(ObjectKind::allocation);
   details.reserve(details.size() + fields.size() + host.tags.size());
   for (const CustomField* const field : fields) details.emplace_back(value_of_field(*field, host));
-  details.insert(details.end(), host.tags.begin(), host.tags.end());
+  details.append_range(host.tags);
   return details;
 }
 

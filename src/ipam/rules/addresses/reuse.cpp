@@ -48,10 +48,10 @@ Differences differences_from(const Decision& decision, const Object& match, cons
   Differences names;
   if (!command.description.empty() && command.description != match.description)
     names.emplace_back("description");
-  const auto lacks = [&](const auto& tag) { return std::ranges::count(match.tags, tag) == 0; };
+  const auto lacks = [&](const auto& tag) { return !std::ranges::contains(match.tags, tag); };
   if (std::ranges::any_of(command.tags, lacks)) names.emplace_back("tags");
   for (const auto& [key, value] : given)
-    if (std::ranges::count(skipped_keys, key) == 0 && is_stated(decision, given, key) &&
+    if (!std::ranges::contains(skipped_keys, key) && is_stated(decision, given, key) &&
         value != value_or_empty(metadata_of(match), key))
       names.push_back(key);
   return names;

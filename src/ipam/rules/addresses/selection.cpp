@@ -341,7 +341,7 @@ bool is_selected(const NetworkSelector& selector, const Network& network, Comman
     return vid ? parse_vid(*value) == vid : *value == entry.second;
   };
   const auto has_tag = [&](const std::string& tag) {
-    return std::ranges::find(network.tags, tag) != network.tags.end();
+    return std::ranges::contains(network.tags, tag);
   };
   return (!selector.within || selector.within->contains(network.prefix)) &&
          (!selector.status || *selector.status == network.status()) &&

@@ -145,7 +145,7 @@ class Renaming {
   }
 
   void rename_in(std::vector<std::string>& tags, Metadata& metadata) const {
-    if (kind_ == LabelKind::tag && is_merge_ && std::ranges::count(tags, to_) > 0)
+    if (kind_ == LabelKind::tag && is_merge_ && std::ranges::contains(tags, to_))
       std::erase(tags, from_);
     if (kind_ == LabelKind::tag) return std::replace(tags.begin(), tags.end(), from_, to_);
     const auto it = metadata.find(std::string(to_string(kind_)));
@@ -180,7 +180,7 @@ class Renaming {
     if (auto error = inherit_missing(decision_, survivor, merged)) return error;
     if (survivor.name.empty()) survivor.name = merged.name;
     for (const std::string& tag : merged.tags)
-      if (std::ranges::count(survivor.tags, tag) == 0) survivor.tags.push_back(tag);
+      if (!std::ranges::contains(survivor.tags, tag)) survivor.tags.push_back(tag);
     if (survivor.tags.size() > tags_max)
       return Error{ErrorCode::invalid_argument,
                    fmt::format("the {} {} was not merged, because {} would have more than {} tags; "

@@ -33,7 +33,7 @@ Outcome extend_field(Decision& decision, const CustomField& field, const CreateC
                  fmt::format("it already exists with the type {}", to_string(field.type))};
   UpdateCustomField update{.id = field.id, .kinds = field.kinds, .choices = field.choices};
   for (const ObjectKind kind : kinds_with_fields)
-    if (std::ranges::count(row.kinds, to_string(kind)) > 0 &&
+    if (std::ranges::contains(row.kinds, to_string(kind)) &&
         decision.plan.catalog().custom_field(kind, row.key) == nullptr)
       update.kinds->emplace_back(to_string(kind));
   for (const std::string& choice : row.choices)

@@ -37,7 +37,7 @@ class SubnetComparison {
   // --metadata splits its value like a row of CSV. A response header cannot hold a line break.
   static std::string metadata_argument(std::string_view pair) {
     if (pair.find_first_of("\r\n\t") != pair.npos) return "KEY=VALUE";
-    if (pair.find(',') == pair.npos) return base::shell_word(pair);
+    if (!pair.contains(',')) return base::shell_word(pair);
     std::string cell = "\"";
     for (const char c : pair) cell.append(c == '"' ? 2 : 1, c);
     return base::shell_word(cell + '"');
@@ -195,7 +195,7 @@ void warn_of_contradicting_defaults(Decision& decision, ObjectKind kind, const M
         "field inherited.",
         to_string(kind), field->key, field->default_value, to_string(outer->network.prefix), value);
     // The operations of a transaction often share a network.
-    if (std::ranges::count(decision.notes.warnings, text, &Warning::text) == 0)
+    if (!std::ranges::contains(decision.notes.warnings, text, &Warning::text))
       decision.warn(std::move(text));
   }
 }

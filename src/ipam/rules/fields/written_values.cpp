@@ -135,7 +135,7 @@ ValueReview review_values(const Catalog& catalog, const GivenValues& given,
 }
 
 void warn_once(Decision& decision, std::string text) {
-  if (std::ranges::count(decision.notes.warnings, text, &Warning::text) == 0)
+  if (!std::ranges::contains(decision.notes.warnings, text, &Warning::text))
     decision.warn(std::move(text));
 }
 

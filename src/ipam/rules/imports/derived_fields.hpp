@@ -18,14 +18,14 @@ namespace ipam {
 using FieldNames = std::vector<std::string>;
 
 inline bool has_field(const FieldNames& names, std::string_view name) {
-  return std::ranges::find(names, name) != names.end();
+  return std::ranges::contains(names, name);
 }
 
 // Derived tags are added to the existing ones, as far as the limit allows.
 inline std::vector<std::string> with_added_tags(std::vector<std::string> held,
                                                 const std::vector<std::string>& added) {
   for (const std::string& tag : added)
-    if (held.size() < tags_max && std::ranges::count(held, tag) == 0) held.push_back(tag);
+    if (held.size() < tags_max && !std::ranges::contains(held, tag)) held.push_back(tag);
   return held;
 }
 

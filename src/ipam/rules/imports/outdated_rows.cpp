@@ -259,7 +259,7 @@ std::optional<Address> RowGuard::limit(UpdateNetwork& command) {
 void RowGuard::limit(UpdateReservation& command) {
   const Reservation& held = *decision_.plan.reservation(command.id);
   if (!command.tags) return;
-  const bool wants_pool = std::ranges::count(*command.tags, dhcp_pool_tag) > 0;
+  const bool wants_pool = std::ranges::contains(*command.tags, dhcp_pool_tag);
   if (wants_pool == is_dhcp_pool(held)) return;
   const std::string addresses = held_range(held.first, held.last);
   if (wants_pool)

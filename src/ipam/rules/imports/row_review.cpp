@@ -129,8 +129,8 @@ void RowReview::updated(const PlanObject& after) const {
         warnings.push_back(loss_warning(number, row, cell));
       continue;
     }
-    const bool is_explained = std::ranges::count(std::span(warnings).subspan(first_warning),
-                                                 cell.name, &RowWarning::kept_field) > 0;
+    const bool is_explained = std::ranges::contains(std::span(warnings).subspan(first_warning),
+                                                    cell.name, &RowWarning::kept_field);
     if (!is_explained && (!terms.seen || terms.seen->contains(cell.name)))
       warnings.push_back(
           {number, kept_cell_text(row, cell), false, cell.name, RowConcern::differs});

@@ -26,7 +26,7 @@ constexpr const char* label_setting = "use-host-decl-names";
 // A repeated setting is on if any of its values is.
 bool is_switched_on(const OpaqueSettings& settings, const char* name) {
   const std::string flags = settings.contains(name) ? base::lower_case(settings.at(name)) : "";
-  return flags.find("on") != std::string::npos || flags.find("true") != std::string::npos;
+  return flags.contains("on") || flags.contains("true");
 }
 
 std::string words_from(const transfer::dhcp::Statement& statement, std::size_t index) {
@@ -148,8 +148,7 @@ class DhcpdScopes {
                   words_from(statement, has_long_name ? 2 : 1));
     }
     for (const Statement::Word& word : statement.words)
-      if (name != label_setting && word.text.find("host-decl-name") != std::string::npos)
-        evaluates_labels_ = true;
+      if (name != label_setting && word.text.contains("host-decl-name")) evaluates_labels_ = true;
   }
 
   // An unreadable include of the main configuration is left for dhcpd's checker to report.

@@ -9,7 +9,6 @@
 #include <tuple>
 #include <utility>
 
-#include "base/stable_sort.hpp"
 #include "base/text.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/rows/range_set.hpp"
@@ -66,7 +65,8 @@ class Comparison {
       if (one->kind != Kind::pool && !one->is_outside) note_entire(*one, "is removed", true);
     for (const Declaration* const one : added_)
       if (one->kind != Kind::pool) note_entire(*one, "is new", false);
-    base::stable_sort(found_, [](const auto& a, const auto& b) { return a.is_loss > b.is_loss; });
+    std::ranges::stable_sort(found_,
+                             [](const auto& a, const auto& b) { return a.is_loss > b.is_loss; });
     return std::move(found_);
   }
 

@@ -125,8 +125,7 @@ void flipped_bit(ScriptedRun& run) {
   run.stop(3, Stop::gracefully);
   SimulatedNode& node = run.node(3);
   SimulatedDisk::Handle file;
-  if (node.disk().open("raft.db", false, false, file) != 0 ||
-      file->durable.find(marker) == std::string::npos)
+  if (node.disk().open("raft.db", false, false, file) != 0 || !file->durable.contains(marker))
     throw Violation(script_is_stuck, "raft.db does not contain the command");
   file->durable[file->durable.find(marker)] ^= 1;
   file->cached = file->durable;
