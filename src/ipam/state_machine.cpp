@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/keys/key_store.hpp"
 #include "ipam/model/audit_chain.hpp"
@@ -68,17 +69,18 @@ Outcome Decision::decide(const RecordRefusal& command) {
 namespace {
 
 // What lies outside the token's VRFs must not show by its precondition.
-std::optional<Error> check_if_match(Decision& decision, const Command& command) {
-  if (!command.precondition) return std::nullopt;
-  if (auto error = decision.check_access(command.body)) return error;
+Checked check_if_match(Decision& decision, const Command& command) {
+  if (!command.precondition) return {};
+  TRY_VOID(decision.check_access(command.body));
   return check_precondition(decision.plan, command.body, *command.precondition);
 }
 
 Outcome decided(Decision& decision, const Command& command) {
   decision.plan.forget_pool_notes();
-  const auto mismatch = check_if_match(decision, command);
-  Outcome outcome = mismatch ? Outcome(*mismatch) : decide_with_fields(decision, command.body);
-  if (mismatch) return outcome;
+  const auto matched = check_if_match(decision, command);
+  Outcome outcome =
+      matched.has_value() ? decide_with_fields(decision, command.body) : matched.error();
+  if (!matched) return outcome;
   if (std::holds_alternative<Error>(outcome)) {
     decision.notes = {};
   } else {
@@ -95,17 +97,18 @@ Outcome decided(Decision& decision, const Command& command) {
 
 }  // namespace
 
-std::optional<Error> Decision::check_access(const CommandBody& body) {
-  if (traits_of(body).permission == Permission::own_tokens) return std::nullopt;
-  if (permissions != nullptr && !permissions->can_read()) return no_permissions(actor);
-  if (auto error = check_scope(plan, vrfs, body, version, permissions)) return error;
-  return permissions != nullptr ? check_grants(*this, body) : std::nullopt;
+Checked Decision::check_access(const CommandBody& body) {
+  if (traits_of(body).permission == Permission::own_tokens) return {};
+  if (permissions != nullptr && !permissions->can_read())
+    return std::unexpected(no_permissions(actor));
+  TRY_VOID(check_scope(plan, vrfs, body, version, permissions));
+  return permissions != nullptr ? check_grants(*this, body) : Checked();
 }
 
 Outcome Decision::decide_any(const CommandBody& body) {
-  if (auto error = check_access(body)) return *std::move(error);
+  if (auto checked = check_access(body); !checked) return checked.error();
   if (permissions != nullptr)
-    if (auto error = check_footprint(*this, body)) return *std::move(error);
+    if (auto checked = check_footprint(*this, body); !checked) return checked.error();
   return std::visit([this](const auto& one) { return decide(one); }, body);
 }
 
@@ -121,13 +124,13 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   implementation_->plan.set_revision(revision);
   implementation_->plan.set_time(counters.now);
   const AddressPlan& plan = implementation_->plan;
-  auto beyond_limits = check_limits(command, version);
-  auto refusal = beyond_limits && !rules_of(version).keys_are_checked_before_limits
-                     ? beyond_limits
-                     : check_token(plan, command, counters.now);
+  const auto within_limits = check_limits(command, version);
+  const auto admitted = !within_limits && !rules_of(version).keys_are_checked_before_limits
+                            ? within_limits
+                            : check_token(plan, command, counters.now);
   Applied applied;  // Every path returns this object, so it is never moved.
-  if (refusal) {
-    applied.outcome = *std::move(refusal);
+  if (!admitted) {
+    applied.outcome = admitted.error();
     return applied;
   }
   const ExpiryClock clock{counters.now, command.boot_guard};
@@ -142,8 +145,8 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   if (plan.today() != day_before && !command.boot_guard && rules_of(version).observations_age)
     forget_outdated(implementation_->plan, applied.changes);
   const bool is_known = key && keys.replay(*key, clock, applied);
-  if (!is_known && beyond_limits) {
-    applied.outcome = std::move(*beyond_limits);
+  if (!is_known && !within_limits) {
+    applied.outcome = within_limits.error();
   } else if (!is_known) {
     Decision decision{implementation_->plan, counters, version, revision, command.actor,
                       applied.changes, access.vrfs, command.boot_guard, access.grants(),
@@ -197,7 +200,7 @@ const std::shared_ptr<RecentChanges>& StateMachine::recent_changes() const {
 Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command& command,
                               CommandVersion version, std::vector<Warning>* warnings,
                               const std::function<void()>& on_progress) {
-  if (auto error = check_limits(command, version)) return std::move(*error);
+  if (auto checked = check_limits(command, version); !checked) return checked.error();
   AddressPlan& plan = implementation_->plan;
   Counters& counters = implementation_->counters;
   const auto before = warnings != nullptr ? note_before_write(*this, command, version) : nullptr;
@@ -211,8 +214,8 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   Decision decision{plan, counters, version, revision, command.actor, changes, access.vrfs, {},
                     access.grants()};
   if (on_progress) decision.on_progress = &on_progress;
-  auto error = check_token(plan, command, counters.now);
-  Outcome outcome = error ? Outcome(*std::move(error)) : decided(decision, command);
+  const auto admitted = check_token(plan, command, counters.now);
+  Outcome outcome = admitted.has_value() ? decided(decision, command) : admitted.error();
   if (warnings != nullptr) *warnings = std::move(decision.notes.warnings);
   if (before && !std::holds_alternative<Error>(outcome))
     add_write_warnings(*before, *this, outcome, changes, *warnings);
@@ -250,7 +253,7 @@ void StateMachine::load_label(const Label& label) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(label.id), reason));
   };
   if (!label.id || labels.find(label.id)) refuse("its id is missing or duplicated");
-  if (check_limits(PlanObject(label), command_version_latest)) refuse("it has an invalid value");
+  if (!check_limits(PlanObject(label), command_version_latest)) refuse("it has an invalid value");
   if (labels.find_name(label.kind, label.name) || labels.find_slug(label.kind, label.slug))
     refuse("another label has its name or its slug");
   implementation_->plan.add_record(label);
@@ -272,7 +275,7 @@ void StateMachine::load_record(PlanObject object) {
   if (auto* const vlan = std::get_if<Vlan>(&object)) return load_vlan(std::move(*vlan));
   const ObjectId id = object_id_of(object);
   ASSERT(id.kind > ObjectKind::label);
-  if (id.number == 0 || find(id) || check_limits(object, command_version_latest))
+  if (id.number == 0 || find(id) || !check_limits(object, command_version_latest))
     throw std::runtime_error(to_string(id) + ": it is duplicated or has an invalid value");
   CatalogKinds::for_each([&]<class Record>() {
     if (auto* const one = std::get_if<Record>(&object)) implementation_->plan.add_record(*one);

@@ -88,8 +88,8 @@ class Complaints {
     text("description", field.description);
     for (const std::string& choice : field.choices)
       add(check_text("a choice", choice, ipam::metadata_value_bytes_max));
-    if (const auto error = ipam::normalize_definition(field); error && all_.empty())
-      add(error->detail);
+    if (const auto checked = ipam::normalize_definition(field); !checked && all_.empty())
+      add(checked.error().detail);
   }
 
   std::vector<std::string> take() { return std::move(all_); }

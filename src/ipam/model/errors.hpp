@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 
@@ -87,5 +88,8 @@ struct Error {
   }
   friend bool operator==(const Error&, const Error&) = default;
 };
+
+// The result of a check or a step of a decision that has no value.
+using Checked = std::expected<void, Error>;
 
 }  // namespace ipam

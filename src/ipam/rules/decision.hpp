@@ -97,10 +97,10 @@ struct Decision {
   void warn(Warning warning) { notes.warnings.push_back(std::move(warning)); }
 
   // Before one more operation of the command: whether those before it were too much already.
-  std::optional<Error> check_cost();
+  Checked check_cost();
 
   // Checks the caller's VRFs and then its grants against the objects that the command names.
-  std::optional<Error> check_access(const CommandBody& body);
+  Checked check_access(const CommandBody& body);
   // Decides any command, if the caller may make all of its changes.
   Outcome decide_any(const CommandBody& body);
 
@@ -125,7 +125,7 @@ struct Decision {
   void remove(const Network& network);
 
   // Adds to `moves`, or returns an error about `subject` if that would exceed moves_max.
-  std::optional<Error> count_rewrites(std::size_t count, std::string_view subject);
+  Checked count_rewrites(std::size_t count, std::string_view subject);
 
   // Reports a crossed threshold in the command versions before 3. See finish_operation().
   void note_threshold(const NetworkState& state, bool was_reached);
@@ -240,8 +240,7 @@ Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_n
 // For an implicit VLAN without a site, its oldest network decides.
 bool is_grouped_by_site(const AddressPlan& plan, const Vlan& vlan);
 // Links a network's metadata to the VLAN, unless the id is 0.
-std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id,
-                                  Metadata& metadata);
+Checked link_to_vlan(const Decision& decision, VrfId vrf, VlanId id, Metadata& metadata);
 // The parent that the command names or selects, and the free blocks that become its subnets.
 struct ChosenBlocks {
   const Network* parent = nullptr;
@@ -261,21 +260,18 @@ std::string name_in_alert(const Decision& decision, const Network& network);
 Error network_exists(const Network& existing);
 Error not_longer(const Prefix& whole);  // of a prefix_length that no block of it has
 // Why a network cannot have this prefix for what its parent has of it; nullopt: it can.
-std::optional<Error> check_parent(Decision& decision, const NetworkState* parent,
-                                  const Prefix& prefix);
+Checked check_parent(Decision& decision, const NetworkState* parent, const Prefix& prefix);
 // Of what the network holds in the prefix, the lowest thing; nullopt: nothing.
-std::optional<Error> check_empty(const AddressPlan& plan, const NetworkState& network,
-                                 const Prefix& prefix);
+Checked check_empty(const AddressPlan& plan, const NetworkState& network, const Prefix& prefix);
 // Why the network and those in it cannot go to the VRF; nullopt: they can.
-std::optional<Error> check_vrf_change(Decision& decision, const NetworkState& state, VrfId vrf);
+Checked check_vrf_change(Decision& decision, const NetworkState& state, VrfId vrf);
 // After they went there, and the network itself was told: of those in it, and the audit log.
 void tell_vrf_change(Decision& decision, const Network& network, VrfId before);
 // Why the network cannot have this prefix; nullopt: it can.
-std::optional<Error> check_resize(Decision& decision, const NetworkState& state,
-                                  const Prefix& prefix);
+Checked check_resize(Decision& decision, const NetworkState& state, const Prefix& prefix);
 Error network_not_active(const Network& network, std::string_view advice);
 // Metadata as the patch leaves it; an Error where it has too many entries then.
-std::optional<Error> patch_metadata(Metadata& metadata, const MetadataPatch& patch);
+Checked patch_metadata(Metadata& metadata, const MetadataPatch& patch);
 Error in_quarantine(const Quarantine& quarantine, std::string_view advice);
 Error in_reservation(const Reservation& reservation, std::string_view advice);
 Error hostname_in_use(const NetworkState& state, std::string_view hostname,

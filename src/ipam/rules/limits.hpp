@@ -19,11 +19,11 @@ bool is_token_name(std::string_view name);
 
 // The reason to refuse the command whatever the state is; always ErrorCode::invalid_argument. The
 // limits are those of the version that its entry was written in.
-std::optional<Error> check_limits(const Command& command, CommandVersion version);
+Checked check_limits(const Command& command, CommandVersion version);
 // Of an operation, once its references have their values: those of a transaction are not checked
 // with it, so that the error can say which one it is.
-std::optional<Error> check_limits(const CommandBody& body, CommandVersion version);
+Checked check_limits(const CommandBody& body, CommandVersion version);
 // Returns an error unless a command could have created the object.
-std::optional<Error> check_limits(const PlanObject& object, CommandVersion version);
+Checked check_limits(const PlanObject& object, CommandVersion version);
 
 }  // namespace ipam

@@ -30,18 +30,18 @@ bool takes_precondition(const CommandBody& body) {
   return std::visit([]<typename Body>(const Body&) { return HasTarget<Body>; }, body);
 }
 
-std::optional<Error> check_precondition(const AddressPlan& plan, const CommandBody& body,
-                                        const Precondition& precondition) {
+Checked check_precondition(const AddressPlan& plan, const CommandBody& body,
+                           const Precondition& precondition) {
   const auto found = std::visit([&](const auto& one) { return target_of(plan, one); }, body);
-  if (!found) return std::nullopt;
+  if (!found) return {};
   const Revision revision = revision_of(*found);
   const auto& wanted = precondition.revisions;
-  if (std::find(wanted.begin(), wanted.end(), revision) != wanted.end()) return std::nullopt;
+  if (std::find(wanted.begin(), wanted.end(), revision) != wanted.end()) return {};
   Error error{ErrorCode::precondition_failed,
               fmt::format("{} has changed: it is of revision {} now, which If-Match does not name",
                           to_string(object_id_of(*found)), revision.value())};
   error.current = revision;
-  return error;
+  return std::unexpected(std::move(error));
 }
 
 }  // namespace ipam

@@ -15,7 +15,7 @@ bool takes_precondition(const CommandBody& body);
 
 // precondition_failed, with the revision of now. Where the object does not exist or has ended this
 // says nothing: the command is refused for that.
-std::optional<Error> check_precondition(const AddressPlan& plan, const CommandBody& body,
-                                        const Precondition& precondition);
+Checked check_precondition(const AddressPlan& plan, const CommandBody& body,
+                           const Precondition& precondition);
 
 }  // namespace ipam

@@ -146,36 +146,36 @@ struct Assign {
   }
 };
 
-std::optional<Error> resolve(CommandBody& body, const std::vector<Reference>& references,
-                             const std::vector<Outcome>& outcomes, CommandVersion version) {
+Checked resolve(CommandBody& body, const std::vector<Reference>& references,
+                const std::vector<Outcome>& outcomes, CommandVersion version) {
   for (const Reference& reference : references) {
     const auto value =
         std::visit(ValueOf{reference.field, version}, outcomes[reference.operation]);
     if (value && std::visit(Assign{reference.into, *value}, body)) continue;
-    return Error{ErrorCode::invalid_argument,
-                 fmt::format("a reference to operation {} does not fit: {}", reference.operation,
-                             value ? "its result is of another kind"
-                                   : "its result has no such field")};
+    return std::unexpected(Error{
+        ErrorCode::invalid_argument,
+        fmt::format("a reference to operation {} does not fit: {}", reference.operation,
+                    value ? "its result is of another kind" : "its result has no such field")});
   }
-  return std::nullopt;
+  return {};
 }
 
 Outcome decide_operation(Decision& decision, const Operation& operation,
                          const std::vector<Outcome>& outcomes, bool is_move) {
   const auto decide = [&](const CommandBody& body) -> Outcome {
-    if (auto error = check_limits(body, decision.version)) return *std::move(error);
+    if (auto checked = check_limits(body, decision.version); !checked) return checked.error();
     if (operation.if_revision) {
       // The scope comes first, so that the precondition reveals nothing about other VRFs.
-      auto error = decision.check_access(body);
-      if (!error) error = check_precondition(decision.plan, body, {{*operation.if_revision}});
-      if (error) return *std::move(error);
+      auto checked = decision.check_access(body);
+      if (checked) checked = check_precondition(decision.plan, body, {{*operation.if_revision}});
+      if (!checked) return checked.error();
     }
     return is_move ? decision.decide_any(body) : decide_with_fields(decision, body);
   };
   if (operation.references.empty()) return decide(operation.body);
   CommandBody body = operation.body;
-  if (auto error = resolve(body, operation.references, outcomes, decision.version))
-    return *std::move(error);
+  if (auto checked = resolve(body, operation.references, outcomes, decision.version); !checked)
+    return checked.error();
   return decide(body);
 }
 
@@ -234,22 +234,24 @@ struct BytesOf {
 
 }  // namespace
 
-std::optional<Error> Decision::check_cost() {
+Checked Decision::check_cost() {
   if (on_progress != nullptr) (*on_progress)();
   for (; weighed < changes.size(); ++weighed)
     if (!is_implicit(changes[weighed]))
       bytes += BytesOf::per_change + std::visit(BytesOf(), changes[weighed]);
   if (bytes > change_bytes_max)
-    return Error{ErrorCode::too_much_to_move,
-                 fmt::format("what is before this makes more than {} MiB of changes: send it in "
-                             "several requests",
-                             change_bytes_max >> 20)};
+    return std::unexpected(
+        Error{ErrorCode::too_much_to_move,
+              fmt::format("what is before this makes more than {} MiB of changes: send it in "
+                          "several requests",
+                          change_bytes_max >> 20)});
   if (plan.steps() - steps_before > change_steps_max)
-    return Error{ErrorCode::too_much_to_move,
-                 fmt::format("what is before this goes over more than {} networks, free ranges and "
-                             "quarantines: send it in several requests",
-                             change_steps_max)};
-  return std::nullopt;
+    return std::unexpected(
+        Error{ErrorCode::too_much_to_move,
+              fmt::format("what is before this goes over more than {} networks, free ranges and "
+                          "quarantines: send it in several requests",
+                          change_steps_max)});
+  return {};
 }
 
 Outcome Decision::decide(const Transaction& command) {
@@ -276,10 +278,10 @@ Outcome Decision::decide(const Transaction& command) {
         moved.until_next.seen.empty())
       moved.until_next =
           traces_of_adjacent_move(*this, operation.body, command.operations[next].body);
-    auto too_much = check_cost();
+    const auto affordable = check_cost();
     const bool is_move = moved.copies[outcomes.of_operations.size()];
-    Outcome outcome = too_much
-                          ? Outcome(*std::move(too_much))
+    Outcome outcome = !affordable
+                          ? Outcome(affordable.error())
                           : decide_operation(*this, operation, outcomes.of_operations, is_move);
     if (const auto* const full = std::get_if<Error>(&outcome);
         full != nullptr && full->code == ErrorCode::network_full && !freed.empty())

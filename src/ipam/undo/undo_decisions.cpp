@@ -107,9 +107,9 @@ bool Undoing::choose_target(Step& step) {
   // Validate the result, because it mixes values from several writes. For example, a gateway from
   // one write may lie outside a smaller CIDR from another write.
   if (conflict_count_ == conflicts_before)
-    if (const auto error = check_limits(*step.target, decision_.version))
+    if (auto checked = check_limits(*step.target, decision_.version); !checked)
       conflict(*step.target,
-               "would not be valid together with its later changes: " + error->detail);
+               "would not be valid together with its later changes: " + checked.error().detail);
   return true;
 }
 
@@ -257,10 +257,10 @@ bool Undoing::make_room_for_record(Label& label) {
 
 template <>
 bool Undoing::make_room_for_record(CustomField& field) {
-  auto error = normalize_definition(field);
-  if (!error) error = check_room_for_field(plan_.catalog(), field);
-  if (error) conflict(field, "cannot be restored, because " + error->detail);
-  return !error;
+  auto checked = normalize_definition(field);
+  if (checked) checked = check_room_for_field(plan_.catalog(), field);
+  if (!checked) conflict(field, "cannot be restored, because " + checked.error().detail);
+  return checked.has_value();
 }
 
 template <CatalogRecord Record>
@@ -335,7 +335,7 @@ Outcome Undoing::run() {
         &Undoing::take_out_networks, &Undoing::put_networks, &Undoing::put_ranges,
         &Undoing::remove_vrfs, &Undoing::put_catalog, &Undoing::check_records_unused}) {
     (this->*phase)();
-    if (failure_) return *failure_;
+    if (!status_) return status_.error();
     if (conflict_count_ == 0) continue;
     if (conflict_count_ > sentences_max)
       conflicts_ += fmt::format("\n{} more conflicts", conflict_count_ - sentences_max);

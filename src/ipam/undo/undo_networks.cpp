@@ -237,9 +237,9 @@ void Undoing::take_out_networks() {
     const bool changes_vrf = earlier != nullptr && earlier->vrf != now->vrf;
     if (changes_vrf) check_no_later_subnet(*now);
     const NetworkState& state = *plan_.network(now->id);
-    failure_ = count_moves(decision_, state, 0);
-    if (!failure_ && changes_vrf) failure_ = check_observations_movable(decision_, *now);
-    if (failure_) return;
+    status_ = count_moves(decision_, state, 0);
+    if (status_.has_value() && changes_vrf) status_ = check_observations_movable(decision_, *now);
+    if (!status_) return;
     const VrfId vrf(number_now({ObjectKind::vrf, (changes_vrf ? earlier : now)->vrf.value()}));
     if (changes_vrf) {
       displace_observations(*now, *earlier, vrf);
@@ -271,8 +271,8 @@ bool Undoing::make_room_for(const Network& network) {
   }
   const NetworkState* const parent = plan_.parent_of(network.vrf, network.prefix);
   if (parent == nullptr) return true;
-  failure_ = count_moves_of(decision_, *parent, network.prefix);
-  if (failure_) return false;
+  status_ = count_moves_of(decision_, *parent, network.prefix);
+  if (!status_) return false;
   displaced_.push_back({network.vrf, parent->usable, false,
                         take_from_parent(decision_, parent, network.prefix)});
   return true;
@@ -280,7 +280,7 @@ bool Undoing::make_room_for(const Network& network) {
 
 void Undoing::put_networks() {
   for (const Step& step : steps_of(ObjectKind::network)) {
-    if (failure_ || step.earlier<Network>() == nullptr) continue;
+    if (!status_ || step.earlier<Network>() == nullptr) continue;
     const Network* const now = step.current<Network>();
     Network network = *step.earlier<Network>();
     const bool stays = now != nullptr && has_same_place(*now, network);
@@ -302,7 +302,7 @@ void Undoing::put_networks() {
     decision_.changes.push_back(NetworkPut{network, changes_vrf ? now->vrf : VrfId()});
     audit(step, network);
   }
-  if (failure_ || conflict_count_ > 0) return;
+  if (!status_ || conflict_count_ > 0) return;
   for (auto& [vrf, seen] : observations_) put_observations(decision_, vrf, std::move(seen));
 }
 

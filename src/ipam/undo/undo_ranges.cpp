@@ -431,9 +431,11 @@ void Undoing::put_allocation(const Step& step) {
   const Overrides overrides =
       now != nullptr ? overrides_of_records : overrides_to_restore(allocation, state);
   if (now == nullptr && decision_.permissions != nullptr && decision_.undo_purpose.empty())
-    decision_.undo_purpose = editor_purpose_of_taking(
-        plan_, state, {allocation.first, allocation.last}, true,
-        decision_.rules.allocators_undo_releases ? subject.id : AllocationId());
+    decision_.undo_purpose =
+        check_allocator_taking(
+            plan_, state, {allocation.first, allocation.last}, true,
+            decision_.rules.allocators_undo_releases ? subject.id : AllocationId())
+            .error_or("");
   if (now == nullptr && !check_later_sighting(subject, state.network.vrf)) return;
   if (!take(allocation, subject, overrides)) return;
   if (now == nullptr) {

@@ -156,7 +156,7 @@ class Undoing {
   // The conflict messages, one per line.
   std::string conflicts_;
   std::size_t conflict_count_ = 0;
-  std::optional<Error> failure_;
+  Checked status_;
 };
 
 }  // namespace ipam

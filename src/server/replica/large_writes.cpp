@@ -23,7 +23,7 @@ void LargeWrites::write(const ipam::Command& command, ipam::CommandVersion versi
   const Key key{command.idempotency.key, command.idempotency.request_hash};
   std::vector<Attempt>& attempts = attempts_[key];
   attempts.push_back({std::move(bytes), base::share(ipam::encode(probe, version, guard).value()),
-                      ipam::check_limits(probe, version).value(), std::move(done)});
+                      ipam::check_limits(probe, version).error(), std::move(done)});
   if (attempts.size() > 1) return;
   if (may_be_in_log)
     send_probe(key);

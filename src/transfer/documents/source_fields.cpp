@@ -150,8 +150,8 @@ void settle_definition(SourceField& source) {
     source.obstacle = "only networks, allocations, reservations and VLANs have fields";
   else if (ipam::is_built_in_key(field.key) || ipam::is_maintained_key(field.key))
     source.obstacle = "ipam reserves the name";
-  else if (const auto error = ipam::normalize_definition(field))
-    source.obstacle = error->detail;
+  else if (const auto checked = ipam::normalize_definition(field); !checked)
+    source.obstacle = checked.error().detail;
 }
 
 }  // namespace transfer

@@ -141,7 +141,7 @@ void Oracle::apply_command(Index index, base::BytesView data) {
   follow_observations(logged->command, applied.changes);
   // What a limit refuses is not kept for the key: a node that is behind may write the command again
   // in an earlier version, whose limits are others.
-  if (!idempotency.key.empty() && !ipam::check_limits(logged->command, logged->version))
+  if (!idempotency.key.empty() && ipam::check_limits(logged->command, logged->version).has_value())
     check_key(index, idempotency, applied.outcome);
   outcomes_[index] = std::move(applied.outcome);
 }

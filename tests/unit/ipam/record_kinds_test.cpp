@@ -65,7 +65,7 @@ TEST_CASE("each row of a table of fields is audited, limited and undone under it
       CHECK(takes_precondition(typename Kind::Update{}));
       CHECK(takes_precondition(typename Kind::Delete{}));
       const Record sample = sample_of_kind<Record>();
-      CHECK(!check_limits(PlanObject(sample), command_version_latest));
+      CHECK(check_limits(PlanObject(sample), command_version_latest).has_value());
       Kind::for_each_field([&]<class Field>(const Field& field) {
         CAPTURE(std::string(Kind::name) + " " + std::string(field.name));
         Record earlier = sample;
@@ -75,7 +75,7 @@ TEST_CASE("each row of a table of fields is audited, limited and undone under it
           CHECK((revert_edit(sample, earlier, sample).object == PlanObject(earlier)));
         if constexpr (std::is_same_v<typename Field::Value, std::string>) {
           earlier.*field.member = std::string(field.max + 1, 'x');
-          CHECK(check_limits(PlanObject(earlier), command_version_latest).has_value());
+          CHECK(!check_limits(PlanObject(earlier), command_version_latest));
         }
       });
     }
@@ -96,7 +96,7 @@ TEST_CASE("the members in a row of a table of fields belong together") {
           else
             update.*field.in_update = create.*field.in_create;
           Record updated{};
-          CHECK(!apply_update(updated, update));
+          CHECK(apply_update(updated, update).has_value());
           CHECK(changed_fields(Record{}, updated) == field.name);
         }
       });

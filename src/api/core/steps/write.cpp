@@ -128,9 +128,9 @@ std::optional<ipam::Error> store_early_response(Write& write, ipam::CommandVersi
   ipam::Command& command = write.command;
   command.precondition.reset();  // Neither command changes an object.
   command.body = ipam::RecordRefusal{pack_refusal(*write.early_response)};
-  if (!ipam::check_limits(command.body, version)) return std::nullopt;
+  if (ipam::check_limits(command.body, version).has_value()) return std::nullopt;
   command.body = ipam::Transaction();
-  return ipam::check_limits(command.body, version);
+  return ipam::check_limits(command.body, version).error();
 }
 
 // ---- the whole request ----

@@ -148,8 +148,8 @@ ipam::CreateGrant read_grant(Fields& fields) {
   }
   command.site = read_scope_text(fields, "site", ipam::label_name_bytes_max);
   command.tenant = read_scope_text(fields, "tenant", ipam::label_name_bytes_max);
-  if (const auto error = ipam::check_limits(command, ipam::command_version_latest))
-    fields.complain(Problem::invalid_field, error->detail);
+  if (const auto checked = ipam::check_limits(command, ipam::command_version_latest); !checked)
+    fields.complain(Problem::invalid_field, checked.error().detail);
   return command;
 }
 

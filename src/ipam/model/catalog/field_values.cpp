@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
 
 namespace ipam {
@@ -46,67 +47,74 @@ Error invalid_definition(std::string member, std::string detail) {
           .field = std::move(member)};
 }
 
-std::optional<Error> check_field_key(const std::string& key) {
+Checked check_field_key(const std::string& key) {
   if (key.empty() || key.size() > metadata_key_bytes_max || !is_trimmed_line(key) ||
       key.find_first_of("\"=,") != std::string::npos)
-    return invalid_definition(
+    return std::unexpected(invalid_definition(
         "key", fmt::format("key must have 1 to {} bytes, without double quotes, equals signs, "
                            "commas, control characters or surrounding spaces",
-                           metadata_key_bytes_max));
+                           metadata_key_bytes_max)));
   if (key.starts_with("metadata.") || parse_id<CustomFieldId>(key))
-    return invalid_definition("key", "key must not begin with \"metadata.\" or look like an id");
-  if (!is_maintained_key(key)) return std::nullopt;
-  return invalid_definition(
-      "key", fmt::format("ipam maintains the key \"{}\" itself; choose another key", key));
+    return std::unexpected(
+        invalid_definition("key", "key must not begin with \"metadata.\" or look like an id"));
+  if (!is_maintained_key(key)) return {};
+  return std::unexpected(invalid_definition(
+      "key", fmt::format("ipam maintains the key \"{}\" itself; choose another key", key)));
 }
 
-std::optional<Error> order_field_kinds(CustomField& field) {
+Checked order_field_kinds(CustomField& field) {
   std::vector<std::string> ordered;
   for (const ObjectKind kind : kinds_with_fields)
     if (applies_to(field, kind)) ordered.emplace_back(to_string(kind));
   const auto is_known = [&](const std::string& name) { return std::ranges::count(ordered, name); };
   if (ordered.empty() || !std::ranges::all_of(field.kinds, is_known))
-    return invalid_definition(
-        "kinds", "kinds must name one or more of network, allocation, reservation and vlan");
+    return std::unexpected(invalid_definition(
+        "kinds", "kinds must name one or more of network, allocation, reservation and vlan"));
   field.kinds = std::move(ordered);
-  return std::nullopt;
+  return {};
 }
 
-std::optional<Error> check_built_in_field(const CustomField& field) {
+Checked check_built_in_field(const CustomField& field) {
   if (is_key_of_hosts(field.key) &&
       (field.kinds.size() > 1 || !applies_to(field, ObjectKind::allocation)))
-    return invalid_definition("kinds", "kinds must be allocation for the built-in " + field.key);
+    return std::unexpected(
+        invalid_definition("kinds", "kinds must be allocation for the built-in " + field.key));
   for (const auto& [member, is_set] :
        {std::pair{"choices", !field.choices.empty()}, {"type", field.type != FieldType::text},
         {"default", !field.default_value.empty()}, {"label", !field.label.empty()},
         {"column", field.has_column}, {"inherited", field.is_inherited}, {"loose", field.is_loose},
         {"multiple", field.is_multiple}})
     if (is_set)
-      return invalid_definition(
+      return std::unexpected(invalid_definition(
           member, fmt::format("{} must be left out, because {} is built in and can only be made "
-                              "required", member, field.key));
-  return std::nullopt;
+                              "required",
+                              member, field.key)));
+  return {};
 }
 
-std::optional<Error> check_field_choices(const CustomField& field) {
+Checked check_field_choices(const CustomField& field) {
   const auto refuse = [](std::string_view rule) {
     return invalid_definition("choices", fmt::format("choices must {}", rule));
   };
   if (field.type != FieldType::choice) {
-    if (field.choices.empty()) return std::nullopt;
-    return refuse("be left out unless the type is choice");
+    if (field.choices.empty()) return {};
+    return std::unexpected(refuse("be left out unless the type is choice"));
   }
   if (field.choices.empty() || field.choices.size() > field_choices_max)
-    return refuse(fmt::format("list 1 to {} values if the type is choice", field_choices_max));
+    return std::unexpected(
+        refuse(fmt::format("list 1 to {} values if the type is choice", field_choices_max)));
   std::set<std::string> seen;
   for (const std::string& choice : field.choices) {
     if (choice.empty() || choice.size() > metadata_value_bytes_max || !is_trimmed_line(choice))
-      return refuse(fmt::format("each have 1 to {} bytes, without control characters or "
-                                "surrounding spaces", metadata_value_bytes_max));
+      return std::unexpected(
+          refuse(fmt::format("each have 1 to {} bytes, without control characters or "
+                             "surrounding spaces",
+                             metadata_value_bytes_max)));
     if (!seen.insert(base::lower_case(choice)).second)
-      return refuse(fmt::format("differ in more than letter case, but \"{}\" is repeated", choice));
+      return std::unexpected(
+          refuse(fmt::format("differ in more than letter case, but \"{}\" is repeated", choice)));
   }
-  return std::nullopt;
+  return {};
 }
 
 // Nobody can supply a value for an object that ipam or the CNI plugin creates.
@@ -140,24 +148,25 @@ bool is_maintained_key(std::string_view key) {
   return key.starts_with("dhcp.") || key.starts_with("dns.") || std::ranges::contains(keys, key);
 }
 
-std::optional<Error> normalize_definition(CustomField& field) {
-  if (auto error = check_field_key(field.key)) return error;
-  if (auto error = order_field_kinds(field)) return error;
-  if (is_built_in_key(field.key))
-    if (auto error = check_built_in_field(field)) return error;
-  if (auto error = check_field_choices(field)) return error;
+Checked normalize_definition(CustomField& field) {
+  TRY_VOID(check_field_key(field.key));
+  TRY_VOID(order_field_kinds(field));
+  if (is_built_in_key(field.key)) TRY_VOID(check_built_in_field(field));
+  TRY_VOID(check_field_choices(field));
   if (field.is_inherited && !applies_to(field, ObjectKind::network))
-    return invalid_definition("kinds", "kinds must include network if the field is inherited");
+    return std::unexpected(
+        invalid_definition("kinds", "kinds must include network if the field is inherited"));
   field.label = std::string(base::trim(field.label));
   if (field.label.size() > field_label_bytes_max || !is_trimmed_line(field.label))
-    return invalid_definition(
-        "label", fmt::format("label must be one line of at most {} bytes", field_label_bytes_max));
+    return std::unexpected(invalid_definition(
+        "label", fmt::format("label must be one line of at most {} bytes", field_label_bytes_max)));
   auto value = normalized_value(field, field.default_value);
   if (!value)
-    return invalid_definition("default", fmt::format("default must be {}, not \"{}\"",
-                                                     allowed_values(field), field.default_value));
+    return std::unexpected(invalid_definition(
+        "default",
+        fmt::format("default must be {}, not \"{}\"", allowed_values(field), field.default_value)));
   field.default_value = *std::move(value);
-  return std::nullopt;
+  return {};
 }
 
 std::optional<std::string> normalized_value(const CustomField& field, std::string_view value) {

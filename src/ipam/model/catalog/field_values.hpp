@@ -22,7 +22,7 @@ bool is_built_in_key(std::string_view key);
 // Returns true for a key that ipam or its CNI plugin maintains, and which can have no field.
 bool is_maintained_key(std::string_view key);
 // Orders the kinds and normalizes the default, or returns why the definition is invalid.
-std::optional<Error> normalize_definition(CustomField& field);
+Checked normalize_definition(CustomField& field);
 
 // Returns the value as it is stored, or nullopt if it is invalid.
 std::optional<std::string> normalized_value(const CustomField& field, std::string_view value);

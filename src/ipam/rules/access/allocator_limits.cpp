@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/try.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/addresses/taking.hpp"
 
@@ -39,26 +40,30 @@ std::string withheld_part_of(const NetworkState& state, const Address& first, co
 
 }  // namespace
 
-std::string editor_purpose_of_metadata(const Decision& decision, const Metadata& before,
-                                       const Metadata& after) {
+std::expected<void, std::string> check_allocator_metadata(const Decision& decision,
+                                                          const Metadata& before,
+                                                          const Metadata& after) {
   if (!has_service_keys_of(decision.rules, before, after) ||
       !has_service_keys_of(decision.rules, after, before))
     return decision.rules.allocators_leave_dhcp_settings
-               ? "to change metadata keys such as dns.aliases, dhcp.sync and dnsmasq"
-               : "to change metadata keys such as dns.aliases and dhcp.sync";
+               ? std::unexpected(
+                     "to change metadata keys such as dns.aliases, dhcp.sync and dnsmasq")
+               : std::unexpected("to change metadata keys such as dns.aliases and dhcp.sync");
   for (const LabelKind kind : {LabelKind::site, LabelKind::tenant, LabelKind::vlan_group}) {
     const std::string* const name = find_value(after, to_string(kind));
     if (name == nullptr || name->empty() || decision.plan.catalog().labels().find_name(kind, *name))
       continue;
-    return fmt::format("to create the {} {}, which does not exist yet{}", noun_of(kind), *name,
-                       letter_case_hint(decision, kind, *name));
+    return std::unexpected(fmt::format("to create the {} {}, which does not exist yet{}",
+                                       noun_of(kind), *name,
+                                       letter_case_hint(decision, kind, *name)));
   }
   return {};
 }
 
-std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
-                                     const AddressRange& range, bool takes_vacated,
-                                     AllocationId restored) {
+std::expected<void, std::string> check_allocator_taking(const AddressPlan& plan,
+                                                        const NetworkState& network,
+                                                        const AddressRange& range,
+                                                        bool takes_vacated, AllocationId restored) {
   // Ignore observations, so that an allocator may allocate an address at which a scan has found a
   // host. Recording such hosts is routine work for an allocator.
   Claim claim{.overrides = {.observation = true}, .takes_vacated = takes_vacated};
@@ -67,40 +72,44 @@ std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState
   const auto found = find_obstacle(plan, network, range, claim);
   if (!found) return {};
   if (std::holds_alternative<obstacle::NotActive>(*found))
-    return fmt::format("to allocate in it, because its status is {}",
-                       to_string(network.network.status()));
+    return std::unexpected(fmt::format("to allocate in it, because its status is {}",
+                                       to_string(network.network.status())));
   if (const auto* const waiting = std::get_if<obstacle::InQuarantine>(&*found))
-    return fmt::format("to allocate {}, which is in quarantine",
-                       to_string(std::max(range.first, waiting->quarantine->first)));
+    return std::unexpected(
+        fmt::format("to allocate {}, which is in quarantine",
+                    to_string(std::max(range.first, waiting->quarantine->first))));
   if (const auto* const vacated = std::get_if<obstacle::Vacated>(&*found))
-    return fmt::format("to allocate {}, which has left a DHCP pool",
-                       to_string(vacated->part.first));
+    return std::unexpected(
+        fmt::format("to allocate {}, which has left a DHCP pool", to_string(vacated->part.first)));
   const std::string part =
       range.first <= range.last ? withheld_part_of(network, range.first, range.last) : "";
-  return "to allocate " + (part.empty() ? "an address that is not free" : part);
+  return std::unexpected("to allocate " + (part.empty() ? "an address that is not free" : part));
 }
 
-std::string editor_purpose_of_changing(const AddressPlan& plan, PackedAllocation allocation) {
+std::expected<void, std::string> check_allocator_changing(const AddressPlan& plan,
+                                                          PackedAllocation allocation) {
   const std::string part = withheld_part_of(*plan.network(allocation.network_id()),
                                             allocation.first(), allocation.last());
-  return part.empty() ? part : "to change or release " + part;
+  return part.empty() ? std::expected<void, std::string>()
+                      : std::unexpected("to change or release " + part);
 }
 
-std::string editor_purpose_of_emptying(AddressPlan& plan, const NetworkState& network) {
+std::expected<void, std::string> check_allocator_emptying(AddressPlan& plan,
+                                                          const NetworkState& network) {
   const U128 first = network.network.prefix.base.value;
   const U128 last = network.network.prefix.last().value;
   const auto purpose_in = [&](U128 from, U128 to) {
     const PackedAllocation held = network.first_allocation_in(from, to);
-    return held ? editor_purpose_of_changing(plan, held) : std::string();
+    return held ? check_allocator_changing(plan, held) : std::expected<void, std::string>();
   };
   const auto gateway = network.network.gateway();
   for (const U128 address : {first, gateway ? gateway->value : first, last})
-    if (std::string purpose = purpose_in(address, address); !purpose.empty()) return purpose;
+    TRY_VOID(purpose_in(address, address));
   U128 from = first;
   while (const Reservation* const reservation = network.first_reservation_in(from, last)) {
     plan.note_steps(1);
-    std::string purpose = purpose_in(reservation->first.value, reservation->last.value);
-    if (!purpose.empty() || reservation->last.value >= last) return purpose;
+    TRY_VOID(purpose_in(reservation->first.value, reservation->last.value));
+    if (reservation->last.value >= last) break;
     from = reservation->last.value + 1;
   }
   return {};

@@ -1,9 +1,10 @@
 // Detects actions that need the editor role and are not open to the allocator role. Each function
-// returns an empty string if an allocator may perform the action. Otherwise it returns a purpose,
+// succeeds if an allocator may perform the action. Otherwise its error is a purpose,
 // such as "to allocate 10.0.0.1, which is the gateway". The purpose completes the error message
 // "the role editor in … is required". This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <string>
 
 #include "ipam/rules/decision.hpp"
@@ -12,21 +13,26 @@ namespace ipam {
 
 // Checks a change of metadata. An allocator may not change the metadata keys for DNS or DHCP, or
 // create a site, tenant or VLAN group.
-std::string editor_purpose_of_metadata(const Decision& decision, const Metadata& before,
-                                       const Metadata& after);
+std::expected<void, std::string> check_allocator_metadata(const Decision& decision,
+                                                          const Metadata& before,
+                                                          const Metadata& after);
 
 // Checks the allocation of a range. An allocator may allocate only free addresses in an active
 // network. The quarantine that the release of `restored` began does not count.
 // `takes_vacated` is that of the Claim.
-std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
-                                     const AddressRange& range, bool takes_vacated,
-                                     AllocationId restored = {});
+std::expected<void, std::string> check_allocator_taking(const AddressPlan& plan,
+                                                        const NetworkState& network,
+                                                        const AddressRange& range,
+                                                        bool takes_vacated,
+                                                        AllocationId restored = {});
 
 // Checks a change to an existing allocation. An allocator may not change an allocation that is on
 // the gateway, in a reservation or outside the usable range. The network's status is ignored, so
 // that allocators can empty a deprecated network.
-std::string editor_purpose_of_changing(const AddressPlan& plan, PackedAllocation allocation);
-// Applies editor_purpose_of_changing() to all allocations of a network.
-std::string editor_purpose_of_emptying(AddressPlan& plan, const NetworkState& network);
+std::expected<void, std::string> check_allocator_changing(const AddressPlan& plan,
+                                                          PackedAllocation allocation);
+// Applies check_allocator_changing() to all allocations of a network.
+std::expected<void, std::string> check_allocator_emptying(AddressPlan& plan,
+                                                          const NetworkState& network);
 
 }  // namespace ipam

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/access/grant_check.hpp"
@@ -100,9 +101,9 @@ class Footprint {
       prefixes_.emplace(old.vrf, old.prefix);
       if (vrf && vrf != old.vrf) needs.moved = Position{old.vrf, old.prefix};
     }
-    if (role_ == Role::allocator) needs.purpose = editor_purpose();
+    if (role_ == Role::allocator) needs.purpose = check_allocator().error_or("");
     if (!needs.purpose.empty()) needs.role = Role::editor;
-    needs.vlan_refusal = vlan_refusal();
+    needs.vlan_refusal = check_vlans().error_or("");
     for (const auto& [vrf, prefix] : prefixes_) needs.add(decision_, vrf, prefix);
     // The grant must also cover a network whose allocations or reservations change, even if the
     // network itself does not.
@@ -165,21 +166,19 @@ class Footprint {
     }
   }
 
-  // Returns why the changes to allocations require the role editor, or an empty string if an
-  // allocator may make them.
-  std::string editor_purpose() const {
+  // Checks whether an allocator may make the changes to allocations.
+  std::expected<void, std::string> check_allocator() const {
     for (const auto& [id, metadata] : allocations_) {
       const PackedAllocation old = decision_.plan.allocation(id);
-      std::string purpose = old ? editor_purpose_of_changing(decision_.plan, old) : "";
-      if (purpose.empty() && metadata)
-        purpose = editor_purpose_of_metadata(
-            decision_, old ? metadata_of(old.unpacked()) : Metadata(), *metadata);
-      if (!purpose.empty()) return purpose;
+      if (old) TRY_VOID(check_allocator_changing(decision_.plan, old));
+      if (metadata)
+        TRY_VOID(check_allocator_metadata(decision_, old ? metadata_of(old.unpacked()) : Metadata(),
+                                          *metadata));
     }
     return {};
   }
 
-  std::string vlan_refusal() const {
+  std::expected<void, std::string> check_vlans() const {
     for (const auto& [network, position] : vlan_members_) {
       const NetworkState* const old = decision_.plan.network(network.id);
       const Metadata before = old != nullptr ? metadata_of(old->network) : Metadata();
@@ -189,10 +188,9 @@ class Footprint {
         const std::string* const name = find_value(metadata, vlan_name_key);
         return name != nullptr && !name->empty() && *name == stated_name_;
       };
-      std::string reason = joins ? why_not_joinable(decision_, {network, position}) : "";
-      if (reason.empty() && !renames_vlan_ && has_stated_name(after) && !has_stated_name(before))
-        reason = why_name_is_ignored(decision_, {network, position});
-      if (!reason.empty()) return reason;
+      if (joins) TRY_VOID(check_joining(decision_, {network, position}));
+      if (!renames_vlan_ && has_stated_name(after) && !has_stated_name(before))
+        TRY_VOID(check_vlan_naming(decision_, {network, position}));
     }
     return {};
   }
@@ -248,7 +246,7 @@ class Footprint {
 
 // Runs the command as a trial and then rolls it back. If the command succeeds, `look` is called
 // with its changes before the rollback.
-std::optional<Error> run_trial(Decision& decision, const CommandBody& body, const auto& look) {
+Checked run_trial(Decision& decision, const CommandBody& body, const auto& look) {
   const auto counts = std::tuple(decision.moves, decision.weighed, decision.bytes);
   const std::size_t first_change = decision.changes.size();
   decision.undo_purpose.clear();
@@ -258,26 +256,25 @@ std::optional<Error> run_trial(Decision& decision, const CommandBody& body, cons
   if (error == nullptr) look(std::span<const Change>(decision.changes).subspan(first_change));
   attempt.undo();
   std::tie(decision.moves, decision.weighed, decision.bytes) = counts;
-  return error != nullptr ? std::optional(std::move(*error)) : std::nullopt;
+  return error != nullptr ? std::unexpected(std::move(*error)) : Checked();
 }
 
 }  // namespace
 
-std::optional<Error> check_footprint(Decision& decision, const CommandBody& body) {
+Checked check_footprint(Decision& decision, const CommandBody& body) {
   ASSERT(decision.permissions != nullptr);
-  if (traits_of(body).permission != Permission::footprint) return std::nullopt;
-  if (decision.permissions->edits_everything()) return std::nullopt;
+  if (traits_of(body).permission != Permission::footprint) return {};
+  if (decision.permissions->edits_everything()) return {};
   Footprint footprint(decision, body);
-  if (auto error = run_trial(decision, body, [&](auto changes) { footprint.take(changes); }))
-    return error;
+  TRY_VOID(run_trial(decision, body, [&](auto changes) { footprint.take(changes); }));
   Needs needs = footprint.needs_before();
   // Run a second trial to find the positions of the changed prefixes after the command. The first
   // trial could not do this, because the old prefixes became known only after its rollback.
   if (footprint.has_networks()) {
-    const auto error = run_trial(decision, body, [&](auto) { footprint.add_needs_after(needs); });
-    ASSERT(!error);
+    const auto tried = run_trial(decision, body, [&](auto) { footprint.add_needs_after(needs); });
+    ASSERT(tried.has_value());
   }
-  return needs.positions.empty() ? std::nullopt : check_needs(decision, needs);
+  return needs.positions.empty() ? Checked() : check_needs(decision, needs);
 }
 
 }  // namespace ipam

@@ -13,6 +13,6 @@ namespace ipam {
 // Returns an error if the grants do not allow the command, or the command's own error if the trial
 // fails. The state is left unchanged. Commands without Permission::footprint are always accepted.
 // REQUIRES: decision.permissions is set.
-std::optional<Error> check_footprint(Decision& decision, const CommandBody& body);
+Checked check_footprint(Decision& decision, const CommandBody& body);
 
 }  // namespace ipam

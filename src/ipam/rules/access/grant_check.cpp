@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
@@ -142,101 +143,100 @@ struct GrantCheck {
   Decision& decision;
   const AddressPlan& plan = decision.plan;
 
-  using Result = std::optional<Error>;
-
-  Result in(NetworkId id, Role role, std::string_view purpose = {}) const {
+  Checked in(NetworkId id, Role role, std::string_view purpose = {}) const {
     const NetworkState* const state = plan.network(id);
-    return state != nullptr ? check_role_in(decision, role, state->network, purpose) : std::nullopt;
+    return state != nullptr ? check_role_in(decision, role, state->network, purpose) : Checked();
   }
-  Result at(NetworkId id, Role role, const Address& address) const {
+  Checked at(NetworkId id, Role role, const Address& address) const {
     const NetworkState* const state = plan.network(id);
-    return state != nullptr ? check_role_at(decision, role, state->network, address) : std::nullopt;
+    return state != nullptr ? check_role_at(decision, role, state->network, address) : Checked();
   }
   // Checks that the caller has the editor role in the network. An empty `purpose` means that the
   // role is not needed (see allocator_limits.hpp).
-  Result as_editor(NetworkId id, std::string_view purpose) const {
-    return purpose.empty() ? std::nullopt : in(id, Role::editor, purpose);
+  Checked as_editor(NetworkId id, const std::expected<void, std::string>& by_allocator) const {
+    return by_allocator.has_value() ? Checked() : in(id, Role::editor, by_allocator.error());
   }
-  Result in(AllocationId id) const {
+  Checked in(AllocationId id) const {
     const PackedAllocation allocation = plan.allocation(id);
-    if (!allocation) return std::nullopt;
-    if (auto error = at(allocation.network_id(), Role::allocator, allocation.first())) return error;
-    return as_editor(allocation.network_id(), editor_purpose_of_changing(plan, allocation));
+    if (!allocation) return {};
+    TRY_VOID(at(allocation.network_id(), Role::allocator, allocation.first()));
+    return as_editor(allocation.network_id(), check_allocator_changing(plan, allocation));
   }
-  Result in(ReservationId id) const {
+  Checked in(ReservationId id) const {
     const Reservation* const reservation = plan.reservation(id);
-    if (reservation == nullptr) return std::nullopt;
+    if (reservation == nullptr) return {};
     return at(reservation->network_id, Role::editor, reservation->first);
   }
-  Result somewhere(Role role) const {
-    if (includes(decision.permissions->highest_role(), role)) return std::nullopt;
-    return grant_refusal(decision, fmt::format("the role {} is required", to_string(role)));
+  Checked somewhere(Role role) const {
+    if (includes(decision.permissions->highest_role(), role)) return {};
+    return std::unexpected(
+        grant_refusal(decision, fmt::format("the role {} is required", to_string(role))));
   }
-  Result everywhere(std::string_view remark = {}) const {
-    if (decision.permissions->edits_everything()) return std::nullopt;
-    return grant_refusal(decision, fmt::format("changing VRFs, VLANs or labels requires the role "
-                                               "editor for the whole address plan{}",
-                                               remark));
+  Checked everywhere(std::string_view remark = {}) const {
+    if (decision.permissions->edits_everything()) return {};
+    return std::unexpected(
+        grant_refusal(decision, fmt::format("changing VRFs, VLANs or labels requires the role "
+                                            "editor for the whole address plan{}",
+                                            remark)));
   }
 
-  Result operator()(const Allocate&) const { return somewhere(Role::allocator); }
-  Result operator()(const Release& command) const { return in(command.id); }
-  Result operator()(const RenewLease& command) const { return in(command.id); }
-  Result operator()(const ReleaseNetwork& command) const {
+  Checked operator()(const Allocate&) const { return somewhere(Role::allocator); }
+  Checked operator()(const Release& command) const { return in(command.id); }
+  Checked operator()(const RenewLease& command) const { return in(command.id); }
+  Checked operator()(const ReleaseNetwork& command) const {
     const NetworkState* const state = plan.network(command.id);
-    if (state == nullptr) return std::nullopt;
-    if (auto error = in(command.id, Role::allocator)) return error;
-    return as_editor(command.id, editor_purpose_of_emptying(decision.plan, *state));
+    if (state == nullptr) return {};
+    TRY_VOID(in(command.id, Role::allocator));
+    return as_editor(command.id, check_allocator_emptying(decision.plan, *state));
   }
-  Result operator()(const UpdateAllocation& command) const {
-    if (auto error = in(command.id)) return error;
+  Checked operator()(const UpdateAllocation& command) const {
+    TRY_VOID(in(command.id));
     const PackedAllocation held = plan.allocation(command.id);
-    if (!held || !command.metadata) return std::nullopt;
+    if (!held || !command.metadata) return {};
     const Metadata before = metadata_of(held.unpacked());
     const Metadata after = patched(before, *command.metadata);
-    return as_editor(held.network_id(), editor_purpose_of_metadata(decision, before, after));
+    return as_editor(held.network_id(), check_allocator_metadata(decision, before, after));
   }
 
   // An imported reservation has no network id at this point. The import repeats this check after it
   // has found the network.
-  Result operator()(const CreateReservation& command) const {
+  Checked operator()(const CreateReservation& command) const {
     return at(command.network_id, Role::editor, command.first);
   }
-  Result operator()(const UpdateReservation& command) const {
-    if (auto error = in(command.id)) return error;
+  Checked operator()(const UpdateReservation& command) const {
+    TRY_VOID(in(command.id));
     return in(command.destination, Role::editor);
   }
-  Result operator()(const DeleteReservation& command) const { return in(command.id); }
+  Checked operator()(const DeleteReservation& command) const { return in(command.id); }
 
   // The following network commands are checked here only for the network that they name.
   // check_footprint() also checks everything else that they change.
-  Result operator()(const CreateNetwork& command) const {
+  Checked operator()(const CreateNetwork& command) const {
     const VrfState* const vrf = plan.vrf(command.vrf);
-    if (vrf == nullptr) return std::nullopt;
+    if (vrf == nullptr) return {};
     Needs needs;
     needs.add(decision, vrf->vrf.id, command.prefix);
     return check_needs(decision, needs);
   }
-  Result operator()(const UpdateNetwork& command) const { return in(command.id, Role::editor); }
-  Result operator()(const DeleteNetwork& command) const { return in(command.id, Role::editor); }
-  Result operator()(const SplitNetwork& command) const { return in(command.id, Role::editor); }
-  Result operator()(const CarveNetworks& command) const {
+  Checked operator()(const UpdateNetwork& command) const { return in(command.id, Role::editor); }
+  Checked operator()(const DeleteNetwork& command) const { return in(command.id, Role::editor); }
+  Checked operator()(const SplitNetwork& command) const { return in(command.id, Role::editor); }
+  Checked operator()(const CarveNetworks& command) const {
     return command.where ? somewhere(Role::editor) : in(command.parent, Role::editor);
   }
-  Result operator()(const MergeNetworks& command) const {
-    for (const NetworkId id : command.ids)
-      if (auto error = in(id, Role::editor)) return error;
-    return std::nullopt;
+  Checked operator()(const MergeNetworks& command) const {
+    for (const NetworkId id : command.ids) TRY_VOID(in(id, Role::editor));
+    return {};
   }
-  Result operator()(const Undo& command) const {
+  Checked operator()(const Undo& command) const {
     for (const Reversal& reversal : command.reversals)
       if (changes_vrf_or_catalog(reversal)) return everywhere();
     return somewhere(Role::allocator);
   }
 
-  Result operator()(const Observe& command) const {
+  Checked operator()(const Observe& command) const {
     const VrfState* const vrf = plan.vrf(command.vrf);
-    if (vrf == nullptr) return std::nullopt;
+    if (vrf == nullptr) return {};
     Needs needs;
     std::set<NetworkId> seen;
     const auto add = [&](const NetworkState* state) {
@@ -248,16 +248,16 @@ struct GrantCheck {
     for (const PoolCount& one : command.pools) add(plan.network(one.network_id));
     return needs.positions.empty() ? somewhere(Role::editor) : check_needs(decision, needs);
   }
-  Result operator()(const ForgetVacated& command) const {
+  Checked operator()(const ForgetVacated& command) const {
     const auto& [first, last] = command.within;
     return (*this)(ForgetObservations{command.vrf, cover_of(first, last)});
   }
-  Result operator()(const ForgetObservations& command) const {
+  Checked operator()(const ForgetObservations& command) const {
     const VrfState* const vrf = plan.vrf(command.vrf);
-    if (vrf == nullptr) return std::nullopt;
+    if (vrf == nullptr) return {};
     Needs needs;
     needs.add(decision, vrf->vrf.id, command.within);
-    if (auto error = check_needs(decision, needs)) return error;
+    TRY_VOID(check_needs(decision, needs));
     // Also check the subnets that set their own site or tenant. All other subnets are covered by
     // the same grant as their parent.
     vrf->tree.for_each_within(command.within, [&](const NetworkState& state) {
@@ -270,12 +270,12 @@ struct GrantCheck {
 
   template <class Body>
     requires(!NamesTargets<Body>)
-  Result operator()(const Body&) const {
+  Checked operator()(const Body&) const {
     constexpr Permission permission = Body::traits.permission;
     if (permission == Permission::any_writer) return somewhere(Role::allocator);
     if (permission == Permission::admin) return somewhere(Role::admin);
     if (permission != Permission::plan_editor)
-      return grant_refusal(decision, "no grant allows this command");
+      return std::unexpected(grant_refusal(decision, "no grant allows this command"));
     if (!base::OneOf<Body, CreateVlan, UpdateVlan>) return everywhere();
     return everywhere(
         " (the editor of a network can create and name its VLAN with the network's "
@@ -322,7 +322,7 @@ void Needs::add(Decision& decision, const Network& network) {
   add(decision, network.vrf, network.prefix);
 }
 
-std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
+Checked check_needs(Decision& decision, const Needs& needs) {
   ASSERT(decision.permissions != nullptr && !needs.positions.empty());
   const auto covers_all = [&](const Grant& grant) {
     decision.plan.note_steps(needs.positions.size());
@@ -335,20 +335,22 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
            covers_all(grant);
   };
   const Position& first = needs.positions.front();
-  if (has_grant(decision, first, needs.role, allows_all)) return std::nullopt;
+  if (has_grant(decision, first, needs.role, allows_all)) return {};
 
   const auto has_role_at = [&](const Position& one) {
     return has_grant(decision, one, needs.role);
   };
-  if (!has_role_at(first)) return missing_role(decision, needs.role, first, needs.purpose);
+  if (!has_role_at(first))
+    return std::unexpected(missing_role(decision, needs.role, first, needs.purpose));
   if (needs.moved)
-    return grant_refusal(decision, fmt::format("moving {} to another VRF requires the role editor "
-                                               "in the whole of both VRFs",
-                                               position_name(decision, *needs.moved)));
+    return std::unexpected(
+        grant_refusal(decision, fmt::format("moving {} to another VRF requires the role editor "
+                                            "in the whole of both VRFs",
+                                            position_name(decision, *needs.moved))));
   const auto is_labeled = [](const Grant& grant) { return grant.has_label(); };
   if (needs.relabeled && has_grant(decision, *needs.relabeled, needs.role, is_labeled))
-    return grant_refusal(
-        decision, needs.relabeling + ", which a grant for a site or a tenant does not allow");
+    return std::unexpected(grant_refusal(
+        decision, needs.relabeling + ", which a grant for a site or a tenant does not allow"));
   const auto outside = std::ranges::find_if_not(needs.positions, has_role_at);
   if (outside != needs.positions.end()) {
     const auto is_same_prefix = [&](const Position& one) {
@@ -358,18 +360,20 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
     // case the operation removed the site or tenant on which the grant depends, and the message
     // explains that.
     if (std::none_of(needs.positions.begin(), outside, is_same_prefix))
-      return missing_role(decision, needs.role, *outside, needs.purpose);
-    return grant_refusal(
+      return std::unexpected(missing_role(decision, needs.role, *outside, needs.purpose));
+    return std::unexpected(grant_refusal(
         decision, fmt::format("your grant comes from the site or the tenant of {}, so that network "
                               "must remain. Create subnets inside it instead",
-                              position_name(decision, *outside)));
+                              position_name(decision, *outside))));
   }
-  if (!needs.vlan_refusal.empty()) return grant_refusal(decision, needs.vlan_refusal);
-  return missing_role(decision, needs.role, first,
-                      "from one grant that also covers everything else that this request changes");
+  if (!needs.vlan_refusal.empty())
+    return std::unexpected(grant_refusal(decision, needs.vlan_refusal));
+  return std::unexpected(
+      missing_role(decision, needs.role, first,
+                   "from one grant that also covers everything else that this request changes"));
 }
 
-std::optional<Error> check_grants(Decision& decision, const CommandBody& body) {
+Checked check_grants(Decision& decision, const CommandBody& body) {
   ASSERT(decision.permissions != nullptr);
   return std::visit(GrantCheck{decision}, body);
 }
@@ -379,29 +383,29 @@ bool has_role_in(Decision& decision, Role role, const Network& network) {
          has_grant(decision, counted_position(decision, network.vrf, network.prefix), role);
 }
 
-std::optional<Error> check_role_in(Decision& decision, Role role, const Network& network,
-                                   std::string_view purpose) {
-  if (has_role_in(decision, role, network)) return std::nullopt;
-  return missing_role(decision, role, counted_position(decision, network.vrf, network.prefix),
-                      purpose);
+Checked check_role_in(Decision& decision, Role role, const Network& network,
+                      std::string_view purpose) {
+  if (has_role_in(decision, role, network)) return {};
+  return std::unexpected(missing_role(
+      decision, role, counted_position(decision, network.vrf, network.prefix), purpose));
 }
 
-std::optional<Error> check_role_at(Decision& decision, Role role, const Network& network,
-                                   const Address& address) {
-  auto error = check_role_in(decision, role, network);
-  if (!error) return error;
+Checked check_role_at(Decision& decision, Role role, const Network& network,
+                      const Address& address) {
+  auto in_network = check_role_in(decision, role, network);
+  if (in_network) return in_network;
   const NetworkState* const home = decision.plan.network_of(network.vrf, address);
-  if (home == nullptr || home->network.id != network.id) return error;
+  if (home == nullptr || home->network.id != network.id) return in_network;
   const Prefix host{address, bits_of(address.family)};
   const Position position = counted_position(decision, network.vrf, host);
-  if (!has_grant(decision, position, role)) return error;
-  return grant_refusal(
+  if (!has_grant(decision, position, role)) return in_network;
+  return std::unexpected(grant_refusal(
       decision,
       fmt::format("{0} is inside the CIDR of your grant, but it belongs to the larger network {1}, "
                   "in which the role {2} is required. An editor must first create a subnet that "
                   "contains {0} and lies inside that CIDR",
                   to_string(address), position_name(decision, {network.vrf, network.prefix}),
-                  to_string(role)));
+                  to_string(role))));
 }
 
 }  // namespace ipam

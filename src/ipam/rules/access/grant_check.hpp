@@ -36,12 +36,12 @@ struct Needs {
 };
 
 // Returns an error unless a single grant of the caller satisfies all of `needs`.
-std::optional<Error> check_needs(Decision& decision, const Needs& needs);
+Checked check_needs(Decision& decision, const Needs& needs);
 
 // Checks the caller's grants for the objects that the command names. A command type without a rule
 // in grant_check.cpp is refused. Two things are left to Decision::decide(): objects that do not
 // exist, and the network of an Allocate command.
-std::optional<Error> check_grants(Decision& decision, const CommandBody& body);
+Checked check_grants(Decision& decision, const CommandBody& body);
 
 // These two functions wrap position_of() and Permissions::any(), and add the work to the command's
 // step count. The predicate `accepts` is optional.
@@ -59,11 +59,11 @@ std::string letter_case_hint(const Decision& decision, LabelKind kind, std::stri
 bool has_role_in(Decision& decision, Role role, const Network& network);
 // Like has_role_in(), but returns an error if the caller lacks the role. `purpose`, which may be
 // empty, follows the words "is required" in the message.
-std::optional<Error> check_role_in(Decision& decision, Role role, const Network& network,
-                                   std::string_view purpose = {});
+Checked check_role_in(Decision& decision, Role role, const Network& network,
+                      std::string_view purpose = {});
 // Like check_role_in(), but for a request about one address. If creating a subnet around the
 // address would make the caller's grant apply, the error message says so.
-std::optional<Error> check_role_at(Decision& decision, Role role, const Network& network,
-                                   const Address& address);
+Checked check_role_at(Decision& decision, Role role, const Network& network,
+                      const Address& address);
 
 }  // namespace ipam

@@ -28,17 +28,18 @@ std::string grant_title(const AddressPlan& plan, const Grant& grant) {
 
 // Sets `id` to the label with this name, or returns an error if there is none. An empty name leaves
 // `id` unchanged.
-std::optional<Error> find_scope_label(const Decision& decision, LabelKind kind,
-                                      const std::string& name, LabelId& id) {
-  if (name.empty()) return std::nullopt;
+Checked find_scope_label(const Decision& decision, LabelKind kind, const std::string& name,
+                         LabelId& id) {
+  if (name.empty()) return {};
   const auto label = decision.plan.catalog().labels().find_name(kind, name);
   if (!label)
-    return Error{ErrorCode::label_not_found,
-                 fmt::format("the grant was not added, because there is no {} named {}{}; check "
-                             "the spelling and the letter case",
-                             noun_of(kind), name, letter_case_hint(decision, kind, name))};
+    return std::unexpected(
+        Error{ErrorCode::label_not_found,
+              fmt::format("the grant was not added, because there is no {} named {}{}; check "
+                          "the spelling and the letter case",
+                          noun_of(kind), name, letter_case_hint(decision, kind, name))});
   id = label->id;
-  return std::nullopt;
+  return {};
 }
 
 // Makes the label permanent. An implicit label would be deleted with its last network, which would
@@ -62,10 +63,11 @@ Outcome Decision::decide(const CreateGrant& command) {
   }
   std::ranges::sort(grant.vrfs);
   grant.vrfs.erase(std::unique(grant.vrfs.begin(), grant.vrfs.end()), grant.vrfs.end());
-  if (auto error = find_scope_label(*this, LabelKind::site, command.site, grant.site))
-    return *std::move(error);
-  if (auto error = find_scope_label(*this, LabelKind::tenant, command.tenant, grant.tenant))
-    return *std::move(error);
+  if (auto checked = find_scope_label(*this, LabelKind::site, command.site, grant.site); !checked)
+    return checked.error();
+  if (auto checked = find_scope_label(*this, LabelKind::tenant, command.tenant, grant.tenant);
+      !checked)
+    return checked.error();
   if (grant.has_scope() && grant.vrfs.empty()) grant.vrfs = {vrf_default};
 
   const GroupGrants* const group = plan.grants().of_group(grant.group);

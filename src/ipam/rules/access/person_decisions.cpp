@@ -55,9 +55,10 @@ Error no_room_for_people() {
                       people_tokens_max)};
 }
 
-std::optional<Error> check_new_hash(const Decision& decision, const base::Sha256& hash) {
-  if (decision.plan.tokens().find(hash) == nullptr) return std::nullopt;
-  return Error{ErrorCode::invalid_argument, "a token with this secret already exists"};
+Checked check_new_hash(const Decision& decision, const base::Sha256& hash) {
+  if (decision.plan.tokens().find(hash) == nullptr) return {};
+  return std::unexpected(
+      Error{ErrorCode::invalid_argument, "a token with this secret already exists"});
 }
 
 // Gives the token an id, a revision, and creation and expiry times, and then stores it.
@@ -172,7 +173,7 @@ Outcome Decision::decide(const SignIn& command) {
   const TokenTable& tokens = plan.tokens();
   const std::string identity = person_identity(command.issuer, command.subject);
   const bool has_usable_name = !command.name.empty() && !is_name_of_token(*this, command.name);
-  if (auto error = check_new_hash(*this, command.hash)) return *std::move(error);
+  if (auto checked = check_new_hash(*this, command.hash); !checked) return checked.error();
   // If the limit on people's tokens is reached, refuse only a person who has no tokens yet. For a
   // person with tokens, the command must go on to update the groups in those tokens.
   if (!has_room_for_people(*this) && tokens.of_person(identity).empty())
@@ -216,7 +217,7 @@ Outcome Decision::decide(const CreatePersonalToken& command) {
   const Token* const session = token_of_sender(*this);
   if (session == nullptr || !session->is_session())
     return Error{ErrorCode::forbidden, "only a signed-in person can create a personal token"};
-  if (auto error = check_new_hash(*this, command.hash)) return *std::move(error);
+  if (auto checked = check_new_hash(*this, command.hash); !checked) return checked.error();
   const ExpiryClock clock{counters.now, boot_guard};
   std::vector<TokenId> expired;
   std::size_t valid = 0;

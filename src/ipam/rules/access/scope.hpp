@@ -13,7 +13,7 @@
 namespace ipam {
 
 // The reason where the token of the command is not valid any more.
-std::optional<Error> check_token(const AddressPlan& plan, const Command& command, TimeMs now);
+Checked check_token(const AddressPlan& plan, const Command& command, TimeMs now);
 
 // What the sender of a command may do. REQUIRES: check_token() found nothing.
 struct CommandAccess {
@@ -33,8 +33,8 @@ Error no_permissions(const std::string& actor);
 // The reason where the command touches more than these VRFs: what lies in others is not there for
 // it, and what lies in none is forbidden. Of a Transaction and an Import nothing is checked here:
 // each of their commands is.
-std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
-                                 const CommandBody& body, CommandVersion version,
-                                 const Permissions* permissions = nullptr);
+Checked check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
+                    const CommandBody& body, CommandVersion version,
+                    const Permissions* permissions = nullptr);
 
 }  // namespace ipam

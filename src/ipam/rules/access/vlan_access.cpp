@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/try.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/access/covered_networks.hpp"
 #include "ipam/rules/access/grant_check.hpp"
@@ -88,47 +89,47 @@ bool edits_network_in_vlan_group(Decision& decision, const std::string& group) {
   });
 }
 
-// Returns an error text if the network would create a duplicate of its site's VLAN, and otherwise
-// an empty string. This happens if the network only inherits its site from an enclosing network.
+// Fails if the network would create a duplicate of its site's VLAN. This happens if the network
+// only inherits its site from an enclosing network.
 // Grants use the inherited site, but the VLAN's group is selected only by the network's own site.
-std::string why_vlan_is_duplicate(const Catalog& catalog, const VlanMember& member,
-                                  std::uint32_t vid) {
+std::expected<void, std::string> check_no_duplicate_vlan(const Catalog& catalog,
+                                                         const VlanMember& member,
+                                                         std::uint32_t vid) {
   const auto site = catalog.labels().find(member.position.site);
   if (!site || catalog.vlan(VlanPlace{site->name, vid}) == nullptr ||
       find_value(metadata_of(member.network), vlan_group_key) != nullptr)
     return {};
-  return fmt::format(
+  return std::unexpected(fmt::format(
       "{0} has no site of its own, so it would join a VLAN {1} without a group instead of VLAN {1} "
       "in {2}. Set its site to {2} as well",
-      to_string(member.network.prefix), vid, site->name);
+      to_string(member.network.prefix), vid, site->name));
 }
 
 }  // namespace
 
-std::string why_not_joinable(Decision& decision, const VlanMember& member) {
+std::expected<void, std::string> check_joining(Decision& decision, const VlanMember& member) {
   const Catalog& catalog = decision.plan.catalog();
   const VlanPlace place = vlan_place_of(metadata_of(member.network)).value();
   if (edits_network_in_vlan(decision, place)) return {};
-  if (place.group.empty())
-    if (std::string reason = why_vlan_is_duplicate(catalog, member, place.vid); !reason.empty())
-      return reason;
+  if (place.group.empty()) TRY_VOID(check_no_duplicate_vlan(catalog, member, place.vid));
 
   const auto refusal = [&](std::string_view reason) {
     return fmt::format("{} cannot join {}, because {}", to_string(member.network.prefix),
                        to_string(place), reason);
   };
   const VlanOwnership ownership = vlan_ownership(decision, place, member.position);
-  if (!ownership.foreign.empty()) return refusal("that VLAN belongs to " + ownership.foreign);
+  if (!ownership.foreign.empty())
+    return std::unexpected(refusal("that VLAN belongs to " + ownership.foreign));
   if (ownership.is_managed) return {};
   if (find_network_of(decision.plan, place, [](const Network&) { return true; }) != nullptr)
-    return refusal("only networks that you cannot edit use that VLAN");
+    return std::unexpected(refusal("only networks that you cannot edit use that VLAN"));
   if (ownership.matches || !catalog.labels().find_name(LabelKind::vlan_group, place.group) ||
       edits_network_in_vlan_group(decision, place.group))
     return {};
-  return refusal("none of the networks that you can edit is in that VLAN group");
+  return std::unexpected(refusal("none of the networks that you can edit is in that VLAN group"));
 }
 
-std::string why_name_is_ignored(Decision& decision, const VlanMember& member) {
+std::expected<void, std::string> check_vlan_naming(Decision& decision, const VlanMember& member) {
   const Metadata& metadata = metadata_of(member.network);
   const VlanPlace place = vlan_place_of(metadata).value();
   const std::string& name = *find_value(metadata, vlan_name_key);
@@ -145,25 +146,25 @@ std::string why_name_is_ignored(Decision& decision, const VlanMember& member) {
     return is_readable(network) && !has_role_in(decision, Role::editor, network);
   };
   if (const Network* const other = find_network_of(decision.plan, place, is_foreign))
-    return refusal(fmt::format("{} uses that VLAN too, and you cannot edit that network",
-                               to_string(other->prefix)));
+    return std::unexpected(refusal(fmt::format(
+        "{} uses that VLAN too, and you cannot edit that network", to_string(other->prefix))));
   if (const auto owner = vlan_ownership(decision, place, member.position).foreign; !owner.empty())
-    return refusal("that VLAN belongs to " + owner);
+    return std::unexpected(refusal("that VLAN belongs to " + owner));
   if (vlan == nullptr || !is_permanent(*vlan)) return {};
   if (!vlan->is_implicit)
-    return refusal(
-        "only an editor of the whole address plan can rename a VLAN that was created "
-        "or renamed directly");
+    return std::unexpected(
+        refusal("only an editor of the whole address plan can rename a VLAN that was created "
+                "or renamed directly"));
   // Do not reveal the VLAN's inherited name to a caller who is limited to certain VRFs, unless a
   // network in those VRFs has that name.
   const auto is_same = [vlan](std::string_view own) { return own == vlan->name; };
   if (!decision.vrfs.empty() &&
       find_naming_network(decision.plan, place, decision.vrfs, is_same) == nullptr)
     return {};
-  return refusal(
-      fmt::format("it is already named {0}. To correct that name, change vlan_name in a "
-                  "network in which it is {0}",
-                  vlan->name));
+  return std::unexpected(
+      refusal(fmt::format("it is already named {0}. To correct that name, change vlan_name in a "
+                          "network in which it is {0}",
+                          vlan->name)));
 }
 
 bool has_foreign_vlan(Decision& decision, const Network& network) {

@@ -5,6 +5,7 @@
 // REQUIRES: Decision::permissions is set for the functions that take a decision.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
 
@@ -20,11 +21,11 @@ struct VlanMember {
   Position position;
 };
 
-// Explains why the network may not join its VLAN. This function and the next must be called before
+// Checks that the network may join its VLAN. This function and the next must be called before
 // the operation changes the address plan.
-std::string why_not_joinable(Decision& decision, const VlanMember& member);
-// Explains why the member's `vlan_name` would not become the name of its VLAN.
-std::string why_name_is_ignored(Decision& decision, const VlanMember& member);
+std::expected<void, std::string> check_joining(Decision& decision, const VlanMember& member);
+// Checks that the member's `vlan_name` would become the name of its VLAN.
+std::expected<void, std::string> check_vlan_naming(Decision& decision, const VlanMember& member);
 
 // Returns true if the network's VLAN belongs to another site or tenant, and all of the caller's
 // editor grants for the network have a scope.

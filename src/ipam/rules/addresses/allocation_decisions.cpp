@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/rules/access/allocator_limits.hpp"
@@ -86,20 +87,20 @@ struct Refusal {
 };
 
 // An allocator overrides no check. If the claim fails anyway, its obstacle is the better error.
-std::optional<Error> check_withheld_address(Decision& decision, const NetworkState& state,
-                                            const Allocation& allocation, const Claim& claim) {
+Checked check_withheld_address(Decision& decision, const NetworkState& state,
+                               const Allocation& allocation, const Claim& claim) {
   const AddressRange range{allocation.first, allocation.last};
-  if (decision.permissions == nullptr) return std::nullopt;
-  const std::string purpose =
-      editor_purpose_of_taking(decision.plan, state, range, claim.takes_vacated);
-  if (purpose.empty() || find_obstacle(decision, state, range, claim)) return std::nullopt;
-  return check_role_in(decision, Role::editor, state.network, purpose);
+  if (decision.permissions == nullptr) return {};
+  const auto by_allocator =
+      check_allocator_taking(decision.plan, state, range, claim.takes_vacated);
+  if (by_allocator.has_value() || find_obstacle(decision, state, range, claim)) return {};
+  return check_role_in(decision, Role::editor, state.network, by_allocator.error());
 }
 
 // `purpose` says why the request needs an editor, or is empty.
-std::optional<Error> check_allocating_role(Decision& decision, const Network& network,
-                                           const Allocate& command, std::string_view purpose) {
-  if (decision.permissions == nullptr) return std::nullopt;
+Checked check_allocating_role(Decision& decision, const Network& network, const Allocate& command,
+                              std::string_view purpose) {
+  if (decision.permissions == nullptr) return {};
   if (!purpose.empty()) return check_role_in(decision, Role::editor, network, purpose);
   if (command.options && command.options->ip)
     return check_role_at(decision, Role::allocator, network, *command.options->ip);
@@ -128,8 +129,8 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
     allocation.extras.set(options);
     if (options.expires_at) allocation.expires_at = options.expires_at;
   }
-  if (auto error = check_withheld_address(decision, state, allocation, claim))
-    return *std::move(error);
+  if (auto checked = check_withheld_address(decision, state, allocation, claim); !checked)
+    return checked.error();
   const bool was_reached = state.is_threshold_reached();
   if (const auto found = take_addresses(decision, state, allocation, claim))
     return std::visit(Refusal{decision, state, allocation.first, count}, *found);
@@ -174,20 +175,18 @@ Error network_full(const AddressPlan& plan, const NetworkState& state, const All
                       skipped_count(plan, state, command));
 }
 
-std::optional<Error> check_families(const NetworkState& state, const AllocateOptions& options) {
+Checked check_families(const NetworkState& state, const AllocateOptions& options) {
   const Family family = state.network.prefix.base.family;
-  const auto check = [&](const Address& address) -> std::optional<Error> {
-    if (address.family == family) return std::nullopt;
-    return Error{ErrorCode::invalid_argument,
-                 fmt::format("{} is not of the address family of {}", to_string(address),
-                             to_string(state.network.prefix))};
+  const auto check = [&](const Address& address) -> Checked {
+    if (address.family == family) return {};
+    return std::unexpected(Error{ErrorCode::invalid_argument,
+                                 fmt::format("{} is not of the address family of {}",
+                                             to_string(address), to_string(state.network.prefix))});
   };
   for (const auto& address : {options.ip, options.range_start, options.range_end})
-    if (address)
-      if (auto error = check(*address)) return error;
-  for (const AddressRange& range : options.exclude)
-    if (auto error = check(range.first)) return error;
-  return std::nullopt;
+    if (address) TRY_VOID(check(*address));
+  for (const AddressRange& range : options.exclude) TRY_VOID(check(range.first));
+  return {};
 }
 
 // The checks that the request overrides.
@@ -294,7 +293,7 @@ Outcome allocate_with_options(Decision& decision, const NetworkState& state,
                               const Allocate& command) {
   const AllocateOptions none;
   const AllocateOptions& options = command.options ? *command.options : none;
-  if (auto error = check_families(state, options)) return *std::move(error);
+  if (auto checked = check_families(state, options); !checked) return checked.error();
   if (options.unique_hostname) {
     const PackedAllocation holder =
         decision.plan.hostname_holder(state.network.id, command.hostname);
@@ -375,9 +374,10 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 Outcome Decision::decide(const Allocate& command) {
   if (command.options && command.options->reuses)
     if (auto found = reuse_allocation(*this, command)) return *std::move(found);
-  const std::string purpose = permissions != nullptr && command.options
-                                  ? editor_purpose_of_metadata(*this, {}, command.options->metadata)
-                                  : std::string();
+  const std::string purpose =
+      permissions != nullptr && command.options
+          ? check_allocator_metadata(*this, {}, command.options->metadata).error_or("")
+          : std::string();
   const NetworkState* state = nullptr;
   if (command.where) {
     U128 skipped = 0;
@@ -420,8 +420,8 @@ Outcome Decision::decide(const Allocate& command) {
       return Error{ErrorCode::network_not_found, "network not found: " + to_string(prefix)};
   }
   const Network& network = state->network;
-  if (auto error = check_allocating_role(*this, network, command, purpose))
-    return *std::move(error);
+  if (auto checked = check_allocating_role(*this, network, command, purpose); !checked)
+    return checked.error();
   // This obstacle comes before every other error of the request.
   if (!hands_out_addresses(network.status()) &&
       !(command.options && overrides_of(*command.options, network, version).status))

@@ -52,7 +52,7 @@ void keep_gateway(Decision& decision, VrfId vrf, const Address& gateway, const P
   const bool is_recorded =
       is_gateway_around(decision.plan, vrf, reserved_for.value_or(owner), gateway);
   if (is_recorded && home->network.gateway() == gateway) {
-    if (reserved_for && !decision.check_access(DeleteReservation{.id = reserved->id}))
+    if (reserved_for && decision.check_access(DeleteReservation{.id = reserved->id}).has_value())
       decision.delete_reservation(reserved->id);
     return;
   }

@@ -16,18 +16,21 @@ namespace ipam {
 namespace {
 
 // Why the allocation cannot be changed; nullopt: it is active, and has the fence that is given.
-std::optional<Error> check_active(const Decision& decision, AllocationId id,
-                                  std::optional<std::uint64_t> fence) {
+Checked check_active(const Decision& decision, AllocationId id,
+                     std::optional<std::uint64_t> fence) {
   if (!decision.plan.allocation(id)) {
     if (id.value() == 0 || id.value() >= decision.counters.next_allocation)
-      return Error{ErrorCode::allocation_not_found, "allocation not found: " + to_string(id)};
-    return Error{ErrorCode::already_released, to_string(id) + " is already released"};
+      return std::unexpected(
+          Error{ErrorCode::allocation_not_found, "allocation not found: " + to_string(id)});
+    return std::unexpected(
+        Error{ErrorCode::already_released, to_string(id) + " is already released"});
   }
-  if (!fence || *fence == fence_of(id)) return std::nullopt;
-  return Error{ErrorCode::stale_fence,
-               fmt::format("the fence of {} is {}, not {}: its address was handed out anew; look "
-                           "with GET before you change it",
-                           to_string(id), fence_of(id), *fence)};
+  if (!fence || *fence == fence_of(id)) return {};
+  return std::unexpected(
+      Error{ErrorCode::stale_fence,
+            fmt::format("the fence of {} is {}, not {}: its address was handed out anew; look "
+                        "with GET before you change it",
+                        to_string(id), fence_of(id), *fence)});
 }
 
 // The fields that the command gives another value, for the audit log.
@@ -94,7 +97,8 @@ void Decision::cut_quarantines(const NetworkState& state, U128 first, U128 last)
 }
 
 Outcome Decision::decide(const UpdateAllocation& command) {
-  if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
+  if (auto checked = check_active(*this, command.id, command.fence); !checked)
+    return checked.error();
   const Allocation before = plan.allocation(command.id).unpacked();
   if (command.unique_hostname) {
     const NetworkState& state = *plan.network(before.network_id);
@@ -108,7 +112,8 @@ Outcome Decision::decide(const UpdateAllocation& command) {
   if (command.tags) after.tags = *command.tags;
   AllocationExtras extras = before.extras.value_or_default();
   if (command.metadata)
-    if (auto error = patch_metadata(extras.metadata, *command.metadata)) return *std::move(error);
+    if (auto checked = patch_metadata(extras.metadata, *command.metadata); !checked)
+      return checked.error();
   for (const Attribute& one : attributes)
     if (const auto& value = command.attributes[one.member]) extras.*one.member = *value;
   after.extras.set(std::move(extras));
@@ -132,7 +137,8 @@ Outcome Decision::decide(const UpdateAllocation& command) {
 }
 
 Outcome Decision::decide(const RenewLease& command) {
-  if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
+  if (auto checked = check_active(*this, command.id, command.fence); !checked)
+    return checked.error();
   Allocation renewed = plan.allocation(command.id).unpacked();
   if (!renewed.expires_at && rules.hosts_expire_only_on_request) {
     warn(fmt::format("{} is permanent, so nothing was changed. To make it a lease, run `ipam "
@@ -150,7 +156,8 @@ Outcome Decision::decide(const RenewLease& command) {
 }
 
 Outcome Decision::decide(const Release& command) {
-  if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
+  if (auto checked = check_active(*this, command.id, command.fence); !checked)
+    return checked.error();
   if (command.is_move) give_up_host(*this, plan.allocation(command.id));
   const bool is_linked = command.is_move && rules.moves_name_successors;
   end_allocation(*this, command.id, Ending::release,

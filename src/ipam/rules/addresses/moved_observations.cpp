@@ -42,18 +42,19 @@ void warn_of_departure(Decision& decision, const Network& network,
 
 }  // namespace
 
-std::optional<Error> check_observations_movable(Decision& decision, const Network& network) {
-  if (!decision.rules.observations_move_with_networks) return std::nullopt;
+Checked check_observations_movable(Decision& decision, const Network& network) {
+  if (!decision.rules.observations_move_with_networks) return {};
   std::size_t count = 0;
   decision.plan.observations().visit(
       network.vrf, network.prefix.base, network.prefix.last().value,
       [&count](PackedObservation) { return ++count <= observations_moved_max; });
   decision.plan.note_steps(count);
-  if (count <= observations_moved_max) return std::nullopt;
-  return Error{ErrorCode::too_much_to_move,
-               fmt::format("{} was not moved, because more than {} observations would move with "
-                           "it; forget them first, and scan the network again afterwards",
-                           to_string(network.prefix), observations_moved_max)};
+  if (count <= observations_moved_max) return {};
+  return std::unexpected(
+      Error{ErrorCode::too_much_to_move,
+            fmt::format("{} was not moved, because more than {} observations would move with "
+                        "it; forget them first, and scan the network again afterwards",
+                        to_string(network.prefix), observations_moved_max)});
 }
 
 std::vector<Observation> take_observations(Decision& decision, const Network& network) {

@@ -15,7 +15,7 @@ namespace ipam {
 inline constexpr std::size_t observations_moved_max = 100'000;
 
 // Returns an error if the network has too many observations to move.
-std::optional<Error> check_observations_movable(Decision& decision, const Network& network);
+Checked check_observations_movable(Decision& decision, const Network& network);
 // Removes and returns the observations of the network and its subnets. Before command version 4, it
 // removes nothing.
 std::vector<Observation> take_observations(Decision& decision, const Network& network);

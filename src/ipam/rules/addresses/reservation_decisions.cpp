@@ -23,21 +23,21 @@ std::string described(const Reservation& reservation, const AddressPlan& plan) {
 }
 
 // Why the network cannot have such a reservation. `edited` is the one that would get the range.
-std::optional<Error> check_range(const Decision& decision, const NetworkState& state,
-                                 const Address& first, const Address& last,
-                                 const Reservation* edited = nullptr) {
+Checked check_range(const Decision& decision, const NetworkState& state, const Address& first,
+                    const Address& last, const Reservation* edited = nullptr) {
   const AddressPlan& plan = decision.plan;
   const Prefix& prefix = state.network.prefix;
   const std::string range = held_range(first, last);
   if (!prefix.contains(first) || !prefix.contains(last))
-    return Error{ErrorCode::address_not_usable,
-                 fmt::format("{} is not within {}", range, to_string(prefix))};
-  if (last < first) return Error{ErrorCode::invalid_argument, "end is before start"};
+    return std::unexpected(Error{ErrorCode::address_not_usable,
+                                 fmt::format("{} is not within {}", range, to_string(prefix))});
+  if (last < first)
+    return std::unexpected(Error{ErrorCode::invalid_argument, "end is before start"});
   if (const NetworkState* child = plan.first_child_in(state, first, last))
-    return Error{ErrorCode::address_not_usable,
-                 fmt::format("{} has addresses of the child network {} ({}): reserve them there",
-                             range, to_string(child->network.id),
-                             to_string(child->network.prefix))};
+    return std::unexpected(
+        Error{ErrorCode::address_not_usable,
+              fmt::format("{} has addresses of the child network {} ({}): reserve them there",
+                          range, to_string(child->network.id), to_string(child->network.prefix))});
   const auto gives_way = [&](const Reservation& one) {
     const bool is_row = decision.matches_rows && first == last && one.revision != decision.revision;
     return &one == edited || (stands_for_gateway(decision, one) && !is_row);
@@ -47,14 +47,15 @@ std::optional<Error> check_range(const Decision& decision, const NetworkState& s
     other = other->last < last ? state.first_reservation_in(other->last.value + 1, last.value)
                                : nullptr;
   if (other != nullptr)
-    return Error{ErrorCode::reservation_overlaps,
-                 fmt::format("{} has addresses of {}, which reserves {}", range,
-                             to_string(other->id), held_range(other->first, other->last))};
+    return std::unexpected(
+        Error{ErrorCode::reservation_overlaps,
+              fmt::format("{} has addresses of {}, which reserves {}", range, to_string(other->id),
+                          held_range(other->first, other->last))});
   const bool is_counted = edited != nullptr && edited->network_id == state.network.id;
-  if (is_counted || state.reservation_count() < reservations_max) return std::nullopt;
-  return Error{ErrorCode::too_many_reservations,
-               fmt::format("{} has {} reservations, the most there may be", to_string(prefix),
-                           reservations_max)};
+  if (is_counted || state.reservation_count() < reservations_max) return {};
+  return std::unexpected(Error{ErrorCode::too_many_reservations,
+                               fmt::format("{} has {} reservations, the most there may be",
+                                           to_string(prefix), reservations_max)});
 }
 
 // nullptr also where it is of another network than the one that is named.
@@ -74,28 +75,28 @@ Error reservation_not_found(const AddressPlan& plan, ReservationId id, NetworkId
 
 // Adds the tag of a pool if a person has written it in another letter case, because filters ignore
 // the case. A reservation that already had that spelling without being a pool stays as it is.
-std::optional<Error> complete_pool_tag(Decision& decision, Reservation& reservation,
-                                       const Reservation* before) {
+Checked complete_pool_tag(Decision& decision, Reservation& reservation, const Reservation* before) {
   if (!decision.rules.pool_tags_ignore_case || decision.is_importing || is_dhcp_pool(reservation))
-    return std::nullopt;
+    return {};
   const auto asks_for_pool = [before](const std::string& tag) {
     return means_dhcp_pool(tag) && (before == nullptr || is_dhcp_pool(*before) ||
                                     !std::ranges::contains(before->tags, tag));
   };
   const auto spelling = std::ranges::find_if(reservation.tags, asks_for_pool);
-  if (spelling == reservation.tags.end()) return std::nullopt;
+  if (spelling == reservation.tags.end()) return {};
   if (reservation.tags.size() >= tags_max)
-    return Error{ErrorCode::invalid_argument,
-                 fmt::format("a DHCP pool needs the tag {}, but a reservation can have only {} "
-                             "tags. Replace the tag {} with it",
-                             dhcp_pool_tag, tags_max, *spelling)};
+    return std::unexpected(
+        Error{ErrorCode::invalid_argument,
+              fmt::format("a DHCP pool needs the tag {}, but a reservation can have only {} "
+                          "tags. Replace the tag {} with it",
+                          dhcp_pool_tag, tags_max, *spelling)});
   decision.warn({fmt::format("The tag {} also gives {} the tag {}, which marks a DHCP pool. For a "
                              "reservation that is not a pool, use another tag.",
                              *spelling, held_range(reservation.first, reservation.last),
                              dhcp_pool_tag),
                  "ADDS_POOL_TAG"});
   reservation.tags.emplace_back(dhcp_pool_tag);
-  return std::nullopt;
+  return {};
 }
 
 PoolExit exit_of(const auto& command) {
@@ -116,11 +117,12 @@ Error in_reservation(const Reservation& reservation, std::string_view advice) {
 Outcome Decision::decide(const CreateReservation& command) {
   const NetworkState* state = plan.network(command.network_id);
   if (state == nullptr) return network_not_found(command.network_id);
-  if (auto error = check_range(*this, *state, command.first, command.last))
-    return *std::move(error);
+  if (auto checked = check_range(*this, *state, command.first, command.last); !checked)
+    return checked.error();
   Reservation reservation = record_from(command);
   if (!command.has_exact_tags)
-    if (auto error = complete_pool_tag(*this, reservation, nullptr)) return *std::move(error);
+    if (auto checked = complete_pool_tag(*this, reservation, nullptr); !checked)
+      return checked.error();
   reservation.id = ReservationId(counters.next_reservation++);
   reservation.network_id = command.network_id;
   reservation.created_at = counters.now;
@@ -137,17 +139,18 @@ Outcome Decision::decide(const UpdateReservation& command) {
   const Reservation* before = find(plan, command.id, command.network_id);
   if (before == nullptr) return reservation_not_found(plan, command.id, command.network_id);
   Reservation after = *before;
-  if (auto error = apply_update(after, command)) return *std::move(error);
+  if (auto checked = apply_update(after, command); !checked) return checked.error();
   if (!command.has_exact_tags)
-    if (auto error = complete_pool_tag(*this, after, before)) return *std::move(error);
+    if (auto checked = complete_pool_tag(*this, after, before); !checked) return checked.error();
   if (command.destination) after.network_id = command.destination;
   if (plan.network(after.network_id) == nullptr) return network_not_found(after.network_id);
   const bool is_moved = after.network_id != before->network_id;
   const bool is_resized = is_moved || after.first != before->first || after.last != before->last;
   if (is_resized)
-    if (auto error =
-            check_range(*this, *plan.network(after.network_id), after.first, after.last, before))
-      return *std::move(error);
+    if (auto checked =
+            check_range(*this, *plan.network(after.network_id), after.first, after.last, before);
+        !checked)
+      return checked.error();
   std::string fields = changed_fields(*before, after);
   if (is_moved) fields += fields.empty() ? "network_id" : ", network_id";
   if (fields.empty()) return *before;

@@ -245,7 +245,8 @@ std::optional<Outcome> reuse_allocation(Decision& decision, const Allocate& comm
   const std::vector<PackedAllocation> matches = hosts_matching(decision, command);
   if (matches.empty()) return std::nullopt;
   const Allocation held = matches.front().unpacked();
-  if (auto error = decision.check_access(UpdateAllocation{.id = held.id})) return *std::move(error);
+  if (auto checked = decision.check_access(UpdateAllocation{.id = held.id}); !checked)
+    return checked.error();
   if (matches.size() > 1)
     return Error{ErrorCode::hostname_in_use,
                  fmt::format("nothing was allocated, because both {} and {} have the hostname {}: "
@@ -310,7 +311,8 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
   std::vector<NetworkView> found;
   for (const auto& [id, match] : matches) {
     const Network& subnet = *match.network;
-    if (auto error = check_role_in(decision, Role::editor, subnet)) return *std::move(error);
+    if (auto checked = check_role_in(decision, Role::editor, subnet); !checked)
+      return checked.error();
     found.push_back({subnet, plan.context(subnet), 0, true});
   }
   for (const auto& [id, match] : matches) warn_of_reused_subnet(decision, match);

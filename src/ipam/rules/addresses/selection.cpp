@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/try.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/access/covered_networks.hpp"
 #include "ipam/rules/access/grant_check.hpp"
@@ -301,14 +302,14 @@ Error no_match(const Decision& decision, const NetworkSelector& selector) {
 }
 
 // Returns an error if the matches in which the caller has the role lie in several VRFs.
-std::optional<Error> check_one_vrf(Decision& decision, const NetworkSelector& selector, Role role) {
+Checked check_one_vrf(Decision& decision, const NetworkSelector& selector, Role role) {
   const auto& vrfs = decision.plan.vrfs();
   const auto was_checked = [&](const EarlierChoice& one) {
     return one.role == role && one.selector == selector;
   };
   if (!decision.rules.selection_needs_one_vrf || selector.vrf || vrfs.size() == 1 ||
       (decision.earlier_choices && std::ranges::any_of(*decision.earlier_choices, was_checked)))
-    return std::nullopt;
+    return {};
   std::vector<const Network*> found;
   const bool searches_each = vrfs.size() <= searched_vrfs_max;
   const std::function<bool(const NetworkState&)> note = [&](const NetworkState& match) {
@@ -321,14 +322,15 @@ std::optional<Error> check_one_vrf(Decision& decision, const NetworkSelector& se
   if (!searches_each) search_in(VrfId());
   for (auto it = vrfs.begin(); searches_each && it != vrfs.end() && found.size() < 2; ++it)
     search_in(it->first);
-  if (found.size() < 2) return std::nullopt;
+  if (found.size() < 2) return {};
   const auto named = [&](const Network* network) {
     return fmt::format("{} in {}", to_string(network->prefix), vrfs.at(network->vrf).vrf.name);
   };
-  return Error{ErrorCode::invalid_argument,
-               fmt::format("nothing was changed, because the filter matches networks of several "
-                           "VRFs, such as {} and {}: add vrf to the filter",
-                           named(found[0]), named(found[1]))};
+  return std::unexpected(
+      Error{ErrorCode::invalid_argument,
+            fmt::format("nothing was changed, because the filter matches networks of several "
+                        "VRFs, such as {} and {}: add vrf to the filter",
+                        named(found[0]), named(found[1]))});
 }
 
 }  // namespace
@@ -355,8 +357,7 @@ std::expected<const NetworkState*, Error> select_network(
     std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room) {
   const VrfState* const named = selector.vrf ? decision.plan.vrf(*selector.vrf) : nullptr;
   if (selector.vrf && named == nullptr) return std::unexpected(vrf_not_found(*selector.vrf));
-  if (auto error = check_one_vrf(decision, selector, role))
-    return std::unexpected(*std::move(error));
+  TRY_VOID(check_one_vrf(decision, selector, role));
   NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role,
                        has_room);
   if (!decision.rules.selection_runs_in_order)

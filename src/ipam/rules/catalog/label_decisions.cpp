@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/ascii.hpp"
+#include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
@@ -18,15 +19,17 @@ namespace {
 
 std::string title_of(const Label& label) { return RecordKind<Label>::title(label); }
 
-std::optional<Error> check_unique(const LabelTable& labels, const Label& label) {
+Checked check_unique(const LabelTable& labels, const Label& label) {
   if (const auto other = labels.find_name(label.kind, label.name); other && other->id != label.id)
-    return Error{ErrorCode::label_exists,
-                 fmt::format("the {} already exists as {}", title_of(label), to_string(other->id))};
+    return std::unexpected(
+        Error{ErrorCode::label_exists,
+              fmt::format("the {} already exists as {}", title_of(label), to_string(other->id))});
   if (const auto other = labels.find_slug(label.kind, label.slug); other && other->id != label.id)
-    return Error{ErrorCode::label_exists,
-                 fmt::format("the {} ({}) already has the slug {}; choose another slug",
-                             title_of(*other), to_string(other->id), label.slug)};
-  return std::nullopt;
+    return std::unexpected(
+        Error{ErrorCode::label_exists,
+              fmt::format("the {} ({}) already has the slug {}; choose another slug",
+                          title_of(*other), to_string(other->id), label.slug)});
+  return {};
 }
 
 // Returns the labels that refer to this label, up to moves_max + 1 of them. The result is empty
@@ -45,7 +48,7 @@ std::vector<LabelId> referrers_of(const Decision& decision, const LabelName& nam
 // Fills the gaps in `survivor` from `merged`. It copies the description if `survivor` has none, and
 // every metadata key that `survivor` lacks. A warning names the other values of `merged`.
 template <class Record>
-std::optional<Error> inherit_missing(Decision& decision, Record& survivor, const Record& merged) {
+Checked inherit_missing(Decision& decision, Record& survivor, const Record& merged) {
   if (survivor.description.empty()) survivor.description = merged.description;
   survivor.metadata.insert(merged.metadata.begin(), merged.metadata.end());
   ChangedFields dropped;
@@ -53,11 +56,11 @@ std::optional<Error> inherit_missing(Decision& decision, Record& survivor, const
               "description");
   for (const auto& [key, value] : merged.metadata)
     dropped.add(survivor.metadata.at(key) != value, key);
-  if (auto error = patch_metadata(survivor.metadata, {})) return error;
+  TRY_VOID(patch_metadata(survivor.metadata, {}));
   if (!dropped.names().empty())
     decision.warn(fmt::format("The merge drops these values of {}: {:.1000}.", to_string(merged.id),
                               dropped.names()));
-  return std::nullopt;
+  return {};
 }
 
 // Rewrites the objects that use a renamed label, each through its normal update command. Every
@@ -74,7 +77,7 @@ class Renaming {
         is_merge_(before.id != after.id) {}
 
   // Rewrites all objects that use the label. After an error, the caller must roll back the changes.
-  std::optional<Error> run() {
+  Checked run() {
     std::set<NetworkId> networks = users<NetworkId>(Table::networks);
     std::set<VlanId> vlans = users<VlanId>(Table::vlans);
     const std::set<VlanId> moving = vlans_of_group();
@@ -88,33 +91,31 @@ class Renaming {
     const auto reservations = users<ReservationId>(Table::reservations);
     if (decision_.rules.pools_keep_their_tag && kind_ == LabelKind::tag &&
         from_ == dhcp_pool_tag && !reservations.empty())
-      return Error{ErrorCode::invalid_argument,
-                   fmt::format("the tag dhcp was not changed, because {} and all other DHCP pools "
-                               "would stop being pools; merge other spellings into dhcp instead",
-                               to_string(*reservations.begin()))};
+      return std::unexpected(
+          Error{ErrorCode::invalid_argument,
+                fmt::format("the tag dhcp was not changed, because {} and all other DHCP pools "
+                            "would stop being pools; merge other spellings into dhcp instead",
+                            to_string(*reservations.begin()))});
     const std::vector<LabelId> labels = referrers_of(decision_, {kind_, from_});
-    if (auto error = decision_.count_rewrites(
-            networks.size() + vlans.size() + allocations.size() + reservations.size() +
-                labels.size(),
-            fmt::format("the {} {}", noun_of(kind_), from_)))
-      return error;
+    TRY_VOID(decision_.count_rewrites(
+        networks.size() + vlans.size() + allocations.size() + reservations.size() + labels.size(),
+        fmt::format("the {} {}", noun_of(kind_), from_)));
 
     std::map<NetworkId, VlanId> links;
     for (const NetworkId id : networks) {
       const Vlan* const vlan = plan_.catalog().vlan_of(plan_.network(id)->network);
       links.emplace(id, vlan != nullptr ? vlan->id : VlanId());
     }
-    for (const VlanId id : vlans)
-      if (auto error = rewrite(*plan_.catalog().vlan(id), moving.contains(id))) return error;
+    for (const VlanId id : vlans) TRY_VOID(rewrite(*plan_.catalog().vlan(id), moving.contains(id)));
     for (const auto& [id, vlan] : links)
-      if (auto error = rewrite<UpdateNetwork>(plan_.network(id)->network, vlan)) return error;
+      TRY_VOID(rewrite<UpdateNetwork>(plan_.network(id)->network, vlan));
     for (const AllocationId id : allocations)
-      if (auto error = rewrite<UpdateAllocation>(plan_.allocation(id).unpacked())) return error;
+      TRY_VOID(rewrite<UpdateAllocation>(plan_.allocation(id).unpacked()));
     for (const ReservationId id : reservations)
-      if (auto error = rewrite<UpdateReservation>(*plan_.reservation(id))) return error;
+      TRY_VOID(rewrite<UpdateReservation>(*plan_.reservation(id)));
     for (const LabelId id : labels)
-      if (auto error = rewrite_reference(plan_.catalog().labels().find(id).value())) return error;
-    return std::nullopt;
+      TRY_VOID(rewrite_reference(plan_.catalog().labels().find(id).value()));
+    return {};
   }
 
  private:
@@ -152,70 +153,73 @@ class Renaming {
     if (it != metadata.end() && it->second == from_) it->second = to_;
   }
 
-  std::optional<Error> rewrite(Vlan vlan, bool moves) {
+  Checked rewrite(Vlan vlan, bool moves) {
     rename_in(vlan.tags, vlan.metadata);
     if (moves) vlan.group = to_;
     const Vlan* const other = plan_.catalog().vlan(vlan.place());
     if (other != nullptr && other->id != vlan.id)
-      return is_merge_ ? merge_vlans(*other, vlan) : vlan_exists(*other);
+      return is_merge_ ? merge_vlans(*other, vlan) : std::unexpected(vlan_exists(*other));
     return store(std::move(vlan));
   }
 
-  std::optional<Error> merge_vlans(Vlan survivor, const Vlan& merged) {
+  Checked merge_vlans(Vlan survivor, const Vlan& merged) {
     survivors_.emplace(merged.id, survivor.id);
     // A VLAN that is not permanent has no data to merge, and is deleted with its last network.
-    if (!is_permanent(merged)) return std::nullopt;
+    if (!is_permanent(merged)) return {};
     const std::string title = to_string(plan_.catalog().vlan(merged.id)->place());
     if (decision_.rules.merged_vlans_need_one_name && !survivor.name.empty() &&
         !merged.name.empty() && !base::equal_ignoring_case(survivor.name, merged.name))
-      return Error{ErrorCode::invalid_argument,
-                   fmt::format("the {} {} was not merged, because {} ({}) and {} ({}) would become "
-                               "one VLAN; first give them the same name or different VIDs",
-                               noun_of(kind_), from_, title, merged.name,
-                               to_string(survivor.place()), survivor.name)};
+      return std::unexpected(
+          Error{ErrorCode::invalid_argument,
+                fmt::format("the {} {} was not merged, because {} ({}) and {} ({}) would become "
+                            "one VLAN; first give them the same name or different VIDs",
+                            noun_of(kind_), from_, title, merged.name, to_string(survivor.place()),
+                            survivor.name)});
     delete_record(decision_, merged.id);
     decision_.audit("vlan_deleted", to_string(merged.id),
                     fmt::format("Merged {} into {}", title, to_string(survivor.place())));
     const Vlan before = survivor;
-    if (auto error = inherit_missing(decision_, survivor, merged)) return error;
+    TRY_VOID(inherit_missing(decision_, survivor, merged));
     if (survivor.name.empty()) survivor.name = merged.name;
     for (const std::string& tag : merged.tags)
       if (!std::ranges::contains(survivor.tags, tag)) survivor.tags.push_back(tag);
     if (survivor.tags.size() > tags_max)
-      return Error{ErrorCode::invalid_argument,
-                   fmt::format("the {} {} was not merged, because {} would have more than {} tags; "
-                               "remove some of them first",
-                               noun_of(kind_), from_, to_string(survivor.place()), tags_max)};
+      return std::unexpected(
+          Error{ErrorCode::invalid_argument,
+                fmt::format("the {} {} was not merged, because {} would have more than {} tags; "
+                            "remove some of them first",
+                            noun_of(kind_), from_, to_string(survivor.place()), tags_max)});
     survivor.is_implicit = survivor.is_implicit && merged.is_implicit;
-    return survivor == before ? std::nullopt : store(std::move(survivor));
+    return survivor == before ? Checked() : store(std::move(survivor));
   }
 
-  std::optional<Error> store(Vlan vlan) {
+  Checked store(Vlan vlan) {
     const Vlan changed = put_record(decision_, std::move(vlan));
     const bool keeps_names = decision_.rules.named_vlans_stay;
     if (keeps_names ? is_permanent(changed) : !changed.is_implicit)
       decision_.audit("vlan_updated", to_string(changed.id),
                       fmt::format("Updated {}: {}", to_string(changed.place()), to_string(kind_)));
-    return std::nullopt;
+    return {};
   }
 
-  std::optional<Error> rewrite_reference(const Label& label) {
+  Checked rewrite_reference(const Label& label) {
     const Metadata metadata = with_renamed_reference(label, {kind_, from_}, to_);
     for (const auto& entry : metadata)
       if (entry.second.size() > metadata_value_bytes_max)
-        return Error{ErrorCode::invalid_argument,
-                     fmt::format("the {} {} was not renamed, because the {} of the {} would exceed "
-                                 "{} bytes; choose a shorter name",
-                                 noun_of(kind_), from_, entry.first, title_of(label),
-                                 metadata_value_bytes_max)};
+        return std::unexpected(
+            Error{ErrorCode::invalid_argument,
+                  fmt::format("the {} {} was not renamed, because the {} of the {} would exceed "
+                              "{} bytes; choose a shorter name",
+                              noun_of(kind_), from_, entry.first, title_of(label),
+                              metadata_value_bytes_max)});
     Outcome outcome =
         decision_.decide(UpdateLabel{.id = label.id, .metadata = replacing_with(metadata)});
-    if (auto* const error = std::get_if<Error>(&outcome)) return std::move(*error);
+    if (auto* const error = std::get_if<Error>(&outcome)) return std::unexpected(std::move(*error));
     return decision_.check_cost();
   }
 
   template <class Update>
-  std::optional<Error> rewrite(const auto& object, VlanId link = {}) {
+  Checked rewrite(const auto& object, VlanId link = {}) {
     std::vector<std::string> tags = object.tags;
     Metadata metadata = metadata_of(object);
     rename_in(tags, metadata);
@@ -230,7 +234,7 @@ class Renaming {
       stay_in_vlan(decision_, *vlan, metadata);
     Outcome outcome = decision_.decide(
         Update{.id = object.id, .tags = std::move(tags), .metadata = replacing_with(metadata)});
-    if (auto* const error = std::get_if<Error>(&outcome)) return std::move(*error);
+    if (auto* const error = std::get_if<Error>(&outcome)) return std::unexpected(std::move(*error));
     return decision_.check_cost();
   }
 
@@ -250,15 +254,15 @@ Outcome merge_label(Decision& decision, const Label& merged, LabelId into) {
     return Error{ErrorCode::invalid_argument,
                  fmt::format("the {} cannot be merged into the {}; choose another {}",
                              title_of(merged), title_of(*survivor), noun_of(merged.kind))};
-  if (auto error = inherit_missing(decision, *survivor, merged)) return *std::move(error);
+  if (auto checked = inherit_missing(decision, *survivor, merged); !checked) return checked.error();
   survivor->is_implicit = false;
   Attempt attempt(decision);
   put_record(decision, *survivor);
   decision.audit("label_updated", to_string(into),
                  fmt::format("Merged {} into {}", title_of(merged), survivor->name));
-  if (auto error = Renaming(decision, merged, *survivor).run()) {
+  if (auto checked = Renaming(decision, merged, *survivor).run(); !checked) {
     attempt.undo();
-    return *std::move(error);
+    return checked.error();
   }
   // Delete the merged label. If a grant refers to it, the deletion fails, and the label is kept
   // without an error.
@@ -270,14 +274,15 @@ Outcome merge_label(Decision& decision, const Label& merged, LabelId into) {
 
 }  // namespace
 
-std::optional<Error> Decision::count_rewrites(std::size_t count, std::string_view subject) {
+Checked Decision::count_rewrites(std::size_t count, std::string_view subject) {
   if (moves + count > moves_max)
-    return Error{ErrorCode::too_much_to_move,
-                 fmt::format("{} was not changed, because more than {} objects would have to be "
-                             "rewritten at once; edit some of them separately first",
-                             subject, moves_max)};
+    return std::unexpected(
+        Error{ErrorCode::too_much_to_move,
+              fmt::format("{} was not changed, because more than {} objects would have to be "
+                          "rewritten at once; edit some of them separately first",
+                          subject, moves_max)});
   moves += count;
-  return std::nullopt;
+  return {};
 }
 
 Outcome Decision::decide(const CreateLabel& command) {
@@ -288,7 +293,7 @@ Outcome Decision::decide(const CreateLabel& command) {
     label.id = existing->id;
     if (label.slug.empty()) label.slug = existing->slug;
   }
-  if (auto error = check_unique(labels, label)) return *std::move(error);
+  if (auto checked = check_unique(labels, label); !checked) return checked.error();
   // An implicit label keeps the ID that clients have already seen.
   if (!label.id) {
     label.id = implied.next_id<Label>();
@@ -310,13 +315,13 @@ Outcome Decision::decide(const UpdateLabel& command) {
   if (after.kind == LabelKind::tag && command.name.value_or(after.name).size() > tag_bytes_max)
     return Error{ErrorCode::invalid_argument,
                  fmt::format("a tag is longer than {} bytes", tag_bytes_max)};
-  if (auto error = apply_update(after, command)) return *std::move(error);
+  if (auto checked = apply_update(after, command); !checked) return checked.error();
   // If the slug was derived from the old name, it is derived again from the new name.
   const bool is_renamed = after.name != before->name;
   if (!command.slug && is_renamed && before->slug == slug_of(before->name)) after.slug.clear();
   if (after.slug.empty()) after.slug = implied.free_slug(after.kind, after.name, after.id);
   if (after == *before) return after;
-  if (auto error = check_unique(plan.catalog().labels(), after)) return *std::move(error);
+  if (auto checked = check_unique(plan.catalog().labels(), after); !checked) return checked.error();
 
   Attempt attempt(*this);
   after = put_record(*this, after);
@@ -325,9 +330,9 @@ Outcome Decision::decide(const UpdateLabel& command) {
         is_renamed
             ? fmt::format("Renamed {} to {}", title_of(*before), after.name)
             : fmt::format("Updated {}{}{}", title_of(after), fields.empty() ? "" : ": ", fields));
-  if (auto error = is_renamed ? Renaming(*this, *before, after).run() : std::nullopt) {
+  if (auto renamed = is_renamed ? Renaming(*this, *before, after).run() : Checked(); !renamed) {
     attempt.undo();
-    return *std::move(error);
+    return renamed.error();
   }
   attempt.keep();
   // Mark the old name as touched, so that it gets an implicit label if a network still needs it as

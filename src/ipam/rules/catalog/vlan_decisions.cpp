@@ -65,12 +65,11 @@ bool is_grouped_by_site(const AddressPlan& plan, const Vlan& vlan) {
          find_value(metadata_of(oldest->network), vlan_group_key) == nullptr;
 }
 
-std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id,
-                                  Metadata& metadata) {
-  if (!id) return std::nullopt;
+Checked link_to_vlan(const Decision& decision, VrfId vrf, VlanId id, Metadata& metadata) {
+  if (!id) return {};
   const AddressPlan& plan = decision.plan;
   const Vlan* const vlan = plan.catalog().vlan(id);
-  if (vlan == nullptr) return record_not_found(id);
+  if (vlan == nullptr) return std::unexpected(record_not_found(id));
   inherit_site(*vlan, is_grouped_by_site(plan, *vlan), metadata);
   join_vlan(decision, vrf, *vlan, metadata);
   return patch_metadata(metadata, {});
@@ -117,15 +116,15 @@ Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_n
                       command.name.value_or(before.name) == before.name;
   if (before.is_implicit && is_grouped_by_site(plan, before))
     after.metadata.emplace(site_key, before.group);
-  if (auto error = apply_update(after, command)) return *std::move(error);
+  if (auto checked = apply_update(after, command); !checked) return checked.error();
   if (after == before) return before;
   const Vlan* const other = plan.catalog().vlan(after.place());
   if (other != nullptr && other->id != after.id) return vlan_exists(*other);
 
   const bool relinks = after.place() != before.place() || after.name != before.name;
   const auto networks = relinks ? networks_of(plan, before.place()) : std::vector<NetworkId>();
-  if (auto error = decision.count_rewrites(networks.size(), title_of(before)))
-    return *std::move(error);
+  if (auto checked = decision.count_rewrites(networks.size(), title_of(before)); !checked)
+    return checked.error();
   Attempt attempt(decision);
   after = put_record(decision, std::move(after));
   const std::string fields = changed_fields(before, after);

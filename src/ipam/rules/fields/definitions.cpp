@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/try.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/records/record_rules.hpp"
@@ -12,9 +13,9 @@
 namespace ipam {
 namespace {
 
-std::optional<Error> prepare_definition(Decision& decision, CustomField& field) {
+Checked prepare_definition(Decision& decision, CustomField& field) {
   decision.plan.note_steps(field.choices.size() + decision.plan.catalog().custom_fields().size());
-  if (auto error = normalize_definition(field)) return error;
+  TRY_VOID(normalize_definition(field));
   return check_room_for_field(decision.plan.catalog(), field);
 }
 
@@ -48,7 +49,7 @@ Outcome extend_field(Decision& decision, const CustomField& field, const CreateC
   }
   // A row that changes nothing needs no permission.
   CustomField extended = field;
-  if (!apply_update(extended, update) && extended == field) return field;
+  if (apply_update(extended, update).has_value() && extended == field) return field;
   return decision.decide_any(update);
 }
 
@@ -73,26 +74,29 @@ std::string changed_definition_text(const Import& command, const std::optional<C
 
 }  // namespace
 
-std::optional<Error> check_room_for_field(const Catalog& catalog, const CustomField& field) {
+Checked check_room_for_field(const Catalog& catalog, const CustomField& field) {
   for (const ObjectKind kind : kinds_with_fields) {
     if (!applies_to(field, kind)) continue;
     const CustomField* const holder = catalog.custom_field(kind, field.key);
     if (holder != nullptr && holder->id != field.id)
-      return Error{ErrorCode::custom_field_exists,
-                   fmt::format("the {} field \"{}\" already exists as {}; edit that field instead",
-                               to_string(kind), field.key, to_string(holder->id))};
+      return std::unexpected(
+          Error{ErrorCode::custom_field_exists,
+                fmt::format("the {} field \"{}\" already exists as {}; edit that field instead",
+                            to_string(kind), field.key, to_string(holder->id))});
     if (holder == nullptr && catalog.custom_fields(kind).size() >= custom_fields_per_kind_max)
-      return Error{ErrorCode::too_many_custom_fields,
-                   fmt::format("there can be at most {} {} fields; delete one first",
-                               custom_fields_per_kind_max, to_string(kind))};
+      return std::unexpected(
+          Error{ErrorCode::too_many_custom_fields,
+                fmt::format("there can be at most {} {} fields; delete one first",
+                            custom_fields_per_kind_max, to_string(kind))});
   }
   for (const auto& [id, other] : catalog.custom_fields())
     if (hides_inherited_field(field, other) || hides_inherited_field(other, field))
-      return Error{ErrorCode::custom_field_exists,
-                   fmt::format("{} also has the key \"{}\", but networks and their hosts must "
-                               "share an inherited field; use one field for all of these kinds",
-                               to_string(id), field.key)};
-  return std::nullopt;
+      return std::unexpected(
+          Error{ErrorCode::custom_field_exists,
+                fmt::format("{} also has the key \"{}\", but networks and their hosts must "
+                            "share an inherited field; use one field for all of these kinds",
+                            to_string(id), field.key)});
+  return {};
 }
 
 void import_definition(Decision& decision, const Import& command, std::size_t row,
@@ -105,10 +109,10 @@ void import_definition(Decision& decision, const Import& command, std::size_t ro
   const bool is_new = existing == nullptr;
   const auto before = is_new ? std::nullopt : std::optional(*existing);
   decision.plan.note_steps(wanted.choices.size());
-  const auto beyond_limits = check_limits(body, decision.version);
-  const Outcome outcome = beyond_limits ? Outcome(*beyond_limits)
-                          : is_new      ? decision.decide_any(body)
-                                        : extend_field(decision, *existing, wanted, updates);
+  const auto within_limits = check_limits(body, decision.version);
+  const Outcome outcome = !within_limits ? Outcome(within_limits.error())
+                          : is_new       ? decision.decide_any(body)
+                                         : extend_field(decision, *existing, wanted, updates);
   if (const auto* const error = std::get_if<Error>(&outcome)) {
     report.warnings.push_back(
         {static_cast<std::uint32_t>(row),
@@ -127,7 +131,7 @@ void import_definition(Decision& decision, const Import& command, std::size_t ro
 
 Outcome Decision::decide(const CreateCustomField& command) {
   CustomField field = record_from(command);
-  if (auto error = prepare_definition(*this, field)) return *std::move(error);
+  if (auto checked = prepare_definition(*this, field); !checked) return checked.error();
   field.id = implied.next_id<CustomField>();
   field = put_record(*this, std::move(field));
   audit("custom_field_created", to_string(field.id), "Created " + display_name(field));
@@ -139,8 +143,8 @@ Outcome Decision::decide(const UpdateCustomField& command) {
   if (!before) return record_not_found(command.id);
   CustomField after = *before;
   if (command.type.value_or(after.type) != FieldType::choice) after.choices.clear();
-  if (auto error = apply_update(after, command)) return *std::move(error);
-  if (auto error = prepare_definition(*this, after)) return *std::move(error);
+  if (auto checked = apply_update(after, command); !checked) return checked.error();
+  if (auto checked = prepare_definition(*this, after); !checked) return checked.error();
   if (after == *before) return after;
   after = put_record(*this, std::move(after));
   audit("custom_field_updated", to_string(after.id),

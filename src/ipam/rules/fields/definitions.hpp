@@ -9,7 +9,7 @@
 namespace ipam {
 
 // Returns an error if one of the field's kinds has another field with its key, or has no room.
-std::optional<Error> check_room_for_field(const Catalog& catalog, const CustomField& field);
+Checked check_room_for_field(const Catalog& catalog, const CustomField& field);
 
 // Decides and counts a row that defines a field. A failure is only a warning, because the rows with
 // addresses must still arrive. REQUIRES: the row is a CreateCustomField.

@@ -208,7 +208,7 @@ struct WrittenObjectCheck {
   const std::optional<PlanObject>& held;
 
   template <class Object>
-  std::optional<Error> operator()([[maybe_unused]] const Object& written) const {
+  Checked operator()([[maybe_unused]] const Object& written) const {
     if constexpr (HasCustomFields<Object>) {
       const AddressPlan& plan = decision.plan;
       for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>())) {
@@ -222,19 +222,19 @@ struct WrittenObjectCheck {
         // An old invalid value does not keep its network from getting subnets.
         if constexpr (base::OneOf<Object, Network>)
           if (!held && has_value_of_parent(plan, *field, written)) continue;
-        return Error{.code = ErrorCode::invalid_field,
-                     .detail = "nothing was changed, because " + broken,
-                     .field = name_in_request(*field, object_kind<Object>())};
+        return std::unexpected(Error{.code = ErrorCode::invalid_field,
+                                     .detail = "nothing was changed, because " + broken,
+                                     .field = name_in_request(*field, object_kind<Object>())});
       }
     }
-    return std::nullopt;
+    return {};
   }
-  std::optional<Error> operator()(const NetworkView& view) const {
-    return view.is_reused ? std::nullopt : (*this)(static_cast<const Network&>(view));
+  Checked operator()(const NetworkView& view) const {
+    return view.is_reused ? Checked() : (*this)(static_cast<const Network&>(view));
   }
   template <class Object>
-  std::optional<Error> operator()(const std::vector<Object>& list) const {
-    return list.empty() ? std::nullopt : (*this)(list.front());
+  Checked operator()(const std::vector<Object>& list) const {
+    return list.empty() ? Checked() : (*this)(list.front());
   }
 };
 
@@ -242,9 +242,9 @@ Outcome decide_and_check(Decision& decision, const CommandBody& body,
                          const std::optional<PlanObject>& held) {
   Attempt attempt(decision);
   Outcome outcome = decision.decide_any(body);
-  if (auto error = std::visit(WrittenObjectCheck{decision, body, held}, outcome)) {
+  if (auto checked = std::visit(WrittenObjectCheck{decision, body, held}, outcome); !checked) {
     attempt.undo();
-    outcome = *std::move(error);
+    outcome = checked.error();
   } else {
     attempt.keep();
   }

@@ -24,7 +24,7 @@ DividedLans::DividedLans(const Decision& decision, const Import& command) : plan
   for (std::uint32_t row = 0; row < command.rows.size(); ++row) {
     const CommandBody& body = command.rows[row].body;
     const auto* const subnet = std::get_if<CreateNetwork>(&body);
-    if (subnet == nullptr || check_limits(body, decision.version)) continue;
+    if (subnet == nullptr || !check_limits(body, decision.version)) continue;
     if (!command.terms.empty() && repeats_hierarchy(decision.rules, command.terms[row])) continue;
     const VrfState* const vrf = plan_.vrf(subnet->vrf);
     if (vrf == nullptr || plan_.network(vrf->vrf.id, subnet->prefix) != nullptr) continue;

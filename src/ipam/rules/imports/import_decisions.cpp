@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/access/scope.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
@@ -56,7 +57,7 @@ std::expected<const NetworkState*, Error> network_for(const AddressPlan& plan,
 }
 
 Outcome decide_reservation(Decision& decision, CreateReservation row, const RowTerms& terms) {
-  if (auto error = decision.check_access(row)) return *std::move(error);
+  if (auto checked = decision.check_access(row); !checked) return checked.error();
   if (row.network_id) return decision.decide(row);
   const auto state = network_for(decision.plan, row.vrf, row.first, terms);
   if (!state) return state.error();
@@ -118,7 +119,7 @@ std::optional<CreateNetwork> without_inherited_labels(const Decision& decision,
 }
 
 Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms, RowAge age) {
-  if (auto error = check_limits(body, decision.version)) return *std::move(error);
+  if (auto checked = check_limits(body, decision.version); !checked) return checked.error();
   if (std::holds_alternative<CreateNetwork>(body)) {
     auto completed = is_new_subnet(decision, terms) ? with_values_of_parent(decision, body, terms)
                                                     : std::nullopt;
@@ -134,13 +135,13 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
     return decide_reservation(decision, *reservation, terms);
   if (const auto* vlan = std::get_if<CreateVlan>(&body);
       vlan != nullptr && decision.rules.named_vlans_stay) {
-    if (auto error = decision.check_access(body)) return *std::move(error);
+    if (auto checked = decision.check_access(body); !checked) return checked.error();
     return import_vlan(decision, *vlan, hints_of(terms).derives("name"));
   }
   if (!std::holds_alternative<Allocate>(body)) return decision.decide_any(body);
   const Allocate& allocate = std::get<Allocate>(body);
   if (allocate.network != decltype(allocate.network)(NetworkId())) return decision.decide_any(body);
-  if (auto error = decision.check_access(body)) return *std::move(error);
+  if (auto checked = decision.check_access(body); !checked) return checked.error();
   const Address& ip = *allocate.options->ip;
   // The row of an existing allocation still applies after its network has been resized.
   const bool exists = age == RowAge::current || age == RowAge::renewed;
@@ -554,12 +555,12 @@ struct RowImport {
       report.warnings[index].detail = comparison.front();
   }
 
-  std::optional<Error> run() {
+  Checked run() {
     const bool merges = command.on_conflict == OnConflict::update && terms.seen &&
                         (age == RowAge::changed || age == RowAge::renewed);
     if ((merges || guard.is_outdated()) && command.on_conflict != OnConflict::fail &&
-        !check_limits(body, decision.version) &&
-        !check_scope(decision.plan, decision.vrfs, body, decision.version))
+        check_limits(body, decision.version).has_value() &&
+        check_scope(decision.plan, decision.vrfs, body, decision.version).has_value())
       return merges ? merge() : skip_outdated();
     Outcome outcome = decide_row(decision, body, terms, age);
     if (auto* const error = std::get_if<Error>(&outcome)) return resolve(std::move(*error));
@@ -567,10 +568,10 @@ struct RowImport {
     note_pools(nullptr);
     fill_gateway(decision, body, terms, row, report);
     ++report.created;
-    return std::nullopt;
+    return {};
   }
 
-  std::optional<Error> skip_outdated() {
+  Checked skip_outdated() {
     const bool is_same = is_equal();
     const bool is_revert = decision.rules.imports_name_every_loss && !terms.own.empty();
     const bool is_expected = is_untouched() && !is_revert && age == RowAge::changed &&
@@ -579,10 +580,10 @@ struct RowImport {
       guard.warn_outdated(body, true, !is_untouched() || age != RowAge::gone);
     reword_warning(first_warning);
     ++(is_same && command.on_conflict == OnConflict::update ? report.unchanged : report.skipped);
-    return std::nullopt;
+    return {};
   }
 
-  std::optional<Error> merge() {
+  Checked merge() {
     const auto held = object_of_row(decision, body, terms);
     if (!held) return skip_outdated();
     // The size of a block is no cell, so the merge would not notice that it was edited.
@@ -590,13 +591,13 @@ struct RowImport {
         !update_of(decision, body, terms))
       return skip_outdated();
     const std::optional<Cells> newer = guard.merge(*held, body, terms);
-    if (!newer) return std::nullopt;
+    if (!newer) return {};
     if (auto change = update_of(decision, body, terms, *newer)) return update(*std::move(change));
     guard.withdraw_warnings();
     return skip_outdated();
   }
 
-  std::optional<Error> update(CommandBody change) {
+  Checked update(CommandBody change) {
     const auto unchanged = report.unchanged;
     const auto skipped = report.skipped;
     std::optional<PlanObject> before;
@@ -605,13 +606,13 @@ struct RowImport {
     else if (decision.rules.imports_have_one_rule)
       before = object_of_row(decision, body, terms);
     if (std::holds_alternative<UpdateAllocation>(change))
-      if (auto error = mistyped.check(std::get<Allocation>(*before), body, terms)) return error;
+      TRY_VOID(mistyped.check(std::get<Allocation>(*before), body, terms));
     Outcome outcome = guard.update(std::move(change));
     if (auto* const error = std::get_if<Error>(&outcome)) {
       guard.withdraw_warnings();
-      return std::move(*error);
+      return std::unexpected(std::move(*error));
     }
-    if (report.skipped != skipped) return std::nullopt;
+    if (report.skipped != skipped) return {};
     if (before) note_pools(&*before);
     if (before && decision.rules.imports_have_one_rule)
       if (const auto after = decision.plan.find(object_id_of(*before)))
@@ -620,21 +621,21 @@ struct RowImport {
       guard.review_updated(std::get<Allocation>(*before), std::get<Allocate>(body), terms);
     if (fill_gateway(decision, body, terms, row, report))
       report.updated += std::exchange(report.unchanged, unchanged) - unchanged;
-    return std::nullopt;
+    return {};
   }
 
   // Applies the conflict mode to a row whose object could not be created.
-  std::optional<Error> resolve(Error error) {
+  Checked resolve(Error error) {
     const OnConflict mode = command.on_conflict;
     const bool updates = mode == OnConflict::update || fills_default_vrf(decision.plan, body) ||
                          completes_label(decision.plan, body, terms);
     if (auto change = updates && is_conflict(error) ? update_of(decision, body, terms)
                                                     : std::nullopt) {
-      std::optional<Error> refusal = update(*std::move(change));
-      if (!refusal) return std::nullopt;
-      error = *std::move(refusal);
+      auto updated = update(*std::move(change));
+      if (updated) return {};
+      error = std::move(updated).error();
     }
-    if (mode == OnConflict::fail) return error;
+    if (mode == OnConflict::fail) return std::unexpected(std::move(error));
     if (mode == OnConflict::skip && is_conflict(error) &&
         std::visit(IsThere{decision.plan}, body)) {
       if (decision.rules.imports_report_concerns && !is_untouched())
@@ -648,32 +649,31 @@ struct RowImport {
           reword_warning(next_warning);
         }
       ++report.skipped;
-      return std::nullopt;
+      return {};
     }
     if (error.code == ErrorCode::forbidden && decision.rules.unchanged_rows_need_no_grant &&
         is_equal()) {
       ++(mode == OnConflict::update ? report.unchanged : report.skipped);
-      return std::nullopt;
+      return {};
     }
     if (error.code == ErrorCode::reservation_overlaps && decision.rules.imports_grow_pools)
       error.detail += ": to change its range, use `ipam reservation edit`";
-    return error;
+    return std::unexpected(std::move(error));
   }
 };
 
 // Decides a row together with the rules of custom fields, which never refuse it.
-std::optional<Error> import_row(Decision& decision, const Import& command, ImportReport& report,
-                                SharedPools& pools, MistypedRows& mistyped, std::size_t row,
-                                const RowTerms& terms, RowAge age,
-                                const std::vector<std::string>& comparison) {
+Checked import_row(Decision& decision, const Import& command, ImportReport& report,
+                   SharedPools& pools, MistypedRows& mistyped, std::size_t row,
+                   const RowTerms& terms, RowAge age, const std::vector<std::string>& comparison) {
   const CommandBody& body = command.rows[row].body;
   const Catalog& catalog = decision.plan.catalog();
   if (std::holds_alternative<CreateCustomField>(body)) {
     import_definition(decision, command, row, report);
-    return std::nullopt;
+    return {};
   }
   if ((catalog.custom_fields().empty() && terms.rivals.empty()) ||
-      !decision.rules.has_custom_fields || check_limits(body, decision.version))
+      !decision.rules.has_custom_fields || !check_limits(body, decision.version))
     return RowImport{decision, command, report, pools, mistyped, row, terms, age, comparison}.run();
   std::optional<PlanObject> held = object_of_row(decision, body, terms);
   std::optional<CommandBody> normal = normalized_row(catalog, body, held);
@@ -685,7 +685,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   const std::uint64_t created = report.created;
   RowImport one{decision, command, report, pools, mistyped, row, terms, age, comparison,
                 normal ? *normal : body};
-  if (auto error = one.run()) return error;
+  TRY_VOID(one.run());
   if (age != RowAge::gone) report.warnings.insert(report.warnings.end(), kept.begin(), kept.end());
   if (report.created > created) held.reset();
   // The file cannot give values to a reservation that the import itself adds.
@@ -699,7 +699,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   if (may_lack_values)
     for (std::size_t i = earlier; i < report.warnings.size(); ++i)
       report.warnings[i].concern = RowConcern::none;
-  return std::nullopt;
+  return {};
 }
 
 // Adds the texts that are not yet among the row's warnings, which begin at `first`.
@@ -739,10 +739,10 @@ Outcome Decision::decide(const Import& command) {
   for (const std::size_t row : order) {
     finish_operation();  // of the previous row
     numbering.begin_row(row);
-    if (auto too_much = check_cost()) {
-      too_much->operation = static_cast<std::uint32_t>(row);
+    if (auto checked = check_cost(); !checked) {
+      checked.error().operation = static_cast<std::uint32_t>(row);
       attempt.undo();
-      return *std::move(too_much);
+      return checked.error();
     }
     const RowTerms& given = command.terms.empty() ? no_terms : command.terms[row];
     // A copied row has the stamp of another object, so all of its cells are edits.
@@ -752,16 +752,17 @@ Outcome Decision::decide(const Import& command) {
     const RowTerms& terms = of_copy ? *of_copy : given;
     const std::size_t first_warning = report.warnings.size();
     is_row_from_zone = rules.audit_marks_zone_imports && hints_of(terms).is_from_zone;
-    std::optional<Error> error = import_row(*this, command, report, pools, mistyped, row, terms,
-                                            ages[row], comparisons[row]);
+    auto imported = import_row(*this, command, report, pools, mistyped, row, terms, ages[row],
+                               comparisons[row]);
     add_missing_warnings(report, first_warning, row, comparisons[row]);
-    if (!error) continue;
-    error->operation = static_cast<std::uint32_t>(row);
+    if (imported) continue;
+    Error& error = imported.error();
+    error.operation = static_cast<std::uint32_t>(row);
     if (command.on_conflict == OnConflict::fail) {
       attempt.undo();
-      return *std::move(error);
+      return std::move(error);
     }
-    report.refused.push_back(*std::move(error));
+    report.refused.push_back(std::move(error));
   }
   is_row_from_zone = false;
   pools.warn(report);

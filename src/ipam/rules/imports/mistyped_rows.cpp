@@ -34,33 +34,33 @@ bool has_mac_of(const Allocation& held, const CommandBody& row) {
 
 }  // namespace
 
-std::optional<Error> MistypedRows::check(const Allocation& held, const CommandBody& row,
-                                         const RowTerms& terms) {
+Checked MistypedRows::check(const Allocation& held, const CommandBody& row, const RowTerms& terms) {
   if (!decision_.rules.imports_respect_hosts_and_lans || held.expires_at || held.hostname.empty() ||
       terms.stamp || terms.netbox_id)
-    return std::nullopt;
+    return {};
   const RowHints hints = hints_of(terms);
-  if (hints.is_lease() || hints.is_from_other_ipam) return std::nullopt;
+  if (hints.is_lease() || hints.is_from_other_ipam) return {};
   const std::vector<CellDifference> cells = differing_cells(held, row, terms);
   const CellDifference* const hostname = contradiction_in(cells, "hostname");
-  if (hostname == nullptr) return std::nullopt;
+  if (hostname == nullptr) return {};
   const std::string stays = fmt::format(
       "{} stays with the host {}", held_range(held.first, held.last), shown_cell(held.hostname));
   if (contradiction_in(cells, "metadata.mac") != nullptr)
-    return Error{ErrorCode::address_in_use,
-                 stays +
-                     ", because the row has another hostname and another MAC address: correct "
-                     "the row's address or, if that host was replaced, release the address "
-                     "first"};
-  if (!decision_.rules.imports_refuse_taken_hostnames || has_mac_of(held, row)) return std::nullopt;
+    return std::unexpected(
+        Error{ErrorCode::address_in_use,
+              stays + ", because the row has another hostname and another MAC address: correct "
+                      "the row's address or, if that host was replaced, release the address "
+                      "first"});
+  if (!decision_.rules.imports_refuse_taken_hostnames || has_mac_of(held, row)) return {};
   const auto other = unlisted_host_named(held.network_id, hostname->wanted);
-  if (!other) return std::nullopt;
-  return Error{ErrorCode::address_in_use,
-               fmt::format("{}, because the row's hostname {} belongs to {}: correct the row's "
-                           "address or, to rename the host, run `ipam allocation edit {} "
-                           "--hostname {}`",
-                           stays, shown_cell(hostname->wanted), to_string(*other),
-                           to_string(held.id), hostname->wanted)};
+  if (!other) return {};
+  return std::unexpected(
+      Error{ErrorCode::address_in_use,
+            fmt::format("{}, because the row's hostname {} belongs to {}: correct the row's "
+                        "address or, to rename the host, run `ipam allocation edit {} "
+                        "--hostname {}`",
+                        stays, shown_cell(hostname->wanted), to_string(*other), to_string(held.id),
+                        hostname->wanted)});
 }
 
 std::optional<Address> MistypedRows::unlisted_host_named(NetworkId network,

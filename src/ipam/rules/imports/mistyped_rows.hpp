@@ -19,7 +19,7 @@ class MistypedRows {
       : decision_(decision), command_(command) {}
 
   // Checks a row that is about to update `held`.
-  std::optional<Error> check(const Allocation& held, const CommandBody& row, const RowTerms& terms);
+  Checked check(const Allocation& held, const CommandBody& row, const RowTerms& terms);
 
  private:
   std::optional<Address> unlisted_host_named(NetworkId network, const std::string& hostname);

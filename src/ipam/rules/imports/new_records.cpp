@@ -58,8 +58,8 @@ NewRecords::NewRecords(Decision& decision, const Import& command, ObjectOf* obje
   // Only an update can take the last use of a name away.
   if (command.on_conflict != OnConflict::update && decision.vrfs.empty()) return;
   for (const Operation& row : command.rows) {
-    if (check_limits(row.body, decision.version) ||
-        check_scope(decision.plan, decision.vrfs, row.body, decision.version))
+    if (!check_limits(row.body, decision.version) ||
+        !check_scope(decision.plan, decision.vrfs, row.body, decision.version))
       continue;
     if (const auto held = object_of(decision.plan, row.body))
       for (Catalog::Name& name : catalog_names_of(*held)) former_.insert(std::move(name));
@@ -102,10 +102,10 @@ void NewRecords::add_new_in_vrfs(ImportReport& report) const {
   std::vector<Catalog::Name> names;  // in the order of the rows
   std::map<Catalog::Name, std::set<NetworkId>> written_networks;
   for (const Operation& row : command_.rows) {
-    if (check_limits(row.body, decision_.version)) continue;
+    if (!check_limits(row.body, decision_.version)) continue;
     const auto object = object_of_(decision_.plan, row.body);
     if (!object || revision_of(*object) != decision_.revision ||
-        check_scope(decision_.plan, decision_.vrfs, row.body, decision_.version))
+        !check_scope(decision_.plan, decision_.vrfs, row.body, decision_.version))
       continue;
     for (const Catalog::Name& name : catalog_names_of(*object)) {
       const auto [entry, is_first] = written_networks.try_emplace(name);

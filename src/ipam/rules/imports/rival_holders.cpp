@@ -66,7 +66,7 @@ struct RowClaim {
 
 std::optional<RowClaim> claim_of_row(const Decision& decision, const CommandBody& body,
                                      std::size_t row) {
-  if (check_limits(body, decision.version)) return std::nullopt;
+  if (!check_limits(body, decision.version)) return std::nullopt;
   const AddressPlan& plan = decision.plan;
   RowClaim claim;
   if (const auto* const network = std::get_if<CreateNetwork>(&body)) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/try.hpp"
 #include "ipam/rules/addresses/reuse.hpp"
 #include "ipam/rules/catalog/inherited_labels.hpp"
 #include "ipam/rules/fields/written_values.hpp"
@@ -17,18 +18,17 @@
 namespace ipam {
 namespace {
 
-std::optional<Error> check_model_family(const Network& model, const Prefix& place) {
-  if (model.prefix.base.family == place.base.family) return std::nullopt;
-  return Error{
+Checked check_model_family(const Network& model, const Prefix& place) {
+  if (model.prefix.base.family == place.base.family) return {};
+  return std::unexpected(Error{
       ErrorCode::invalid_argument,
       fmt::format("nothing was created, because the model {} is not in the address family "
                   "of {}: choose an IPv{} network as the model",
-                  to_string(model.prefix), to_string(place), static_cast<int>(place.base.family))};
+                  to_string(model.prefix), to_string(place), static_cast<int>(place.base.family))});
 }
 
 // Quarantines may stay in the block, so a copy can be made again right after its undo.
-std::optional<Error> check_block_is_unused(const VrfState& vrf, const AddressPlan& plan,
-                                           const Prefix& block) {
+Checked check_block_is_unused(const VrfState& vrf, const AddressPlan& plan, const Prefix& block) {
   const auto refusal = [&block](ErrorCode code, const std::string& obstacle) {
     return Error{code, fmt::format("nothing was created, because a copy needs an empty block, but "
                                    "{} has {}: choose another block, or add it without a model",
@@ -39,18 +39,20 @@ std::optional<Error> check_block_is_unused(const VrfState& vrf, const AddressPla
     inner = &state.network;
     return false;
   });
-  if (inner != nullptr && inner->prefix == block) return network_exists(*inner);
+  if (inner != nullptr && inner->prefix == block) return std::unexpected(network_exists(*inner));
   if (inner != nullptr)
-    return refusal(ErrorCode::network_in_the_way, "the subnet " + to_string(inner->prefix));
+    return std::unexpected(
+        refusal(ErrorCode::network_in_the_way, "the subnet " + to_string(inner->prefix)));
   const NetworkState* const parent = plan.parent_of(vrf.vrf.id, block);
-  if (parent == nullptr) return std::nullopt;
+  if (parent == nullptr) return {};
   const U128 last = block.last().value;
   if (const PackedAllocation host = parent->first_allocation_in(block.base.value, last))
-    return refusal(ErrorCode::child_holds_allocations, "the host " + held_range(host));
+    return std::unexpected(
+        refusal(ErrorCode::child_holds_allocations, "the host " + held_range(host)));
   if (const Reservation* const range = parent->first_reservation_in(block.base.value, last))
-    return refusal(ErrorCode::address_reserved,
-                   "the reservation " + held_range(range->first, range->last));
-  return std::nullopt;
+    return std::unexpected(refusal(ErrorCode::address_reserved,
+                                   "the reservation " + held_range(range->first, range->last)));
+  return {};
 }
 
 // No field of the request reaches the parts inside a copy, so the error must not name one.
@@ -114,7 +116,7 @@ class ModelCopier {
                                operations_max, to_string(layout_.model().prefix))};
     std::vector<NetworkView> copies;
     for (const CreateNetwork& request : requests) {
-      if (auto error = copy_one(request, vrf)) return *std::move(error);
+      if (auto checked = copy_one(request, vrf); !checked) return checked.error();
       copies.push_back(view_of_copy(vrf, request.prefix));
     }
     decision_.copied_objects += count;
@@ -124,11 +126,11 @@ class ModelCopier {
   }
 
  private:
-  std::optional<Error> copy_one(const CreateNetwork& request, VrfId vrf) {
+  Checked copy_one(const CreateNetwork& request, VrfId vrf) {
     const bool is_pool =
         like_.has_own_pool ? request.extras && request.extras->is_pool : layout_.model().is_pool();
     const auto parts = parts_in(layout_, request.prefix, is_pool, decision_.rules);
-    if (!parts) return parts.error();
+    if (!parts) return std::unexpected(parts.error());
     values_.begin_copy();
     Metadata labels;
     for (std::size_t i = 0; i < parts->size(); ++i) {
@@ -137,24 +139,28 @@ class ModelCopier {
       const auto made = create_network(i == 0 ? with_omitted_settings(request, like_, part.network)
                                               : with_settings_of(part.network, vrf, labels),
                                        part, vrf);
-      if (!made) return i == 0 ? made.error() : blamed_on_model(made.error(), to_string(original));
+      if (!made)
+        return i == 0 ? std::unexpected(made.error())
+                      : std::unexpected(blamed_on_model(made.error(), to_string(original)));
       if (i == 0) inherit_site_and_tenant(metadata_of(**made), labels);
       const NetworkId id = (*made)->id;
       const bool is_resized = part.network.prefix.length != original.length;
       for (const Reservation& one : part.reservations)
-        if (auto error =
+        if (auto checked =
                 decide_part(CreateReservation{.network_id = id,
                                               .first = one.first,
                                               .last = one.last,
                                               .reason = one.reason,
                                               .tags = one.tags,
                                               .metadata = values_.of_reservation(one, is_resized),
-                                              .has_exact_tags = true}))
-          return blamed_on_model(*std::move(error), "a reservation of " + to_string(original));
+                                              .has_exact_tags = true});
+            !checked)
+          return std::unexpected(
+              blamed_on_model(checked.error(), "a reservation of " + to_string(original)));
       // Only now can it tell whether a gateway still needs a reservation of its own.
       decision_.finish_operation();
     }
-    return std::nullopt;
+    return {};
   }
 
   std::expected<const Network*, Error> create_network(CreateNetwork command, const ModelPart& part,
@@ -171,7 +177,7 @@ class ModelCopier {
     if (!is_outermost) command.nesting = Nesting::recorded;
     std::vector<Warning>& warnings = decision_.notes.warnings;
     const auto earlier_warnings = std::ssize(warnings);
-    if (auto error = decide_part(std::move(command))) return std::unexpected(*std::move(error));
+    TRY_VOID(decide_part(std::move(command)));
     if (!is_outermost)
       warnings.erase(std::ranges::remove(warnings.begin() + earlier_warnings, warnings.end(),
                                          nested_network_reason, &Warning::reason)
@@ -180,12 +186,12 @@ class ModelCopier {
     return &decision_.plan.network(vrf, prefix)->network;
   }
 
-  std::optional<Error> decide_part(const CommandBody& body) {
-    if (auto error = decision_.check_cost()) return error;
-    if (auto error = check_limits(body, decision_.version)) return error;
+  Checked decide_part(const CommandBody& body) {
+    TRY_VOID(decision_.check_cost());
+    TRY_VOID(check_limits(body, decision_.version));
     Outcome outcome = decide_with_fields(decision_, body);
-    if (auto* const error = std::get_if<Error>(&outcome)) return std::move(*error);
-    return std::nullopt;
+    if (auto* const error = std::get_if<Error>(&outcome)) return std::unexpected(std::move(*error));
+    return {};
   }
 
   NetworkView view_of_copy(VrfId vrf, const Prefix& block) const {
@@ -228,9 +234,9 @@ Outcome add_like(Decision& decision, CreateNetwork request) {
   if (vrf == nullptr) return vrf_not_found(request.vrf);
   const auto model = find_model(decision, like, vrf->vrf.id);
   if (!model) return model.error();
-  if (auto error = check_model_family(**model, request.prefix)) return *std::move(error);
-  if (auto error = check_block_is_unused(*vrf, decision.plan, request.prefix))
-    return *std::move(error);
+  if (auto checked = check_model_family(**model, request.prefix); !checked) return checked.error();
+  if (auto checked = check_block_is_unused(*vrf, decision.plan, request.prefix); !checked)
+    return checked.error();
   Outcome outcome = ModelCopier(decision, like, **model).copy_all({request}, vrf->vrf.id);
   if (auto* const copies = std::get_if<std::vector<NetworkView>>(&outcome))
     return std::move(copies->front());
@@ -255,10 +261,12 @@ Outcome carve_like(Decision& decision, CarveNetworks request) {
   if (request.where) {
     NetworkSelector selector = *request.where;
     if (!selector.within) selector.within = Prefix{{model.prefix.base.family}};
-    if (auto error = check_model_family(model, *selector.within)) return *std::move(error);
+    if (auto checked = check_model_family(model, *selector.within); !checked)
+      return checked.error();
     request.where.set(std::move(selector));
   } else if (const NetworkState* const parent = decision.plan.network(request.parent)) {
-    if (auto error = check_model_family(model, parent->network.prefix)) return *std::move(error);
+    if (auto checked = check_model_family(model, parent->network.prefix); !checked)
+      return checked.error();
     if (request.prefix_length <= parent->network.prefix.length)
       return Error{
           ErrorCode::invalid_argument,
@@ -286,7 +294,7 @@ Outcome carve_like(Decision& decision, CarveNetworks request) {
 }  // namespace
 
 Outcome decide_copy(Decision& decision, const CommandBody& body) {
-  if (auto error = decision.check_access(body)) return *std::move(error);
+  if (auto checked = decision.check_access(body); !checked) return checked.error();
   Attempt attempt(decision);
   const auto* const add = std::get_if<CreateNetwork>(&body);
   Outcome outcome = add != nullptr ? add_like(decision, *add)

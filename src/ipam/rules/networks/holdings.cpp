@@ -185,16 +185,16 @@ std::size_t reservations_in(const NetworkState& state, const Prefix& prefix) {
                                                 reservations.upper_bound(prefix.last().value)));
 }
 
-std::optional<Error> check_reservations_fit(const NetworkState& state, std::size_t more) {
+Checked check_reservations_fit(const NetworkState& state, std::size_t more) {
   const std::size_t count = state.reservation_count() + more;
-  if (count <= reservations_max) return std::nullopt;
-  return Error{ErrorCode::too_many_reservations,
-               fmt::format("{} would have {} reservations, {} are the most",
-                           to_string(state.network.prefix), count, reservations_max)};
+  if (count <= reservations_max) return {};
+  return std::unexpected(
+      Error{ErrorCode::too_many_reservations,
+            fmt::format("{} would have {} reservations, {} are the most",
+                        to_string(state.network.prefix), count, reservations_max)});
 }
 
-std::optional<Error> count_moves(Decision& decision, const NetworkState& state,
-                                 std::uint64_t made) {
+Checked count_moves(Decision& decision, const NetworkState& state, std::uint64_t made) {
   const AddressPlan& plan = decision.plan;
   const NetworkId id = state.network.id;
   std::size_t& moves = decision.moves;
@@ -205,8 +205,8 @@ std::optional<Error> count_moves(Decision& decision, const NetworkState& state,
   const auto owners = plan.last_held().lower_bound({id, std::string()});
   for (auto it = owners; moves <= moves_max && it != plan.last_held().end(); ++it, ++moves)
     if (it->first.first != id || decision.rules.former_owners_give_way) break;
-  if (moves <= moves_max) return std::nullopt;
-  return too_many_moves(state);
+  if (moves <= moves_max) return {};
+  return std::unexpected(too_many_moves(state));
 }
 
 void limit_moved_owners(Decision& decision, std::vector<LastHeld>& owners) {
@@ -227,8 +227,7 @@ void limit_moved_owners(Decision& decision, std::vector<LastHeld>& owners) {
   decision.moved_owners += owners.size();
 }
 
-std::optional<Error> count_moves_of(Decision& decision, const NetworkState& state,
-                                    const Prefix& prefix) {
+Checked count_moves_of(Decision& decision, const NetworkState& state, const Prefix& prefix) {
   std::size_t& moves = decision.moves;
   const U128 first = prefix.base.value, last = prefix.last().value;
   const auto count = [&](const auto& ordered, auto it, auto begins_within) {
@@ -242,23 +241,25 @@ std::optional<Error> count_moves_of(Decision& decision, const NetworkState& stat
   count(quarantines, quarantines.lower_bound({id, first}), [&](const auto& entry) {
     return entry.first.first == id && entry.first.second <= last;
   });
-  return moves <= moves_max ? std::nullopt : std::optional(too_many_moves(state));
+  return moves <= moves_max ? Checked() : std::unexpected(too_many_moves(state));
 }
 
-std::optional<Error> check_cut(const NetworkState& state, const Prefix& prefix) {
+Checked check_cut(const NetworkState& state, const Prefix& prefix) {
   for (const Address& end : {prefix.base, prefix.last()}) {
     const PackedAllocation held = state.first_allocation_in(end.value, end.value);
     if (held && !(prefix.contains(held.first()) && prefix.contains(held.last())))
-      return Error{ErrorCode::child_holds_allocations,
-                   fmt::format("{} of network {} holds {}, of which {} would have a part alone",
-                               to_string(held.id()), to_string(state.network.prefix),
-                               held_range(held), to_string(prefix))};
+      return std::unexpected(
+          Error{ErrorCode::child_holds_allocations,
+                fmt::format("{} of network {} holds {}, of which {} would have a part alone",
+                            to_string(held.id()), to_string(state.network.prefix), held_range(held),
+                            to_string(prefix))});
     const Reservation* const reserved = state.first_reservation_in(end.value, end.value);
     if (reserved != nullptr &&
         !(prefix.contains(reserved->first) && prefix.contains(reserved->last)))
-      return in_reservation(*reserved, to_string(prefix) + " would have a part of it alone");
+      return std::unexpected(
+          in_reservation(*reserved, to_string(prefix) + " would have a part of it alone"));
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace ipam

@@ -55,20 +55,19 @@ std::uint64_t take_in(Decision& decision, Holdings&& holdings, const Network& ne
 
 // Adds the network's contents and `made` new networks to the command's count of moved records.
 // Returns an error if the total exceeds moves_max.
-std::optional<Error> count_moves(Decision& decision, const NetworkState& state, std::uint64_t made);
+Checked count_moves(Decision& decision, const NetworkState& state, std::uint64_t made);
 // Keeps the newest of the former owners that still fit into moves_max, and warns of the others.
 // The latest owner of each address comes first.
 void limit_moved_owners(Decision& decision, std::vector<LastHeld>& owners);
 // Like count_moves(), but only for the part of the network that is inside the prefix.
-std::optional<Error> count_moves_of(Decision& decision, const NetworkState& state,
-                                    const Prefix& prefix);
+Checked count_moves_of(Decision& decision, const NetworkState& state, const Prefix& prefix);
 
 std::size_t reservations_in(const NetworkState& state, const Prefix& prefix);
 // Returns an error if the network cannot take this many more reservations.
-std::optional<Error> check_reservations_fit(const NetworkState& state, std::size_t more);
+Checked check_reservations_fit(const NetworkState& state, std::size_t more);
 
 // Returns an error if the prefix covers only a part of one of the network's allocations or
 // reservations.
-std::optional<Error> check_cut(const NetworkState& state, const Prefix& prefix);
+Checked check_cut(const NetworkState& state, const Prefix& prefix);
 
 }  // namespace ipam

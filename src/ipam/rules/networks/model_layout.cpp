@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/rules/fields/inheritance.hpp"
@@ -160,8 +161,8 @@ std::string model_range_name(const Reservation& reservation) {
 }
 
 // What stays at the end of a smaller block can land on what keeps its distance from the start.
-std::optional<Error> check_moved_ranges(const BlockShift& shift, const ModelPart& before,
-                                        const ModelPart& after) {
+Checked check_moved_ranges(const BlockShift& shift, const ModelPart& before,
+                           const ModelPart& after) {
   const auto covers = [](const Reservation& range, const std::optional<Address>& gateway) {
     return gateway && range.first <= *gateway && *gateway <= range.last;
   };
@@ -170,17 +171,20 @@ std::optional<Error> check_moved_ranges(const BlockShift& shift, const ModelPart
     if (i > 0 && after.reservations[i].first <= after.reservations[i - 1].last) {
       const std::string name = model_range_name(old);
       const std::string previous = model_range_name(before.reservations[i - 1]);
-      return shift.moves_end_group() ? shift.refusal(name + " would overlap " + previous + " in")
-                                     : shift.misfit(name + " after " + previous);
+      return std::unexpected(shift.moves_end_group()
+                                 ? shift.refusal(name + " would overlap " + previous + " in")
+                                 : shift.misfit(name + " after " + previous));
     }
     if (!covers(after.reservations[i], after.network.gateway()) ||
         covers(old, before.network.gateway()))
       continue;
     if (shift.moves_end_group())
-      return shift.refusal("the gateway would lie inside " + model_range_name(old) + " in");
-    if (is_dhcp_pool(old)) return shift.misfit("the gateway beside " + model_range_name(old));
+      return std::unexpected(
+          shift.refusal("the gateway would lie inside " + model_range_name(old) + " in"));
+    if (is_dhcp_pool(old))
+      return std::unexpected(shift.misfit("the gateway beside " + model_range_name(old)));
   }
-  return std::nullopt;
+  return {};
 }
 
 std::expected<ModelPart, Error> shifted_part(const BlockShift& shift, const ModelPart& part) {
@@ -199,7 +203,7 @@ std::expected<ModelPart, Error> shifted_part(const BlockShift& shift, const Mode
     one.first = moved->first;
     one.last = moved->last;
   }
-  if (auto error = check_moved_ranges(shift, part, copy)) return std::unexpected(*std::move(error));
+  TRY_VOID(check_moved_ranges(shift, part, copy));
   return copy;
 }
 

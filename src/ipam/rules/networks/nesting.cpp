@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/networks/tenants.hpp"
@@ -133,18 +134,19 @@ class NestingCheck {
     passing_pools_ = pool_count_in(*parent_, network.prefix);
   }
 
-  std::optional<Error> refusal() {
+  Checked refusal() {
     if (parent_ != nullptr && (before_ == nullptr || takes_over()) && is_live_network(*parent_)) {
       const OuterSide outer = outer_side_of(plan_, parent_->network, parent_);
-      if (contradiction_of(outer, network_)) return refused(outer, network_, *parent_);
+      if (contradiction_of(outer, network_))
+        return std::unexpected(refused(outer, network_, *parent_));
     }
     const NetworkState* const inner =
         contradicted_inside(plan_, as_outer_, [this](const NetworkState& one) {
           plan_.note_steps(1);
           return is_newly_covered(one.network);
         });
-    if (inner == nullptr) return std::nullopt;
-    return refused(as_outer_, inner->network, *inner);
+    if (inner == nullptr) return {};
+    return std::unexpected(refused(as_outer_, inner->network, *inner));
   }
 
   // Returns an empty string if the nesting is ordinary.
@@ -274,16 +276,15 @@ class NestingCheck {
 
 }  // namespace
 
-std::optional<Error> check_nesting(Decision& decision, const Network& network,
-                                   const NetworkState* before, Nesting nesting) {
+Checked check_nesting(Decision& decision, const Network& network, const NetworkState* before,
+                      Nesting nesting) {
   // An import has warnings of its own (rules/imports/divided_lans.hpp).
-  if (!decision.rules.nesting_is_decided || decision.is_importing) return std::nullopt;
+  if (!decision.rules.nesting_is_decided || decision.is_importing) return {};
   NestingCheck check(decision.plan, network, before);
-  if (nesting == Nesting::checked)
-    if (auto error = check.refusal()) return error;
+  if (nesting == Nesting::checked) TRY_VOID(check.refusal());
   if (std::string text = check.warning(); !text.empty())
     decision.warn({std::move(text), nested_network_reason});
-  return std::nullopt;
+  return {};
 }
 
 const Network* contradicted_lan_in(const AddressPlan& plan, const Network& network) {

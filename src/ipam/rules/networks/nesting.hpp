@@ -15,8 +15,8 @@ namespace ipam {
 // Refuses the network if it contradicts one that is in use, and otherwise warns of a nesting that
 // is probably a mistake. `network` has the request's values. `before` is nullptr for a new network.
 // REQUIRES: nothing has been changed yet, and check_parent() has limited the hosts that pass.
-std::optional<Error> check_nesting(Decision& decision, const Network& network,
-                                   const NetworkState* before, Nesting nesting);
+Checked check_nesting(Decision& decision, const Network& network, const NetworkState* before,
+                      Nesting nesting);
 
 // Returns the first LAN in use that a new network would cover and contradict, or nullptr.
 const Network* contradicted_lan_in(const AddressPlan& plan, const Network& network);

@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "ipam/index/free_blocks.hpp"
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
@@ -51,11 +52,11 @@ std::string network_sentence(std::string_view verb, const AddressPlan& plan,
 }
 
 // Why it cannot be the network's gateway.
-std::optional<Error> check_gateway(const Prefix& prefix, const std::optional<Address>& gateway) {
-  if (!gateway || (gateway->family == prefix.base.family && prefix.contains(*gateway)))
-    return std::nullopt;
-  return Error{ErrorCode::invalid_argument,
-               fmt::format("the gateway {} is not in {}", to_string(*gateway), to_string(prefix))};
+Checked check_gateway(const Prefix& prefix, const std::optional<Address>& gateway) {
+  if (!gateway || (gateway->family == prefix.base.family && prefix.contains(*gateway))) return {};
+  return std::unexpected(
+      Error{ErrorCode::invalid_argument,
+            fmt::format("the gateway {} is not in {}", to_string(*gateway), to_string(prefix))});
 }
 
 // The fields that have another value, for the audit log.
@@ -106,28 +107,28 @@ Error not_longer(const Prefix& whole) {
 }
 
 // The lowest thing that the network has in the prefix.
-std::optional<Error> check_empty(const AddressPlan& plan, const NetworkState& parent,
-                                 const Prefix& prefix) {
+Checked check_empty(const AddressPlan& plan, const NetworkState& parent, const Prefix& prefix) {
   const U128 last = prefix.last().value;
   if (const PackedAllocation held = parent.first_allocation_in(prefix.base.value, last))
-    return Error{ErrorCode::child_holds_allocations,
-                 fmt::format("{} of network {} holds {}, which {} would cover",
-                             to_string(held.id()), to_string(parent.network.prefix),
-                             held_range(held), to_string(prefix))};
+    return std::unexpected(
+        Error{ErrorCode::child_holds_allocations,
+              fmt::format("{} of network {} holds {}, which {} would cover", to_string(held.id()),
+                          to_string(parent.network.prefix), held_range(held), to_string(prefix))});
   const Quarantine* const waits =
       plan.first_quarantine_in(parent.network.id, prefix.base.value, last);
   if (waits != nullptr)
-    return in_quarantine(*waits, fmt::format("{} would cover it", to_string(prefix)));
+    return std::unexpected(
+        in_quarantine(*waits, fmt::format("{} would cover it", to_string(prefix))));
   const Reservation* const reserved = parent.first_reservation_in(prefix.base.value, last);
-  if (reserved == nullptr) return std::nullopt;
-  return in_reservation(*reserved, fmt::format("{} would cover it", to_string(prefix)));
+  if (reserved == nullptr) return {};
+  return std::unexpected(
+      in_reservation(*reserved, fmt::format("{} would cover it", to_string(prefix))));
 }
 
-std::optional<Error> check_parent(Decision& decision, const NetworkState* parent,
-                                  const Prefix& prefix) {
-  if (parent == nullptr) return std::nullopt;
+Checked check_parent(Decision& decision, const NetworkState* parent, const Prefix& prefix) {
+  if (parent == nullptr) return {};
   if (!decision.rules.networks_take_over_hosts) return check_empty(decision.plan, *parent, prefix);
-  if (auto error = check_cut(*parent, prefix)) return error;
+  TRY_VOID(check_cut(*parent, prefix));
   return count_moves_of(decision, *parent, prefix);
 }
 
@@ -159,12 +160,12 @@ Error network_not_active(const Network& network, std::string_view advice) {
                       advice)};
 }
 
-std::optional<Error> patch_metadata(Metadata& metadata, const MetadataPatch& patch) {
+Checked patch_metadata(Metadata& metadata, const MetadataPatch& patch) {
   metadata = patched(std::move(metadata), patch);
-  if (metadata.size() <= metadata_entries_max) return std::nullopt;
-  return Error{ErrorCode::invalid_argument,
-               fmt::format("metadata would have {} entries, {} are the most", metadata.size(),
-                           metadata_entries_max)};
+  if (metadata.size() <= metadata_entries_max) return {};
+  return std::unexpected(Error{ErrorCode::invalid_argument,
+                               fmt::format("metadata would have {} entries, {} are the most",
+                                           metadata.size(), metadata_entries_max)});
 }
 
 namespace {
@@ -221,9 +222,9 @@ namespace {
 
 // Deletes the network, whose parent gets what it holds.
 Outcome hand_over(Decision& decision, const NetworkState& state, const NetworkState& parent) {
-  if (auto error = count_moves(decision, state, 0)) return *std::move(error);
-  if (auto error = check_reservations_fit(parent, state.reservation_count()))
-    return *std::move(error);
+  if (auto checked = count_moves(decision, state, 0); !checked) return checked.error();
+  if (auto checked = check_reservations_fit(parent, state.reservation_count()); !checked)
+    return checked.error();
   const Network gone = state.network;
   const bool has_subnets = state.children_count > 0;
   const bool was_reached = parent.is_threshold_reached();
@@ -289,7 +290,8 @@ Outcome Decision::decide(const CreateNetwork& command) {
   const VrfState* const vrf = plan.vrf(command.vrf);
   if (vrf == nullptr) return vrf_not_found(command.vrf);
   if (command.extras)
-    if (auto error = check_gateway(prefix, command.extras->gateway)) return *std::move(error);
+    if (auto checked = check_gateway(prefix, command.extras->gateway); !checked)
+      return checked.error();
   if (const NetworkState* existing = plan.network(vrf->vrf.id, prefix))
     return network_exists(existing->network);
   const NetworkState* const parent = plan.parent_of(vrf->vrf.id, prefix);
@@ -303,14 +305,14 @@ Outcome Decision::decide(const CreateNetwork& command) {
   if (inherits_labels || command.vlan) {
     NetworkExtras extras = network.extras.value_or_default();
     if (inherits_labels) inherit_labels_of_hosts(*parent, prefix, extras.metadata);
-    if (auto error = link_to_vlan(*this, network.vrf, command.vlan, extras.metadata))
-      return *std::move(error);
+    if (auto checked = link_to_vlan(*this, network.vrf, command.vlan, extras.metadata); !checked)
+      return checked.error();
     if (inherits_labels) drop_declined_labels(parent->network, extras.metadata);
     network.extras.set(std::move(extras));
   }
-  if (auto error = check_parent(*this, parent, prefix)) return *std::move(error);
-  if (auto error = check_nesting(*this, network, nullptr, command.nesting))
-    return *std::move(error);
+  if (auto checked = check_parent(*this, parent, prefix); !checked) return checked.error();
+  if (auto checked = check_nesting(*this, network, nullptr, command.nesting); !checked)
+    return checked.error();
   Holdings holdings = take_from_parent(*this, parent, prefix);
   network.quarantine_seconds = quarantine_period_for(*this, holdings, network, states_period);
   const Network& added = create(std::move(network));
@@ -335,14 +337,10 @@ std::expected<Network, Error> updated(const Decision& decision, Network network,
   if (command.gateway) extras.gateway = *command.gateway;
   if (command.gateway_position)
     extras.gateway = gateway_at(*command.gateway_position, network.prefix);
-  if (auto error = check_gateway(network.prefix, extras.gateway))
-    return std::unexpected(*std::move(error));
+  TRY_VOID(check_gateway(network.prefix, extras.gateway));
   if (command.threshold_percent) extras.threshold_percent = *command.threshold_percent;
-  if (command.metadata)
-    if (auto error = patch_metadata(extras.metadata, *command.metadata))
-      return std::unexpected(*std::move(error));
-  if (auto error = link_to_vlan(decision, network.vrf, command.vlan, extras.metadata))
-    return std::unexpected(*std::move(error));
+  if (command.metadata) TRY_VOID(patch_metadata(extras.metadata, *command.metadata));
+  TRY_VOID(link_to_vlan(decision, network.vrf, command.vlan, extras.metadata));
   if (command.is_pool) extras.is_pool = *command.is_pool;
   if (command.comments) extras.comments = *command.comments;
   network.extras.set(std::move(extras));
@@ -366,19 +364,21 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   const Prefix before = state->network.prefix;
   const bool is_resized = network.prefix != before;
   if (is_resized)
-    if (auto error = check_resize(*this, *state, network.prefix)) return *std::move(error);
+    if (auto checked = check_resize(*this, *state, network.prefix); !checked)
+      return checked.error();
   if (is_resized && network.prefix.contains(before))
-    if (auto error = check_nesting(*this, network, state, command.nesting))
-      return *std::move(error);
+    if (auto checked = check_nesting(*this, network, state, command.nesting); !checked)
+      return checked.error();
   const VrfId vrf_before = state->network.vrf;
   const bool is_moved = network.vrf != vrf_before;
   if (is_moved)
-    if (auto error = check_vrf_change(*this, *state, network.vrf)) return *std::move(error);
+    if (auto checked = check_vrf_change(*this, *state, network.vrf); !checked)
+      return checked.error();
   const bool renames_vlan = corrects_vlan_name(*this, state->network, network);
   if (renames_vlan) {
     const VlanPlace place = vlan_place_of(metadata_of(network)).value();
-    if (auto error = count_rewrites(networks_of(plan, place).size(), to_string(place)))
-      return *std::move(error);
+    if (auto checked = count_rewrites(networks_of(plan, place).size(), to_string(place)); !checked)
+      return checked.error();
   }
   if (network.gateway() != state->network.gateway())
     warn_of_leftover_gateway(*this, state->network);
@@ -459,9 +459,8 @@ std::expected<Metadata, Error> subnet_metadata(const Decision& decision, const N
   Metadata metadata = command.metadata;
   if (!decision.rules.subnets_inherit_site_and_tenant) return metadata;
   inherit_site_and_tenant(metadata_of(parent), metadata);
-  if (auto error = link_to_vlan(decision, parent.vrf, command.vlan, metadata))
-    return std::unexpected(*std::move(error));
-  if (auto error = patch_metadata(metadata, {})) return std::unexpected(*std::move(error));
+  TRY_VOID(link_to_vlan(decision, parent.vrf, command.vlan, metadata));
+  TRY_VOID(patch_metadata(metadata, {}));
   return metadata;
 }
 
@@ -516,8 +515,8 @@ Outcome Decision::decide(const CarveNetworks& command) {
     if (rules.subnets_inherit_quarantine) subnet.quarantine_seconds = parent.quarantine_seconds;
     // The blocks are empty and alike, so the first one stands for all.
     if (made.empty())
-      if (auto error = check_nesting(*this, subnet, nullptr, command.nesting))
-        return *std::move(error);
+      if (auto checked = check_nesting(*this, subnet, nullptr, command.nesting); !checked)
+        return checked.error();
     const Network& added = create(std::move(subnet));
     made.push_back({added, plan.context(added)});
   }

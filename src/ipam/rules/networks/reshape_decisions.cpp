@@ -14,6 +14,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/selection.hpp"
@@ -52,48 +53,46 @@ std::string not_handed_out(const Prefix& prefix) {
 }
 
 // The lowest thing that the network holds in [first, last], which `prefix` would not hand out.
-std::optional<Error> check_range(const AddressPlan& plan, const NetworkState& state, U128 first,
-                                 U128 last, const Prefix& prefix) {
-  if (first > last) return std::nullopt;
+Checked check_range(const AddressPlan& plan, const NetworkState& state, U128 first, U128 last,
+                    const Prefix& prefix) {
+  if (first > last) return {};
   if (const PackedAllocation held = state.first_allocation_in(first, last))
-    return in_the_way(state, held, not_handed_out(prefix));
+    return std::unexpected(in_the_way(state, held, not_handed_out(prefix)));
   if (const Quarantine* waits = plan.first_quarantine_in(state.network.id, first, last))
-    return in_quarantine(*waits, to_string(prefix) + " would not hand it out then");
-  return std::nullopt;
+    return std::unexpected(
+        in_quarantine(*waits, to_string(prefix) + " would not hand it out then"));
+  return {};
 }
 
 // The lowest reservation that is not within the prefix.
-std::optional<Error> check_reservations(const NetworkState& state, const Prefix& prefix) {
+Checked check_reservations(const NetworkState& state, const Prefix& prefix) {
   const Prefix& now = state.network.prefix;
   const Reservation* outside = nullptr;
   if (now.base < prefix.base)
     outside = state.first_reservation_in(now.base.value, prefix.base.value - 1);
   if (outside == nullptr && prefix.last() < now.last())
     outside = state.first_reservation_in(prefix.last().value + 1, now.last().value);
-  if (outside == nullptr) return std::nullopt;
-  return in_reservation(*outside, to_string(prefix) + " would not have all of it");
+  if (outside == nullptr) return {};
+  return std::unexpected(in_reservation(*outside, to_string(prefix) + " would not have all of it"));
 }
 
 // Of what the network holds, what a network of this prefix could not hold.
-std::optional<Error> check_holdings(const AddressPlan& plan, const NetworkState& state,
-                                    const Prefix& prefix) {
-  if (auto error = check_reservations(state, prefix)) return error;
+Checked check_holdings(const AddressPlan& plan, const NetworkState& state, const Prefix& prefix) {
+  TRY_VOID(check_reservations(state, prefix));
   const UsableRange then = usable_range(prefix, state.network.is_pool());
   // What is held beside the usable range may stay there, if that is still in the network.
   const Prefix& whole = state.network.prefix;
   const Address first = prefix.contains(whole.base) ? state.usable.first : whole.base;
   const Address last = prefix.contains(whole.last()) ? state.usable.last : whole.last();
   if (first < then.first)
-    if (auto error = check_range(plan, state, first.value,
-                                 std::min(last.value, then.first.value - 1), prefix))
-      return error;
-  if (then.last >= last) return std::nullopt;
+    TRY_VOID(
+        check_range(plan, state, first.value, std::min(last.value, then.first.value - 1), prefix));
+  if (then.last >= last) return {};
   return check_range(plan, state, std::max(first.value, then.last.value + 1), last.value, prefix);
 }
 
 // Names the allocations that no block of this length could hold, and says why for the first one.
-std::optional<Error> check_split_hosts(const Decision& decision, const NetworkState& state,
-                                       int length) {
+Checked check_split_hosts(const Decision& decision, const NetworkState& state, int length) {
   constexpr std::size_t others_named_max = 10;
   std::optional<Error> error;
   std::size_t others = 0;
@@ -114,19 +113,21 @@ std::optional<Error> check_split_hosts(const Decision& decision, const NetworkSt
   }
   if (others > others_named_max)
     error->detail += fmt::format(" and {} more", others - others_named_max);
-  return error;
+  if (error) return std::unexpected(*std::move(error));
+  return {};
 }
 
 // The same where the network is split into blocks of this length. O(n) of what it holds.
-std::optional<Error> check_split(const Decision& decision, const NetworkState& state, int length) {
+Checked check_split(const Decision& decision, const NetworkState& state, int length) {
   const AddressPlan& plan = decision.plan;
-  if (auto error = check_split_hosts(decision, state, length)) return error;
+  TRY_VOID(check_split_hosts(decision, state, length));
   const U128 end = state.network.prefix.last().value;
   for (const Reservation* reserved = any_reservation(state); reserved != nullptr;) {
     const Prefix block = block_of(reserved->first, length);
     const U128 last = reserved->last.value;
     if (!block.contains(reserved->last))
-      return in_reservation(*reserved, to_string(block) + " would have a part of it alone");
+      return std::unexpected(
+          in_reservation(*reserved, to_string(block) + " would have a part of it alone"));
     reserved = last == end ? nullptr : state.first_reservation_in(last + 1, end);
   }
   const auto& quarantines = plan.quarantines();
@@ -139,27 +140,27 @@ std::optional<Error> check_split(const Decision& decision, const NetworkState& s
       const Prefix block = block_of(first, length);
       const Address last = std::min(block.last(), waits.last);
       if (!hands_out(state, block, first, last))
-        return in_quarantine(waits, to_string(block) + " would not hand all of it out then");
+        return std::unexpected(
+            in_quarantine(waits, to_string(block) + " would not hand all of it out then"));
       if (last == waits.last) break;
       first.value = last.value + 1;
     }
   }
-  return std::nullopt;
+  return {};
 }
 
 // A child that none of the blocks would contain.
-std::optional<Error> check_children(const AddressPlan& plan, const NetworkState& state,
-                                    int length) {
+Checked check_children(const AddressPlan& plan, const NetworkState& state, int length) {
   const NetworkState* found = nullptr;
   plan.vrf(state.network.vrf)->tree.for_each_child_of(
       state.network.prefix, [&](const NetworkState& child) {
         if (found == nullptr && child.network.prefix.length <= length) found = &child;
       });
-  if (found == nullptr) return std::nullopt;
-  return Error{ErrorCode::network_in_the_way,
-               fmt::format("the child network {} ({}) is as large as a /{}, or larger",
-                           to_string(found->network.id), to_string(found->network.prefix),
-                           length)};
+  if (found == nullptr) return {};
+  return std::unexpected(
+      Error{ErrorCode::network_in_the_way,
+            fmt::format("the child network {} ({}) is as large as a /{}, or larger",
+                        to_string(found->network.id), to_string(found->network.prefix), length)});
 }
 
 Error not_mergeable(std::string detail) {
@@ -241,12 +242,13 @@ std::optional<std::string> lost_status(const Network& part, const Network& whole
                      name_of(part), to_string(part.status()), to_string(whole.status()));
 }
 
-std::optional<Error> check_merged_values(const NetworkState& part, const Network& whole) {
+Checked check_merged_values(const NetworkState& part, const Network& whole) {
   if (const auto loss = lost_tenant(part, whole))
-    return Error{ErrorCode::network_in_the_way, "nothing was changed, because " + *loss};
+    return std::unexpected(
+        Error{ErrorCode::network_in_the_way, "nothing was changed, because " + *loss});
   if (const auto loss = lost_status(part.network, whole))
-    return not_mergeable("nothing was merged, because " + *loss);
-  return std::nullopt;
+    return std::unexpected(not_mergeable("nothing was merged, because " + *loss));
+  return {};
 }
 
 // Names the values of `part` that the merged network does not have.
@@ -274,36 +276,35 @@ void warn_of_dropped_values(Decision& decision, const Network& part, const Netwo
 
 }  // namespace
 
-std::optional<Error> check_resize(Decision& decision, const NetworkState& state,
-                                  const Prefix& prefix) {
+Checked check_resize(Decision& decision, const NetworkState& state, const Prefix& prefix) {
   const AddressPlan& plan = decision.plan;
   const Network& network = state.network;
   const bool grows = prefix.contains(network.prefix);
   if (!grows && !network.prefix.contains(prefix))
-    return Error{ErrorCode::invalid_argument,
-                 fmt::format("{} cannot become {}: one must contain the other",
-                             to_string(network.prefix), to_string(prefix))};
+    return std::unexpected(Error{ErrorCode::invalid_argument,
+                                 fmt::format("{} cannot become {}: one must contain the other",
+                                             to_string(network.prefix), to_string(prefix))});
   if (const NetworkState* existing = plan.network(network.vrf, prefix))
-    return network_exists(existing->network);
+    return std::unexpected(network_exists(existing->network));
   const NetworkState* const parent = plan.parent_of(network.vrf, network.prefix);
   const NetworkState* const then = plan.parent_of(network.vrf, prefix);
   if (grows && then != parent)
-    return Error{ErrorCode::network_in_the_way,
-                 fmt::format("{} would contain the parent {}", to_string(prefix),
-                             name_of(parent->network))};
+    return std::unexpected(Error{ErrorCode::network_in_the_way,
+                                 fmt::format("{} would contain the parent {}", to_string(prefix),
+                                             name_of(parent->network))});
   if (!grows && then != &state)
-    return Error{ErrorCode::network_in_the_way,
-                 fmt::format("{} would lie in the child {}", to_string(prefix),
-                             name_of(then->network))};
+    return std::unexpected(Error{
+        ErrorCode::network_in_the_way,
+        fmt::format("{} would lie in the child {}", to_string(prefix), name_of(then->network))});
   if (grows) {
-    if (auto error = check_parent(decision, parent, prefix)) return error;
+    TRY_VOID(check_parent(decision, parent, prefix));
     const std::size_t more = parent == nullptr ? 0 : reservations_in(*parent, prefix);
-    if (auto error = check_reservations_fit(state, more)) return error;
+    TRY_VOID(check_reservations_fit(state, more));
   }
   return check_holdings(plan, state, prefix);
 }
 
-std::optional<Error> check_vrf_change(Decision& decision, const NetworkState& state, VrfId vrf) {
+Checked check_vrf_change(Decision& decision, const NetworkState& state, VrfId vrf) {
   const AddressPlan& plan = decision.plan;
   const Network& network = state.network;
   const VrfState& to = *plan.vrf(vrf);
@@ -313,27 +314,29 @@ std::optional<Error> check_vrf_change(Decision& decision, const NetworkState& st
     return false;
   });
   if (there != nullptr && there->network.prefix == network.prefix)
-    return network_exists(there->network);
+    return std::unexpected(network_exists(there->network));
   if (there != nullptr)
-    return Error{ErrorCode::network_in_the_way,
-                 fmt::format("{} of VRF {} would come to lie in {}", name_of(there->network),
-                             to.vrf.name, to_string(network.prefix))};
+    return std::unexpected(
+        Error{ErrorCode::network_in_the_way,
+              fmt::format("{} of VRF {} would come to lie in {}", name_of(there->network),
+                          to.vrf.name, to_string(network.prefix))});
   if (const NetworkState* const parent = plan.parent_of(vrf, network.prefix)) {
-    if (auto error = check_empty(plan, *parent, network.prefix)) return error;
+    TRY_VOID(check_empty(plan, *parent, network.prefix));
     if (decision.rules.lans_are_never_divided && is_lan(*parent))
-      return Error{ErrorCode::network_in_the_way,
-                   fmt::format("{} was not moved, because its range is part of the LAN {} in VRF "
-                               "{}. Renumber one of them, or give {} the status container if it "
-                               "is meant to be divided",
-                               to_string(network.prefix), to_string(parent->network.prefix),
-                               to.vrf.name, to_string(parent->network.prefix))};
+      return std::unexpected(
+          Error{ErrorCode::network_in_the_way,
+                fmt::format("{} was not moved, because its range is part of the LAN {} in VRF "
+                            "{}. Renumber one of them, or give {} the status container if it "
+                            "is meant to be divided",
+                            to_string(network.prefix), to_string(parent->network.prefix),
+                            to.vrf.name, to_string(parent->network.prefix))});
   }
   plan.vrf(network.vrf)->tree.visit_within(network.prefix, [&](const NetworkState&) {
     return ++decision.moves <= moves_max;
   });
   if (decision.moves <= moves_max) return check_observations_movable(decision, network);
-  return Error{ErrorCode::too_much_to_move,
-               fmt::format("more than {} networks would move at once", moves_max)};
+  return std::unexpected(Error{ErrorCode::too_much_to_move,
+                               fmt::format("more than {} networks would move at once", moves_max)});
 }
 
 void tell_vrf_change(Decision& decision, const Network& network, VrfId before) {
@@ -374,9 +377,9 @@ Outcome Decision::decide(const SplitNetwork& command) {
                  fmt::format("{} has more than {} blocks of /{}", to_string(whole.prefix),
                              subnets_max, length)};
   const std::uint64_t count = std::uint64_t{1} << bits;
-  if (auto error = count_moves(*this, *state, count)) return *std::move(error);
-  if (auto error = check_children(plan, *state, length)) return *std::move(error);
-  if (auto error = check_split(*this, *state, length)) return *std::move(error);
+  if (auto checked = count_moves(*this, *state, count); !checked) return checked.error();
+  if (auto checked = check_children(plan, *state, length); !checked) return checked.error();
+  if (auto checked = check_split(*this, *state, length); !checked) return checked.error();
 
   Holdings holdings;
   take_out(plan, *state, holdings);
@@ -427,8 +430,8 @@ Outcome Decision::decide(const MergeNetworks& command) {
   std::size_t reservations = 0;
   for (const NetworkState* state : states) {
     reservations += state->reservation_count();
-    if (auto error = count_moves(*this, *state, 1)) return *std::move(error);
-    if (auto error = check_holdings(plan, *state, *block)) return *std::move(error);
+    if (auto checked = count_moves(*this, *state, 1); !checked) return checked.error();
+    if (auto checked = check_holdings(plan, *state, *block); !checked) return checked.error();
   }
   if (reservations > reservations_max)
     return Error{ErrorCode::too_many_reservations,
@@ -436,7 +439,7 @@ Outcome Decision::decide(const MergeNetworks& command) {
                              reservations_max)};
   if (rules.nesting_is_decided)
     for (const NetworkState* state : states)
-      if (auto error = check_merged_values(*state, *network)) return *std::move(error);
+      if (auto checked = check_merged_values(*state, *network); !checked) return checked.error();
 
   Holdings holdings;
   std::string names;

@@ -52,7 +52,7 @@ Outcome Decision::decide(const UpdateVrf& command) {
     if (const VrfState* existing = plan.vrf(VrfReference(*command.name)))
       return vrf_exists(*command.name, *existing);
   }
-  if (auto error = apply_update(vrf, command)) return *std::move(error);
+  if (auto checked = apply_update(vrf, command); !checked) return checked.error();
   const VrfId id = vrf.id;
   if (vrf == state->vrf) return view_of(plan, id);
   note_change(vrf, state->vrf, counters.now, version);

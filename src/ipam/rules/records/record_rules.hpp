@@ -32,19 +32,19 @@ typename Create::Record record_from(const Create& command) {
 // Copies the fields that are set in the command into the record. Returns an error if the metadata
 // would have too many entries.
 template <class Update>
-std::optional<Error> apply_update(typename Update::Record& record, const Update& command) {
-  std::optional<Error> error;
+Checked apply_update(typename Update::Record& record, const Update& command) {
+  Checked patched;
   RecordKind<typename Update::Record>::for_each_field([&]<class Field>(const Field& field) {
     if constexpr (Field::is_editable) {
       const auto& value = command.*field.in_update;
-      if (!value || error) return;
+      if (!value || !patched) return;
       if constexpr (std::is_same_v<typename Field::Value, Metadata>)
-        error = patch_metadata(record.*field.member, *value);
+        patched = patch_metadata(record.*field.member, *value);
       else
         record.*field.member = *value;
     }
   });
-  return error;
+  return patched;
 }
 
 // Returns the names of the fields that differ, such as "name, tags", for the audit log.
