@@ -12,9 +12,9 @@ OptionSpec message_option() {
 }
 
 CommandResult check_message(const Arguments& arguments) {
-  const auto complaint = api::check_text("--message", arguments.get("message").value_or(""),
-                                         ipam::write_message_bytes_max);
-  if (complaint) return std::unexpected(usage(*complaint));
+  const auto checked = api::check_text("--message", arguments.get("message").value_or(""),
+                                       ipam::write_message_bytes_max);
+  if (!checked) return std::unexpected(usage(checked.error()));
   return {};
 }
 

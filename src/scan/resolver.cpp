@@ -123,7 +123,7 @@ class Resolver {
     // order in the response.
     const std::vector<std::string>& names = **result;
     const auto valid = std::ranges::find_if(names, [](const std::string& name) {
-      return !name.empty() && !api::check_hostname("hostname", name);
+      return !name.empty() && api::check_hostname("hostname", name).has_value();
     });
     if (valid != names.end())
       names_.found.emplace(addresses_[host], *valid);

@@ -200,9 +200,10 @@ void Instance::apply_auth_mode() {
 
 // An anonymous watch may have begun while the node was undecided.
 void Instance::check_watches() {
-  hub_->keep_alive([this](const api::Caller& who) -> std::optional<api::Denial> {
-    if (auth_->mode() == AuthMode::required && who == api::Caller()) return api::Denial::no_token;
-    return executor_->denial_of_watch(who);
+  hub_->keep_alive([this](const api::Caller& who) -> std::expected<void, api::Denial> {
+    if (auth_->mode() == AuthMode::required && who == api::Caller())
+      return std::unexpected(api::Denial::no_token);
+    return executor_->check_watcher(who);
   });
 }
 

@@ -13,6 +13,7 @@
 #include "api/core/warnings.hpp"
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/access/token_table.hpp"
 
@@ -111,18 +112,18 @@ std::string why_name_is_taken(const VerifiedPerson& person, const ipam::Token& n
           : ". If the token must stay, choose another claim with --oidc-name-claim");
 }
 
-std::optional<std::string> check_verified_person(const VerifiedPerson& person,
-                                                 std::size_t granted_groups,
-                                                 const ipam::Token* namesake,
-                                                 const ipam::ExpiryClock& clock) {
-  if (auto complaint = check_person_name("the user name from the provider", person.name))
-    return complaint;
+std::expected<void, std::string> check_verified_person(const VerifiedPerson& person,
+                                                       std::size_t granted_groups,
+                                                       const ipam::Token* namesake,
+                                                       const ipam::ExpiryClock& clock) {
+  TRY_VOID(check_person_name("the user name from the provider", person.name));
   if (namesake != nullptr && !clock.has_expired(*namesake))
-    return why_name_is_taken(person, *namesake);
+    return std::unexpected(why_name_is_taken(person, *namesake));
   if (granted_groups > ipam::person_groups_max)
-    return fmt::format("{} cannot sign in, because more than {} of their groups have a grant",
-                       quoted(person.name), ipam::person_groups_max);
-  return std::nullopt;
+    return std::unexpected(
+        fmt::format("{} cannot sign in, because more than {} of their groups have a grant",
+                    quoted(person.name), ipam::person_groups_max));
+  return {};
 }
 
 http::Response render_session(const SessionRules& rules, const ipam::Token& session,
@@ -144,12 +145,13 @@ http::Response render_session(const SessionRules& rules, const ipam::Token& sess
 
 Body new_session(const SessionRules& rules, const VerifiedPerson& person,
                  const ipam::StateMachine& state, const ipam::ExpiryClock& clock) {
-  if (const auto complaint =
-          check_text("the subject from the provider", person.subject, ipam::subject_bytes_max))
-    return Answer{problem(Problem::forbidden, *complaint)};
+  if (auto checked =
+          check_text("the subject from the provider", person.subject, ipam::subject_bytes_max);
+      !checked)
+    return Answer{problem(Problem::forbidden, checked.error())};
   std::vector<std::string> groups = groups_with_grants(person.groups, state.grants());
   const ipam::Token* const namesake = state.token(ipam::TokenReference(person.name));
-  const auto complaint = check_verified_person(person, groups.size(), namesake, clock);
+  const auto verified = check_verified_person(person, groups.size(), namesake, clock);
   // Command version 4 also refuses the name of an expired token.
   const std::string cause = namesake != nullptr && !groups.empty()
                                 ? why_name_is_taken(person, *namesake)
@@ -159,12 +161,12 @@ Body new_session(const SessionRules& rules, const VerifiedPerson& person,
   if (groups.size() > ipam::person_groups_max) groups.resize(ipam::person_groups_max);
   ipam::SignIn command{.issuer = ipam::issuers_of(person.issuer, state.counters()).active,
                        .subject = person.subject,
-                       .name = complaint ? "" : person.name,
+                       .name = verified.has_value() ? person.name : "",
                        .groups = std::move(groups),
                        .ttl_seconds = rules.session_seconds};
-  auto render = [rules, refusal = complaint.value_or(cause),
-                 warnings = session_warnings(person, state.grants())](
-                    const ipam::Outcome& outcome, const std::string& secret) {
+  auto render = [rules, refusal = verified.error_or(cause),
+                 warnings = session_warnings(person, state.grants())](const ipam::Outcome& outcome,
+                                                                      const std::string& secret) {
     if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
     const auto* const session = std::get_if<ipam::Token>(&outcome);
     if (session == nullptr) return problem(Problem::forbidden, refusal);
@@ -172,8 +174,9 @@ Body new_session(const SessionRules& rules, const VerifiedPerson& person,
     add_warnings(response, warnings);
     return response;
   };
-  return IssueToken{{.actor = complaint ? "system" : person.name, .body = std::move(command)},
-                    std::move(render)};
+  return IssueToken{
+      {.actor = verified.has_value() ? person.name : "system", .body = std::move(command)},
+      std::move(render)};
 }
 
 }  // namespace api

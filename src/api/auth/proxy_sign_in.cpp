@@ -6,6 +6,7 @@
 
 #include "api/core/text.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "ipam/index/access/permissions.hpp"
 
 namespace api {
@@ -55,11 +56,13 @@ std::string why_no_token(const ProxyRules& rules, const std::string& name, std::
 
 }  // namespace
 
-std::optional<std::string> check_person_name(std::string_view source, const std::string& name) {
-  if (auto complaint = check_text(source, name, ipam::actor_bytes_max)) return complaint;
-  if (name.contains('\n')) return fmt::format("{} has several lines", source);
-  if (name != "system" && name != "cli") return std::nullopt;
-  return fmt::format("the user name {} is reserved for the audit log; use another name", name);
+std::expected<void, std::string> check_person_name(std::string_view source,
+                                                   const std::string& name) {
+  TRY_VOID(check_text(source, name, ipam::actor_bytes_max));
+  if (name.contains('\n')) return std::unexpected(fmt::format("{} has several lines", source));
+  if (name != "system" && name != "cli") return {};
+  return std::unexpected(
+      fmt::format("the user name {} is reserved for the audit log; use another name", name));
 }
 
 std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
@@ -104,8 +107,8 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
                                  "replace the value that clients send",
                                  names.size() > 1 ? rules.user_header : rules.groups_header)};
   const std::string name(names.front());
-  if (auto complaint = check_person_name("the user name from the proxy", name))
-    return Forbidden{*std::move(complaint)};
+  if (auto checked = check_person_name("the user name from the proxy", name); !checked)
+    return Forbidden{checked.error()};
   const std::string_view text = groups_given.empty() ? "" : groups_given.front();
   const auto groups = base::split_list(text, rules.groups_separator);
   Caller caller{.actor = name, .is_person = true, .person_groups = {groups.begin(), groups.end()}};

@@ -6,6 +6,7 @@
 // applies, because a command can name only one token. This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -60,9 +61,10 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
                                            const ipam::StateMachine& state,
                                            const ipam::ExpiryClock& clock);
 
-// Returns an error message if the audit log cannot show this name. The message begins with
+// Fails if the audit log cannot show this name. The message begins with
 // `source`, which says where the name came from.
-std::optional<std::string> check_person_name(std::string_view source, const std::string& name);
+std::expected<void, std::string> check_person_name(std::string_view source,
+                                                   const std::string& name);
 // Returns the groups that have a grant. It checks `groups` and the built-in group that contains
 // every user.
 std::vector<std::string> groups_with_grants(std::vector<std::string> groups,

@@ -48,19 +48,19 @@ http::Header clear_session_cookie(const SessionRules& rules) {
   return session_cookie_header(rules, "", 0);
 }
 
-std::optional<std::string> check_session_origin(const SessionRules& rules,
-                                                const http::Request& request) {
+std::expected<void, std::string> check_session_origin(const SessionRules& rules,
+                                                      const http::Request& request) {
   using http::Method;
   if (request.method == Method::get || request.method == Method::head ||
       request.method == Method::options)
-    return std::nullopt;
+    return {};
   // Browsers always send Origin with a write, so a request without it is not from a web page.
   const std::string* const origin = request.header("Origin");
-  if (origin == nullptr || base::equal_ignoring_case(*origin, rules.origin)) return std::nullopt;
-  return fmt::format(
+  if (origin == nullptr || base::equal_ignoring_case(*origin, rules.origin)) return {};
+  return std::unexpected(fmt::format(
       "nothing was changed, because a web page from {} may not sign in or use a session. Open "
       "the web UI at {}, which is this server's --public-url",
-      quoted(*origin), rules.origin);
+      quoted(*origin), rules.origin));
 }
 
 }  // namespace api

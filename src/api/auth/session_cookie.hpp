@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,8 +33,8 @@ std::optional<std::string_view> session_cookie(const SessionRules& rules,
 http::Header set_session_cookie(const SessionRules& rules, std::string_view secret);
 http::Header clear_session_cookie(const SessionRules& rules);
 
-// Returns an error message if the request is a write from a web page of another origin.
-std::optional<std::string> check_session_origin(const SessionRules& rules,
-                                                const http::Request& request);
+// Fails if the request is a write from a web page of another origin.
+std::expected<void, std::string> check_session_origin(const SessionRules& rules,
+                                                      const http::Request& request);
 
 }  // namespace api

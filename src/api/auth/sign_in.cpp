@@ -130,7 +130,8 @@ Identity Authentication::identify(const ipam::StateMachine& state,
   if (has_cookie_) {
     if (token == nullptr || !token->is_session() || clock.has_expired(*token))
       return Denial::unknown_session;
-    if (auto why = check_session_origin(rules_.sessions, request_)) return Forbidden{*why};
+    if (auto checked = check_session_origin(rules_.sessions, request_); !checked)
+      return Forbidden{checked.error()};
     return identify_owner(*token, state);
   }
   if (auto local = local_caller()) return *std::move(local);

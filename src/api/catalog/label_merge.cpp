@@ -26,21 +26,22 @@ class LabelMerge {
 
   Task<http::Response> run(Steps& steps, Write& write) {
     ASSERT(!write.early_response);  // The route takes no CIDR.
-    write.early_response = check(steps.state());
+    write.early_response = refusal_in(check(steps.state()));
     const Decided* const decided = co_await propose(steps, write);
     co_return render(decided->outcome, write.is_dry_run);
   }
 
  private:
-  // Counts the objects that use the label. Returns an error response if the merge is refused.
-  std::optional<http::Response> check(const ipam::StateMachine& state) {
+  // Counts the objects that use the label. Fails if the merge is refused.
+  Refusable<> check(const ipam::StateMachine& state) {
     const ipam::Grant* const own_grant = state.grants().first_with_label(merged_);
     if (!is_admin_ && (own_grant != nullptr || state.grants().first_with_label(into_) != nullptr))
-      return problem(Problem::forbidden,
-                     "the labels were not merged, because a grant names one of them and the merge "
-                     "would change who can edit their networks. Ask an admin to merge them");
+      return std::unexpected(
+          problem(Problem::forbidden,
+                  "the labels were not merged, because a grant names one of them and the merge "
+                  "would change who can edit their networks. Ask an admin to merge them"));
     const auto label = state.catalog().labels().find(merged_);
-    if (!label) return std::nullopt;
+    if (!label) return {};
     for (std::size_t i = 0; i < counts_.size(); ++i)
       counts_.at(i) = count_users(state.catalog(), *label, counted_label_users.at(i).second);
     if (own_grant != nullptr)
@@ -48,7 +49,7 @@ class LabelMerge {
           "{0} names the {1} {2}, so this {1} stays without networks and the grant no longer "
           "covers them. Add a grant for the remaining {1}, and then delete {0} and {2}",
           ipam::to_string(own_grant->id), noun_of(label->kind), label->name));
-    return std::nullopt;
+    return {};
   }
 
   // Renders the response to the merge. Only a dry run includes the counts, because a retry of a

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -77,8 +78,8 @@ struct Forbidden {
 
   friend bool operator==(const Forbidden&, const Forbidden&) = default;
 };
-// Returns the reason if a caller who was admitted must now lose its stream.
-using DenialOf = std::function<std::optional<Denial>(const Caller&)>;
+// Fails if a caller who was admitted must now lose its stream.
+using CheckCaller = std::function<std::expected<void, Denial>(const Caller&)>;
 using Identity = std::variant<Caller, Denial, Forbidden>;
 
 // Returns true if the caller can no longer read one of its VRFs, or no longer has the role. With

@@ -14,9 +14,11 @@
 #include <map>
 #include <set>
 
+#include "api/core/refusable.hpp"
 #include "api/core/route_table.hpp"
 #include "base/character_set.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
 #include "transfer/text/json_limits.hpp"
@@ -163,16 +165,17 @@ std::string media_type(std::string_view content_type) {
   return base::lower_case(type);
 }
 
-std::optional<http::Response> check_content_type(const http::Request& request) {
+Refusable<> check_content_type(const http::Request& request) {
   const std::string* header = request.header("Content-Type");
   constexpr std::string_view usual_type = "application/json";
-  if (!header || *header == usual_type) return std::nullopt;
+  if (!header || *header == usual_type) return {};
   const std::string type = media_type(*header);
-  if (type == usual_type || std::string_view(type).ends_with("+json")) return std::nullopt;
-  return problem(Problem::unsupported_media_type,
-                 fmt::format("the body must be application/json, not {}; with curl, add "
-                             "-H 'Content-Type: application/json'",
-                             quoted(type)));
+  if (type == usual_type || std::string_view(type).ends_with("+json")) return {};
+  return std::unexpected(
+      problem(Problem::unsupported_media_type,
+              fmt::format("the body must be application/json, not {}; with curl, add "
+                          "-H 'Content-Type: application/json'",
+                          quoted(type))));
 }
 
 // An operation of a transaction has no query, and a DELETE may have dry_run in its body. The
@@ -343,7 +346,7 @@ std::expected<json::value, http::Response> read_json_body(const http::Request& r
                                                           const json::storage_ptr& storage) {
   if (request.body.size() > bytes_max)
     return std::unexpected(body_too_large(bytes_max, request.body.size()));
-  if (auto refused = check_content_type(request)) return std::unexpected(*std::move(refused));
+  TRY_VOID(check_content_type(request));
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";  // RFC 8259 §8.1: may be ignored
   std::string_view text = request.body;
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
@@ -414,8 +417,8 @@ void Fields::refuse(std::string_view name, std::string detail) {
     problem_ = api::problem({Problem::invalid_field, std::move(detail), std::string(name)});
 }
 
-void Fields::refuse_if(std::string_view name, const Complaint& complaint) {
-  if (complaint) refuse(name, *complaint);
+void Fields::refuse_if(std::string_view name, const TextCheck& checked) {
+  if (!checked) refuse(name, checked.error());
 }
 
 std::optional<std::string> Fields::unchecked_text(std::string_view name) {
@@ -440,8 +443,8 @@ std::string Fields::text(std::string_view name, std::size_t bytes_max) {
 
 std::string Fields::hostname(std::string_view name) {
   const std::string_view value = unchecked_view(name).value_or("");
-  if (auto complaint = check_hostname(name, value))
-    refuse(name, *complaint + "; use the field \"name\" for free-form text");
+  if (auto checked = check_hostname(name, value); !checked)
+    refuse(name, checked.error() + "; use the field \"name\" for free-form text");
   return std::string(without_root(value));
 }
 

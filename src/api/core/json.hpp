@@ -105,7 +105,7 @@ class Fields {
   Fields(std::unique_ptr<Memory> memory, boost::json::object&& object);
   const boost::json::value* member(std::string_view name) const;
   const boost::json::value* find(std::string_view name) const;  // nullptr also where it is null
-  void refuse_if(std::string_view name, const Complaint& complaint);
+  void refuse_if(std::string_view name, const TextCheck& checked);
 
   // Where the values of object_ lie, one behind the other; they all go at once. Null: in that of
   // the object which was given.

@@ -218,18 +218,17 @@ std::optional<std::string> find_new_secret(const ipam::CommandBody& body,
   return std::nullopt;
 }
 
-std::optional<http::Response> refuse_new_secret(const ipam::Command& command,
-                                                const ipam::StateMachine& state) {
+Refusable<> check_new_secrets(const ipam::Command& command, const ipam::StateMachine& state) {
   const auto refusal = [](Problem kind, const std::string& complaint) {
     return problem(kind, complaint + ". Nothing was changed");
   };
   if (has_secret(command.message))
-    return refusal(Problem::invalid_header, secret_complaint("the message"));
+    return std::unexpected(refusal(Problem::invalid_header, secret_complaint("the message")));
   if (has_secret(command.idempotency.key))
-    return refusal(Problem::invalid_header, secret_complaint("Idempotency-Key"));
+    return std::unexpected(refusal(Problem::invalid_header, secret_complaint("Idempotency-Key")));
   if (const auto complaint = find_new_secret(command.body, state))
-    return refusal(Problem::invalid_field, *complaint);
-  return std::nullopt;
+    return std::unexpected(refusal(Problem::invalid_field, *complaint));
+  return {};
 }
 
 std::string secret_complaint(std::string_view field) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "api/core/refusable.hpp"
 #include "http/message.hpp"
 #include "ipam/state_machine.hpp"
 
@@ -19,8 +20,7 @@ std::optional<std::string> find_new_secret(const ipam::CommandBody& body,
                                            const ipam::StateMachine& state);
 
 // Applies that check to the command, including its message and its idempotency key.
-std::optional<http::Response> refuse_new_secret(const ipam::Command& command,
-                                                const ipam::StateMachine& state);
+Refusable<> check_new_secrets(const ipam::Command& command, const ipam::StateMachine& state);
 
 // Returns the complaint about a field or a header that has a secret.
 std::string secret_complaint(std::string_view field);

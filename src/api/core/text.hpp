@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,17 +23,17 @@ inline constexpr struct Quoted {
 // Digits alone (no sign, no space); nullopt also where it does not fit 64 bits.
 std::optional<std::uint64_t> parse_whole_number(std::string_view text);
 
-// What is wrong with the value of a field, as "description must be …"; nullopt: nothing.
-using Complaint = std::optional<std::string>;
+// The error says what is wrong with the value of a field, as "description must be …".
+using TextCheck = std::expected<void, std::string>;
 // Valid UTF-8, at most `bytes_max`, no control characters but tab and newline.
-Complaint check_text(std::string_view field, std::string_view text, std::size_t bytes_max);
+TextCheck check_text(std::string_view field, std::string_view text, std::size_t bytes_max);
 // Letters, digits, '-', '.', '_'; may be empty.
-Complaint check_hostname(std::string_view field, std::string_view text);
+TextCheck check_hostname(std::string_view field, std::string_view text);
 // "web-01.example.com." ends with the root of DNS; it is the same host without that dot.
 std::string_view without_root(std::string_view hostname);
 // Not empty, and no control characters at all.
-Complaint check_tag(std::string_view field, std::string_view text);
+TextCheck check_tag(std::string_view field, std::string_view text);
 // host:port or [IPv6]:port, port 1 to 65535.
-Complaint check_host_and_port(std::string_view field, std::string_view text);
+TextCheck check_host_and_port(std::string_view field, std::string_view text);
 
 }  // namespace api

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "api/core/field_parsers.hpp"
+#include "api/core/refusable.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/discovery/census.hpp"
@@ -22,12 +23,13 @@ struct FindingFilter {
   std::optional<ipam::Address> to;
   std::optional<ipam::Address> after;  // the last address of the previous page
 
-  std::optional<http::Response> check_family(const ipam::Prefix& network) const {
+  Refusable<> check_family(const ipam::Prefix& network) const {
     for (const auto& bound : {from, to, after})
       if (bound && bound->family != network.base.family)
-        return invalid_parameter(fmt::format("{} is not of the same address family as {}",
-                                             ipam::to_string(*bound), ipam::to_string(network)));
-    return std::nullopt;
+        return std::unexpected(
+            invalid_parameter(fmt::format("{} is not of the same address family as {}",
+                                          ipam::to_string(*bound), ipam::to_string(network))));
+    return {};
   }
 };
 
@@ -74,7 +76,7 @@ Task<http::Response> read_findings(Steps& steps, ipam::NetworkId id, FindingFilt
     const ipam::StateMachine& state = steps.state();
     const ipam::Network* const network = caller.network(state, id);
     if (network == nullptr) co_return network_not_found(ipam::to_string(id));
-    if (auto refusal = filter.check_family(network->prefix)) co_return *std::move(refusal);
+    if (auto checked = filter.check_family(network->prefix); !checked) co_return checked.error();
     if (!newest.advance(state, *network, list_visits_max)) {
       co_await steps.yield();
       continue;

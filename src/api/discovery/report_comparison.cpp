@@ -67,9 +67,10 @@ void ReportComparison::Answers::add(const ipam::Sighting& sighting, bool is_in_p
 
 // Each phase finishes before the next begins, because judge() needs all answers from a network.
 // Entries are freed one by one, so that no step has to free all of them.
-Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
+Task<Refusable<>> ReportComparison::run(Steps& steps) {
   const ipam::Vrf* const vrf = steps.state().vrf(report_.vrf);
-  if (vrf == nullptr || !caller_.may_see(vrf->id)) co_return vrf_not_found(report_.vrf);
+  if (vrf == nullptr || !caller_.may_see(vrf->id))
+    co_return std::unexpected(vrf_not_found(report_.vrf));
   vrf_ = vrf->id;
   today_ = ipam::day_of(report_.now.value_or(steps.state().counters().now));
   std::size_t visits = 0;
@@ -87,8 +88,8 @@ Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
   }
   if (report_.is_damaged) coverage_.disregard_absences();
   co_await coverage_.conclude(steps, today_, report_.is_split, changes_);
-  if (has_changes()) co_return std::nullopt;
-  co_return response();
+  if (has_changes()) co_return {};
+  co_return std::unexpected(response());
 }
 
 void ReportComparison::locate(const ipam::StateMachine& state, ipam::Sighting sighting) {

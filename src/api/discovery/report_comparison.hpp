@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "api/core/caller.hpp"
+#include "api/core/refusable.hpp"
 #include "api/core/steps/steps.hpp"
 #include "api/discovery/report_coverage.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
@@ -32,8 +33,8 @@ class ReportComparison {
   ReportComparison(Report report, Caller caller)
       : report_(std::move(report)), caller_(std::move(caller)) {}
 
-  // Compares the whole report. Returns the response for the client if there is nothing to propose.
-  Task<std::optional<http::Response>> run(Steps& steps);
+  // Compares the whole report. If there is nothing to propose, the error is the response.
+  Task<Refusable<>> run(Steps& steps);
 
   // Returns a command with as many of the remaining changes as fit, and marks them as taken.
   ipam::Observe take_command();

@@ -42,7 +42,7 @@ std::optional<std::string_view> read_host_field(std::string_view name, std::stri
     else if (text == "cache") sighting.evidence = ipam::Evidence::cache;
     else if (text == "lease") sighting.evidence = ipam::Evidence::lease;
     else return "reply, cache or lease";
-  } else if (name == "hostname" && !check_hostname(name, text) && !has_secret(text)) {
+  } else if (name == "hostname" && check_hostname(name, text).has_value() && !has_secret(text)) {
     // A device chooses its own name, so a bad one is dropped and must not block the report.
     sighting.hostname = without_root(text);
   }
@@ -92,7 +92,7 @@ ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host
 // Proposes as many commands as the changes need. A dry run previews only the first one.
 Task<http::Response> run_report(Steps& steps, Write& write, ReportComparison& comparison) {
   ASSERT(!write.early_response);  // The route takes no CIDR.
-  write.early_response = co_await comparison.run(steps);
+  write.early_response = refusal_in(co_await comparison.run(steps));
   for (bool is_first = true;; is_first = false) {
     write.command.body = comparison.take_command();
     const Decided* const decided = co_await propose(steps, write);
@@ -154,8 +154,8 @@ Body forget_observations(const Call& call) {
   if (!vacated) return Answer{vacated.error()};
   ipam::VrfReference vrf = ipam::vrf_default;
   if (const std::string* const name = call.query.find("vrf")) {
-    if (const Complaint complaint = check_text("vrf", *name, ipam::vrf_name_bytes_max))
-      return Answer{invalid_parameter(*complaint)};
+    if (auto checked = check_text("vrf", *name, ipam::vrf_name_bytes_max); !checked)
+      return Answer{invalid_parameter(checked.error())};
     vrf = parse_vrf(*name);
   }
   const auto range = parse_range(*within);

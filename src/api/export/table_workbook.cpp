@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/core/refusable.hpp"
 #include "api/core/route_table.hpp"
 #include "base/unicode.hpp"
 #include "transfer/syntax/csv_records.hpp"
@@ -35,13 +36,14 @@ Task<http::Response> convert_to_workbook(Steps& steps, std::string_view csv,
   transfer::workbook::XlsxWriter writer;
   bool has_header = false;
   auto dialect = transfer::TableDialect::general;
-  // Returns an error response if the row is invalid.
-  const auto add = [&](transfer::CsvRecord& row) -> std::optional<http::Response> {
+  // Fails if the row is invalid.
+  const auto add = [&](transfer::CsvRecord& row) -> Refusable<> {
     if (!std::ranges::all_of(row.cells, base::is_utf8)) row.error = "the text is not UTF-8";
     if (!row.error.empty())
-      return problem(Problem::invalid_field,
-                     fmt::format("line {} of the table is invalid: {}", row.line, row.error));
-    if (row.is_empty()) return std::nullopt;
+      return std::unexpected(
+          problem(Problem::invalid_field,
+                  fmt::format("line {} of the table is invalid: {}", row.line, row.error)));
+    if (row.is_empty()) return {};
     if (!has_header) dialect = transfer::dialect_of_header(row.cells);
     for (std::string& cell : row.cells) cell = std::string(transfer::unmarked_cell(dialect, cell));
     if (std::exchange(has_header, true)) {
@@ -50,7 +52,7 @@ Task<http::Response> convert_to_workbook(Steps& steps, std::string_view csv,
       writer.set_header(row.cells, figures);
       writer.begin(response.body);
     }
-    return std::nullopt;
+    return {};
   };
   transfer::CsvRecords records(',');
   transfer::CsvRecord record;
@@ -58,11 +60,11 @@ Task<http::Response> convert_to_workbook(Steps& steps, std::string_view csv,
     std::string_view piece = csv.substr(0, converted_step_bytes);
     csv.remove_prefix(piece.size());
     while (records.next(piece, record))
-      if (auto refusal = add(record)) co_return *std::move(refusal);
+      if (auto added = add(record); !added) co_return added.error();
     if (!csv.empty()) co_await steps.yield();
   }
   if (records.finish(record))
-    if (auto refusal = add(record)) co_return *std::move(refusal);
+    if (auto added = add(record); !added) co_return added.error();
   if (!has_header) {
     writer.set_header({""});
     writer.begin(response.body);

@@ -192,13 +192,13 @@ TermCondition condition_of_word(const FilterTerm& term, const FilterScope& scope
 
 }  // namespace
 
-std::optional<std::string> add_filter_terms(const FilterTerms& terms, const FilterScope& scope,
-                                            Filter& filter) {
+std::expected<void, std::string> add_filter_terms(const FilterTerms& terms,
+                                                  const FilterScope& scope, Filter& filter) {
   std::vector<Condition> choices;  // One value of each must match.
   std::vector<Condition> others;
   for (const FilterTerm& term : terms) {
     auto condition = term.is_word() ? condition_of_word(term, scope) : comparison_of(term, scope);
-    if (!condition) return condition.error();
+    if (!condition) return std::unexpected(condition.error());
     const bool is_choice = (term.is_word() || term.operation == "=" || term.operation == "~") &&
                            (condition->field != nullptr || is_misfit_term(scope, term)) &&
                            condition->field != object_fields::tags;
@@ -218,7 +218,7 @@ std::optional<std::string> add_filter_terms(const FilterTerms& terms, const Filt
   }
   for (Condition& condition : choices) filter.add(std::move(condition));
   for (Condition& condition : others) filter.add(std::move(condition));
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace api

@@ -2,6 +2,7 @@
 // This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 
@@ -11,9 +12,9 @@
 
 namespace api {
 
-// Adds the conditions of the terms to the filter. On failure, returns an error message for the
+// Adds the conditions of the terms to the filter. On failure, the error is a message for the
 // client, and the filter must not be used.
-std::optional<std::string> add_filter_terms(const FilterTerms& terms, const FilterScope& scope,
-                                            Filter& filter);
+std::expected<void, std::string> add_filter_terms(const FilterTerms& terms,
+                                                  const FilterScope& scope, Filter& filter);
 
 }  // namespace api

@@ -8,8 +8,10 @@
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
+#include "api/core/refusable.hpp"
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_language.hpp"
+#include "base/try.hpp"
 #include "base/unicode.hpp"
 
 namespace api {
@@ -19,9 +21,9 @@ namespace {
 constexpr std::size_t filter_bytes_max = 1024;
 constexpr std::size_t filter_terms_max = 32;
 
-// Adds the conditions for one filter parameter. Returns an error response if a value is invalid.
-std::optional<http::Response> add_conditions(const FilterKey& row, const Query::Pairs& pairs,
-                                             const FilterScope& scope, Filter& filter) {
+// Adds the conditions for one filter parameter. Fails if a value is invalid.
+Refusable<> add_conditions(const FilterKey& row, const Query::Pairs& pairs,
+                           const FilterScope& scope, Filter& filter) {
   std::map<std::string_view, Condition> by_key;
   for (const auto& [name, text] : pairs) {
     const auto metadata_key = metadata_key_of(name);
@@ -29,8 +31,8 @@ std::optional<http::Response> add_conditions(const FilterKey& row, const Query::
     auto value = row.parse({name, text, scope.table});
     if (!value) {
       const std::string hint = hint_at_hidden_field(scope, name);
-      if (hint.empty()) return std::move(value.error());
-      return invalid_parameter(name, refusal_of(value.error())->detail + hint);
+      if (hint.empty()) return std::unexpected(std::move(value.error()));
+      return std::unexpected(invalid_parameter(name, refusal_of(value.error())->detail + hint));
     }
     const std::string_view key = metadata_key.value_or(row.name);
     Field* const read = metadata_key ? reader_of_key(scope, key) : row.field;
@@ -41,26 +43,28 @@ std::optional<http::Response> add_conditions(const FilterKey& row, const Query::
     if (row.field == object_fields::tags) filter.add(std::move(by_key.extract(key).mapped()));
   }
   for (auto& entry : by_key) filter.add(std::move(entry.second));
-  return std::nullopt;
+  return {};
 }
 
 // Adds the conditions of all `filter` parameters, which count as one text. Returns an error message
 // if they are invalid.
-std::optional<std::string> add_filter_texts(const Query::Pairs& pairs, FilterScope scope,
-                                            Filter& filter) {
+std::expected<void, std::string> add_filter_texts(const Query::Pairs& pairs, FilterScope scope,
+                                                  Filter& filter) {
   FilterTerms terms;
   for (const auto& [name, text] : pairs) {
     if (name == "at") scope.is_past = true;
     if (name != filter_parameter) continue;
     if (text.size() > filter_bytes_max)
-      return fmt::format("a filter must be at most {} bytes long", filter_bytes_max);
+      return std::unexpected(
+          fmt::format("a filter must be at most {} bytes long", filter_bytes_max));
     const auto more = split_filter(text, field_names_in(scope));
-    if (!more) return more.error();
-    if (more->empty()) return "the filter is empty. Give a term such as site=London";
+    if (!more) return std::unexpected(more.error());
+    if (more->empty())
+      return std::unexpected("the filter is empty. Give a term such as site=London");
     std::ranges::copy(with_spoken_terms(*more), std::back_inserter(terms));
   }
   if (terms.size() > filter_terms_max)
-    return fmt::format("a filter can have at most {} terms", filter_terms_max);
+    return std::unexpected(fmt::format("a filter can have at most {} terms", filter_terms_max));
   return add_filter_terms(terms, scope, filter);
 }
 
@@ -71,11 +75,10 @@ std::expected<Filter, http::Response> read_filter_in(
   for (const auto rows : {catalog_keys(), plan_keys()})
     for (const FilterKey& row : rows) {
       if (std::ranges::contains(others, row.name)) continue;
-      if (auto refusal = add_conditions(row, pairs, scope, filter))
-        return std::unexpected(*std::move(refusal));
+      TRY_VOID(add_conditions(row, pairs, scope, filter));
     }
-  if (auto cause = add_filter_texts(pairs, scope, filter))
-    return std::unexpected(invalid_parameter(filter_parameter, *std::move(cause)));
+  if (auto checked = add_filter_texts(pairs, scope, filter); !checked)
+    return std::unexpected(invalid_parameter(filter_parameter, checked.error()));
   return filter;
 }
 
@@ -128,10 +131,11 @@ std::pair<std::string, std::string> parameter_of_where(const std::string& text,
   if (!is_single_equation(text, is_field)) return {std::string(filter_parameter), text};
   const std::string key = text.substr(0, text.find('='));
   const std::string value = text.substr(key.size() + 1);
+  const FilterTerms terms(1, FilterTerm{key, "=", value});
   Filter trial;
   const bool is_text_only = find_filter_key(key) != nullptr &&
                             !is_filter_name(base::fold_case(key)) && !value.contains('"') &&
-                            !add_filter_terms({{key, "=", value}}, {listed::all}, trial);
+                            add_filter_terms(terms, {listed::all}, trial).has_value();
   const bool finds_misfits = key == misfit_filter && is_field && is_field(value);
   if (!is_text_only && !finds_misfits) return {filter_name_of_term(key), value};
   return {std::string(filter_parameter),

@@ -34,9 +34,9 @@ void add_where_value(Fields& fields, const std::string& name, const boost::json:
                                 quoted(name)));
 }
 
-// Adds one filter to the selector. Returns an error message if the filter is invalid.
-Complaint add_to_selector(const std::string& name, const std::string& value,
-                          ipam::NetworkSelector& selector) {
+// Adds one filter to the selector. Fails if the filter is invalid.
+std::expected<void, std::string> add_to_selector(const std::string& name, const std::string& value,
+                                                 ipam::NetworkSelector& selector) {
   if (name == "tag") {
     selector.tags.push_back(value);
   } else if (name == "vrf") {
@@ -46,19 +46,20 @@ Complaint add_to_selector(const std::string& name, const std::string& value,
   } else if (name == "status") {
     selector.status = ipam::parse_network_status(value);
     if (!selector.status)
-      return fmt::format("status must be {}, not {}", ipam::network_status_names, quoted(value));
+      return std::unexpected(
+          fmt::format("status must be {}, not {}", ipam::network_status_names, quoted(value)));
   } else if (name == "family" && value != "4" && value != "6") {
-    return "family must be 4 or 6, not " + quoted(value);
+    return std::unexpected("family must be 4 or 6, not " + quoted(value));
   } else if (name == "family" || name == "within") {
-    if (selector.within) return "the filters family and within cannot be combined";
+    if (selector.within) return std::unexpected("the filters family and within cannot be combined");
     const std::string_view all = value == "4" ? "0.0.0.0/0" : "::/0";
     const auto prefix = parse_cidr(name == "family" ? all : std::string_view(value));
-    if (!prefix) return prefix.error();
+    if (!prefix) return std::unexpected(prefix.error());
     selector.within = *prefix;
   } else if (!selector.metadata.emplace(metadata_key_of(name).value_or(name), value).second) {
-    return fmt::format("the filter {} is given twice", quoted(name));
+    return std::unexpected(fmt::format("the filter {} is given twice", quoted(name)));
   }
-  return std::nullopt;
+  return {};
 }
 
 // Returns the terms of a `filter`, and complains if it is invalid or a value was left out.
@@ -137,8 +138,8 @@ base::Boxed<ipam::NetworkSelector> read_network_selector(Fields& fields) {
       fields.complain(Problem::invalid_field,
                       fmt::format("the filter {} can have only one value when it chooses a network",
                                   quoted(name)));
-    if (const Complaint complaint = add_to_selector(name, value, selector))
-      fields.complain(Problem::invalid_field, *complaint);
+    if (auto checked = add_to_selector(name, value, selector); !checked)
+      fields.complain(Problem::invalid_field, checked.error());
   }
   return selector;
 }

@@ -141,8 +141,8 @@ class HistoryPage {
   // Reads the page of the entries that are older than `before`.
   Task<http::Response> read(Steps& steps, ipam::AuditId before) {
     HistoryFilter& filter = wanted_.filter;
-    auto refusal = co_await resolve_filter(steps, filter);
-    if (refusal) co_return *std::move(refusal);
+    if (auto resolved = co_await resolve_filter(steps, filter); !resolved)
+      co_return resolved.error();
     http::Response response = list_head(steps.view().applied);
     const ipam::Counters counters = steps.state().counters();
     ipam::AuditId oldest = counters.audit_cut.id + 1;

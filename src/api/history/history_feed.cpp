@@ -71,8 +71,8 @@ class HistoryFeed {
         consistency_(consistency) {}
 
   Task<http::Response> read(Steps& steps) {
-    refusal_ = co_await resolve_filter(steps, wanted_.filter);
-    if (refusal_) co_return *std::move(refusal_);
+    if (auto resolved = co_await resolve_filter(steps, wanted_.filter); !resolved)
+      co_return resolved.error();
     const ipam::Revision revision = steps.view().applied;
     end_ = ipam::AuditId(steps.state().counters().next_audit);
     position_ = FeedPosition::of(steps.state().counters().audit_cut);

@@ -40,51 +40,57 @@ bool has_wanted_labels(const Filter& labels, const std::optional<ipam::PlanObjec
   return object && std::visit(admits, *object);
 }
 
-std::optional<http::Response> read_history_place(const Query& query, HistoryFilter& filter) {
+Refusable<> read_history_place(const Query& query, HistoryFilter& filter) {
   if (const std::string* vrf = query.find("vrf")) filter.vrf_reference = parse_vrf(*vrf);
   const auto with_shared = query.boolean("shared");
-  if (!with_shared) return with_shared.error();
-  if (*with_shared && !filter.vrf_reference) return invalid_parameter("shared needs vrf");
+  if (!with_shared) return std::unexpected(with_shared.error());
+  if (*with_shared && !filter.vrf_reference)
+    return std::unexpected(invalid_parameter("shared needs vrf"));
   filter.with_shared = *with_shared;
   if (const std::string* resource = query.find("resource")) {
     filter.object = ipam::parse_object_id(*resource);
     if (!filter.object || filter.object->number > ipam::number_max)
-      return invalid_parameter(fmt::format(
-          "resource must be an id such as net-1 or alloc-7, not {}", quoted(*resource)));
+      return std::unexpected(invalid_parameter(fmt::format(
+          "resource must be an id such as net-1 or alloc-7, not {}", quoted(*resource))));
   }
   const auto is_of_host = query.boolean("host");
-  if (!is_of_host) return is_of_host.error();
+  if (!is_of_host) return std::unexpected(is_of_host.error());
   if (*is_of_host && (!filter.object || filter.object->kind != ipam::ObjectKind::allocation))
-    return invalid_parameter("host needs a resource that is an allocation, such as alloc-7");
+    return std::unexpected(
+        invalid_parameter("host needs a resource that is an allocation, such as alloc-7"));
   filter.is_of_host = *is_of_host;
   if (const std::string* within = query.find("within")) {
     const auto prefix = parse_cidr_or_address(*within);
-    if (!prefix) return invalid_cidr(prefix.error());
+    if (!prefix) return std::unexpected(invalid_cidr(prefix.error()));
     filter.prefix = *prefix;
   }
   if (const std::string* ip = query.find("ip")) {
     const auto address = ipam::parse_address(*ip);
     if (!address)
-      return invalid_parameter(fmt::format("ip must be an IP address, not {}", quoted(*ip)));
-    if (filter.prefix) return invalid_parameter("give either ip or within, not both");
+      return std::unexpected(
+          invalid_parameter(fmt::format("ip must be an IP address, not {}", quoted(*ip))));
+    if (filter.prefix)
+      return std::unexpected(invalid_parameter("give either ip or within, not both"));
     filter.prefix = ipam::Prefix{*address, ipam::bits_of(address->family)};
   }
   const auto with_enclosing = query.boolean("enclosing");
-  if (!with_enclosing) return with_enclosing.error();
-  if (*with_enclosing && !filter.prefix) return invalid_parameter("enclosing needs ip or within");
+  if (!with_enclosing) return std::unexpected(with_enclosing.error());
+  if (*with_enclosing && !filter.prefix)
+    return std::unexpected(invalid_parameter("enclosing needs ip or within"));
   filter.with_enclosing = *with_enclosing;
-  return std::nullopt;
+  return {};
 }
 
-std::optional<http::Response> read_history_actions(const Query& query, HistoryFilter& filter) {
+Refusable<> read_history_actions(const Query& query, HistoryFilter& filter) {
   for (const std::string& list : query.all("action"))
     for (const std::string_view action : base::split(list, ",")) {
       if (!ipam::is_audit_action(action))
-        return invalid_parameter(fmt::format("unknown action {}; known actions: {}", quoted(action),
-                                             fmt::join(ipam::audit_actions, ", ")));
+        return std::unexpected(
+            invalid_parameter(fmt::format("unknown action {}; known actions: {}", quoted(action),
+                                          fmt::join(ipam::audit_actions, ", "))));
       if (!std::ranges::contains(filter.actions, action)) filter.actions.emplace_back(action);
     }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
@@ -96,9 +102,8 @@ std::expected<HistoryFilter, http::Response> HistoryFilter::read(const Query& qu
   filter.actor = query.text("actor");
   filter.message_texts = folded_spellings(query.text("q").value_or(""));
   std::erase(filter.message_texts, "");
-  if (auto refusal = read_history_place(query, filter)) return std::unexpected(*std::move(refusal));
-  if (auto refusal = read_history_actions(query, filter))
-    return std::unexpected(*std::move(refusal));
+  TRY_VOID(read_history_place(query, filter));
+  TRY_VOID(read_history_actions(query, filter));
   TRY(const auto revision, query.whole_number("revision", ipam::number_max, 0));
   if (revision != 0) filter.revision = ipam::Revision(revision);
   Query::Pairs pairs = query.pairs();
@@ -111,13 +116,14 @@ std::expected<HistoryFilter, http::Response> HistoryFilter::read(const Query& qu
   return filter;
 }
 
-std::optional<http::Response> HistoryFilter::resolve(const ipam::StateMachine& state) {
+Refusable<> HistoryFilter::resolve(const ipam::StateMachine& state) {
   labels.resolve(state);
-  if (!vrf_reference) return std::nullopt;
+  if (!vrf_reference) return {};
   const ipam::Vrf* const found = state.vrf(*vrf_reference);
-  if (found == nullptr || !caller.may_see(found->id)) return vrf_not_found(*vrf_reference);
+  if (found == nullptr || !caller.may_see(found->id))
+    return std::unexpected(vrf_not_found(*vrf_reference));
   vrf = found->id;
-  return std::nullopt;
+  return {};
 }
 
 bool HistoryFilter::is_about_object(const HistoryEntry& entry) const {

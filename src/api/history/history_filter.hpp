@@ -10,6 +10,7 @@
 
 #include "api/core/caller.hpp"
 #include "api/core/query.hpp"
+#include "api/core/refusable.hpp"
 #include "api/filter/filter.hpp"
 #include "ipam/model/history.hpp"
 
@@ -60,9 +61,9 @@ struct HistoryFilter {
   // Reads the filters from the query string. On failure, returns the HTTP error response.
   static std::expected<HistoryFilter, http::Response> read(const Query& query,
                                                            const Caller& caller);
-  // Looks up the VRF, and returns an error response if it is unknown. Call this before the
+  // Looks up the VRF, and fails if it is unknown. Call this before the
   // functions below.
-  std::optional<http::Response> resolve(const ipam::StateMachine& state);
+  Refusable<> resolve(const ipam::StateMachine& state);
 
   bool is_of_network() const { return object && object->kind == ipam::ObjectKind::network; }
   bool is_about_object(const HistoryEntry& entry) const;

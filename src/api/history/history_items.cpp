@@ -217,7 +217,7 @@ std::string event_id_of(const ipam::AuditEntry& entry) {
   return fmt::format("rev-{}-audit-{}", is_reused ? 0 : entry.revision.value(), entry.id.value());
 }
 
-Task<std::optional<http::Response>> resolve_filter(Steps& steps, HistoryFilter& filter) {
+Task<Refusable<>> resolve_filter(Steps& steps, HistoryFilter& filter) {
   if (filter.is_of_host) {
     const ipam::AllocationId start(filter.object.value().number);
     filter.host = co_await allocations_of_host(steps, filter.caller, start);

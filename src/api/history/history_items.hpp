@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "api/core/refusable.hpp"
 #include "api/core/steps/steps.hpp"
 #include "api/history/history_filter.hpp"
 
@@ -40,8 +41,8 @@ struct HistoryItem {
   bool is_undone = false;   // This is set only with group=write.
 };
 
-// Looks up the VRF and the host of the filter. Returns an error response if the VRF is unknown.
-Task<std::optional<http::Response>> resolve_filter(Steps& steps, HistoryFilter& filter);
+// Looks up the VRF and the host of the filter. Fails if the VRF is unknown.
+Task<Refusable<>> resolve_filter(Steps& steps, HistoryFilter& filter);
 
 // Returns the entry's event ID, such as "rev-71204-audit-812". The ID is unique within this
 // database.

@@ -99,7 +99,7 @@ class UndoBuilder {
 
   // Fills in the command, or returns the refusal. Once a phase has refused the undo, the remaining
   // phases read nothing.
-  Task<std::optional<http::Response>> build(Steps& steps, ipam::Command& command) {
+  Task<Refusable<>> build(Steps& steps, ipam::Command& command) {
     co_await read_audit_entries(steps);
     co_await read_superseded_ids(steps);
     co_await read_versions(steps);
@@ -119,12 +119,12 @@ class UndoBuilder {
     ipam::Revision revision;
   };
 
-  std::optional<http::Response> complete(ipam::Command& command) {
-    if (refusal_) return refusal_;
+  Refusable<> complete(ipam::Command& command) {
+    if (refusal_) return std::unexpected(*refusal_);
     if (!undo_.reversals.empty() || !caller_.is_limited()) undo_.reversals.append_range(namings_);
-    if (undo_.reversals.empty()) return no_write();
+    if (undo_.reversals.empty()) return std::unexpected(no_write());
     if (needless_count_ == undo_.reversals.size())
-      return render_conflicts("there is nothing left to undo", undo_.revision);
+      return std::unexpected(render_conflicts("there is nothing left to undo", undo_.revision));
     for (ipam::Reversal& reversal : undo_.reversals)
       if (reversal.earlier && reversal.later)
         ipam::omit_unchanged_text(*reversal.earlier, *reversal.later);
@@ -134,11 +134,13 @@ class UndoBuilder {
     const auto bytes = ipam::encode(sized, ipam::command_version_latest);
     if (has_too_many || (bytes && bytes->size() > undo_bytes_max)) refuse_as_too_large();
     command.body = std::move(sized.body);
-    if (refusal_ || !is_zone_import_ || is_forced_) return refusal_;
-    return problem(Problem::undo_needs_force,
-                   fmt::format("nothing was undone, because revision {} {}. To undo the import, "
-                               "set force: true",
-                               undo_.revision.value(), zone_danger));
+    if (refusal_) return std::unexpected(*refusal_);
+    if (!is_zone_import_ || is_forced_) return {};
+    return std::unexpected(
+        problem(Problem::undo_needs_force,
+                fmt::format("nothing was undone, because revision {} {}. To undo the import, "
+                            "set force: true",
+                            undo_.revision.value(), zone_danger)));
   }
 
   // Returns false if the undo is refused. Call this before each query, because --audit-retention
@@ -435,7 +437,7 @@ Task<http::Response> run_undo(Steps& steps, Write& write, const Caller& caller, 
   ASSERT(!write.early_response);  // The route takes no CIDR.
   const ipam::Revision revision = std::get<ipam::Undo>(write.command.body).revision;
   UndoBuilder builder(revision, caller, is_forced);
-  write.early_response = co_await builder.build(steps, write.command);
+  write.early_response = refusal_in(co_await builder.build(steps, write.command));
   const Decided* const decided = co_await propose(steps, write);
   co_return render_undo(decided->outcome, revision, write.is_dry_run, builder.is_zone_import());
 }

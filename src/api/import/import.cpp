@@ -111,8 +111,7 @@ std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Imported
 }
 
 // Moves what the reader has found into the piece. Returns a response if the file has errors.
-std::optional<http::Response> take_file(transfer::Reader& reader, std::string_view body,
-                                        ImportedFile& piece) {
+Refusable<> take_file(transfer::Reader& reader, std::string_view body, ImportedFile& piece) {
   piece.plan.rows = take_distinct_rows(reader, piece);
   const transfer::Findings& findings = reader.findings();
   if (reader.format() != transfer::Format::automatic)
@@ -148,11 +147,11 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
       piece.plan.location_sites.add(row);
     }
     piece.plan.advice = names.advice(findings);
-    return std::nullopt;
+    return {};
   }
   std::ranges::stable_sort(errors, std::cref(piece.order));
   errors.resize(std::min(errors.size(), transfer::Findings::errors_max));
-  return problem_with_file(Problem::invalid_argument, errors, piece);
+  return std::unexpected(problem_with_file(Problem::invalid_argument, errors, piece));
 }
 
 // The catalog counts the keys of all other objects.
@@ -203,19 +202,20 @@ struct ImportUpload {
 };
 
 // Returns a response if the file cannot be imported.
-std::optional<http::Response> take_upload(transfer::Reader& reader, std::string_view body,
-                                          ImportedFile& piece) {
+Refusable<> take_upload(transfer::Reader& reader, std::string_view body, ImportedFile& piece) {
   if (reader.findings().has_too_many_bytes())
-    return problem(Problem::body_too_large,
-                   fmt::format("nothing was imported because the rows, with their column names, "
-                               "take more than {} bytes: split the file, or use `ipam import`, "
-                               "which sends it in pieces",
-                               import_rows_bytes_max));
+    return std::unexpected(
+        problem(Problem::body_too_large,
+                fmt::format("nothing was imported because the rows, with their column names, "
+                            "take more than {} bytes: split the file, or use `ipam import`, "
+                            "which sends it in pieces",
+                            import_rows_bytes_max)));
   if (reader.findings().row_count() > ipam::operations_max)
-    return problem(Problem::body_too_large,
-                   fmt::format("the body has more than {} rows: split the file, or use `ipam "
-                               "import`, which sends it in pieces",
-                               ipam::operations_max));
+    return std::unexpected(
+        problem(Problem::body_too_large,
+                fmt::format("the body has more than {} rows: split the file, or use `ipam "
+                            "import`, which sends it in pieces",
+                            ipam::operations_max)));
   return take_file(reader, body, piece);
 }
 

@@ -626,7 +626,7 @@ void apply_stated_statuses(ImportPlan& plan, const ipam::StateMachine& state,
                            const Caller& caller) {
   for (transfer::Row& row : plan.rows) {
     const std::string& word = row.hints.stated_status;
-    if (word.empty() || check_text("status", word, ipam::metadata_value_bytes_max)) continue;
+    if (word.empty() || !check_text("status", word, ipam::metadata_value_bytes_max)) continue;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, vrf_named_by(row.object));
     const auto apply = [&](ipam::ObjectKind kind, bool has_status, ipam::Metadata& metadata) {
       const ipam::CustomField* const field = state.catalog().custom_field(kind, "status");

@@ -430,18 +430,17 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
   });
 }
 
-std::optional<http::Response> check_strictly(const ipam::ImportReport& report,
-                                             const ImportedFile& file) {
-  if (!file.is_strict) return std::nullopt;
+Refusable<> check_strictly(const ipam::ImportReport& report, const ImportedFile& file) {
+  if (!file.is_strict) return {};
   std::vector<transfer::ReadError> errors = all_row_warnings(report, file);
   std::erase_if(errors, [](const transfer::ReadError& one) { return one.reason.empty(); });
   for (const ImportPlan::Refused& row : all_refused_rows(report, file))
     errors.push_back(
         {row.position, row.detail, row.source, std::string(row_of(row.problem).reason)});
-  if (errors.empty()) return std::nullopt;
+  if (errors.empty()) return {};
   std::ranges::stable_sort(errors, std::cref(file.order));
   errors.resize(std::min(errors.size(), transfer::Findings::errors_max));
-  return problem_with_file(Problem::import_not_clean, errors, file);
+  return std::unexpected(problem_with_file(Problem::import_not_clean, errors, file));
 }
 
 http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& file) {
@@ -453,7 +452,7 @@ http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& f
   }
   const auto* report = std::get_if<ipam::ImportReport>(&outcome);
   ASSERT(report);
-  if (auto refusal = check_strictly(*report, file)) return *std::move(refusal);
+  if (auto checked = check_strictly(*report, file); !checked) return checked.error();
   std::string body;
   JsonWriter json(body);
   write_import_report(json, *report, file);

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "api/core/refusable.hpp"
 #include "api/import/import_plan.hpp"
 #include "transfer/tables/secret_columns.hpp"
 
@@ -17,8 +18,8 @@ struct ImportedFile {
   // Reads a part of the body, and returns whether more remains. It needs the state for the labels
   // of custom fields.
   std::function<bool(const ipam::StateMachine&)> read_part;
-  // Fills in the rows after the last part, or returns the refusal.
-  std::function<std::optional<http::Response>(ImportedFile&)> take_rows;
+  // Fills in the rows after the last part.
+  std::function<Refusable<>(ImportedFile&)> take_rows;
   std::string_view format;  // empty if it was not detected
   std::vector<transfer::ColumnUse> columns;
   std::vector<transfer::ReadError> warnings;
@@ -43,9 +44,8 @@ struct ImportedFile {
 http::Response problem_with_file(Problem problem, const std::vector<transfer::ReadError>& errors,
                                  const ImportedFile& file);
 
-// Returns the refusal of a strict import, unless the file and the report are clean.
-std::optional<http::Response> check_strictly(const ipam::ImportReport& report,
-                                             const ImportedFile& file);
+// Refuses a strict import, unless the file and the report are clean.
+Refusable<> check_strictly(const ipam::ImportReport& report, const ImportedFile& file);
 
 http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& file);
 

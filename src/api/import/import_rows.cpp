@@ -12,8 +12,9 @@ namespace {
 
 class Complaints {
  public:
-  void add(Complaint complaint) {
-    if (complaint) all_.push_back(*std::move(complaint));
+  void add(std::string complaint) { all_.push_back(std::move(complaint)); }
+  void add(TextCheck checked) {
+    if (!checked) add(std::move(checked).error());
   }
   void text(std::string_view field, std::string_view value) {
     add(check_text(field, value, ipam::description_bytes_max));

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <tuple>
+
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/steps/write.hpp"
@@ -20,6 +22,7 @@
 #include "api/import/split_pools.hpp"
 #include "api/import/unusable_values.hpp"
 #include "api/query/first_outcome.hpp"
+#include "base/try.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace api {
@@ -29,12 +32,12 @@ namespace {
 constexpr std::size_t large_import_rows_min = 2000;
 
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.
-std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
-                                             const Caller& caller, ipam::Command& command) {
+Refusable<> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
+                           const Caller& caller, ipam::Command& command) {
   const ipam::OnConflict on_conflict = file.on_conflict;
   const bool updates = on_conflict == ipam::OnConflict::update;
   if (!file.vrf.empty() && !apply_default_vrf(file.plan, file.vrf, state, caller))
-    return vrf_not_found(parse_vrf(file.vrf));
+    return std::unexpected(vrf_not_found(parse_vrf(file.vrf)));
   withhold_rows_with_secrets(file.plan, state);
   warn_of_shared_aggregates(file.plan, state, caller);
   withhold_netbox_ids(file.plan, caller);
@@ -54,7 +57,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
     errors.reserve(file.plan.refused.size());
     for (const ImportPlan::Refused& row : file.plan.refused)
       errors.push_back({row.position, row.detail, row.source});
-    return problem_with_file(file.plan.refused.front().problem, errors, file);
+    return std::unexpected(problem_with_file(file.plan.refused.front().problem, errors, file));
   }
   apply_stated_statuses(file.plan, state, caller);
   describe_new_subnets(file.plan, state, caller);
@@ -62,12 +65,13 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   withhold_unusable_values(file.plan, state, caller, updates, file.is_strict);
   add_missing_vrfs(file.plan, state, caller);
   if (const auto errors = find_unmapped_columns(file.plan, state, caller); !errors.empty())
-    return problem_with_file(Problem::invalid_argument, errors, file);
+    return std::unexpected(problem_with_file(Problem::invalid_argument, errors, file));
   if (file.plan.rows.size() > ipam::operations_max)
-    return problem(Problem::body_too_large,
-                   fmt::format("the import has more than {} rows. Each VRF or subnet that it must "
-                               "create counts as one additional row. Split the file",
-                               ipam::operations_max));
+    return std::unexpected(
+        problem(Problem::body_too_large,
+                fmt::format("the import has more than {} rows. Each VRF or subnet that it must "
+                            "create counts as one additional row. Split the file",
+                            ipam::operations_max)));
   if (updates && file.is_dry_run) {
     keep_existing_values(file.plan, state, caller);
     keep_existing_tags(file.plan, state, caller);
@@ -78,12 +82,12 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
       if (ipam::has_field(row.resets, "quarantine_seconds"))
         ipam::add_hints(row, {.states_no_quarantine = true});
   pass_on_rival_values(file.plan, terms);
-  if (auto refusal = check_strictly({}, file)) return refusal;
+  TRY_VOID(check_strictly({}, file));
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);
   file.doubled_hosts = find_doubled_hosts(file, state, caller);
   command.body = command_of(file.plan, on_conflict, std::move(terms));
   std::get<ipam::Import>(command.body).is_strict = file.is_strict;
-  return std::nullopt;
+  return {};
 }
 
 Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
@@ -91,7 +95,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   ASSERT(!write.early_response);  // The route takes no CIDR.
   while (file.read_part(steps.state())) co_await steps.yield();
   file.read_part = nullptr;
-  write.early_response = std::exchange(file.take_rows, {})(file);
+  write.early_response = refusal_in(std::exchange(file.take_rows, {})(file));
   // An unreadable file does not use up its idempotency key.
   if (write.early_response && !steps.state().has_key(write.command, steps.view().version))
     co_await steps.refuse(*write.early_response);
@@ -101,7 +105,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
   if (steps.state().has_key(write.command, steps.view().version)) as_read = file.plan;
   if (!write.early_response)
-    write.early_response = prepare_import(file, steps.state(), caller, write.command);
+    write.early_response = refusal_in(prepare_import(file, steps.state(), caller, write.command));
   std::uint64_t emptied = 0;
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
@@ -121,7 +125,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
     if (*plan != nullptr) {
       file.plan = *std::move(as_read);
       ipam::Command unused;
-      prepare_import(file, **plan, caller, unused);
+      std::ignore = prepare_import(file, **plan, caller, unused);
       file.doubled_hosts = co_await find_doubled_hosts_at(steps, before, file, **plan, caller);
     }
   }

@@ -8,6 +8,7 @@
 #include "api/filter/filter_language.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 
 namespace api {
 namespace {
@@ -28,8 +29,7 @@ std::expected<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& t
   if (is_broad) {
     // A search for only a site finds its networks, because their hosts would bury other results.
     meaning.inherits = terms.size() > 1;
-    if (auto cause = add_filter_terms(comparisons, scope, meaning.filter))
-      return std::unexpected(*std::move(cause));
+    TRY_VOID(add_filter_terms(comparisons, scope, meaning.filter));
     return meaning;
   }
   Query::Pairs pairs;

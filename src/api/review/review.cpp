@@ -144,7 +144,7 @@ class TermReview {
   // Returns the metadata key without which no object can match the term, unless a field defines it.
   std::optional<std::string> needed_key() const {
     Filter filter;
-    if (term_.is_word() || add_filter_terms(FilterTerms(1, term_), scope(), filter))
+    if (term_.is_word() || !add_filter_terms(FilterTerms(1, term_), scope(), filter))
       return std::nullopt;
     const Condition& one = filter.conditions().front();
     if (one.field != object_fields::metadata || one.key == ipam::mac_key ||
@@ -158,7 +158,7 @@ class TermReview {
   Task<std::string> key_warning(const std::string& key) {
     Filter has_key;
     const FilterTerm is_set{"metadata." + key, "!=", "", true};
-    if (add_filter_terms(FilterTerms(1, is_set), scope(), has_key)) co_return std::string();
+    if (!add_filter_terms(FilterTerms(1, is_set), scope(), has_key)) co_return std::string();
     is_cut_short_ = false;
     const bool is_used = co_await finds(has_key, guess_steps_max);
     if (is_used || is_cut_short_) co_return std::string();
@@ -254,7 +254,7 @@ class TermReview {
       if (naming.key != key_->name) continue;
       const FilterTerms own(1, FilterTerm{std::string(naming.own_key), "=", term_.value});
       Filter filter;
-      if (add_filter_terms(own, scope_in_step({.types = naming.type}, steps_), filter)) break;
+      if (!add_filter_terms(own, scope_in_step({.types = naming.type}, steps_), filter)) break;
       co_return co_await finds(filter, SIZE_MAX, naming.type);
     }
     co_return false;
@@ -393,7 +393,7 @@ class TermReview {
   std::optional<Filter> filter_of(FilterTerms terms, Filter filter) const {
     for (FilterTerm& term : terms)
       if (term_.is_exclusion() && term.is_exclusion()) term.operation.erase(0, 1);
-    if (add_filter_terms(terms, scope(), filter)) return std::nullopt;
+    if (!add_filter_terms(terms, scope(), filter)) return std::nullopt;
     return filter;
   }
 

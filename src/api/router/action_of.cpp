@@ -31,33 +31,33 @@ bool may_be_retry(const Route& route, const http::Request& request, const Caller
          request.header("Idempotency-Key") != nullptr;
 }
 
-std::optional<http::Response> refuse_without_access(const Route& route,
-                                                    const http::Request& request,
-                                                    const Caller& caller) {
-  if (!route.access.role) return std::nullopt;
+Refusable<> check_route_access(const Route& route, const http::Request& request,
+                               const Caller& caller) {
+  if (!route.access.role) return {};
   const char* const advice = caller.identity.empty() ? "" : ipam::new_groups_advice;
   const auto who = [&] { return caller.is_person ? caller.actor : "the token " + caller.actor; };
   const ipam::Role needed = *route.access.role;
   if (caller.is_read_only && !caller.has_role(needed))
-    return problem(Problem::forbidden,
-                   fmt::format("this request needs the role {}, but this personal token is "
-                               "read-only. Nothing was changed. Use a token that is not read-only",
-                               ipam::to_string(needed)));
+    return std::unexpected(
+        problem(Problem::forbidden,
+                fmt::format("this request needs the role {}, but this personal token is "
+                            "read-only. Nothing was changed. Use a token that is not read-only",
+                            ipam::to_string(needed))));
   if (!caller.has_role(needed) && !may_be_retry(route, request, caller)) {
     const bool is_partial = !ipam::includes(caller.role, caller.highest_role);
-    return problem(Problem::forbidden,
-                   fmt::format("this request needs the role {}{}; {} has {}the role {}{}",
-                               needed == ipam::Role::allocator ? "editor or " : "",
-                               ipam::to_string(needed), who(), is_partial ? "at most " : "",
-                               ipam::to_string(is_partial ? caller.highest_role : caller.role),
-                               advice));
+    return std::unexpected(problem(
+        Problem::forbidden,
+        fmt::format("this request needs the role {}{}; {} has {}the role {}{}",
+                    needed == ipam::Role::allocator ? "editor or " : "", ipam::to_string(needed),
+                    who(), is_partial ? "at most " : "",
+                    ipam::to_string(is_partial ? caller.highest_role : caller.role), advice)));
   }
   if (caller.is_limited() && !route.access.for_limited)
-    return problem(
+    return std::unexpected(problem(
         Problem::forbidden,
         fmt::format("{} is limited to certain VRFs, but this request requires access to all VRFs{}",
-                    who(), advice));
-  return std::nullopt;
+                    who(), advice)));
+  return {};
 }
 
 std::expected<std::uint64_t, http::Response> min_revision(const http::Request& request) {
@@ -71,18 +71,18 @@ std::expected<std::uint64_t, http::Response> min_revision(const http::Request& r
 
 // Refuses a compressed body (RFC 9110 §15.5.16). Unknown values of Content-Encoding are ignored,
 // because some clients put a charset there.
-std::optional<http::Response> refuse_compressed(const http::Request& request) {
-  if (request.body.empty()) return std::nullopt;
+Refusable<> check_uncompressed(const http::Request& request) {
+  if (request.body.empty()) return {};
   bool is_compressed = request.body.starts_with("\x1f\x8b");  // RFC 1952 §2.3.1
   if (const std::string* const coding = request.header("Content-Encoding"))
     for (const std::string_view known : {"gzip", "x-gzip", "deflate", "br", "zstd", "compress"})
       is_compressed = is_compressed || base::equal_ignoring_case(*coding, known);
-  if (!is_compressed) return std::nullopt;
+  if (!is_compressed) return {};
   http::Response response = problem(Problem::unsupported_media_type,
                                     "the body is compressed (gzip or the like): send it "
                                     "uncompressed and without a Content-Encoding header");
   response.headers.push_back({"Accept-Encoding", "identity"});
-  return response;
+  return std::unexpected(response);
 }
 
 std::expected<Query, http::Response> read_query(const Route& route, const http::Request& request) {
@@ -100,16 +100,15 @@ std::expected<Query, http::Response> read_query(const Route& route, const http::
 
 // Refuses a token's secret wherever a URL names a token or a user. A command would carry the secret
 // into the Raft log and the stored outcomes, and the link to a list's next page would repeat it.
-std::optional<http::Response> refuse_secret_as_name(const Route& route, std::string_view id,
-                                                    const Query& query) {
+Refusable<> check_name_is_no_secret(const Route& route, std::string_view id, const Query& query) {
   const auto is_secret_name = [](const auto& parameter) {
     const auto& [name, value] = parameter;
     return (name == "user" || name == "actor" || name == "resource") && has_secret(value);
   };
   const bool is_in_path = has_secret(id) && route.pattern.ends_with("/tokens/{id}");
-  if (!is_in_path && std::ranges::none_of(query.pairs(), is_secret_name)) return std::nullopt;
-  return invalid_parameter(
-      secret_refusal(route.method == http::Method::delete_, "GET /api/v1/whoami"));
+  if (!is_in_path && std::ranges::none_of(query.pairs(), is_secret_name)) return {};
+  return std::unexpected(invalid_parameter(
+      secret_refusal(route.method == http::Method::delete_, "GET /api/v1/whoami")));
 }
 
 // Returns the command in the action, or nullptr if the action has none.
@@ -123,19 +122,21 @@ ipam::Command* command_in_action(Body& body) {
 void set_write_message(const http::Request& request, Body& body) {
   const std::string* const header = request.header("X-Ipam-Message");
   if (header == nullptr || header->empty()) return;
-  Complaint complaint;
+  TextCheck checked;
   // Refuse a message for a membership change. Such a change has no command that could store the
   // message.
   if (std::holds_alternative<ChangeMembers>(body))
-    complaint = "a change of the cluster's members or leader cannot have a message. Remove the "
-                "header X-Ipam-Message";
+    checked = std::unexpected(
+        "a change of the cluster's members or leader cannot have a message. Remove the "
+        "header X-Ipam-Message");
   if (ipam::Command* const command = command_in_action(body)) {
     if (http::percent_decode(*header, command->message))
-      complaint = check_text("X-Ipam-Message", command->message, ipam::write_message_bytes_max);
+      checked = check_text("X-Ipam-Message", command->message, ipam::write_message_bytes_max);
     else
-      complaint = "X-Ipam-Message must be percent-encoded UTF-8 without %00. Write % as %25";
+      checked = std::unexpected(
+          "X-Ipam-Message must be percent-encoded UTF-8 without %00. Write % as %25");
   }
-  if (complaint) body = Answer{problem(Problem::invalid_header, *complaint)};
+  if (!checked) body = Answer{problem(Problem::invalid_header, checked.error())};
 }
 
 // Copies the caller's name, token and groups into the command, for the audit log and the permission
@@ -175,12 +176,13 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
                     std::optional<ipam::TimeMs> now, bool is_netbox_strict) {
   const auto query = read_query(route, request);
   if (!query) return Answer{query.error()};
-  if (auto refused = refuse_secret_as_name(route, id, *query)) return Answer{*std::move(refused)};
+  if (auto checked = check_name_is_no_secret(route, id, *query); !checked)
+    return Answer{checked.error()};
   const auto consistency = query->consistency();
   if (!consistency) return Answer{consistency.error()};
   const auto conditions = Conditions::read(request);
   if (!conditions) return Answer{conditions.error()};
-  if (auto refused = refuse_compressed(request)) return Answer{*std::move(refused)};
+  if (auto checked = check_uncompressed(request); !checked) return Answer{checked.error()};
   const Call call{request, id, *query, *consistency, caller, inner_id, nullptr, now,
                   is_netbox_strict};
   Fields fields = read_fields(route, call);
@@ -200,8 +202,8 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
                  std::string_view id, std::string_view inner_id, std::optional<ipam::TimeMs> now,
                  bool is_netbox_strict) {
-  if (auto refused = refuse_without_access(route, request, caller))
-    return {0, Answer{*std::move(refused)}, &route};
+  if (auto checked = check_route_access(route, request, caller); !checked)
+    return {0, Answer{checked.error()}, &route};
   const auto revision = min_revision(request);
   if (!revision) return {0, Answer{revision.error()}, &route};
   Action action{*revision,

@@ -101,25 +101,26 @@ class RequestWithCidrs {
   const std::optional<http::Response>& invalid() const { return invalid_; }
   bool needs_lookup() const { return !cidrs_.empty(); }
 
-  // Finds the network ids. Returns an error response if a CIDR matches no network or several
+  // Finds the network ids. Fails if a CIDR matches no network or several
   // networks.
-  std::optional<http::Response> look_up(const ipam::StateMachine& plan) {
+  Refusable<> look_up(const ipam::StateMachine& plan) {
     std::size_t vrf_count = 0;
     plan.for_each_vrf([&vrf_count](const ipam::Vrf&) { ++vrf_count; });
     std::size_t lookups = 0;
     for (Cidr& cidr : cidrs_) {
       lookups += cidr.vrf ? 1 : vrf_count;
       if (lookups > std::max(cidr_lookups_max, vrf_count))
-        return problem(Problem::invalid_field,
-                       "too many networks are given by CIDR without a VRF; add vrf or use ids",
-                       cidr.operation);
+        return std::unexpected(
+            problem(Problem::invalid_field,
+                    "too many networks are given by CIDR without a VRF; add vrf or use ids",
+                    cidr.operation));
       const NetworkName name(caller_, cidr.prefix,
                              cidr.vrf ? std::optional(parse_vrf(*cidr.vrf)) : std::nullopt);
       const auto found = name.find(plan, cidr.vrf_source, cidr.operation);
-      if (!found) return found.error();
+      if (!found) return std::unexpected(found.error());
       cidr.id = (*found)->id;
     }
-    return std::nullopt;
+    return {};
   }
 
   // Calls the handler and returns its action. Call this only once. The handler runs even if the
@@ -262,7 +263,7 @@ Task<http::Response> serve_with_cidrs(Steps& steps, const Route& route, RequestW
   std::optional<http::Response> failure;
   {  // An earlier plan must not stay loaded for the rest of the request.
     const Refusable<PlanAt> plan = co_await read_plan(steps, moment, std::nullopt);
-    failure = plan ? request.look_up(**plan) : plan.error();
+    failure = plan ? refusal_in(request.look_up(**plan)) : plan.error();
   }
   Body body = request.action(failure);
   co_return co_await perform(steps, route, body);

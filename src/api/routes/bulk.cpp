@@ -28,6 +28,7 @@
 #include "api/review/review.hpp"
 #include "api/routes/bulk_move.hpp"
 #include "api/routes/transactions.hpp"
+#include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 
 namespace api {
@@ -217,10 +218,11 @@ ipam::Operation bulk_operation(const BulkChange& change, const Object& object) {
 }
 
 // Adds one operation to the transaction for each selected object. If the request lists an id that
-// is not found, returns that id. Previewed objects that have changed go to `change.outdated`.
+// is not found, fails with that id. Previewed objects that have changed go to `change.outdated`.
 template <class Object>
-std::optional<std::string> add_bulk_operations(BulkChange& change, const ipam::StateMachine& state,
-                                               ipam::Transaction& transaction) {
+std::expected<void, std::string> add_bulk_operations(BulkChange& change,
+                                                     const ipam::StateMachine& state,
+                                                     ipam::Transaction& transaction) {
   for (const std::uint64_t number : change.ids) {
     const decltype(Object::id) id(number);
     const auto object = bulk_object(state, id);
@@ -239,10 +241,10 @@ std::optional<std::string> add_bulk_operations(BulkChange& change, const ipam::S
       transaction.operations.push_back(bulk_operation(change, *object));
       change.matched.push_back(bulk_version(state, *object));
     } else if (change.has_ids && !change.only_lists) {
-      return ipam::to_string(id);
+      return std::unexpected(ipam::to_string(id));
     }
   }
-  return std::nullopt;
+  return {};
 }
 
 struct BulkType {
@@ -322,23 +324,22 @@ void read_bulk_ids(Fields& fields, const BulkType& type, BulkChange& change) {
     fields.complain(Problem::invalid_field, fmt::format("{} must not be empty", field));
 }
 
-// Reads `where` into `change`. Returns an error response if it is invalid.
-std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& type,
-                                               BulkChange& change) {
+// Reads `where` into `change`. Fails if it is invalid.
+Refusable<> read_bulk_filter(Fields& fields, const BulkType& type, BulkChange& change) {
   std::vector<std::string_view> known;
   if (type.table == ipam::Table::reservations) known = {"network_id", "vrf", "within"};
   for (const Route& route : route_table())
     if (route.method == http::Method::get && route.pattern == type.list)
       known.append_range(route.filters);
   const Query query(read_where(fields, known));
-  if (fields.problem()) return fields.problem();
+  if (fields.problem()) return std::unexpected(*fields.problem());
   change.review = {change.caller, query.pairs(), {types_in_table(type.table), type.table}, true};
-  return std::nullopt;
+  return {};
 }
 
-// Reads the operation and its fields into `change`. Returns an error response if they are invalid.
-std::optional<http::Response> read_bulk_operation(Fields& fields, const std::string& op,
-                                                  const BulkType& type, BulkChange& change) {
+// Reads the operation and its fields into `change`. Fails if they are invalid.
+Refusable<> read_bulk_operation(Fields& fields, const std::string& op, const BulkType& type,
+                                BulkChange& change) {
   change.added_tags = fields.tags("add_tags");
   change.removed_tags = fields.tags("remove_tags");
   const boost::json::object* const set = fields.object("set");
@@ -354,29 +355,29 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
     fields.complain(Problem::invalid_field, op + " cannot add or remove tags");
   change.move = HostMove::read(fields, op == bulk_move_op);
   if (change.move && !object.empty()) fields.refuse("set", op + " cannot set fields");
-  if (fields.problem()) return fields.problem();
+  if (fields.problem()) return std::unexpected(*fields.problem());
   change.review.edited = EditedValues(object, change.added_tags);
   change.operation_bytes = boost::json::serialize(object).size();
-  if (change.only_lists) return std::nullopt;
+  if (change.only_lists) return {};
   object["op"] = change.move ? "allocation.release" : op;
   object["id"] = fmt::format("{}1", type.id_prefix);
   boost::json::value value(std::move(object));
   auto operation = read_operation(value);
-  if (!operation) return operation.error();
+  if (!operation) return std::unexpected(operation.error());
   change.operation = *std::move(operation);
-  return std::nullopt;
+  return {};
 }
 
 // Completes a move by adding operations that allocate the new addresses. Each host's new address is
 // allocated before its old address is released. The hosts are processed in address order, so they
-// keep their order. Returns an error response if a host cannot be moved.
-std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove& move,
-                                             const ipam::StateMachine& state,
-                                             ipam::Transaction& transaction) {
+// keep their order. Fails if a host cannot be moved.
+Refusable<> add_host_moves(BulkChange& change, const HostMove& move,
+                           const ipam::StateMachine& state, ipam::Transaction& transaction) {
   if (move.ip && transaction.operations.size() > 1)
-    return problem(Problem::invalid_field,
-                   fmt::format("ip can be given only for one host, but {} match. Nothing was moved",
-                               transaction.operations.size()));
+    return std::unexpected(
+        problem(Problem::invalid_field,
+                fmt::format("ip can be given only for one host, but {} match. Nothing was moved",
+                            transaction.operations.size())));
   std::vector<ipam::Allocation> hosts;
   hosts.reserve(transaction.operations.size());
   for (const ipam::Operation& release : transaction.operations)
@@ -387,18 +388,19 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
   std::size_t bytes = 0;
   for (const ipam::Allocation& host : hosts) {
     auto allocate = move.allocation_for(state, change.caller, host);
-    if (!allocate) return allocate.error();
+    if (!allocate) return std::unexpected(allocate.error());
     bytes += ipam::text_bytes(host);
     if (bytes > bulk_copies_bytes_max)
-      return problem(Problem::too_much_to_move,
-                     "the descriptions and other details of these hosts are too large for one "
-                     "transaction. Nothing was moved. Move fewer hosts at a time");
+      return std::unexpected(
+          problem(Problem::too_much_to_move,
+                  "the descriptions and other details of these hosts are too large for one "
+                  "transaction. Nothing was moved. Move fewer hosts at a time"));
     transaction.operations.push_back({*std::move(allocate), {}});
     transaction.operations.push_back(bulk_operation(change, host));
     std::get<ipam::Release>(transaction.operations.back().body).is_move = true;
     change.matched.push_back(bulk_version(state, host));
   }
-  return std::nullopt;
+  return {};
 }
 
 using SilentHosts = std::map<ipam::Address, ipam::Address>;  // the first and last address of each
@@ -542,43 +544,45 @@ Task<> name_ended_objects(Steps& steps, BulkChange& change) {
 
 // Builds the transaction in `command`. Returns a response for the client if there is nothing to
 // propose.
-std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
-                                           const ipam::StateMachine& state,
-                                           ipam::Command& command) {
+Refusable<> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
+                         const ipam::StateMachine& state, ipam::Command& command) {
   for (const ipam::Warning& warning : change.warnings)
     if (warning.reason == unknown_exclusion_reason && !change.ids.empty())
-      return problem(
+      return std::unexpected(problem(
           Problem::invalid_parameter,
-          fmt::format("nothing was changed. {} {}", warning.text, standing_exception_advice));
+          fmt::format("nothing was changed. {} {}", warning.text, standing_exception_advice)));
   const std::size_t count_max =
       std::min(ipam::operations_max / change.operations_per_object(),
                bulk_copies_bytes_max / change.operation_bytes);
   if (change.ids.size() > count_max)
-    return problem(Problem::too_much_to_move,
-                   fmt::format("more than {} {}s match, which is more than one transaction can "
-                               "change. Nothing was changed. Use a narrower filter, such as "
-                               "within, and send several requests", count_max, type.name));
+    return std::unexpected(
+        problem(Problem::too_much_to_move,
+                fmt::format("more than {} {}s match, which is more than one transaction can "
+                            "change. Nothing was changed. Use a narrower filter, such as "
+                            "within, and send several requests",
+                            count_max, type.name)));
   ipam::Transaction transaction;
-  if (const auto missing = type.add_operations(change, state, transaction))
-    return problem(type.not_found, fmt::format("{} not found: {}. Nothing was changed", type.name,
-                                               *missing));
-  if (!change.outdated.empty()) return outdated_preview(change);
+  if (const auto added = type.add_operations(change, state, transaction); !added)
+    return std::unexpected(
+        problem(type.not_found,
+                fmt::format("{} not found: {}. Nothing was changed", type.name, added.error())));
+  if (!change.outdated.empty()) return std::unexpected(outdated_preview(change));
   const std::size_t count = transaction.operations.size();
   if (change.expected_count && *change.expected_count != count)
-    return problem_with(Problem::precondition_failed,
-                        fmt::format("the number of matching {}s is {}, not {} as expected. Nothing "
-                                    "was changed. Check the filter and try again",
-                                    type.name, count, *change.expected_count),
-                        "count", count);
-  if (count == 0 || change.only_lists) return bulk_report(change, {}, dry_run);
-  if (change.move)
-    if (auto refusal = add_host_moves(change, *change.move, state, transaction)) return refusal;
+    return std::unexpected(
+        problem_with(Problem::precondition_failed,
+                     fmt::format("the number of matching {}s is {}, not {} as expected. Nothing "
+                                 "was changed. Check the filter and try again",
+                                 type.name, count, *change.expected_count),
+                     "count", count));
+  if (count == 0 || change.only_lists) return std::unexpected(bulk_report(change, {}, dry_run));
+  if (change.move) TRY_VOID(add_host_moves(change, *change.move, state, transaction));
   if (!change.move && std::holds_alternative<ipam::Release>(change.operation.body))
     warn_of_partial_scans(change, state, transaction);
   if (dry_run) change.new_vlans = NewVlans(state, change.caller, transaction);
   transaction.omits_results = !change.move;
   command.body = std::move(transaction);
-  return std::nullopt;
+  return {};
 }
 
 // Builds the response from the outcome, because a retry may match different objects than the first
@@ -655,7 +659,7 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
       change.warnings = co_await filter_warnings(steps, change.review);
     }
     write.early_response =
-        prepare_bulk(change, type, write.is_dry_run, steps.state(), write.command);
+        refusal_in(prepare_bulk(change, type, write.is_dry_run, steps.state(), write.command));
   }
   if (!change.outdated.empty()) {
     co_await name_ended_objects(steps, change);
@@ -697,8 +701,10 @@ Body change_in_bulk(const Call& call) {
   ASSERT(type != nullptr);
   if (has_ids) read_bulk_ids(fields, *type, *change);
   if (fields.has("where"))
-    if (auto refusal = read_bulk_filter(fields, *type, *change)) return Answer{*refusal};
-  if (auto refusal = read_bulk_operation(fields, op, *type, *change)) return Answer{*refusal};
+    if (auto checked = read_bulk_filter(fields, *type, *change); !checked)
+      return Answer{checked.error()};
+  if (auto checked = read_bulk_operation(fields, op, *type, *change); !checked)
+    return Answer{checked.error()};
   const auto run = [change, type](Steps& steps, Write& write) {
     return run_bulk(steps, write, *change, *type);
   };

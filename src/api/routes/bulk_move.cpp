@@ -4,7 +4,9 @@
 
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
+#include "api/core/refusable.hpp"
 #include "api/core/text.hpp"
+#include "base/try.hpp"
 #include "ipam/model/catalog/network_values.hpp"
 #include "ipam/rules/addresses/vacated_texts.hpp"
 
@@ -14,10 +16,8 @@ namespace {
 // A command that names an address may take a gateway, or an observed or vacated address. Nobody
 // named the addresses in `range`, so this returns a refusal for those, unless the host is that
 // router or the observed device. The state machine reports all other obstacles, including a holder.
-std::optional<http::Response> check_computed_range(const ipam::StateMachine& state,
-                                                   const ipam::Allocation& host,
-                                                   const ipam::Network& target,
-                                                   const ipam::AddressRange& range) {
+Refusable<> check_computed_range(const ipam::StateMachine& state, const ipam::Allocation& host,
+                                 const ipam::Network& target, const ipam::AddressRange& range) {
   std::optional<http::Response> refusal;
   const auto refuse = [&](Problem kind, const ipam::Address& address, std::string_view reason) {
     if (refusal || address < range.first || range.last < address ||
@@ -60,7 +60,8 @@ std::optional<http::Response> check_computed_range(const ipam::StateMachine& sta
       refuse(Problem::address_in_use, seen.address, "was recently seen on the network");
     return !refusal && seen.address < range.last;
   });
-  return refusal;
+  if (refusal) return std::unexpected(*std::move(refusal));
+  return {};
 }
 
 // Removes the values that only described the host's old network.
@@ -129,9 +130,7 @@ std::expected<ipam::Allocate, http::Response> HostMove::allocation_for(
                       ipam::to_string(target->prefix), ipam::to_string(host.first))));
     const ipam::Address first{base.family, base.value + offset};
     const ipam::Address last{base.family, first.value + (host.last.value - host.first.value)};
-    if (!force)
-      if (auto refusal = check_computed_range(state, host, *target, {first, last}))
-        return std::unexpected(*std::move(refusal));
+    if (!force) TRY_VOID(check_computed_range(state, host, *target, {first, last}));
     options.ip = first;
   }
   ipam::Allocate command;

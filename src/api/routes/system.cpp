@@ -37,8 +37,8 @@ std::optional<std::string> node_address(Fields& fields) {
                                             "host:port");
     return std::nullopt;
   }
-  if (const auto complaint = check_host_and_port("addr", *address))
-    fields.complain(Problem::invalid_field, *complaint);
+  if (auto checked = check_host_and_port("addr", *address); !checked)
+    fields.complain(Problem::invalid_field, checked.error());
   return std::string(*address);
 }
 

@@ -105,8 +105,8 @@ class OperationReader {
     const RouteOperation& kind = route->operation;
     object.erase("op");
     ipam::Operation operation;
-    if (auto error = take_references(kind, object, operation.references))
-      return fail(Problem::invalid_field, *error);
+    if (auto checked = take_references(kind, object, operation.references); !checked)
+      return fail(Problem::invalid_field, checked.error());
     if (const json::value* const revision = object.if_contains("if_revision");
         revision != nullptr && index_ && route->has(Trait::if_match)) {
       if (!revision->is_int64() || revision->get_int64() < 0)
@@ -154,20 +154,20 @@ class OperationReader {
   }
 
   // Notes the references and puts stand-ins in their place.
-  std::optional<std::string> take_references(const RouteOperation& kind, json::object& object,
-                                             std::vector<ipam::Reference>& references) const {
+  std::expected<void, std::string> take_references(const RouteOperation& kind, json::object& object,
+                                                   std::vector<ipam::Reference>& references) const {
     for (const ReferenceField& field : reference_fields) {
       json::value* value = object.if_contains({field.name.data(), field.name.size()});
       const json::string* text = value ? value->if_string() : nullptr;
       if (!text || !text->starts_with('$')) continue;
       auto reference = parse_reference({text->data(), text->size()}, index_.value_or(0));
-      if (!reference) return reference.error();
+      if (!reference) return std::unexpected(reference.error());
       reference->into = field.into;
       references.push_back(*reference);
       const std::string_view stand_in = field.stand_in.empty() ? kind.example_id : field.stand_in;
       *value = json::string(stand_in.data(), stand_in.size());
     }
-    return std::nullopt;
+    return {};
   }
 
   decltype(std::unexpected(http::Response())) fail(Problem problem, std::string_view detail) const {

@@ -101,9 +101,9 @@ class TouchedWatches::Watcher : public http::BodySource {
     since_last_ms_ = 0;
     give({event(), After::more});
   }
-  void keep_alive(const DenialOf& denial_of) {
-    if (const auto denial = denial_of(viewer_.caller))
-      return end(last_event(denied(*denial)));
+  void keep_alive(const CheckCaller& check_caller) {
+    if (auto checked = check_caller(viewer_.caller); !checked)
+      return end(last_event(denied(checked.error())));
     if (waiting_) give({": still here\n\n", After::more});
   }
   void dismiss(const std::string& text) {
@@ -180,8 +180,8 @@ void TouchedWatches::tick(std::uint32_t ms) {
   tell_all(watchers_->all, [&](Watcher& watcher) { watcher.tick(ms); });
 }
 
-void TouchedWatches::keep_alive(const DenialOf& denial_of) {
-  tell_all(watchers_->all, [&](Watcher& watcher) { watcher.keep_alive(denial_of); });
+void TouchedWatches::keep_alive(const CheckCaller& check_caller) {
+  tell_all(watchers_->all, [&](Watcher& watcher) { watcher.keep_alive(check_caller); });
 }
 
 void TouchedWatches::dismiss(const std::string& event) {

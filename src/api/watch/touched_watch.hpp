@@ -36,7 +36,7 @@ class TouchedWatches {
   void tick(std::uint32_t ms);
   // Sends a keep-alive comment on waiting streams, and ends the streams whose token is no longer
   // valid.
-  void keep_alive(const DenialOf& denial_of);
+  void keep_alive(const CheckCaller& check_caller);
   // Ends the streams that do not accept stale data with this event.
   void dismiss(const std::string& event);
   void close();

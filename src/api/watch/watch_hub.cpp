@@ -81,10 +81,10 @@ class WatchHub::Watcher : public http::BodySource {
     if (!waiting_) return;
     const ipam::Revision oldest = shared_->ring.compacted_for(viewer_.caller);
     if (taken_ > 0 && seen_ < oldest) return give({{}, After::broken});
-    if (taken_ == 0 && denial_) return end(last_event(denied(*denial_)));
+    if (taken_ == 0 && !admitted_) return end(last_event(denied(admitted_.error())));
     if (seen_ < oldest) return end(last_event(api::compacted(seen_, oldest)));
     std::string piece;
-    while (take(piece) && !denial_) {
+    while (take(piece) && admitted_.has_value()) {
     }
     if (!piece.empty()) give({std::move(piece), After::more});
     else if (shared_->closed) end(bookmark() + last_event(problem_shutting_down()));
@@ -95,8 +95,8 @@ class WatchHub::Watcher : public http::BodySource {
     dismissal_ = event;
     wake();
   }
-  void keep_alive(const DenialOf& denial_of) {
-    denial_ = denial_of(viewer_.caller);
+  void keep_alive(const CheckCaller& check_caller) {
+    admitted_ = check_caller(viewer_.caller);
     wake();
     if (waiting_) give({": still here\n\n" + bookmark(), After::more});
   }
@@ -133,7 +133,7 @@ class WatchHub::Watcher : public http::BodySource {
   ipam::Revision seen_;
   ipam::Revision told_;    // the last id that it was given
   std::size_t taken_ = 0;  // of the event after it
-  std::optional<Denial> denial_;
+  std::expected<void, Denial> admitted_;
   std::string dismissal_;
   bool greeted_ = false;
   TakePiece waiting_;
@@ -163,9 +163,9 @@ void WatchHub::restart(ipam::Revision revision, ipam::Revision last_event) {
   deliver();
 }
 
-void WatchHub::keep_alive(const DenialOf& denial_of) {
-  tell_all(shared_->watchers, [&](Watcher& watcher) { watcher.keep_alive(denial_of); });
-  touched_.keep_alive(denial_of);
+void WatchHub::keep_alive(const CheckCaller& check_caller) {
+  tell_all(shared_->watchers, [&](Watcher& watcher) { watcher.keep_alive(check_caller); });
+  touched_.keep_alive(check_caller);
 }
 
 void WatchHub::dismiss(const http::Response& problem) {
@@ -180,27 +180,28 @@ void WatchHub::close() {
   deliver();
 }
 
-std::optional<http::Response> WatchHub::refuse(const Viewer& viewer) const {
-  if (shared_->closed) return problem_shutting_down();
+Refusable<> WatchHub::check_room(const Viewer& viewer) const {
+  if (shared_->closed) return std::unexpected(problem_shutting_down());
   const base::Share share{
       watchers_max, watchers(),
       count_of(shared_->watchers, viewer.client) + touched_.count(viewer.client)};
-  if (share.has_room_for(1)) return std::nullopt;
-  return problem(Problem::overloaded,
-                 fmt::format("this client has reached its limit of open watches on this node ({}): "
-                             "close one, or use another node",
-                             share.own));
+  if (share.has_room_for(1)) return {};
+  return std::unexpected(
+      problem(Problem::overloaded,
+              fmt::format("this client has reached its limit of open watches on this node ({}): "
+                          "close one, or use another node",
+                          share.own)));
 }
 
 http::Response WatchHub::watch_touched(std::optional<ipam::Revision> since, ipam::Revision applied,
                                        std::uint32_t interval_ms, const Viewer& viewer) {
-  if (auto refused = refuse(viewer)) return *std::move(refused);
+  if (auto checked = check_room(viewer); !checked) return checked.error();
   return event_stream(touched_.watch(since, applied, interval_ms, viewer));
 }
 
 http::Response WatchHub::watch(std::optional<ipam::Revision> since, ipam::Revision applied,
                                const Viewer& viewer) {
-  if (auto refused = refuse(viewer)) return *std::move(refused);
+  if (auto checked = check_room(viewer); !checked) return checked.error();
   const ipam::Revision from = since.value_or(applied);
   const ipam::Revision oldest = shared_->ring.compacted_for(viewer.caller);
   if (from < oldest) return compacted(from, oldest);

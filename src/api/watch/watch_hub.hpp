@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "api/core/caller.hpp"
+#include "api/core/refusable.hpp"
 #include "api/watch/touched_watch.hpp"
 #include "http/message.hpp"
 #include "ipam/model/change.hpp"
@@ -48,7 +49,7 @@ class WatchHub {
   void restart(ipam::Revision revision, ipam::Revision last_event);
   // Sends a comment to whoever waits, so that proxies and dead clients show. Whoever came with a
   // token that is not valid any more is told so, and its watch ends.
-  void keep_alive(const DenialOf& denial_of);
+  void keep_alive(const CheckCaller& check_caller);
   // Ends the watches that do not accept stale data, with `problem` as their last event.
   void dismiss(const http::Response& problem);
   // Ends all watches behind their last events, and refuses new ones.
@@ -70,7 +71,7 @@ class WatchHub {
  private:
   struct Shared;
   class Watcher;
-  std::optional<http::Response> refuse(const Viewer& viewer) const;
+  Refusable<> check_room(const Viewer& viewer) const;
 
   std::shared_ptr<Shared> shared_;
   TouchedWatches touched_;

@@ -20,7 +20,7 @@ std::string option_name_of(const ipam::Attribute& attribute) {
 }  // namespace
 
 void put_host(Client& client, const std::string& text, boost::json::object& body) {
-  const bool is_hostname = !api::check_hostname("hostname", text);
+  const bool is_hostname = api::check_hostname("hostname", text).has_value();
   body["hostname"] = is_hostname ? text : "";
   if (is_hostname) return;
   body["name"] = text;

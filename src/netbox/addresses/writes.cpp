@@ -315,11 +315,11 @@ class Submission {
   }
 
   // Parses the body. Returns a response if the body is invalid or there is nothing to do.
-  std::optional<http::Response> read(const http::Request& request) {
+  api::Refusable<> read(const http::Request& request) {
     json::value body = json::object();
     if (!request.body.empty() && !(id_ && method_ == http::Method::delete_)) {
       auto parsed = api::read_json_body(request, objects_bytes_max);
-      if (!parsed) return parsed.error();
+      if (!parsed) return std::unexpected(parsed.error());
       body = *std::move(parsed);
     }
     is_array_ = body.is_array();
@@ -329,18 +329,20 @@ class Submission {
       return api::problem(api::Problem::invalid_json, fmt::format("the body must be {}", what));
     };
     if (method_ != http::Method::post && is_array_ == id_.has_value())
-      return must_be(id_ ? "one object" : "an array of objects, each with its id");
+      return std::unexpected(must_be(id_ ? "one object" : "an array of objects, each with its id"));
     if (objects_.size() > results_max)
-      return must_be(fmt::format("an array of at most {} objects", results_max));
+      return std::unexpected(must_be(fmt::format("an array of at most {} objects", results_max)));
     if (objects_.empty())
-      return method_ == http::Method::delete_ ? api::no_content() : answer(status(), objects_);
+      return method_ == http::Method::delete_ ? std::unexpected(api::no_content())
+                                              : std::unexpected(answer(status(), objects_));
     for (const json::value& object : objects_)
-      if (!object.is_object()) return must_be("an object, or an array of objects");
-    return std::nullopt;
+      if (!object.is_object()) return std::unexpected(must_be("an object, or an array of objects"));
+    return {};
   }
 
   api::Task<http::Response> run(api::Steps& steps, api::Write& write) {
-    if (!write.early_response) write.early_response = complete(steps, write.command);
+    if (!write.early_response)
+      write.early_response = api::refusal_in(complete(steps, write.command));
     const api::Decided* const decided = co_await api::propose(steps, write);
     http::Response response = render(steps.state(), decided->outcome);
     if (!decided->replayed || method_ == http::Method::delete_) co_return response;
@@ -358,35 +360,36 @@ class Submission {
 
  private:
   // Fills in the command, or returns the response that takes its place.
-  std::optional<http::Response> complete(api::Steps& steps, ipam::Command& command) {
+  api::Refusable<> complete(api::Steps& steps, ipam::Command& command) {
     std::vector<ipam::Operation> operations;
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       Form form(std::move(objects_[i].get_object()));
       if (method_ == http::Method::post) form.pass_over({"id"});
       const auto id = id_ ? id_ : form.number("id");
-      if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
+      if (!id && method_ != http::Method::post)
+        return std::unexpected(refused(i, {"id", "is required"}));
       Item item{steps.state(), caller_, operations, std::move(form), id.value_or(0),
                 method_ == http::Method::patch};
       item.is_strict = display_.is_strict();
       item.is_in_array = is_array_;
       item.version = steps.view().version;
       translate_(item);
-      if (item.refusal) return item.refusal;
+      if (item.refusal) return std::unexpected(*item.refusal);
       owners_.resize(operations.size(), i);
       if (method_ == http::Method::delete_) continue;
-      if (const auto error = item.form.error()) return refused(i, *error);
+      if (const auto error = item.form.error()) return std::unexpected(refused(i, *error));
       operations.back().if_revision = item.if_revision;
     }
     if (operations.size() != 1) {
       command.body = ipam::Transaction{std::move(operations)};
-      return std::nullopt;
+      return {};
     }
     ipam::Operation& only = operations.front();
     command.body = std::move(only.body);
     has_if_match_ = command.precondition.has_value();
     if (only.if_revision && !has_if_match_)
       command.precondition = ipam::Precondition{{*only.if_revision}};
-    return std::nullopt;
+    return {};
   }
 
   http::Response render(const ipam::StateMachine& plan, const ipam::Outcome& outcome) const {
@@ -480,7 +483,7 @@ void allocate(Item& item, const ipam::Network& network, std::optional<int> lengt
 
 api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody target) {
   const auto submission = std::make_shared<Submission>(call, translate);
-  if (auto refusal = submission->read(call.request)) return api::Answer{*std::move(refusal)};
+  if (auto checked = submission->read(call.request); !checked) return api::Answer{checked.error()};
   api::Write write;
   if (!call.id.empty()) write.command.body = std::move(target);
   write.run = std::bind_front(&Submission::run, submission);

@@ -27,25 +27,27 @@ std::optional<ipam::VidRange> parse_vid_pair(const json::value& value) {
   return ipam::VidRange{*first, *last};
 }
 
-api::Complaint check_stored(StoredType type, const std::string& text) {
+api::TextCheck check_stored(StoredType type, const std::string& text) {
   constexpr std::size_t color_digits = 6;
   if (type == StoredType::color &&
       (text.size() != color_digits || text.find_first_not_of("0123456789abcdef") != text.npos))
-    return "must be six lowercase hexadecimal digits, such as 9e9e9e";
-  if (type == StoredType::number && !api::parse_whole_number(text)) return "must be a whole number";
+    return std::unexpected("must be six lowercase hexadecimal digits, such as 9e9e9e");
+  if (type == StoredType::number && !api::parse_whole_number(text))
+    return std::unexpected("must be a whole number");
   boost::system::error_code error;
   if (type == StoredType::decimal && !json::parse(text, error).is_number())
-    return "must be a number";
-  return std::nullopt;
+    return std::unexpected("must be a number");
+  return {};
 }
 
-api::Complaint check_vid_in_group(const ipam::StateMachine& state, const std::string& group,
+api::TextCheck check_vid_in_group(const ipam::StateMachine& state, const std::string& group,
                                   std::uint32_t vid) {
   const auto label = state.catalog().labels().find_name(ipam::LabelKind::vlan_group, group);
-  if (!label) return std::nullopt;
+  if (!label) return {};
   for (const ipam::VidRange& range : stored_vid_ranges(label->metadata))
-    if (vid >= range.first && vid <= range.last) return std::nullopt;
-  return fmt::format("{} is outside the vid_ranges of the VLAN group {}", vid, group);
+    if (vid >= range.first && vid <= range.last) return {};
+  return std::unexpected(
+      fmt::format("{} is outside the vid_ranges of the VLAN group {}", vid, group));
 }
 
 }  // namespace

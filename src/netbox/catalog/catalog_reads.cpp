@@ -154,7 +154,7 @@ class CatalogList : public CountedWalk {
   // response shows the slug as the id. A slug that looks like a number gets no placeholder.
   std::optional<ipam::Label> unstored_tag(const std::string& text, bool is_name) const {
     if (is_strict() || display_.model().kind != ipam::LabelKind::tag) return std::nullopt;
-    if (api::check_tag("tag", text) ||
+    if (!api::check_tag("tag", text) ||
         (!is_name && (!ipam::is_slug(text) || api::parse_whole_number(text))))
       return std::nullopt;
     return ipam::Label{.id = ipam::LabelId(unstored_tag_id),

@@ -22,11 +22,11 @@ class CatalogSubmission {
       : display_(call, model), method_(call.request.method), id_(call.id) {}
 
   // Parses the body. Returns a response if the body is invalid or there is nothing to do.
-  std::optional<http::Response> read(const http::Request& request) {
+  api::Refusable<> read(const http::Request& request) {
     json::value body = json::object();
     if (!request.body.empty() && (id_.empty() || method_ != http::Method::delete_)) {
       auto parsed = api::read_json_body(request, catalog_body_bytes_max);
-      if (!parsed) return parsed.error();
+      if (!parsed) return std::unexpected(parsed.error());
       body = *std::move(parsed);
     }
     is_array_ = body.is_array();
@@ -38,24 +38,26 @@ class CatalogSubmission {
       return api::problem(api::Problem::invalid_json, fmt::format("the body must be {}", what));
     };
     if (method_ != http::Method::post && is_array_ != id_.empty())
-      return must_be(is_array_ ? "one object" : "an array of objects, each with its id");
+      return std::unexpected(
+          must_be(is_array_ ? "one object" : "an array of objects, each with its id"));
     if (objects_.size() > results_max)
-      return must_be(fmt::format("an array of at most {} objects", results_max));
+      return std::unexpected(must_be(fmt::format("an array of at most {} objects", results_max)));
     for (const json::value& object : objects_)
-      if (!object.is_object()) return must_be("an object, or an array of objects");
-    if (objects_.empty()) return success({});
-    return std::nullopt;
+      if (!object.is_object()) return std::unexpected(must_be("an object, or an array of objects"));
+    if (objects_.empty()) return std::unexpected(success({}));
+    return {};
   }
 
   api::Task<http::Response> run(api::Steps& steps, api::Write& write) {
-    if (!write.early_response) write.early_response = complete(steps.state(), write.command);
+    if (!write.early_response)
+      write.early_response = api::refusal_in(complete(steps.state(), write.command));
     const api::Decided* const decided = co_await api::propose(steps, write);
     co_return render(steps.state(), decided->outcome);
   }
 
  private:
   // Fills in the command, or returns the response that takes its place.
-  std::optional<http::Response> complete(const ipam::StateMachine& state, ipam::Command& command) {
+  api::Refusable<> complete(const ipam::StateMachine& state, ipam::Command& command) {
     CatalogRequest request{state, display_.caller(), display_.model(), method_};
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       CatalogForm item(request, objects_[i].get_object());
@@ -70,18 +72,18 @@ class CatalogSubmission {
       else if (!id_.empty())
         item.change_tag(id_);
       else
-        return refused(i, {"id", "is required"});
-      if (item.refusal()) return item.refusal();
+        return std::unexpected(refused(i, {"id", "is required"}));
+      if (item.refusal()) return std::unexpected(*item.refusal());
       owners_.resize(request.operations.size(), i);
       if (method_ == http::Method::delete_) continue;
-      if (const auto error = item.form().error()) return refused(i, *error);
+      if (const auto error = item.form().error()) return std::unexpected(refused(i, *error));
     }
-    if (request.operations.empty()) return api::no_content();
+    if (request.operations.empty()) return std::unexpected(api::no_content());
     if (request.operations.size() == 1)
       command.body = std::move(request.operations.front().body);
     else
       command.body = ipam::Transaction{std::move(request.operations)};
-    return std::nullopt;
+    return {};
   }
 
   http::Response render(const ipam::StateMachine& state, const ipam::Outcome& outcome) const {
@@ -134,7 +136,7 @@ class CatalogSubmission {
 
 api::Body submit_to_catalog(const api::Call& call, const CatalogModel& model) {
   const auto submission = std::make_shared<CatalogSubmission>(call, model);
-  if (auto response = submission->read(call.request)) return api::Answer{*std::move(response)};
+  if (auto checked = submission->read(call.request); !checked) return api::Answer{checked.error()};
   api::Write write;
   write.run = std::bind_front(&CatalogSubmission::run, submission);
   return write;

@@ -83,8 +83,8 @@ api::Task<http::Response> CountedWalk::read(api::Steps& steps, Bookmarks* cache)
   }
   resolve_distinguishers(filter_, steps.state(), caller_);
   if (is_strict_) {
-    auto refusal = refuse_unknown_names(filter_, steps.state(), caller_);
-    if (refusal) co_return *std::move(refusal);
+    auto checked = check_filter_names(filter_, steps.state(), caller_);
+    if (!checked) co_return checked.error();
   }
   resolve_prefix_ids(filter_, steps.state(), caller_);
   filter_.resolve(steps.state());

@@ -115,20 +115,20 @@ void resolve_prefix_ids(api::Filter& filter, const ipam::StateMachine& state,
     if (!one->any_of.empty()) filter.add(*one);
 }
 
-std::optional<http::Response> refuse_unknown_names(const api::Filter& filter,
-                                                   const ipam::StateMachine& state,
-                                                   const api::Caller& caller) {
+api::Refusable<> check_filter_names(const api::Filter& filter, const ipam::StateMachine& state,
+                                    const api::Caller& caller) {
   for (const api::Condition& condition : filter.conditions())
     for (const api::FilterValue& value : condition.any_of) {
       std::string missing = missing_vrf(condition, value, state, caller);
       if (missing.empty()) missing = missing_catalog_record(value, state, caller);
-      if (!missing.empty()) return api::invalid_parameter(missing + ": correct the filter");
+      if (!missing.empty())
+        return std::unexpected(api::invalid_parameter(missing + ": correct the filter"));
     }
   for (const ipam::NetworkId id : filter.network_ids())
     if (caller.network(state, id) == nullptr)
-      return api::invalid_parameter(
-          fmt::format("no prefix has the ID {}: correct the filter", id.value()));
-  return std::nullopt;
+      return std::unexpected(api::invalid_parameter(
+          fmt::format("no prefix has the ID {}: correct the filter", id.value())));
+  return {};
 }
 
 }  // namespace netbox

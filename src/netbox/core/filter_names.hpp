@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "api/core/handlers.hpp"
+#include "api/core/refusable.hpp"
 #include "api/filter/filter.hpp"
 
 namespace netbox {
@@ -14,11 +15,10 @@ namespace netbox {
 void resolve_distinguishers(api::Filter& filter, const ipam::StateMachine& state,
                             const api::Caller& caller);
 
-// Returns an error response if the filter has the name or ID of a VRF, label or VLAN that does not
+// Fails if the filter has the name or ID of a VRF, label or VLAN that does not
 // exist. The result never depends on the objects that the caller may not see.
-std::optional<http::Response> refuse_unknown_names(const api::Filter& filter,
-                                                   const ipam::StateMachine& state,
-                                                   const api::Caller& caller);
+api::Refusable<> check_filter_names(const api::Filter& filter, const ipam::StateMachine& state,
+                                    const api::Caller& caller);
 
 // Replaces the filter `prefix_id` with conditions that match the addresses inside those prefixes
 // and their subnets. An unknown ID matches nothing.

@@ -312,9 +312,13 @@ void Form::pass_over(std::initializer_list<std::string_view> names) {
   for (const std::string_view name : names) object_.erase(name);
 }
 
-void Form::reject(std::string_view name, const api::Complaint& complaint) {
-  if (complaint && !error_)
-    error_ = {std::string(name.substr(0, api::quoted_bytes_max)), *complaint};
+void Form::reject(std::string_view name, std::string_view complaint) {
+  if (!error_)
+    error_ = {std::string(name.substr(0, api::quoted_bytes_max)), std::string(complaint)};
+}
+
+void Form::reject(std::string_view name, const api::TextCheck& checked) {
+  if (!checked) reject(name, checked.error());
 }
 
 std::optional<FieldError> Form::error() {

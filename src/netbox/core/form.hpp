@@ -5,6 +5,7 @@
 
 #include <initializer_list>
 
+#include "api/core/text.hpp"
 #include "netbox/core/objects.hpp"
 #include "netbox/core/references.hpp"
 
@@ -48,7 +49,8 @@ class Form {
   ipam::MetadataPatch custom_fields(const ipam::StateMachine& state, ipam::ObjectKind kind);
   void pass_over(std::initializer_list<std::string_view> names);
 
-  void reject(std::string_view name, const api::Complaint& complaint);
+  void reject(std::string_view name, std::string_view complaint);
+  void reject(std::string_view name, const api::TextCheck& checked);
   // Returns the first error, if any. Call it after reading all fields. A field that has a value but
   // was never read is an error, because its value would be lost.
   std::optional<FieldError> error();

@@ -109,7 +109,7 @@ AddressFields::AddressFields(const ipam::Allocation& allocation) {
 
 bool is_wildcard_name(std::string_view name) {
   return (name == "*" || name.starts_with("*.")) && name.size() <= ipam::hostname_bytes_max &&
-         !api::check_hostname("dns_name", name.substr(1));
+         api::check_hostname("dns_name", name.substr(1)).has_value();
 }
 
 std::string dns_name_of(const ipam::Allocation& allocation) {

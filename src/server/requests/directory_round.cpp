@@ -124,7 +124,7 @@ class RoundJudge {
           (!account.shares_name || std::ranges::binary_search(token.groups, group)))
         groups.insert(group);
     const bool keeps_name = account.shares_name || program_names_.contains(account.name) ||
-                            api::check_person_name("name", account.name).has_value();
+                            !api::check_person_name("name", account.name);
     return {owner.identity,
             active,
             keeps_name ? owner.name : account.name,
@@ -152,7 +152,7 @@ class RoundJudge {
     if (unknown != survey_.unknown_groups.end() && !program_groups_.contains(grant.group)) {
       if (!survey_.shows_groups) return;
       const bool is_unusable =
-          api::check_text("group", unknown->second, ipam::group_name_bytes_max).has_value();
+          !api::check_text("group", unknown->second, ipam::group_name_bytes_max);
       doubt = {true, is_unusable ? "" : unknown->second};
     }
     if (doubt != grant.doubt.value_or_default())

@@ -11,6 +11,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
+#include "base/try.hpp"
 #include "ipam/index/usage/usage_index.hpp"
 #include "server/config/secret.hpp"
 #include "server/requests/audited_change.hpp"
@@ -83,8 +84,8 @@ void Executor::Reply::skip_access_check() {
 void Executor::Reply::operator()(http::Response&& response) {
   State& state = *state_;
   Executor& executor = state.executor;
-  if (const auto denial = executor.denial_of(state.token, state.grantee.get(), state.route))
-    response = api::denied(*denial);
+  if (auto checked = executor.check_caller(state.token, state.grantee.get(), state.route); !checked)
+    response = api::denied(checked.error());
   executor.metrics_.on_answered(state.route, response.status, seconds_since(state.began));
   if (!response.header("X-Ipam-Revision"))  // a list is of its own
     response.headers.push_back(executor.revision_header());
@@ -168,8 +169,8 @@ void Executor::perform_for(api::Action&& action, Reply&& reply) {
   if ((!action.token && !action.grantee) || !is_of_cluster(body))
     return perform_now(std::move(body), std::move(reply));
   auto act = [this, held = std::move(action)](Reply answered) mutable {
-    if (const auto denial = denial_of(held.token, held.grantee.get(), held.route))
-      return answered(api::denied(*denial));
+    if (auto checked = check_caller(held.token, held.grantee.get(), held.route); !checked)
+      return answered(api::denied(checked.error()));
     perform_now(std::move(held.body), std::move(answered));
   };
   after_barrier(api::Consistency::linearizable, std::move(reply), std::move(act));
@@ -200,32 +201,33 @@ void Executor::stop() {
   backups_.stop();
 }
 
-std::optional<api::Denial> Executor::denial_of(ipam::TokenId id) const {
-  if (!id) return std::nullopt;
+std::expected<void, api::Denial> Executor::check_caller(ipam::TokenId id) const {
+  if (!id) return {};
   const ipam::Token* const token = replica_.state_machine().token(id);
-  if (token == nullptr) return api::Denial::revoked_token;
-  if (replica_.expiry_clock().has_expired(*token)) return api::Denial::expired_token;
-  if (token->is_suspended()) return api::Denial::suspended;
-  return std::nullopt;
+  if (token == nullptr) return std::unexpected(api::Denial::revoked_token);
+  if (replica_.expiry_clock().has_expired(*token))
+    return std::unexpected(api::Denial::expired_token);
+  if (token->is_suspended()) return std::unexpected(api::Denial::suspended);
+  return {};
 }
 
-std::optional<api::Denial> Executor::denial_of(ipam::TokenId token, const api::Caller* grantee,
-                                               const api::Route* route) const {
-  if (const auto denial = denial_of(token)) return denial;
-  if (grantee == nullptr) return std::nullopt;
+std::expected<void, api::Denial> Executor::check_caller(ipam::TokenId token,
+                                                        const api::Caller* grantee,
+                                                        const api::Route* route) const {
+  TRY_VOID(check_caller(token));
+  if (grantee == nullptr) return {};
   // The state machine decides about the roles of those who write to the address plan.
   ipam::Role needed = route->access.role.value_or(ipam::Role::viewer);
   if (ipam::includes(ipam::Role::editor, needed)) needed = ipam::Role::viewer;
-  if (!api::has_changed_grants(*grantee, needed, replica_.state_machine(), false))
-    return std::nullopt;
-  return api::Denial::changed_grants;
+  if (!api::has_changed_grants(*grantee, needed, replica_.state_machine(), false)) return {};
+  return std::unexpected(api::Denial::changed_grants);
 }
 
-std::optional<api::Denial> Executor::denial_of_watch(const api::Caller& caller) const {
-  if (const auto denial = denial_of(caller.token)) return denial;
+std::expected<void, api::Denial> Executor::check_watcher(const api::Caller& caller) const {
+  TRY_VOID(check_caller(caller.token));
   if (!api::has_changed_grants(caller, ipam::Role::viewer, replica_.state_machine(), true))
-    return std::nullopt;
-  return api::Denial::changed_grants;
+    return {};
+  return std::unexpected(api::Denial::changed_grants);
 }
 
 bool Executor::is_over() const { return node_.stopping() || !replica_.failure().empty(); }
@@ -281,16 +283,17 @@ void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then t
   node_.read(std::move(read));
 }
 
-std::optional<http::Response> Executor::admit(ipam::Command& command) const {
+api::Refusable<> Executor::admit(ipam::Command& command) const {
   if (const std::string why = status_.two_histories(); !why.empty())
-    return api::problem(api::Problem::not_ready, why);
+    return std::unexpected(api::problem(api::Problem::not_ready, why));
   if (node_.is_left_behind())
-    return api::problem(api::Problem::no_leader, why_no_leader(status_.surroundings()));
+    return std::unexpected(
+        api::problem(api::Problem::no_leader, why_no_leader(status_.surroundings())));
   if (ipam::IdempotencyKey& key = command.idempotency; !key.key.empty()) {
     key.retention_seconds = spec_.idempotency_seconds;
     key.keys_max = spec_.idempotency_keys;
   }
-  return std::nullopt;
+  return {};
 }
 
 // A plain write needs neither a read barrier nor a coroutine.

@@ -6,12 +6,14 @@
 #include <asio/io_context.hpp>
 #include <asio/steady_timer.hpp>
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
 #include <vector>
 
 #include "api/core/action.hpp"
+#include "api/core/refusable.hpp"
 #include "api/core/steps/runner.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/watch/watch_hub.hpp"
@@ -46,10 +48,10 @@ class Executor {
   void perform(api::Action&& action, Done&& done, const http::Client& client = {},
                std::size_t body_bytes = 0);
   http::Header revision_header() const;  // X-Ipam-Revision: what is applied
-  // Nothing: there is none, or it is there still and has not expired.
-  std::optional<api::Denial> denial_of(ipam::TokenId token) const;
+  // Succeeds if there is no token, or if it is there still and has not expired.
+  std::expected<void, api::Denial> check_caller(ipam::TokenId token) const;
   // The same for a watch, which also ends if the VRFs that its caller can read have changed.
-  std::optional<api::Denial> denial_of_watch(const api::Caller& caller) const;
+  std::expected<void, api::Denial> check_watcher(const api::Caller& caller) const;
   // The response to a change that was not proposed, because a read barrier failed before it.
   http::Response problem_without_leader() const;
   // Lets reads proceed without Raft. REQUIRES: the whole log is applied, and nobody can write.
@@ -101,8 +103,8 @@ class Executor {
   // hears of nothing.
   bool is_over() const;
   // `grantee` may be nullptr. Otherwise its grants must still allow the route.
-  std::optional<api::Denial> denial_of(ipam::TokenId token, const api::Caller* grantee,
-                                       const api::Route* route) const;
+  std::expected<void, api::Denial> check_caller(ipam::TokenId token, const api::Caller* grantee,
+                                                const api::Route* route) const;
   // Each of these takes what it is given: it is large, and handed on several times.
   void perform_when_applied(api::Action&& action, Reply&& reply);
   void perform_for(api::Action&& action, Reply&& reply);
@@ -124,8 +126,8 @@ class Executor {
   // Appends the command to the log, and calls `then` with a Proposed.
   template <class Then>
   void propose(ipam::Command& command, Then then);
-  // Adds this node's settings to the command. Returns a response if the node must not write.
-  std::optional<http::Response> admit(ipam::Command& command) const;
+  // Adds this node's settings to the command. Fails if the node must not write.
+  api::Refusable<> admit(ipam::Command& command) const;
   // These four are defined in effects.cpp. The first step of a write runs within the call.
   void run(api::Run&& action, Reply&& reply);
   void run_write(api::Start start, Reply&& reply);
@@ -157,7 +159,7 @@ class Executor {
 
 template <class Then>
 void Executor::propose(ipam::Command& command, Then then) {
-  if (auto refusal = admit(command)) return then(std::unexpected(*std::move(refusal)));
+  if (auto checked = admit(command); !checked) return then(std::unexpected(checked.error()));
   auto finished = [this, is_allocate = std::holds_alternative<ipam::Allocate>(command.body),
                    began = std::chrono::steady_clock::now(),
                    then = std::move(then)](WriteResult&& result) mutable {

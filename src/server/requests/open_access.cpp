@@ -100,18 +100,19 @@ api::Identity OpenAccess::identify(const http::Request& request,
                                    const api::Authentication& authentication) const {
   if (was_chosen_) return api::Caller();
   const api::Route* const route = authentication.match().route;
-  const auto why = why_not_local(request);
+  const auto local_origin = check_local_origin(request);
   if (keeps_tokens_ && route != nullptr && route->has(api::Trait::changes_access) &&
-      (!why || serves_other_machines_)) {
+      (local_origin.has_value() || serves_other_machines_)) {
     if (auto local = authentication.local_caller()) return *std::move(local);
-    return lacks_local_token(*route, why ? "DIR" : base::shell_word(data_dir_));
+    return lacks_local_token(*route,
+                             local_origin.has_value() ? base::shell_word(data_dir_) : "DIR");
   }
-  if (!why) return api::Caller();
+  if (local_origin) return api::Caller();
   if (!serves_other_machines_)
     return api::Forbidden{fmt::format(
         "this server requires no tokens, so it serves only requests from its own machine, and this "
         "one {}. {}. --auth off would give everybody full access",
-        *why, advice_to_strangers(is_node_, authenticates_peers_))};
+        local_origin.error(), advice_to_strangers(is_node_, authenticates_peers_))};
   // What an admin does, such as adding a node, outlives the time without tokens.
   const ipam::Role needed = route != nullptr ? route->access.role.value() : ipam::Role::viewer;
   if (ipam::includes(ipam::Role::editor, needed)) return api::Caller{.role = ipam::Role::editor};
@@ -119,27 +120,31 @@ api::Identity OpenAccess::identify(const http::Request& request,
   return api::Forbidden{fmt::format(
       "this request needs the role {}. This server requires no tokens, so it gives that role only "
       "to requests from its own machine, and this one {}. {}",
-      ipam::to_string(needed), *why, advice_to_strangers(is_node_, authenticates_peers_))};
+      ipam::to_string(needed), local_origin.error(),
+      advice_to_strangers(is_node_, authenticates_peers_))};
 }
 
-std::optional<std::string> OpenAccess::why_not_local(const http::Request& request) const {
+std::expected<void, std::string> OpenAccess::check_local_origin(
+    const http::Request& request) const {
   const std::string& client = request.client_address;
   if (client.empty() || (client != request.server_address && !net::is_loopback(client)))
-    return "came from " + client;
-  if (std::ranges::any_of(request.headers, is_proxy_header)) return "came through a proxy";
-  if (request.minor_version == 0) return "used HTTP/1.0, as proxies do";
+    return std::unexpected("came from " + client);
+  if (std::ranges::any_of(request.headers, is_proxy_header))
+    return std::unexpected("came through a proxy");
+  if (request.minor_version == 0) return std::unexpected("used HTTP/1.0, as proxies do");
   const std::string* const header = request.header("Host");
   const std::string host = header != nullptr ? host_in(*header) : "";
   if (host.empty() || net::is_loopback(host)) return {};
   // A proxy or a forwarded port passes on the address that its client has used.
   if (const auto address = address_without_zone(host)) {
     if (address->value == 0 || address == address_without_zone(request.server_address)) return {};
-    return fmt::format("was sent to {} and then forwarded", ipam::to_string(*address));
+    return std::unexpected(
+        fmt::format("was sent to {} and then forwarded", ipam::to_string(*address)));
   }
   // A website can point its own name at this machine (DNS rebinding). The visitor's browser then
   // sends that name, and it never omits the header.
   if (std::ranges::contains(own_names_, host)) return {};
-  return "was sent to the name " + api::quoted(host);
+  return std::unexpected("was sent to the name " + api::quoted(host));
 }
 
 }  // namespace server

@@ -2,6 +2,7 @@
 // request that is not public. This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,7 +23,7 @@ class OpenAccess {
                          const api::Authentication& authentication) const;
 
  private:
-  std::optional<std::string> why_not_local(const http::Request& request) const;
+  std::expected<void, std::string> check_local_origin(const http::Request& request) const;
 
   bool was_chosen_ = false;  // by --auth off
   bool serves_other_machines_ = false;

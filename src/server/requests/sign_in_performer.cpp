@@ -93,10 +93,10 @@ void SignInPerformer::perform(api::Action action, const http::Request& request,
     if (!is_start || response.status != 200) count_sign_in(counts_, response.status);
     done(std::move(response));
   };
-  auto refusal = refuse(ask, request, source, now_ms);
+  auto checked = check_attempt(ask, request, source, now_ms);
   const AttemptId id = next_attempt_++;
   attempts_.emplace(id, Attempt{action.route, std::move(counted), source});
-  if (refusal) return conclude(id, api::Answer{*std::move(refusal)});
+  if (!checked) return conclude(id, api::Answer{checked.error()});
   if (const auto dropped = calls_.submit({id, source, call_for(id, std::move(ask))}))
     conclude(*dropped,
              api::Answer{api::problem(api::Problem::overloaded,
@@ -104,27 +104,28 @@ void SignInPerformer::perform(api::Action action, const http::Request& request,
                                       "waiting for the identity provider; try again")});
 }
 
-std::optional<http::Response> SignInPerformer::refuse(const api::AskProvider& ask,
-                                                      const http::Request& request,
-                                                      const std::string& source,
-                                                      std::int64_t now_ms) {
-  if (is_stopped_) return api::problem_shutting_down();
+api::Refusable<> SignInPerformer::check_attempt(const api::AskProvider& ask,
+                                                const http::Request& request,
+                                                const std::string& source, std::int64_t now_ms) {
+  if (is_stopped_) return std::unexpected(api::problem_shutting_down());
   if ((ask.step == api::AskProvider::Step::password) != directory_.has_value())
-    return api::problem(api::Problem::sign_in_off,
-                        directory_ ? "this server has no OpenID Connect provider; sign in with "
-                                     "your directory password"
-                                   : "this server takes no passwords; sign in at its OpenID "
-                                     "Connect provider");
-  if (const auto why = api::check_session_origin(rules_, request))
-    return api::problem(api::Problem::forbidden, *why);
-  if (!rate_.admit(source, now_ms)) return api::denied(api::Denial::too_many_requests);
+    return std::unexpected(api::problem(
+        api::Problem::sign_in_off, directory_
+                                       ? "this server has no OpenID Connect provider; sign in with "
+                                         "your directory password"
+                                       : "this server takes no passwords; sign in at its OpenID "
+                                         "Connect provider"));
+  if (auto checked = api::check_session_origin(rules_, request); !checked)
+    return std::unexpected(api::problem(api::Problem::forbidden, checked.error()));
+  if (!rate_.admit(source, now_ms))
+    return std::unexpected(api::denied(api::Denial::too_many_requests));
   const auto is_in_flight = [&source](const auto& entry) {
     return entry.second.source == source && !entry.second.is_verified;
   };
   if (directory_ &&
       wrong_passwords_.are_too_many(source, now_ms, std::ranges::count_if(attempts_, is_in_flight)))
-    return too_many_sign_ins(request, source);
-  return std::nullopt;
+    return std::unexpected(too_many_sign_ins(request, source));
+  return {};
 }
 
 ProviderCalls::Work SignInPerformer::call_for(AttemptId id, api::AskProvider ask) {

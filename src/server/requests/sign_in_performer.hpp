@@ -13,6 +13,7 @@
 #include "api/auth/new_session.hpp"
 #include "api/auth/request_rate.hpp"
 #include "api/auth/session_cookie.hpp"
+#include "api/core/refusable.hpp"
 #include "ldap/directory.hpp"
 #include "oidc/provider.hpp"
 #include "server/requests/executor.hpp"
@@ -56,8 +57,8 @@ class SignInPerformer {
   using AttemptId = std::uint64_t;
   using Deadline = oidc::Provider::Deadline;
 
-  std::optional<http::Response> refuse(const api::AskProvider& ask, const http::Request& request,
-                                       const std::string& source, std::int64_t now_ms);
+  api::Refusable<> check_attempt(const api::AskProvider& ask, const http::Request& request,
+                                 const std::string& source, std::int64_t now_ms);
   ProviderCalls::Work call_for(AttemptId id, api::AskProvider ask);
   // These two run on a worker thread, so they use no member except provider_ and directory_. They
   // return what the io thread does next.

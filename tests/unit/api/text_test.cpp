@@ -55,7 +55,7 @@ TEST_CASE("any bytes at all give valid JSON that reads back the same where they 
     CAPTURE(round);
     const auto parsed = parse_json(json_string(bytes));
     REQUIRE(parsed.has_value());
-    if (!check_text("x", bytes, 100)) {
+    if (check_text("x", bytes, 100).has_value()) {
       const auto& text = parsed->as_string();
       REQUIRE(std::string_view(text.data(), text.size()) == bytes);
     }
@@ -221,12 +221,12 @@ TEST_CASE("addresses of nodes are host:port") {
   for (const char* good : {"localhost:5000", "node4.example.com:5004", "10.0.0.1:1", "[::1]:65535",
                            "my_node-1:80"}) {
     CAPTURE(good);
-    CHECK_FALSE(check_host_and_port("addr", good));
+    CHECK(check_host_and_port("addr", good).has_value());
   }
   for (const char* bad : {"", ":", "localhost", ":5000", "localhost:", "localhost:0",
                           "localhost:65536", "localhost:-1", "a b:1", "::1:5000", "[::1:5000",
                           "[x]:1", "[10.0.0.1]:1", "host:1:2", "[:1", "http://a:1"}) {
     CAPTURE(bad);
-    CHECK(check_host_and_port("addr", bad));
+    CHECK(!check_host_and_port("addr", bad));
   }
 }

@@ -269,15 +269,15 @@ TEST_CASE("a watch ends once its token is not valid any more") {
     after = piece.after;
   };
   watching.stream->next(take);  // the greeting
-  std::optional<api::Denial> denial;
-  const auto denial_of = [&](const api::Caller&) { return denial; };
+  std::expected<void, api::Denial> admitted;
+  const auto check_caller = [&](const api::Caller&) { return admitted; };
   watching.stream->next(take);
-  world.hub->keep_alive(denial_of);
+  world.hub->keep_alive(check_caller);
   CHECK(text.starts_with(":"));
   CHECK(after == http::BodySource::After::more);
   watching.stream->next(take);
-  denial = api::Denial::expired_token;
-  world.hub->keep_alive(denial_of);
+  admitted = std::unexpected(api::Denial::expired_token);
+  world.hub->keep_alive(check_caller);
   CHECK(after == http::BodySource::After::end);
   CHECK(text.find("UNAUTHENTICATED") != std::string::npos);
   CHECK(text.find("the token has expired") != std::string::npos);

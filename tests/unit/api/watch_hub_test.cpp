@@ -87,9 +87,9 @@ TEST_CASE("a watcher gets one event a revision, with all that it changed") {
   CHECK(reader.take() ==
         "id: 5\ndata: {\"revision\":5,\"changes\":[{\"type\":\"network_deleted\",\"id\":\"net-1\"},"
         "{\"type\":\"network_deleted\",\"id\":\"net-2\"}]}\n\n");
-  hub.keep_alive([](const api::Caller&) { return std::nullopt; });
+  hub.keep_alive([](const api::Caller&) { return std::expected<void, api::Denial>(); });
   CHECK(reader.take() == ": still here\n\nid: 7\n\n");
-  hub.keep_alive([](const api::Caller&) { return std::nullopt; });
+  hub.keep_alive([](const api::Caller&) { return std::expected<void, api::Denial>(); });
   CHECK(reader.take() == ": still here\n\n");
   CHECK(hub.watchers() == 1);
   hub.close();

@@ -33,14 +33,16 @@ Write refusing_harm(Write write) {
   return write;
 }
 
-std::optional<http::Response> refusal_for(std::span<const ipam::Warning> warnings) {
+Refusable<> check_warnings(std::span<const ipam::Warning> warnings) {
   for (const auto& [text, reason] : warnings) {
     if (reason == ipam::nested_tenant_reason)
-      return problem(Problem::network_in_the_way, "nothing was changed, because " + text);
+      return std::unexpected(
+          problem(Problem::network_in_the_way, "nothing was changed, because " + text));
     if (reason == ipam::merged_status_reason)
-      return problem(Problem::networks_not_mergeable, "nothing was merged, because " + text);
+      return std::unexpected(
+          problem(Problem::networks_not_mergeable, "nothing was merged, because " + text));
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace api

@@ -7,12 +7,13 @@
 #include <span>
 
 #include "api/core/action.hpp"
+#include "api/core/refusable.hpp"
 
 namespace api {
 
 // Marks the write for a preview, if its command can cause such a warning.
 Write refusing_harm(Write write);
 
-std::optional<http::Response> refusal_for(std::span<const ipam::Warning> warnings);
+Refusable<> check_warnings(std::span<const ipam::Warning> warnings);
 
 }  // namespace api

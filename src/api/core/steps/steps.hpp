@@ -8,7 +8,6 @@
 #pragma once
 
 #include <coroutine>
-#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -18,6 +17,7 @@
 #include <variant>
 #include <vector>
 
+#include "api/core/refusable.hpp"
 #include "api/core/steps/task.hpp"
 #include "http/message.hpp"
 #include "ipam/decided.hpp"
@@ -33,10 +33,6 @@ inline constexpr std::size_t list_objects_max = 250;
 inline constexpr std::size_t list_step_bytes = 128 << 10;
 // A piece of a body is sent at the end of the step in which it reaches this size.
 inline constexpr std::size_t list_piece_bytes = 64 << 10;
-
-// A value, or the response that refuses the request.
-template <class Value = void>
-using Refusable = std::expected<Value, http::Response>;
 
 class PastPlans;
 

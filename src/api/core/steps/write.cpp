@@ -169,18 +169,18 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
   ASSERT(!has_key || !(write.is_dry_run || write.is_repeatable));
   ASSERT(steps.decided() == nullptr || write.is_repeatable);
 
-  if (auto refusal = refuse_new_secret(write.command, steps.state())) {
+  if (auto checked = check_new_secrets(write.command, steps.state()); !checked) {
     // Only a retry goes on, to get the outcome of its first request.
     if (!has_key || !steps.state().has_key(write.command, steps.view().version))
-      co_await steps.refuse(*refusal);
+      co_await steps.refuse(checked.error());
     write.command.message.clear();
-    write.early_response = std::move(refusal);
+    write.early_response = std::move(checked).error();
   }
   const bool predicts_nesting = !ipam::rules_of(steps.view().version).nesting_is_decided;
   if (predicts_nesting) inherit_periods(write.command.body, steps.state());
   if (predicts_nesting && write.needs_preview && !write.early_response) {
     co_await WriteSteps::preview(steps, write.command);
-    write.early_response = refusal_for(WriteSteps::take_preview(steps).warnings);
+    write.early_response = refusal_in(check_warnings(WriteSteps::take_preview(steps).warnings));
   }
   std::optional<ipam::Error> if_key_is_unknown;
   if (write.early_response) {

@@ -119,8 +119,8 @@ std::expected<std::string, http::Response> read_user_parameter(const Call& call)
   if (user == nullptr || user->empty())
     return std::unexpected(
         invalid_parameter("the user parameter is required, and must name a person"));
-  if (const auto complaint = check_text("user", *user, ipam::subject_bytes_max))
-    return std::unexpected(invalid_parameter(*complaint));
+  if (auto checked = check_text("user", *user, ipam::subject_bytes_max); !checked)
+    return std::unexpected(invalid_parameter(checked.error()));
   return *user;
 }
 

@@ -110,8 +110,8 @@ Body revocation(std::string_view id, ipam::Command command) {
 
 std::string read_token_name(Fields& fields, bool is_personal) {
   std::string name = fields.unchecked_text("name").value_or("");
-  if (const auto complaint = check_tag("name", name))
-    fields.complain(Problem::invalid_field, *complaint);
+  if (auto checked = check_tag("name", name); !checked)
+    fields.complain(Problem::invalid_field, checked.error());
   else if (name.size() > ipam::token_name_bytes_max)
     fields.complain(Problem::invalid_field, "name must have at most 128 bytes");
   else if (name.find('/') != std::string::npos)
@@ -161,8 +161,8 @@ Body create_token(const Call& call) {
     command.vrfs.push_back(parse_vrf(vrf));
   command.groups = fields.texts("groups", ipam::token_groups_max);
   for (const std::string& group : command.groups)
-    if (const auto complaint = check_text("groups", group, ipam::group_name_bytes_max))
-      fields.refuse("groups", *complaint);
+    if (auto checked = check_text("groups", group, ipam::group_name_bytes_max); !checked)
+      fields.refuse("groups", checked.error());
   command.ttl_seconds = read_ttl(fields);
   command.expires_at = read_expires_at(fields);
   if (command.ttl_seconds && command.expires_at)

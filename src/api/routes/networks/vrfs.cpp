@@ -24,8 +24,8 @@ std::string vrf_json(const ipam::Vrf& vrf, std::uint64_t network_count) {
 
 void check_name_of_vrf(Fields& fields) {
   const std::string name = fields.unchecked_text("name").value_or("");
-  if (const auto complaint = check_tag("name", name))
-    fields.refuse("name", *complaint);
+  if (auto checked = check_tag("name", name); !checked)
+    fields.refuse("name", checked.error());
   else if (name.size() > ipam::vrf_name_bytes_max)
     fields.refuse("name", "name must have at most 128 bytes");
   else if (ipam::parse_vrf_id(name))
