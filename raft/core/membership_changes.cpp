@@ -2,18 +2,19 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "raft/core/node.hpp"
 
 namespace raft {
 
-std::optional<Refusal> RaftCore::refuse_change(const Leader* leader) const {
-  if (leader == nullptr) return Refusal::not_leader;
-  if (leader->transfer_target) return Refusal::transferring;
+std::expected<void, Refusal> RaftCore::check_can_change(const Leader* leader) const {
+  if (leader == nullptr) return std::unexpected(Refusal::not_leader);
+  if (leader->transfer_target) return std::unexpected(Refusal::transferring);
   // Erratum of the thesis: no change before an entry of the own term is committed.
-  if (!term_committed()) return Refusal::not_ready;
+  if (!term_committed()) return std::unexpected(Refusal::not_ready);
   if (membership_.current().joint || membership_.current_index() > commit_)
-    return Refusal::change_in_progress;
-  return std::nullopt;
+    return std::unexpected(Refusal::change_in_progress);
+  return {};
 }
 
 Index RaftCore::append_configuration(const Configuration& configuration) {
@@ -100,7 +101,7 @@ bool RaftCore::expects_voter_change() const {
 
 // What a leader changes of the members by itself, one thing at a time.
 void RaftCore::maintain_members(Leader& leader) {
-  if (refuse_change(&leader)) return;
+  if (!check_can_change(&leader)) return;
   if (!identify_members(leader) && !demote_strangers(leader)) promote_learners(leader);
 }
 
@@ -147,7 +148,7 @@ std::expected<Index, Refusal> RaftCore::add_member(NodeId member, const std::str
       if (other.address == address) return std::unexpected(Refusal::already_member);
     if (current.members.size() >= members_max) return std::unexpected(Refusal::too_many_members);
   }
-  if (const auto refusal = refuse_change(leader_role())) return std::unexpected(*refusal);
+  TRY_VOID(check_can_change(leader_role()));
   return append_configuration(with_learner(current, member, address));
 }
 
@@ -161,13 +162,13 @@ std::expected<Index, Refusal> RaftCore::move_member(NodeId member, const std::st
     for (const auto& [peer, other] : current.members)
       if (other.address == address) return std::unexpected(Refusal::already_member);
   }
-  if (const auto refusal = refuse_change(leader_role())) return std::unexpected(*refusal);
+  TRY_VOID(check_can_change(leader_role()));
   return append_configuration(with_address(current, member, address));
 }
 
 std::expected<Index, Refusal> RaftCore::remove_member(NodeId member) {
   const auto* leader = leader_role();
-  if (const auto refusal = refuse_change(leader)) return std::unexpected(*refusal);
+  TRY_VOID(check_can_change(leader));
   const Configuration& current = membership_.current();
   if (!current.contains(member)) return std::unexpected(Refusal::not_a_member);
   if (!current.members.at(member).voter)

@@ -299,7 +299,7 @@ class RaftCore {
   Progress* progress_of(NodeId id);
 
   // membership_changes.cpp
-  std::optional<Refusal> refuse_change(const Leader* leader) const;
+  std::expected<void, Refusal> check_can_change(const Leader* leader) const;
   Index append_configuration(const Configuration& configuration);
   void on_configuration_changed();
   std::uint64_t next_progress_id(Leader& leader) const;

@@ -3,30 +3,33 @@
 #include <optional>
 #include <utility>
 
+#include "base/try.hpp"
+
 namespace raft {
 namespace {
 
 constexpr std::uint64_t retry_after_ticks = 4;
 
-// What it is refused for; nullopt: it was begun.
-std::optional<Refusal> attempt_change(RaftCore& core, RemovalCheck& removals,
-                                      unsigned election_timeout_ticks,
-                                      const MemberChange& change) {
-  const auto refusal = [](const auto& result) {
-    return result.has_value() ? std::nullopt : std::optional(result.error());
+// Succeeds if the change has begun.
+std::expected<void, Refusal> attempt_change(RaftCore& core, RemovalCheck& removals,
+                                            unsigned election_timeout_ticks,
+                                            const MemberChange& change) {
+  const auto without_value = [](const auto& result) -> std::expected<void, Refusal> {
+    TRY_VOID(result);
+    return {};
   };
   switch (change.action) {
-    case MemberAction::add: return refusal(core.add_member(change.node_id, change.address));
+    case MemberAction::add: return without_value(core.add_member(change.node_id, change.address));
     case MemberAction::remove:
-      if (const auto reason = removals.check(core, change.node_id)) return reason;
-      return refusal(core.remove_member(change.node_id));
-    case MemberAction::move: return refusal(core.move_member(change.node_id, change.address));
+      TRY_VOID(removals.check(core, change.node_id));
+      return without_value(core.remove_member(change.node_id));
+    case MemberAction::move: return without_value(core.move_member(change.node_id, change.address));
     case MemberAction::lead: break;
   }
   const NodeId target = change.node_id ? change.node_id : successor(core, election_timeout_ticks);
   if (target == core.id())
-    return core.is_leader() ? std::nullopt : std::optional(Refusal::not_leader);
-  return refusal(core.transfer_leader(target));
+    return core.is_leader() ? std::expected<void, Refusal>() : std::unexpected(Refusal::not_leader);
+  return without_value(core.transfer_leader(target));
 }
 
 // As of what is committed at this node, or as of the leader that it knows.
@@ -93,13 +96,13 @@ void MemberChanges::attempt(Item item, RaftCore& core, RemovalCheck& removals,
     if (core.leader()) pending.leader_before = core.leader();
   }
   if (core.is_leader()) {
-    const auto refusal = attempt_change(core, removals, election_timeout_ticks_, pending.change);
-    if (!refusal) {
+    const auto begun = attempt_change(core, removals, election_timeout_ticks_, pending.change);
+    if (begun) {
       pending.stage = Stage::appended;
       return;
     }
     pending.silent = removals.silent();
-    return on_refused(item, *refusal);
+    return on_refused(item, begun.error());
   }
   if (!core.leader()) return;
   pending.stage = Stage::forwarded;
@@ -140,13 +143,13 @@ void MemberChanges::answer(Item item, MemberChangeOutcome outcome, Refusal refus
 
 void change_members(RaftCore& core, RemovalCheck& removals, unsigned election_timeout_ticks,
                     NodeId from, const ChangeMembersRequest& request, std::vector<Message>& out) {
-  const auto refusal = attempt_change(core, removals, election_timeout_ticks,
-                                      {request.action, request.node_id, request.address});
-  if (refusal == Refusal::would_lose_quorum && !removals.silent().empty())
+  const auto begun = attempt_change(core, removals, election_timeout_ticks,
+                                    {request.action, request.node_id, request.address});
+  if (!begun && begun.error() == Refusal::would_lose_quorum && !removals.silent().empty())
     out.push_back({core.id(), from, Term(), SilentMembers{request.context, removals.silent()}});
-  const auto reason = static_cast<std::uint8_t>(refusal.value_or(Refusal{}));
-  out.push_back({core.id(), from, Term(),
-                 ChangeMembersResponse{request.context, !refusal, reason}});
+  const auto reason = static_cast<std::uint8_t>(begun.error_or(Refusal{}));
+  out.push_back(
+      {core.id(), from, Term(), ChangeMembersResponse{request.context, begun.has_value(), reason}});
 }
 
 NodeId successor(const RaftCore& core, unsigned election_timeout_ticks) {

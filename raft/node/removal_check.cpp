@@ -2,12 +2,12 @@
 
 namespace raft {
 
-std::optional<Refusal> RemovalCheck::check(RaftCore& core, NodeId leaver) {
+std::expected<void, Refusal> RemovalCheck::check(RaftCore& core, NodeId leaver) {
   silent_.clear();
   Configuration remaining = core.configuration();
   // No check is needed unless a leader removes a voter. If the removal is invalid, RaftCore refuses
   // it with a more specific reason.
-  if (!core.is_leader() || !remaining.is_voter(leaver)) return std::nullopt;
+  if (!core.is_leader() || !remaining.is_voter(leaver)) return {};
   remaining.members.erase(leaver);
   auto [item, is_new] = questions_.try_emplace(leaver);
   Question& question = item->second;
@@ -16,7 +16,7 @@ std::optional<Refusal> RemovalCheck::check(RaftCore& core, NodeId leaver) {
     const std::uint64_t round = core.ask_members();
     if (round == 0) {
       questions_.erase(item);
-      return Refusal::not_ready;
+      return std::unexpected(Refusal::not_ready);
     }
     question = {core.term(), round, now_ticks_, now_ticks_};
   }
@@ -24,13 +24,14 @@ std::optional<Refusal> RemovalCheck::check(RaftCore& core, NodeId leaver) {
   const auto answered = [&](NodeId peer) { return core.has_answered(peer, question.round); };
   if (has_quorum(remaining, answered)) {
     questions_.erase(item);
-    return std::nullopt;
+    return {};
   }
-  if (now_ticks_ - question.asked_tick < patience_ticks_) return Refusal::not_ready;
+  if (now_ticks_ - question.asked_tick < patience_ticks_)
+    return std::unexpected(Refusal::not_ready);
   for (const auto& [peer, member] : remaining.members)
     if (member.voter && !answered(peer)) silent_.push_back(peer);
   questions_.erase(item);
-  return Refusal::would_lose_quorum;
+  return std::unexpected(Refusal::would_lose_quorum);
 }
 
 }  // namespace raft

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <optional>
 #include <vector>
@@ -17,8 +18,8 @@ class RemovalCheck {
   explicit RemovalCheck(std::uint64_t patience_ticks) : patience_ticks_(patience_ticks) {}
 
   void tick() { ++now_ticks_; }
-  // Returns nullopt if the node can be removed, and not_ready while the responses are pending.
-  std::optional<Refusal> check(RaftCore& core, NodeId leaver);
+  // Succeeds if the node can be removed. The error is not_ready while the responses are pending.
+  std::expected<void, Refusal> check(RaftCore& core, NodeId leaver);
   // Returns the voters that did not respond, if the last check refused the removal.
   const std::vector<NodeId>& silent() const { return silent_; }
 

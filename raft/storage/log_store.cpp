@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "base/crc32c.hpp"
+#include "base/try.hpp"
 #include "raft/storage/log_rows.hpp"
 #include "raft/storage/side_file.hpp"
 #include "sqlite/database.hpp"
@@ -109,9 +110,10 @@ struct LogStore::Implementation {
         "clock_offset_ms=?, crc=? WHERE id=1");
   }
 
-  std::string read_meta();
-  std::string read_entries(std::vector<Entry>& entries);
-  std::string append_row(const LogRow& row, std::uint64_t crc, std::vector<Entry>& entries);
+  std::expected<void, std::string> read_meta();
+  std::expected<void, std::string> read_entries(std::vector<Entry>& entries);
+  std::expected<void, std::string> append_row(const LogRow& row, std::uint64_t crc,
+                                              std::vector<Entry>& entries);
   void compare_with_side_file(LoadedLog& loaded);
   void write(const PersistBatch& batch);
   void write_entries(const std::vector<Entry>& entries);
@@ -204,7 +206,7 @@ std::expected<std::unique_ptr<LogStore>, std::string> LogStore::open(sqlite::Fil
     if (!connection) return std::unexpected(connection.error());
     auto implementation = std::make_unique<Implementation>(files, path, *std::move(connection));
     implementation->had_only_main_file = has_only_main_file;
-    if (std::string text = implementation->read_meta(); !text.empty()) return std::unexpected(text);
+    TRY_VOID(implementation->read_meta());
     return std::unique_ptr<LogStore>(new LogStore(std::move(implementation)));
   } catch (const sqlite::Error& error) {
     return std::unexpected(sqlite::describe(path, format, error));
@@ -247,19 +249,21 @@ void LogStore::Implementation::mark_in_use() {
   is_marked_in_use = true;
 }
 
-std::string LogStore::Implementation::read_meta() {
+std::expected<void, std::string> LogStore::Implementation::read_meta() {
   sqlite::Statement row = connection.prepare(
       "SELECT cluster_id, node_id, incarnation, term, vote, commit_index, "
       "compacted_index, compacted_term, clock_offset_ms, crc FROM meta WHERE id=1");
   if (!row.step())
-    return damaged("is damaged (the record that holds the node id and the Raft term is missing)");
+    return std::unexpected(
+        damaged("is damaged (the record that holds the node id and the Raft term is missing)"));
   meta.identity = {row.number(0), NodeId(row.number(1)), row.number(2)};
   meta.hard_state = {Term(row.number(3)), NodeId(row.number(4)), Index(row.number(5))};
   meta.compacted = {Index(row.number(6)), Term(row.number(7))};
   if (!row.is_null(8)) meta.clock_offset_ms = static_cast<std::int64_t>(row.number(8));
   if (row.number(9) != meta.crc())
-    return damaged("is damaged (the record that holds the node id and the Raft term has a wrong "
-                   "checksum)");
+    return std::unexpected(
+        damaged("is damaged (the record that holds the node id and the Raft term has a wrong "
+                "checksum)"));
   return {};
 }
 
@@ -270,8 +274,7 @@ std::expected<LoadedLog, std::string> LogStore::load() {
   ASSERT_MSG(!self.side_file, "load() twice");
   try {
     LoadedLog loaded;
-    if (std::string text = self.read_entries(loaded.entries); !text.empty())
-      return std::unexpected(text);
+    TRY_VOID(self.read_entries(loaded.entries));
     if (self.meta.hard_state.commit > self.last.index)
       return std::unexpected(self.damaged(
           fmt::format("is damaged (the log ends at entry {}, but entry {} is committed)",
@@ -307,37 +310,40 @@ std::expected<LoadedLog, std::string> LogStore::load() {
   }
 }
 
-std::string LogStore::Implementation::read_entries(std::vector<Entry>& entries) {
+std::expected<void, std::string> LogStore::Implementation::read_entries(
+    std::vector<Entry>& entries) {
   last = meta.compacted;
   select_from.start((meta.compacted.index + 1).value());
-  std::string problem;
-  while (problem.empty() && select_from.step()) {
+  std::expected<void, std::string> read;
+  while (read.has_value() && select_from.step()) {
     const LogRow row{Index(select_from.number(1)), Index(select_from.number(0)),
                      Index(select_from.number(2)), select_from.blob(4)};
-    problem = append_row(row, select_from.number(3), entries);
-    if (!problem.empty())
-      problem = damaged(fmt::format("is damaged (log entries {} to {}: {})", row.first.value(),
-                                    row.last.value(), problem));
+    if (auto added = append_row(row, select_from.number(3), entries); !added)
+      read =
+          std::unexpected(damaged(fmt::format("is damaged (log entries {} to {}: {})",
+                                              row.first.value(), row.last.value(), added.error())));
   }
   select_from.reset();
-  return problem;
+  return read;
 }
 
 // Adds what the row has of the log, which ends at `last`.
-std::string LogStore::Implementation::append_row(const LogRow& row, std::uint64_t crc,
-                                                 std::vector<Entry>& entries) {
-  if (row.crc(meta.identity.cluster_id) != crc) return "wrong checksum";
+std::expected<void, std::string> LogStore::Implementation::append_row(const LogRow& row,
+                                                                      std::uint64_t crc,
+                                                                      std::vector<Entry>& entries) {
+  if (row.crc(meta.identity.cluster_id) != crc) return std::unexpected("wrong checksum");
   auto decoded = decode(row);
-  if (!decoded) return "the entries cannot be decoded";
+  if (!decoded) return std::unexpected("the entries cannot be decoded");
   // A compaction may have ended within the first row; otherwise none has what another one has.
   const bool begins_log = entries.empty() && row.first <= last.index;
   if (!begins_log && row.first != last.index + 1)
-    return fmt::format("the entries do not follow the previous log entry, {}", last.index.value());
+    return std::unexpected(
+        fmt::format("the entries do not follow the previous log entry, {}", last.index.value()));
   for (Entry& entry : *decoded) {
     if (entry.index <= meta.compacted.index) continue;
     if (entry.term < last.term)
-      return fmt::format("entry {} has a lower term than the previous entry",
-                         entry.index.value());
+      return std::unexpected(
+          fmt::format("entry {} has a lower term than the previous entry", entry.index.value()));
     last = {entry.index, entry.term};
     entries.push_back(std::move(entry));
   }

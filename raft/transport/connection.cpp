@@ -97,20 +97,21 @@ std::chrono::milliseconds Connection::unacknowledged_for() {
   return std::chrono::milliseconds(info.tcpi_unacked > 0 ? info.tcpi_last_ack_recv : 0);
 }
 
-asio::awaitable<std::optional<PeerRefusal>> Connection::secure(std::string host) {
+asio::awaitable<std::expected<void, PeerRefusal>> Connection::secure(std::string host) {
   const net::Handshake outcome = co_await stream_.handshake(std::move(host));
-  if (outcome == net::Handshake::done && !closed_) co_return std::nullopt;
+  if (outcome == net::Handshake::done && !closed_) co_return std::expected<void, PeerRefusal>();
   if (timed_out_)
-    co_return PeerRefusal{RefusalReason::timed_out, "no TLS handshake received: timed out"};
+    co_return std::unexpected(
+        PeerRefusal{RefusalReason::timed_out, "no TLS handshake received: timed out"});
   if (outcome == net::Handshake::plain_http)
-    co_return PeerRefusal{RefusalReason::not_a_node,
-                          "the other side does not use the Raft peer protocol"};
+    co_return std::unexpected(PeerRefusal{RefusalReason::not_a_node,
+                                          "the other side does not use the Raft peer protocol"});
   if (outcome == net::Handshake::failed)
-    co_return PeerRefusal{RefusalReason::broke_off,
-                          "no TLS handshake received: " + stream_.failure()};
+    co_return std::unexpected(
+        PeerRefusal{RefusalReason::broke_off, "no TLS handshake received: " + stream_.failure()});
   const std::string why = "TLS: " + stream_.failure();
   co_await hear_out();
-  co_return PeerRefusal{RefusalReason::no_certificate, why};
+  co_return std::unexpected(PeerRefusal{RefusalReason::no_certificate, why});
 }
 
 // Closing with bytes unread would reset the connection and could take the alert with it that tells
@@ -145,8 +146,8 @@ asio::awaitable<std::size_t> Connection::read_some(asio::mutable_buffer buffer,
   co_return error ? 0 : std::get<1>(outcome);
 }
 
-asio::awaitable<std::optional<PeerRefusal>> Connection::introduce(Introduction& introduction,
-                                                              FrameDecoder& decoder) {
+asio::awaitable<std::expected<void, PeerRefusal>> Connection::introduce(Introduction& introduction,
+                                                                        FrameDecoder& decoder) {
   const auto ended = [this, &introduction](std::string_view how) {
     const RefusalReason reason =
         timed_out_ ? RefusalReason::timed_out : RefusalReason::broke_off;
@@ -159,19 +160,20 @@ asio::awaitable<std::optional<PeerRefusal>> Connection::introduce(Introduction& 
     bool written = true;
     if (!out.empty()) written = co_await write(out);
     out.clear();
-    if (introduction.refusal()) co_return introduction.refusal();
-    if (!written || closed_) co_return ended(timed_out_ ? "timed out" : "the connection broke");
-    if (introduction.done()) co_return std::nullopt;
+    if (introduction.refusal()) co_return std::unexpected(*introduction.refusal());
+    if (!written || closed_)
+      co_return std::unexpected(ended(timed_out_ ? "timed out" : "the connection broke"));
+    if (introduction.done()) co_return std::expected<void, PeerRefusal>();
     if (const std::optional<base::BytesView> payload = decoder.next()) {
       out = introduction.receive(*payload);
       continue;
     }
     if (decoder.failed())
-      co_return PeerRefusal{RefusalReason::not_a_node,
-                            "the other side does not use the Raft peer protocol"};
+      co_return std::unexpected(PeerRefusal{RefusalReason::not_a_node,
+                                            "the other side does not use the Raft peer protocol"});
     asio::error_code error;
     const std::size_t size = co_await read_some(asio::buffer(chunk), error);
-    if (error) co_return ended(reason(error));
+    if (error) co_return std::unexpected(ended(reason(error)));
     decoder.feed(base::BytesView(chunk.data(), size));
   }
 }

@@ -8,6 +8,7 @@
 #include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>
 #include <chrono>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
@@ -47,9 +48,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // How long the other machine has not acknowledged what was sent to it; 0: it has.
   std::chrono::milliseconds unacknowledged_for();
 
-  // First of all: the handshake of TLS, where there is any; why it failed, or nullopt. `host`: of
+  // First of all: the handshake of TLS, where there is any. `host`: of
   // one that was dialled, whom the certificate has to name.
-  asio::awaitable<std::optional<PeerRefusal>> secure(std::string host);
+  asio::awaitable<std::expected<void, PeerRefusal>> secure(std::string host);
 
   // Returns how many bytes were taken at once. After a failure, that is 0, and whoever waits for
   // the connection gets the error. REQUIRES: no write waits.
@@ -61,10 +62,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Bytes read, at least one; 0 where the connection ended: `error` says how. `buffer` and `error`
   // outlive the wait.
   asio::awaitable<std::size_t> read_some(asio::mutable_buffer buffer, asio::error_code& error);
-  // Carries the introduction to its end; why the connection was refused, or nullopt. What follows
+  // Carries the introduction to its end. What follows
   // it stays in `decoder`. Both outlive the wait.
-  asio::awaitable<std::optional<PeerRefusal>> introduce(Introduction& introduction,
-                                                    FrameDecoder& decoder);
+  asio::awaitable<std::expected<void, PeerRefusal>> introduce(Introduction& introduction,
+                                                              FrameDecoder& decoder);
 
  private:
   void start_timer();

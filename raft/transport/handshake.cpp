@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/core/epoch.hpp"
 #include "raft/core/time_text.hpp"
@@ -20,45 +21,45 @@ bool printable(base::BytesView text) {
 }
 
 // Says nothing of which of the two is to give way: each of them says this.
-std::optional<PeerRefusal> check_founding(const Handshake& self, const Handshake& other) {
+std::expected<void, PeerRefusal> check_founding(const Handshake& self, const Handshake& other) {
   const Record &own = self.first_record, &its = other.first_record;
-  if (own.number == 0 || its.number == 0 || own.hash == its.hash) return std::nullopt;
-  return PeerRefusal{
+  if (own.number == 0 || its.number == 0 || own.hash == its.hash) return {};
+  return std::unexpected(PeerRefusal{
       RefusalReason::other_cluster,
       fmt::format("node {} has data of another cluster, created {}. The cluster of this node (node "
                   "{}) was created {}. A node can join only with an empty data directory. Export "
                   "the data of the joining node, empty its data directory, and "
                   "import the file after the node has joined",
                   other.node_id.value(), time_text(its.time_ms), self.node_id.value(),
-                  time_text(own.time_ms))};
+                  time_text(own.time_ms))});
 }
 
-std::optional<PeerRefusal> check_programs(const Handshake& self, const Handshake& other) {
+std::expected<void, PeerRefusal> check_programs(const Handshake& self, const Handshake& other) {
   const std::uint32_t known = self.process.command_version;
   const std::uint32_t known_there = other.process.command_version;
   if (known_there < self.command_version_in_force)
-    return PeerRefusal{
+    return std::unexpected(PeerRefusal{
         RefusalReason::old_program,
         fmt::format("the binary of node {} supports the format of the replicated log (the command "
                     "version) up to version {}, and this cluster uses version {}. Upgrade that "
                     "node to the release that the other nodes run",
-                    other.node_id.value(), known_there, self.command_version_in_force)};
+                    other.node_id.value(), known_there, self.command_version_in_force)});
   if (known < other.command_version_in_force)
-    return PeerRefusal{
+    return std::unexpected(PeerRefusal{
         RefusalReason::old_program,
         fmt::format("the other node's cluster uses version {} of the replicated log's format (the "
                     "command version), but the binary of this node (node {}) supports only "
                     "versions up to {}. Upgrade this node to the release that the other nodes "
                     "run",
-                    other.command_version_in_force, self.node_id.value(), known)};
+                    other.command_version_in_force, self.node_id.value(), known)});
   if (known_there < self.command_version_floor)
-    return PeerRefusal{
+    return std::unexpected(PeerRefusal{
         RefusalReason::old_program,
         fmt::format("node {} runs a release that is too old to share a cluster with this one "
                     "(command version {}, but {} is required). Reinstall the old release here and "
                     "upgrade one release at a time, or stop all nodes and upgrade them together",
-                    other.node_id.value(), known_there, self.command_version_floor)};
-  return std::nullopt;
+                    other.node_id.value(), known_there, self.command_version_floor)});
+  return {};
 }
 
 }  // namespace
@@ -126,36 +127,38 @@ std::optional<Handshake> decode_handshake(base::BytesView bytes) {
   return handshake;
 }
 
-std::optional<PeerRefusal> check_again(const Handshake& self, const Handshake& other) {
-  if (auto refusal = check_founding(self, other)) return refusal;
+std::expected<void, PeerRefusal> check_again(const Handshake& self, const Handshake& other) {
+  TRY_VOID(check_founding(self, other));
   return check_programs(self, other);
 }
 
-std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) {
+std::expected<void, PeerRefusal> check(const Handshake& self, const Handshake& other) {
   using enum RefusalReason;
   const auto refusal = [](RefusalReason reason, std::string text) {
     return PeerRefusal{reason, std::move(text)};
   };
   if (other.node_id == probe_id && other.cluster_id == 0)
-    return refusal(not_a_node, "it only asked whether this node runs, as a recovery does first");
+    return std::unexpected(
+        refusal(not_a_node, "it only asked whether this node runs, as a recovery does first"));
   if (other.cluster_id != self.cluster_id)
-    return refusal(other_cluster,
-                   fmt::format("the other node belongs to cluster {}, but this node belongs to "
-                               "cluster {}. Check the Raft addresses and the cluster id of both "
-                               "nodes",
-                               other.cluster_id, self.cluster_id));
+    return std::unexpected(
+        refusal(other_cluster,
+                fmt::format("the other node belongs to cluster {}, but this node belongs to "
+                            "cluster {}. Check the Raft addresses and the cluster id of both "
+                            "nodes",
+                            other.cluster_id, self.cluster_id)));
   if (other.protocol_min > self.protocol_max || other.protocol_max < self.protocol_min) {
-    if (auto too_old = check_programs(self, other)) return too_old;
-    return refusal(other_protocol,
-                   fmt::format("the other node supports peer protocol versions {} to {}, but this "
-                               "node supports {} to {}. Upgrade the older node",
-                               other.protocol_min, other.protocol_max, self.protocol_min,
-                               self.protocol_max));
+    TRY_VOID(check_programs(self, other));
+    return std::unexpected(refusal(
+        other_protocol,
+        fmt::format("the other node supports peer protocol versions {} to {}, but this "
+                    "node supports {} to {}. Upgrade the older node",
+                    other.protocol_min, other.protocol_max, self.protocol_min, self.protocol_max)));
   }
-  if (auto foreign = check_founding(self, other)) return foreign;
+  TRY_VOID(check_founding(self, other));
   if (other.cluster_epoch != self.cluster_epoch && other.cluster_epoch != 0 &&
       self.cluster_epoch != 0)
-    return refusal(
+    return std::unexpected(refusal(
         other_cluster,
         fmt::format("the other node has cluster epoch {}, but this node has epoch {}. The epoch "
                     "changes when a cluster is recovered or restored, so the two nodes now belong "
@@ -163,48 +166,53 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
                     "the cluster to keep, and export the data of the other cluster. "
                     "Then add the nodes of the other cluster again with empty data "
                     "directories (see docs/run/recovery.md)",
-                    other.cluster_epoch, self.cluster_epoch));
+                    other.cluster_epoch, self.cluster_epoch)));
   if (other.node_id == self.node_id)
-    return refusal(wrong_node,
-                   fmt::format("the other node has the same node id as this node ({}). Each node "
-                               "needs its own id and its own Raft address",
-                               self.node_id.value()));
+    return std::unexpected(refusal(
+        wrong_node, fmt::format("the other node has the same node id as this node ({}). Each node "
+                                "needs its own id and its own Raft address",
+                                self.node_id.value())));
   if (!other.twin.empty())
-    return refusal(twin, describe_twins(self.node_id, "on this machine and at " + other.twin));
+    return std::unexpected(
+        refusal(twin, describe_twins(self.node_id, "on this machine and at " + other.twin)));
   if (self.proof == Proof::required && other.proof == Proof::none)
-    return refusal(no_proof, "this node requires the cluster secret, but the other node has no "
-                             "cluster secret. If that node is serving, restart this node with "
-                             "--peer-auth off, and see docs/run/tls.md. Otherwise, copy "
-                             "cluster.secret to that node, and restart it");
+    return std::unexpected(
+        refusal(no_proof,
+                "this node requires the cluster secret, but the other node has no "
+                "cluster secret. If that node is serving, restart this node with "
+                "--peer-auth off, and see docs/run/tls.md. Otherwise, copy "
+                "cluster.secret to that node, and restart it"));
   if (other.proof == Proof::required && self.proof == Proof::none)
-    return refusal(no_proof, "the other node requires authentication with the cluster secret, and "
-                             "this node has none. Copy cluster.secret from another node to this "
-                             "node");
+    return std::unexpected(
+        refusal(no_proof,
+                "the other node requires authentication with the cluster secret, and "
+                "this node has none. Copy cluster.secret from another node to this "
+                "node"));
   return check_programs(self, other);
 }
 
 bool is_claim(const Handshake& dialer, const Handshake& acceptor) {
   return dialer.called_voter == acceptor.node_id && dialer.cluster_id == acceptor.cluster_id &&
-         check_founding(dialer, acceptor);
+         !check_founding(dialer, acceptor);
 }
 
 bool reports_recovery(const Handshake& dialer, const Handshake& acceptor) {
   return std::min(dialer.protocol_max, acceptor.protocol_max) >= protocol_oldest &&
-         dialer.cluster_id == acceptor.cluster_id && !check_founding(dialer, acceptor) &&
+         dialer.cluster_id == acceptor.cluster_id && check_founding(dialer, acceptor).has_value() &&
          dialer.cluster_epoch != 0 && is_recovered(acceptor.cluster_epoch) &&
          era_of(acceptor.cluster_epoch) > era_of(dialer.cluster_epoch);
 }
 
 bool reports_upgrade(const Handshake& dialer, const Handshake& acceptor) {
-  return dialer.cluster_id == acceptor.cluster_id && !check_founding(dialer, acceptor) &&
+  return dialer.cluster_id == acceptor.cluster_id && check_founding(dialer, acceptor).has_value() &&
          dialer.cluster_epoch != 0 && dialer.cluster_epoch == acceptor.cluster_epoch &&
          dialer.process.command_version < acceptor.command_version_in_force;
 }
 
 bool is_below_floor(const Handshake& self, const Handshake& other) {
   const std::uint32_t known_there = other.process.command_version;
-  const auto refusal = check(self, other);
-  return refusal && refusal->reason == RefusalReason::old_program &&
+  const auto checked = check(self, other);
+  return !checked && checked.error().reason == RefusalReason::old_program &&
          known_there >= self.command_version_in_force && known_there < self.command_version_floor;
 }
 

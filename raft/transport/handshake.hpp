@@ -8,6 +8,7 @@
 #pragma once
 
 #include <array>
+#include <expected>
 #include <optional>
 #include <string>
 
@@ -77,11 +78,11 @@ base::Bytes encode(const Handshake& handshake);
 // Of a protocol before protocol_oldest, it reads only the beginning, so that check() can refuse it.
 std::optional<Handshake> decode_handshake(base::BytesView bytes);
 
-// Why `self` must not talk to `other`; nullopt where it may, once what proof() says is proved.
-std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other);
+// Succeeds if `self` may talk to `other`, once what proof() says is proved.
+std::expected<void, PeerRefusal> check(const Handshake& self, const Handshake& other);
 // The same for what changes while a connection lasts: the version of commands in force, and whose
 // data a node has that had none.
-std::optional<PeerRefusal> check_again(const Handshake& self, const Handshake& other);
+std::expected<void, PeerRefusal> check_again(const Handshake& self, const Handshake& other);
 // Returns true if the acceptor is a voter of the dialer's cluster, but has the data of another one.
 // check() refuses such a pair.
 bool is_claim(const Handshake& dialer, const Handshake& acceptor);

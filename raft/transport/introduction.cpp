@@ -48,7 +48,7 @@ base::Bytes Introduction::receive_handshake(base::BytesView payload) {
   }
   other_ = std::move(*other);
   other_bytes_ = payload;
-  refusal_ = check(self_, other_);
+  refusal_ = refusal_of_handshakes();
   if (role_ == Role::dialer && !refusal_ && other_.node_id != expected_)
     refusal_ = PeerRefusal{RefusalReason::wrong_node,
                        fmt::format("the node at that address is node {}", other_.node_id.value())};
@@ -69,7 +69,13 @@ base::Bytes Introduction::receive_handshake(base::BytesView payload) {
 }
 
 std::optional<PeerRefusal> Introduction::postponed_refusal() const {
-  return role_ == Role::acceptor && state_ == State::proof ? check(self_, other_) : std::nullopt;
+  return role_ == Role::acceptor && state_ == State::proof ? refusal_of_handshakes() : std::nullopt;
+}
+
+std::optional<PeerRefusal> Introduction::refusal_of_handshakes() const {
+  auto checked = check(self_, other_);
+  if (checked) return std::nullopt;
+  return std::move(checked).error();
 }
 
 void Introduction::refuse_twin() {
@@ -91,7 +97,7 @@ base::Bytes Introduction::receive_proof(base::BytesView payload) {
                            "the other node has a different cluster secret"};
     return {};
   }
-  refusal_ = check(self_, other_);
+  refusal_ = refusal_of_handshakes();
   is_refusal_trusted_ = refusal_.has_value();
   if (!refusal_) state_ = State::done;
   return is_dialer ? base::Bytes() : framed(view_of(proof(Role::acceptor)));

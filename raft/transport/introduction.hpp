@@ -83,6 +83,7 @@ class Introduction {
     return is_refusal_trusted_ && (role_ == Role::acceptor || other_.node_id == expected_);
   }
   base::Bytes receive_handshake(base::BytesView payload);
+  std::optional<PeerRefusal> refusal_of_handshakes() const;
   void refuse_twin();
   base::Bytes receive_proof(base::BytesView payload);
   base::Sha256 proof(Role prover) const;

@@ -198,12 +198,12 @@ void Listener::make_room_for(const Inbound& newcomer) {
 asio::awaitable<void> Listener::serve(std::shared_ptr<Listener> self,
                                       std::shared_ptr<Inbound> inbound) {
   FrameDecoder decoder(handshake_bytes_max);
-  std::optional<PeerRefusal> refusal;
+  std::expected<void, PeerRefusal> introduced;
   std::string reason;
   std::exception_ptr escaped;  // from a callback: not ours, but the connection must not stay behind
   try {
-    refusal = co_await self->introduce(*inbound, decoder);
-    if (!refusal && !self->closed_) {
+    introduced = co_await self->introduce(*inbound, decoder);
+    if (introduced.has_value() && !self->closed_) {
       self->establish(inbound);
       reason = co_await self->receive(*inbound, decoder);
     }
@@ -214,12 +214,12 @@ asio::awaitable<void> Listener::serve(std::shared_ptr<Listener> self,
   if (inbound->established)
     self->end(inbound, reason);
   else
-    self->refuse(inbound, refusal.value_or(PeerRefusal{RefusalReason::broke_off, reason}));
+    self->refuse(inbound, introduced.error_or(PeerRefusal{RefusalReason::broke_off, reason}));
   if (escaped) std::rethrow_exception(escaped);
 }
 
-asio::awaitable<std::optional<PeerRefusal>> Listener::introduce(Inbound& inbound,
-                                                            FrameDecoder& decoder) {
+asio::awaitable<std::expected<void, PeerRefusal>> Listener::introduce(Inbound& inbound,
+                                                                      FrameDecoder& decoder) {
   Connection& connection = *inbound.connection;
   connection.expire_after(limits_.handshake_timeout);
   Handshake own = *self_;
@@ -231,25 +231,25 @@ asio::awaitable<std::optional<PeerRefusal>> Listener::introduce(Inbound& inbound
                               if (!twin.empty()) note_twins(other.node_id, twin, inbound);
                               return twin;
                             });
-  std::string anybody;
-  std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(anybody));
-  if (!refusal) refusal = co_await connection.introduce(introduction, decoder);
+  auto introduced = co_await connection.secure({});
+  if (introduced) introduced = co_await connection.introduce(introduction, decoder);
   if (introduction.has_claim())
     claimed_by_ = fmt::format("node {} at {}", introduction.other().node_id.value(),
                               inbound.address.to_string());
   if (introduction.has_recovery()) note_dropped(introduction.other().node_id, inbound);
   if (inbound.crowded_out)
-    co_return PeerRefusal{RefusalReason::crowded, "too many connections have not completed the "
-                                                  "handshake, so the oldest one was closed"};
-  if (refusal) co_return refusal;
+    co_return std::unexpected(PeerRefusal{RefusalReason::crowded,
+                                          "too many connections have not completed the "
+                                          "handshake, so the oldest one was closed"});
+  if (!introduced) co_return introduced;
   inbound.other = introduction.other();
   if (!established_.contains(inbound.other.node_id) &&
       established_.size() >= limits_.inbound_connections_max)
-    co_return PeerRefusal{RefusalReason::crowded,
-                          fmt::format("the limit of {} peer connections is reached",
-                                      established_.size())};
+    co_return std::unexpected(PeerRefusal{
+        RefusalReason::crowded,
+        fmt::format("the limit of {} peer connections is reached", established_.size())});
   decoder.set_limit(frame_bytes_max);
-  co_return std::nullopt;
+  co_return std::expected<void, PeerRefusal>();
 }
 
 // Where another process is that counts as this node. A restarted node is no twin: the connections
@@ -329,7 +329,7 @@ asio::awaitable<std::string> Listener::receive(Inbound& inbound, FrameDecoder& d
 }
 
 std::string Listener::deliver(const Inbound& inbound, FrameDecoder& decoder) {
-  if (const auto refusal = check_again(*self_, inbound.other)) return refusal->text;
+  if (auto checked = check_again(*self_, inbound.other); !checked) return checked.error().text;
   // A callback may close this connection, or all of them.
   while (!closed_ && !inbound.connection->closed()) {
     const std::optional<base::BytesView> payload = decoder.next();

@@ -101,7 +101,8 @@ class Listener : public std::enable_shared_from_this<Listener> {
   std::string twin_of(const Handshake& other) const;
   void note_twins(NodeId node, const std::string& first, const Inbound& refused);
   void note_dropped(NodeId node, const Inbound& refused);
-  asio::awaitable<std::optional<PeerRefusal>> introduce(Inbound& inbound, FrameDecoder& decoder);
+  asio::awaitable<std::expected<void, PeerRefusal>> introduce(Inbound& inbound,
+                                                              FrameDecoder& decoder);
   // Gives the reason why the connection has to end.
   asio::awaitable<std::string> receive(Inbound& inbound, FrameDecoder& decoder);
   // Hands on what is whole in `decoder`. The reason as above.

@@ -65,7 +65,7 @@ void Peer::close() {
 }
 
 void Peer::check_again() {
-  if (link_ && raft::check_again(*self_, other_)) link_->close();
+  if (link_ && !raft::check_again(*self_, other_)) link_->close();
 }
 
 void Peer::dial_now() { pause_timer_.cancel(); }
@@ -157,7 +157,8 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
 
 asio::awaitable<std::string> Peer::connect(Connection& connection, std::string host) {
   connection.expire_after(limits_.handshake_timeout);
-  const std::optional<PeerRefusal> refusal = co_await introduce(connection, std::move(host));
+  const auto introduced = co_await introduce(connection, std::move(host));
+  const PeerRefusal* const refusal = introduced.has_value() ? nullptr : &introduced.error();
   twin_ = refusal && refusal->reason == RefusalReason::twin ? refusal->text : std::string();
   const bool is_silent = refusal && (refusal->reason == RefusalReason::timed_out ||
                                      refusal->reason == RefusalReason::broke_off);
@@ -174,24 +175,23 @@ asio::awaitable<std::string> Peer::connect(Connection& connection, std::string h
   co_return std::string();
 }
 
-asio::awaitable<std::optional<PeerRefusal>> Peer::introduce(Connection& connection,
-                                                            std::string host) {
-  std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(host));
-  if (refusal) {
+asio::awaitable<std::expected<void, PeerRefusal>> Peer::introduce(Connection& connection,
+                                                                  std::string host) {
+  if (auto secured = co_await connection.secure(std::move(host)); !secured) {
     reports_recovery_ = reports_upgrade_ = is_below_floor_ = false;
-    co_return refusal;
+    co_return secured;
   }
   Handshake own = *self_;
   own.nonce = new_nonce();
   if (is_voter_) own.called_voter = id_;
   Introduction introduction(Introduction::Role::dialer, own, credentials_, id_);
   FrameDecoder decoder(handshake_bytes_max);
-  refusal = co_await connection.introduce(introduction, decoder);
+  auto introduced = co_await connection.introduce(introduction, decoder);
   reports_recovery_ = dials_its_address_ && introduction.has_recovery();
   reports_upgrade_ = dials_its_address_ && introduction.has_upgrade();
   is_below_floor_ = introduction.has_peer_below_floor();
-  if (!refusal) other_ = introduction.other();
-  co_return refusal;
+  if (introduced) other_ = introduction.other();
+  co_return introduced;
 }
 
 asio::awaitable<std::string> Peer::watch(Connection& connection) {

@@ -7,6 +7,7 @@
 #include <asio/io_context.hpp>
 #include <asio/steady_timer.hpp>
 #include <chrono>
+#include <expected>
 #include <memory>
 #include <string>
 
@@ -80,8 +81,9 @@ class Peer : public std::enable_shared_from_this<Peer> {
   static asio::awaitable<void> write(std::shared_ptr<Peer> self, std::shared_ptr<Link> link);
   // Introduces the node. The text says what failed; empty where the connection is established.
   asio::awaitable<std::string> connect(Connection& connection, std::string host);
-  // TLS where there is any, then what both sides say first; why it failed, or nullopt.
-  asio::awaitable<std::optional<PeerRefusal>> introduce(Connection& connection, std::string host);
+  // TLS where there is any, then what both sides say first.
+  asio::awaitable<std::expected<void, PeerRefusal>> introduce(Connection& connection,
+                                                              std::string host);
   // Ends when the connection does.
   asio::awaitable<std::string> watch(Connection& connection);
   // False where the connection broke.

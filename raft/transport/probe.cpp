@@ -53,9 +53,11 @@ asio::awaitable<void> probe_node(asio::io_context& io, std::string address,
     Dialer::Dialled dialled = co_await dialer.dial();
     if (!dialled.socket) co_return;
     const auto connection = std::make_shared<Connection>(std::move(*dialled.socket), tls);
-    const std::optional<PeerRefusal> refusal = co_await connection->secure(dialled.host);
-    if (tls) probe.has_answered_tls = !refusal || refusal->reason == RefusalReason::no_certificate;
-    if (!refusal) co_await request_handshake(*connection, probe);
+    const auto secured = co_await connection->secure(dialled.host);
+    if (tls)
+      probe.has_answered_tls =
+          secured.has_value() || secured.error().reason == RefusalReason::no_certificate;
+    if (secured) co_await request_handshake(*connection, probe);
     if (probe.handshake) co_return;
   }
 }

@@ -194,14 +194,15 @@ std::optional<PeerCertificate> TlsEngine::peer_certificate() const {
 
 const char* TlsEngine::version() const { return SSL_get_version(native_); }
 
-std::string try_handshake(TlsContext::Pointer client, TlsContext::Pointer server,
-                          const std::string& host) {
+std::expected<void, std::string> try_handshake(TlsContext::Pointer client,
+                                               TlsContext::Pointer server,
+                                               const std::string& host) {
   TlsEngine dialer(std::move(client), host);
   TlsEngine acceptor(std::move(server));
   for (TlsEngine *side = &dialer, *other = &acceptor;; std::swap(side, other)) {
     if (side->handshake() == TlsEngine::Step::failed)
-      return side->distrust() == TlsEngine::Distrust::none ? side->failure()
-                                                           : side->distrust_text();
+      return std::unexpected(side->distrust() == TlsEngine::Distrust::none ? side->failure()
+                                                                           : side->distrust_text());
     if (!side->has_output()) return {};
     std::string bytes;
     side->take_output(bytes);

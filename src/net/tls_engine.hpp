@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <span>
@@ -90,9 +91,9 @@ class TlsEngine {
   std::vector<std::string> refused_names_;
 };
 
-// Performs a handshake between two contexts in memory. Returns why it fails, or an empty string if
-// each side accepts the other. `host` is as for TlsEngine.
-std::string try_handshake(TlsContext::Pointer client, TlsContext::Pointer server,
-                          const std::string& host);
+// Performs a handshake between two contexts in memory. It succeeds if each side accepts the other.
+// `host` is as for TlsEngine.
+std::expected<void, std::string> try_handshake(TlsContext::Pointer client,
+                                               TlsContext::Pointer server, const std::string& host);
 
 }  // namespace net

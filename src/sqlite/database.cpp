@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <system_error>
 
+#include "base/try.hpp"
 #include "sqlite/files.hpp"
 
 namespace sqlite {
@@ -14,22 +15,28 @@ namespace {
 namespace fs = std::filesystem;
 
 // A user may have made any file; the checks before the first SQL give better texts than SQLite.
-std::string look_at_file(FileSystem& files, const fs::path& path, const Format& format) {
+std::expected<void, std::string> look_at_file(FileSystem& files, const fs::path& path,
+                                              const Format& format) {
   try {
     const FileKind kind = files.kind(path);
     if (kind == FileKind::missing && files.exists(with_suffix(path, "-wal")))
-      return describe_damage(path, format,
-          "is missing, although its write-ahead log (the file that ends in -wal) exists");
+      return std::unexpected(describe_damage(
+          path, format,
+          "is missing, although its write-ahead log (the file that ends in -wal) exists"));
     if (kind == FileKind::missing)
-      return fmt::format("{}: does not exist. Check the data directory.", path.string());
+      return std::unexpected(
+          fmt::format("{}: does not exist. Check the data directory.", path.string()));
     if (kind != FileKind::regular)
-      return fmt::format("{}: is not a regular file. Move it out of the data directory.",
-                         path.string());
+      return std::unexpected(fmt::format(
+          "{}: is not a regular file. Move it out of the data directory.", path.string()));
     if (files.file_size(path) == 0)
-      return describe_damage(path, format, "is empty, so it must have been truncated");
+      return std::unexpected(
+          describe_damage(path, format, "is empty, so it must have been truncated"));
   } catch (const std::system_error& error) {
-    return fmt::format("{}: cannot be accessed ({}). Check the owner and permissions of the data "
-                       "directory.", path.string(), error.code().message());
+    return std::unexpected(
+        fmt::format("{}: cannot be accessed ({}). Check the owner and permissions of the data "
+                    "directory.",
+                    path.string(), error.code().message()));
   }
   return {};
 }
@@ -54,40 +61,43 @@ void make_durable(FileSystem& files, const fs::path& path) {
   files.sync_directory(path.parent_path());
 }
 
-std::string look_at_kind(Connection& connection, const fs::path& path, const Format& format,
-                         std::string_view advice) {
+std::expected<void, std::string> look_at_kind(Connection& connection, const fs::path& path,
+                                              const Format& format, std::string_view advice) {
   if (connection.integer("PRAGMA application_id") != format.application_id)
-    return fmt::format("{}: is a SQLite database, but not an ipam {}. {}", path.string(),
-                       format.kind, advice);
+    return std::unexpected(fmt::format("{}: is a SQLite database, but not an ipam {}. {}",
+                                       path.string(), format.kind, advice));
   const std::int64_t version = connection.integer("PRAGMA user_version");
   const std::int32_t latest = format.version + format.later_versions;
   if (version >= format.version && version <= latest) return {};
-  return fmt::format("{}: has format version {}, but this ipam binary supports only {}. Use the "
-                     "binary that wrote the file{}.", path.string(), version,
-                     latest == format.version
-                         ? fmt::format("version {}", latest)
-                         : fmt::format("versions {} to {}", format.version, latest),
-                     version > latest ? ", or a newer one" : "");
+  return std::unexpected(fmt::format(
+      "{}: has format version {}, but this ipam binary supports only {}. Use the "
+      "binary that wrote the file{}.",
+      path.string(), version,
+      latest == format.version ? fmt::format("version {}", latest)
+                               : fmt::format("versions {} to {}", format.version, latest),
+      version > latest ? ", or a newer one" : ""));
 }
 
-std::string set_up(Connection& connection, const fs::path& path, const Format& format,
-                   Check check) {
+std::expected<void, std::string> set_up(Connection& connection, const fs::path& path,
+                                        const Format& format, Check check) {
   if (connection.read_only())
-    return fmt::format("{}: is not writable by this user. Check the owner and permissions of the "
-                       "file and its directory.", path.string());
+    return std::unexpected(
+        fmt::format("{}: is not writable by this user. Check the owner and permissions of the "
+                    "file and its directory.",
+                    path.string()));
   // Before any access: the index of the log then lives in memory, and no second process gets in.
   connection.execute("PRAGMA locking_mode=EXCLUSIVE; PRAGMA cell_size_check=ON; "
                      "PRAGMA trusted_schema=OFF; PRAGMA mmap_size=0; PRAGMA temp_store=MEMORY; "
                      // Debian's default writes pages that fall free once more, with zeros.
                      "PRAGMA secure_delete=FAST");
-  std::string text = look_at_kind(connection, path, format,
-                                  "Check that this is the right data directory, or move the file "
-                                  "out of it.");
-  if (!text.empty()) return text;
+  TRY_VOID(
+      look_at_kind(connection, path, format,
+                   "Check that this is the right data directory, or move the file out of it."));
   if (connection.text("PRAGMA journal_mode=WAL") != "wal")
-    return fmt::format("{}: the file system does not support SQLite's write-ahead log. Put the "
-                       "data directory on a local disk.",
-                       path.string());
+    return std::unexpected(
+        fmt::format("{}: the file system does not support SQLite's write-ahead log. Put the "
+                    "data directory on a local disk.",
+                    path.string()));
   // SQLite makes the log at the next read, and lets pass that its directory could not be synced. So
   // it is made now, before make_durable().
   connection.integer("PRAGMA user_version");
@@ -98,7 +108,8 @@ std::string set_up(Connection& connection, const fs::path& path, const Format& f
       fmt::format("PRAGMA cache_size={}; PRAGMA journal_size_limit=67108864", usual_cache_pages));
   if (check == Check::later) return {};
   const std::string found = check_structure(connection);
-  if (found != "ok") return describe_damage(path, format, fmt::format("is damaged ({})", found));
+  if (found != "ok")
+    return std::unexpected(describe_damage(path, format, fmt::format("is damaged ({})", found)));
   return {};
 }
 
@@ -111,14 +122,12 @@ std::string check_structure(Connection& connection, const std::function<bool()>&
 
 std::expected<Connection, std::string> open_database(FileSystem& files, const fs::path& path,
                                                      const Format& format, Check check) {
-  if (std::string text = look_at_file(files, path, format); !text.empty())
-    return std::unexpected(text);
+  TRY_VOID(look_at_file(files, path, format));
   try {
     const fs::path log = with_suffix(path, "-wal");
     Connection connection(path, OpenMode::existing, files.vfs());
     connection.checkpoint_on_close(!files.exists(log) || files.file_size(log) == 0);
-    if (std::string text = set_up(connection, path, format, check); !text.empty())
-      return std::unexpected(text);
+    TRY_VOID(set_up(connection, path, format, check));
     make_durable(files, path);
     return connection;
   } catch (const Error& error) {
@@ -130,8 +139,7 @@ std::expected<Connection, std::string> open_database(FileSystem& files, const fs
 
 std::expected<Connection, std::string> open_copy(FileSystem& files, const fs::path& path,
                                                  const Format& format) {
-  if (std::string text = look_at_file(files, path, format); !text.empty())
-    return std::unexpected(text);
+  TRY_VOID(look_at_file(files, path, format));
   try {
     // SQLite's file format §1.3: the version that is needed to write it; 2 is a write-ahead log.
     constexpr std::uint64_t write_version_offset = 18;
@@ -146,10 +154,7 @@ std::expected<Connection, std::string> open_copy(FileSystem& files, const fs::pa
     Connection connection(path, OpenMode::read_only, files.vfs());
     connection.execute("PRAGMA cell_size_check=ON; PRAGMA trusted_schema=OFF; PRAGMA mmap_size=0; "
                        "PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16384");
-    if (std::string text =
-            look_at_kind(connection, path, format, "Specify a file that `ipam backup` created.");
-        !text.empty())
-      return std::unexpected(text);
+    TRY_VOID(look_at_kind(connection, path, format, "Specify a file that `ipam backup` created."));
     return connection;
   } catch (const Error& error) {
     return std::unexpected(describe(path, format, error));

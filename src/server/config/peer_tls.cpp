@@ -25,15 +25,14 @@ std::expected<PeerTls, std::string> load_peer_tls(const ServerOptions& options) 
   }
   const std::string host =
       raft::split_address(options.cluster->raft_addr).value_or(raft::HostPort()).host;
-  const std::string failure = net::try_handshake(out.tls.dialling, out.tls.accepting, host);
-  if (!failure.empty())
+  if (auto tried = net::try_handshake(out.tls.dialling, out.tls.accepting, host); !tried)
     out.refusal = fmt::format("the certificate in {} is not valid for {} with the CA in {} ({})",
-                              options.peer_tls_cert, host, options.peer_tls_ca, failure);
+                              options.peer_tls_cert, host, options.peer_tls_ca, tried.error());
   return out;
 }
 
 bool accept_each_other(const raft::TransportTls& one, const raft::TransportTls& other) {
-  return net::try_handshake(one.dialling, other.accepting, "").empty();
+  return net::try_handshake(one.dialling, other.accepting, "").has_value();
 }
 
 }  // namespace server

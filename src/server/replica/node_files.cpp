@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/shell_quoting.hpp"
+#include "base/try.hpp"
 #include "raft/node/recovery.hpp"
 #include "server/replica/set_aside.hpp"
 #include "server/replica/storage_advice.hpp"
@@ -124,13 +125,15 @@ std::string explain_missing_log(const NodeSpec& spec, const raft::LoadedLog& log
 
 }  // namespace
 
-std::string check_program(const NodeSpec& spec, const raft::Configuration& members) {
+std::expected<void, std::string> check_program(const NodeSpec& spec,
+                                               const raft::Configuration& members) {
   if (members.command_version() <= spec.command_version) return {};
-  return fmt::format("the ipam binary of node {} is too old. The binary supports the format of the "
-                     "replicated log (the command version) up to version {}, but the cluster uses "
-                     "version {}. Install the version of ipam that the other nodes run, or the "
-                     "version that this node ran before",
-                     spec.node_id, spec.command_version, members.command_version());
+  return std::unexpected(
+      fmt::format("the ipam binary of node {} is too old. The binary supports the format of the "
+                  "replicated log (the command version) up to version {}, but the cluster uses "
+                  "version {}. Install the version of ipam that the other nodes run, or the "
+                  "version that this node ran before",
+                  spec.node_id, spec.command_version, members.command_version()));
 }
 
 std::expected<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
@@ -172,8 +175,7 @@ std::expected<NodeFiles, std::string> open_node_files(sqlite::FileSystem& files,
   } else {
     applied.configuration = initial_configuration(files, spec);
   }
-  if (std::string reason = check_program(spec, applied.configuration); !reason.empty())
-    return std::unexpected(std::move(reason));
+  TRY_VOID(check_program(spec, applied.configuration));
   if (log->is_end_unknown && !raft::Log(log->compacted, log->entries).matches(applied.last))
     return std::unexpected(explain_unknown_end(spec, applied.last.index));
   if (auto fits = reconcile(spec, **store, *log, applied); !fits)

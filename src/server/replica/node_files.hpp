@@ -55,8 +55,9 @@ struct NodeFiles {
   bool may_start = true;
 };
 
-// Why the program must not go on with these members; empty where it may.
-std::string check_program(const NodeSpec& spec, const raft::Configuration& members);
+// Fails if the program must not go on with these members.
+std::expected<void, std::string> check_program(const NodeSpec& spec,
+                                               const raft::Configuration& members);
 
 // `files` outlives what is returned. `incarnation` is a random number for a new directory.
 std::expected<NodeFiles, std::string> open_node_files(

@@ -425,8 +425,7 @@ void Replica::apply_configuration(const raft::AppliedEntry& entry,
                                   std::vector<ipam::Change>& changes) {
   auto next = raft::decode_configuration(entry.content);
   ASSERT(next);  // the core has decoded it before
-  if (const std::string reason = check_program(spec_, *next); !reason.empty())
-    return on_failure(reason);
+  if (auto checked = check_program(spec_, *next); !checked) return on_failure(checked.error());
   // What a node's own file says of its founders is its own: the audit log has what all nodes have.
   const bool is_of_file = std::all_of(
       configuration_.members.begin(), configuration_.members.end(),

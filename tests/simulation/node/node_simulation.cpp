@@ -188,7 +188,7 @@ void NodeSimulation::deliver(const Event& event) {
     return;
   }
   const SimulatedNode& sender = cluster_.sender_of(in_flight.message);
-  if (raft::check_again(node.handshake(), sender.handshake()) ||
+  if (!raft::check_again(node.handshake(), sender.handshake()) ||
       !cluster_.is_let_in(node, in_flight.message)) {
     ++world_.statistics.refused;
     return;
@@ -202,7 +202,7 @@ void NodeSimulation::deliver_bytes(const Event& event) {
   SimulatedNode& node = cluster_.node(event.node);
   const SimulatedNode& sender = cluster_.node(NodeId(event.a));
   if (!node.running() || !sender.running() || !world_.network.connected(sender.id(), node.id()) ||
-      raft::check_again(node.handshake(), sender.handshake()))
+      !raft::check_again(node.handshake(), sender.handshake()))
     return;
   node.receive_bytes(sender);
   node.after_event();

@@ -98,11 +98,13 @@ TEST_CASE("a context reports the lifetimes of the CAs that issued its certificat
 
 TEST_CASE("a handshake in memory tells why a certificate would be refused") {
   const Pki pki, other;
-  CHECK(net::try_handshake(pki.client_context(true), pki.server_context(true), "localhost") == "");
-  CHECK(net::try_handshake(pki.client_context(true), pki.server_context(true), "10.0.0.1") ==
-        "IP address mismatch");
-  CHECK(net::try_handshake(other.client_context(), pki.server_context(), "") != "");
-  CHECK(net::try_handshake(pki.client_context(), pki.server_context(true), "") != "");
+  CHECK(net::try_handshake(pki.client_context(true), pki.server_context(true), "localhost")
+            .has_value());
+  CHECK(
+      net::try_handshake(pki.client_context(true), pki.server_context(true), "10.0.0.1").error() ==
+      "IP address mismatch");
+  CHECK(!net::try_handshake(other.client_context(), pki.server_context(), ""));
+  CHECK(!net::try_handshake(pki.client_context(), pki.server_context(true), ""));
 
   const auto old_ca = issue({"old", "", -20, -10, true});
   const auto own = issue({"node"}, &old_ca);
@@ -110,7 +112,8 @@ TEST_CASE("a handshake in memory tells why a certificate would be refused") {
       {pki.folder.write("own.pem", pem(own)), pki.folder.write("own.key", key_pem(own)), "", ""});
   const auto client =
       TlsContext::client({pki.folder.write("old.pem", pem(old_ca)), "", "", "", ""});
-  CHECK(net::try_handshake(*client, *server, "") == "the certificate of its CA has expired");
+  CHECK(net::try_handshake(*client, *server, "").error() ==
+        "the certificate of its CA has expired");
 }
 
 TEST_CASE("a context knows the fingerprint and the end of its own certificate") {

@@ -71,9 +71,9 @@ TEST_CASE("a node of an older protocol is understood well enough to be refused b
   const base::Bytes bytes = encode(old);
   const Handshake read = decode_handshake(bytes.substr(0, bytes.find("5001") + 4)).value();
   Handshake self = node(1);
-  CHECK(check(self, read).value().reason == RefusalReason::other_protocol);
+  CHECK(check(self, read).error().reason == RefusalReason::other_protocol);
   self.command_version_floor = 4;
-  CHECK(check(self, read).value().text.starts_with("node 3 runs a release that is too old"));
+  CHECK(check(self, read).error().text.starts_with("node 3 runs a release that is too old"));
   CHECK(is_below_floor(self, read));
 }
 
@@ -82,8 +82,10 @@ TEST_CASE("a node refuses a peer below its floor, and does not stop that peer's 
   upgraded.process.command_version = 5;
   upgraded.command_version_floor = 4;
   Handshake old = node(2);
-  CHECK(check(upgraded, old).value().text.ends_with(
-      "upgrade one release at a time, or stop all nodes and upgrade them together"));
+  CHECK(check(upgraded, old)
+            .error()
+            .text.ends_with(
+                "upgrade one release at a time, or stop all nodes and upgrade them together"));
   CHECK(is_below_floor(upgraded, old));
   const Handshake heard = decode_handshake(encode(upgraded)).value();
   CHECK(heard.command_version_in_force == 2);
@@ -91,11 +93,11 @@ TEST_CASE("a node refuses a peer below its floor, and does not stop that peer's 
 
   SUBCASE("the previous release is welcome") {
     old.process.command_version = 4;
-    CHECK_FALSE(check(upgraded, old));
+    CHECK(check(upgraded, old).has_value());
   }
   SUBCASE("once the floor is active, it is the old node that must change") {
     upgraded.command_version_in_force = 4;
-    CHECK(check(upgraded, old).value().text.ends_with("the release that the other nodes run"));
+    CHECK(check(upgraded, old).error().text.ends_with("the release that the other nodes run"));
   }
   SUBCASE("a node of another cluster is no reason to go back") { old.cluster_id = 8; }
   CHECK_FALSE(is_below_floor(upgraded, old));
@@ -125,31 +127,31 @@ TEST_CASE("what is no handshake is refused") {
 TEST_CASE("check names what keeps two nodes apart") {
   using enum RefusalReason;
   const Handshake self = node(1);
-  CHECK_FALSE(check(self, node(2)).has_value());
+  CHECK(check(self, node(2)).has_value());
   Handshake other = node(2);
   other.cluster_id = 8;
-  CHECK(check(self, other)->text ==
+  CHECK(check(self, other).error().text ==
         "the other node belongs to cluster 8, but this node belongs to cluster 7. Check the Raft "
         "addresses and the cluster id of both nodes");
-  CHECK(check(self, other)->reason == other_cluster);
+  CHECK(check(self, other).error().reason == other_cluster);
   other = node(2);
   other.cluster_epoch = 3;
-  CHECK(check(self, other)->text.find("cluster epoch 3") != std::string::npos);
+  CHECK(check(self, other).error().text.find("cluster epoch 3") != std::string::npos);
   other.cluster_epoch = 0;  // waits to be added
-  CHECK_FALSE(check(self, other).has_value());
+  CHECK(check(self, other).has_value());
   other = node(2);
   other.protocol_min = other.protocol_max = 8;
-  CHECK(check(self, other)->text ==
+  CHECK(check(self, other).error().text ==
         "the other node supports peer protocol versions 8 to 8, but this node "
         "supports 7 to 7. Upgrade the older node");
-  CHECK(check(self, other)->reason == other_protocol);
-  CHECK(check(self, node(1))->text ==
+  CHECK(check(self, other).error().reason == other_protocol);
+  CHECK(check(self, node(1)).error().text ==
         "the other node has the same node id as this node (1). Each node needs its own id and its "
         "own Raft address");
-  CHECK(check(self, node(1))->reason == wrong_node);
+  CHECK(check(self, node(1)).error().reason == wrong_node);
   other = node(2);
   other.protocol_max = 8;  // the ranges overlap
-  CHECK_FALSE(check(self, other).has_value());
+  CHECK(check(self, other).has_value());
 }
 
 TEST_CASE("a node with data of another cluster is refused, and neither is told to give way") {
@@ -157,33 +159,33 @@ TEST_CASE("a node with data of another cluster is refused, and neither is told t
   Handshake other = node(2);
   other.first_record = {1, 0xabcdee, 1'700'000'100'000};
   other.cluster_epoch = 9;
-  const auto refusal = check(self, other);
-  REQUIRE(refusal.has_value());
-  CHECK(refusal->reason == RefusalReason::other_cluster);
-  CHECK(refusal->text.starts_with(
+  const auto checked = check(self, other);
+  REQUIRE(!checked);
+  CHECK(checked.error().reason == RefusalReason::other_cluster);
+  CHECK(checked.error().text.starts_with(
       "node 2 has data of another cluster, created 2023-11-14 22:15:00 UTC. The cluster of this "
       "node (node 1) was created 2023-11-14 22:13:20 UTC. A node can join only"));
-  CHECK(check_again(self, other).has_value());
+  CHECK(!check_again(self, other));
   // Without data, and programs that do not say it.
   other = node(2);
   other.first_record = {};
-  CHECK_FALSE(check(self, other).has_value());
-  CHECK_FALSE(check(other, self).has_value());
+  CHECK(check(self, other).has_value());
+  CHECK(check(other, self).has_value());
 }
 
 TEST_CASE("a node whose program does not know the commands in force is refused by name") {
   const Handshake member = node(1);
   Handshake old = node(4);
   old.process.command_version = 2;  // as many as are in force
-  CHECK_FALSE(check(member, old).has_value());
+  CHECK(check(member, old).has_value());
   old.process.command_version = 1;
   old.command_version_in_force = 0;  // it waits to be added
-  const std::string there = check(member, old)->text;
+  const std::string there = check(member, old).error().text;
   CHECK(there == "the binary of node 4 supports the format of the replicated log (the command "
                  "version) up to version 1, and this cluster uses version 2. Upgrade that node to "
                  "the release that the other nodes run");
-  CHECK(check(member, old)->reason == RefusalReason::old_program);
-  const std::string here = check(old, member)->text;
+  CHECK(check(member, old).error().reason == RefusalReason::old_program);
+  const std::string here = check(old, member).error().text;
   CHECK(here == "the other node's cluster uses version 2 of the replicated log's format (the "
                 "command version), but the binary of this node (node 4) supports only versions up "
                 "to 1. Upgrade this node to the release that the other nodes run");
@@ -204,8 +206,8 @@ TEST_CASE("a side that requires proof lets nobody in who has none, and only both
       other.proof = two;
       const bool is_missing = (one == Proof::required && two == Proof::none) ||
                               (two == Proof::required && one == Proof::none);
-      CHECK(check(self, other).has_value() == is_missing);
-      if (is_missing) CHECK(check(self, other)->reason == RefusalReason::no_proof);
+      CHECK(!check(self, other) == is_missing);
+      if (is_missing) CHECK(check(self, other).error().reason == RefusalReason::no_proof);
       const bool is_wanted = one == Proof::required || two == Proof::required;
       const bool is_possible = one != Proof::none && two != Proof::none;
       CHECK(is_proved(self, other) == (is_wanted && is_possible));
