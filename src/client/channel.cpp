@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/file_descriptor.hpp"
+#include "base/try.hpp"
 #include "client/liveness.hpp"
 #include "client/lookup.hpp"
 #include "http/response_parser.hpp"
@@ -31,36 +32,34 @@ struct SocketWait {
 };
 
 // Waits until the socket can do what `events` says; the reason where it cannot in time.
-std::optional<std::string> wait_for(const base::FileDescriptor& socket, short events,
-                                    const SocketWait& wait) {
+IoResult<> wait_for(const base::FileDescriptor& socket, short events, const SocketWait& wait) {
   const auto until = WaitLimits::Clock::now() + wait.timeout;
   return wait.checks_liveness ? wait_while_alive(socket.get(), events, wait.limits, until)
                               : wait.limits.wait(socket.get(), events, until);
 }
 
-std::expected<base::FileDescriptor, std::string> connect_address(const addrinfo& address,
-                                                                 const SocketWait& wait) {
+IoResult<base::FileDescriptor> connect_address(const addrinfo& address, const SocketWait& wait) {
   base::FileDescriptor socket(
       ::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (socket.get() < 0) return std::unexpected(std::string(std::strerror(errno)));
+  if (socket.get() < 0) return io_failure(std::strerror(errno));
   if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) == 0) return socket;
-  if (errno != EINPROGRESS) return std::unexpected(std::string(std::strerror(errno)));
-  if (auto reason = wait_for(socket, POLLOUT, wait)) return std::unexpected(*reason);
+  if (errno != EINPROGRESS) return io_failure(std::strerror(errno));
+  TRY_VOID(wait_for(socket, POLLOUT, wait));
   int error = 0;
   socklen_t size = sizeof error;
   if (::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
-  if (error != 0) return std::unexpected(std::string(std::strerror(error)));
+  if (error != 0) return io_failure(std::strerror(error));
   return socket;
 }
 
-std::optional<std::string> send_all(const base::FileDescriptor& socket, std::string_view bytes,
-                                    const SocketWait& wait) {
+IoResult<> send_all(const base::FileDescriptor& socket, std::string_view bytes,
+                    const SocketWait& wait) {
   while (!bytes.empty()) {
     std::string_view part = bytes;
     if (wait.checks_liveness) {
       const auto room =
           wait_for_window(socket.get(), wait.limits, WaitLimits::Clock::now() + wait.timeout);
-      if (!room) return room.error();
+      if (!room) return std::unexpected(room.error());
       part = bytes.substr(0, *room);
     }
     const ssize_t sent = ::send(socket.get(), part.data(), part.size(), MSG_NOSIGNAL);
@@ -69,22 +68,22 @@ std::optional<std::string> send_all(const base::FileDescriptor& socket, std::str
       continue;
     }
     if (errno == EINTR) continue;
-    if (errno != EAGAIN && errno != EWOULDBLOCK) return std::strerror(errno);
-    if (auto reason = wait_for(socket, POLLOUT, wait)) return reason;
+    if (errno != EAGAIN && errno != EWOULDBLOCK) return io_failure(std::strerror(errno));
+    TRY_VOID(wait_for(socket, POLLOUT, wait));
   }
-  return std::nullopt;
+  return {};
 }
 
 // At least one byte; 0 at the end.
-std::expected<std::size_t, std::string> receive_some(const base::FileDescriptor& socket,
-                                                     std::span<char> into, const SocketWait& wait) {
+IoResult<std::size_t> receive_some(const base::FileDescriptor& socket, std::span<char> into,
+                                   const SocketWait& wait) {
   while (true) {
     const ssize_t received = ::recv(socket.get(), into.data(), into.size(), 0);
     if (received >= 0) return static_cast<std::size_t>(received);
     if (errno == EAGAIN || errno == EWOULDBLOCK) {
-      if (auto reason = wait_for(socket, POLLIN, wait)) return std::unexpected(*reason);
+      TRY_VOID(wait_for(socket, POLLIN, wait));
     } else if (errno != EINTR) {
-      return std::unexpected(std::string(std::strerror(errno)));
+      return io_failure(std::strerror(errno));
     }
   }
 }
@@ -125,12 +124,12 @@ std::expected<Channel, std::string> Channel::open(const Endpoint& endpoint,
   const auto addresses = dialing.limits_lookup ? look_up_within(peer, limits) : look_up(peer);
   if (!addresses) return std::unexpected(hop + addresses.error());
   std::string connect_error = "no address";
-  std::optional<std::string> handshake_error;  // It explains more than an unreachable address.
+  std::optional<IoError> handshake_error;  // It explains more than an unreachable address.
   const auto candidates = in_dialing_order(addresses->get(), dialing);
   for (const addrinfo* const address : candidates) {
     auto socket = connect_address(*address, {timeout, limits});
     if (!socket) {
-      connect_error = socket.error();
+      connect_error = socket.error().text;
       continue;
     }
     Channel channel(std::move(*socket), endpoint, limits);
@@ -140,17 +139,18 @@ std::expected<Channel, std::string> Channel::open(const Endpoint& endpoint,
         candidates.size() > 1 || (dialing.alternatives && dialing.alternatives->has_other_host);
     channel.wait_out_outages(false);
     if (proxy) {
-      if (auto reason = channel.tunnel(*proxy, timeout)) return std::unexpected(hop + *reason);
+      if (auto checked = channel.tunnel(*proxy, timeout); !checked)
+        return std::unexpected(hop + checked.error().text);
     }
     if (!tls) return channel;
     channel.names_ = names;
     channel.tls_ = std::make_unique<net::TlsEngine>(tls, endpoint.host);
     // The kernel of a frozen server still accepts connections, so only the handshake fails.
-    auto reason = channel.handshake(timeout);
-    if (!reason) return channel;
-    if (!handshake_error || handshake_error == wait_timed_out) handshake_error = std::move(reason);
+    auto shaken = channel.handshake(timeout);
+    if (shaken) return channel;
+    if (!handshake_error || handshake_error->is_timeout) handshake_error = shaken.error();
   }
-  return std::unexpected(handshake_error.value_or(hop + connect_error));
+  return std::unexpected(handshake_error ? handshake_error->text : hop + connect_error);
 }
 
 void Channel::wait_out_outages(bool waits) {
@@ -167,33 +167,33 @@ std::optional<Channel::Timeout> Channel::note_outage() {
   return outage;
 }
 
-std::optional<std::string> Channel::tunnel(const Proxy& proxy, Timeout timeout) {
+IoResult<> Channel::tunnel(const Proxy& proxy, Timeout timeout) {
   using Step = http::ResponseParser::Step;
-  if (auto reason = send(connect_request(proxy, endpoint_), timeout)) return reason;
+  TRY_VOID(send(connect_request(proxy, endpoint_), timeout));
   http::ResponseParser parser(http::Limits{});
   parser.expect(http::Method::head);  // The tunnel begins after the headers.
   for (Step step = Step::need_more; step != Step::response;) {
     const auto received = receive(parser.prepare(), timeout);
-    if (!received) return received.error();
+    if (!received) return std::unexpected(received.error());
     parser.commit(*received);
     step = *received > 0 ? parser.next() : parser.finish();
-    if (step == Step::error) return std::string(parser.error());
+    if (step == Step::error) return io_failure(std::string(parser.error()));
   }
   const int status = parser.response().status;
-  if (status / 100 == 2) return std::nullopt;
-  return fmt::format("CONNECT was refused with status {}", status);
+  if (status / 100 == 2) return {};
+  return io_failure(fmt::format("CONNECT was refused with status {}", status));
 }
 
-std::optional<std::string> Channel::handshake(Timeout timeout) {
+IoResult<> Channel::handshake(Timeout timeout) {
   while (true) {
     const auto step = tls_->handshake();
-    auto unsent = send_output(timeout);
-    if (step == net::TlsEngine::Step::failed) return advice();
-    if (unsent) return unsent;
-    if (step == net::TlsEngine::Step::done) return std::nullopt;
+    auto sent = send_output(timeout);
+    if (step == net::TlsEngine::Step::failed) return io_failure(advice());
+    if (!sent) return sent;
+    if (step == net::TlsEngine::Step::done) return {};
     bool ended = false;
-    if (auto reason = feed(timeout, ended)) return reason;
-    if (ended) return "the server closed the connection during the TLS handshake";
+    TRY_VOID(feed(timeout, ended));
+    if (ended) return io_failure("the server closed the connection during the TLS handshake");
   }
 }
 
@@ -233,38 +233,37 @@ std::string Channel::advice() {
                      tls_->distrust_text());
 }
 
-std::optional<std::string> Channel::send_output(Timeout timeout) {
+IoResult<> Channel::send_output(Timeout timeout) {
   std::string bytes;
   tls_->take_output(bytes);
   return send_all(socket_, bytes, {timeout, limits_, checks_liveness()});
 }
 
-std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
+IoResult<> Channel::feed(Timeout timeout, bool& ended) {
   // A server can send TLS records without data forever, so that no wait would notice the limits.
-  if (auto reason = limits_.wait(-1, 0, {}); reason != wait_timed_out) return reason;
+  if (auto waited = limits_.wait(-1, 0, {}); !has_timed_out(waited)) return waited;
   std::array<char, receive_bytes> bytes;
   const auto received = receive_some(socket_, bytes, {timeout, limits_, checks_liveness()});
-  if (!received) return received.error();
+  if (!received) return std::unexpected(received.error());
   ended = *received == 0;
   tls_->feed({bytes.data(), *received});
-  return std::nullopt;
+  return {};
 }
 
-std::optional<std::string> Channel::send(std::string_view bytes, Timeout timeout) {
+IoResult<> Channel::send(std::string_view bytes, Timeout timeout) {
   if (!tls_) return send_all(socket_, bytes, {timeout, limits_, checks_liveness()});
-  if (tls_->write(bytes) != net::TlsEngine::Step::done) return advice();
+  if (tls_->write(bytes) != net::TlsEngine::Step::done) return io_failure(advice());
   return send_output(timeout);
 }
 
 // On a link with dropouts, a long response would never finish if each dropout restarted it.
-std::expected<std::size_t, std::string> Channel::receive(std::span<char> into, Timeout timeout) {
+IoResult<std::size_t> Channel::receive(std::span<char> into, Timeout timeout) {
   auto received = receive_plain(into, timeout);
   if (received && leaves_until_response_) wait_out_outages(true);
   return received;
 }
 
-std::expected<std::size_t, std::string> Channel::receive_plain(std::span<char> into,
-                                                               Timeout timeout) {
+IoResult<std::size_t> Channel::receive_plain(std::span<char> into, Timeout timeout) {
   if (!tls_) return receive_some(socket_, into, {timeout, limits_, checks_liveness()});
   while (true) {
     std::size_t size = 0;
@@ -275,11 +274,11 @@ std::expected<std::size_t, std::string> Channel::receive_plain(std::span<char> i
     if (step == net::TlsEngine::Step::failed) {
       // Any other failure says nothing of what became of the request.
       refused_ = !has_received_ && tls_->blames_certificate();
-      return std::unexpected(advice());
+      return io_failure(advice());
     }
     bool ended = false;
-    if (auto reason = feed(timeout, ended)) return std::unexpected(*reason);
-    if (ended) return std::unexpected(std::string("the connection was closed unexpectedly"));
+    TRY_VOID(feed(timeout, ended));
+    if (ended) return io_failure("the connection was closed unexpectedly");
   }
 }
 

@@ -54,10 +54,10 @@ class Channel {
 
   // Sends all of it, or says why not; a server may answer and close before it has read everything.
   // `timeout` is for each wait.
-  std::optional<std::string> send(std::string_view bytes, Timeout timeout);
+  IoResult<> send(std::string_view bytes, Timeout timeout);
   // At least one byte; 0 at the end, which TLS tells from a connection that was cut off.
-  // After the error `wait_timed_out`, it may be called again.
-  std::expected<std::size_t, std::string> receive(std::span<char> into, Timeout timeout);
+  // After a timeout, it may be called again.
+  IoResult<std::size_t> receive(std::span<char> into, Timeout timeout);
 
   // Replaces the limits, for the next request on a connection that stays open.
   void limit_waits(WaitLimits limits) { limits_ = limits; }
@@ -74,11 +74,11 @@ class Channel {
  private:
   Channel(base::FileDescriptor socket, Endpoint endpoint, WaitLimits limits)
       : socket_(std::move(socket)), endpoint_(std::move(endpoint)), limits_(limits) {}
-  std::optional<std::string> tunnel(const Proxy& proxy, Timeout timeout);
-  std::optional<std::string> handshake(Timeout timeout);
-  std::optional<std::string> send_output(Timeout timeout);
-  std::optional<std::string> feed(Timeout timeout, bool& ended);
-  std::expected<std::size_t, std::string> receive_plain(std::span<char> into, Timeout timeout);
+  IoResult<> tunnel(const Proxy& proxy, Timeout timeout);
+  IoResult<> handshake(Timeout timeout);
+  IoResult<> send_output(Timeout timeout);
+  IoResult<> feed(Timeout timeout, bool& ended);
+  IoResult<std::size_t> receive_plain(std::span<char> into, Timeout timeout);
   std::string advice();
   bool checks_liveness() const { return alternatives_ != nullptr; }
 

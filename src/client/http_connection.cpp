@@ -41,7 +41,7 @@ class HttpExchange : public BodyReader {
 
   void send(http::Method method, std::string_view bytes, std::chrono::milliseconds timeout) {
     parser_.expect(method);
-    unsent_ = channel_.send(bytes, timeout);
+    sent_ = channel_.send(bytes, timeout);
   }
 
   // Reads the headers and the start of the body, as PersistentConnection describes it.
@@ -49,38 +49,38 @@ class HttpExchange : public BodyReader {
     while (!is_complete_ && !parser_.has_head()) {
       if (Clock::now() >= limits.deadline)
         return std::unexpected(failure(std::string(deadline_passed)));
-      if (const auto reason = receive(wait_until_deadline))
-        return std::unexpected(failure(*reason));
+      if (auto checked = receive(wait_until_deadline); !checked)
+        return std::unexpected(failure(checked.error().text));
     }
     limits.deadline = Clock::now() + PersistentConnection::body_time_max;
     channel_.limit_waits(limits);
     while (!is_complete_ && parser_.head().body.size() < PersistentConnection::body_bytes_max &&
            Clock::now() < limits.deadline)
-      if (receive(wait_until_deadline)) break;
+      if (!receive(wait_until_deadline)) break;
     return parser_.take_response();
   }
 
   // Returns the connection if it can carry another request.
   std::optional<Channel> release_channel() {
-    if (!is_complete_ || unsent_ || !parser_.keep_alive()) return std::nullopt;
+    if (!is_complete_ || !sent_ || !parser_.keep_alive()) return std::nullopt;
     return std::move(channel_);
   }
 
-  // Receives and parses the next bytes, or returns why it cannot.
-  std::optional<std::string> receive(std::chrono::milliseconds timeout) {
+  // Receives and parses the next bytes.
+  IoResult<> receive(std::chrono::milliseconds timeout) {
     using Step = http::ResponseParser::Step;
     // A server that has read nothing for a whole timeout does not get a second one to respond.
-    if (unsent_ == wait_timed_out && !parser_.has_head()) timeout = {};
+    if (has_timed_out(sent_) && !parser_.has_head()) timeout = {};
     const auto received = channel_.receive(parser_.prepare(), timeout);
-    if (!received) return received.error();
-    if (*received == 0 && !has_received_) return std::string(closed_without_response);
+    if (!received) return std::unexpected(received.error());
+    if (*received == 0 && !has_received_) return io_failure(std::string(closed_without_response));
     has_received_ = true;
     heard_ = Clock::now();
     parser_.commit(*received);
     const Step step = *received > 0 ? parser_.next() : parser_.finish();
-    if (step == Step::error) return std::string(parser_.error());
+    if (step == Step::error) return io_failure(std::string(parser_.error()));
     is_complete_ = step == Step::response;
-    return std::nullopt;
+    return {};
   }
 
   std::expected<Piece, ConnectionError> read(Clock::time_point until) override {
@@ -89,9 +89,9 @@ class HttpExchange : public BodyReader {
     const auto now = Clock::now();
     const Clock::time_point silence_end = heard_ + silence_;
     const auto left = std::max(std::min(until, silence_end), now) - now;
-    const auto reason = receive(std::chrono::ceil<std::chrono::milliseconds>(left));
-    if (!reason) return Piece{parser_.take_body_so_far(), is_complete_};
-    if (*reason != wait_timed_out) return std::unexpected(failure(*reason));
+    const auto received = receive(std::chrono::ceil<std::chrono::milliseconds>(left));
+    if (received) return Piece{parser_.take_body_so_far(), is_complete_};
+    if (!has_timed_out(received)) return std::unexpected(failure(received.error().text));
     if (Clock::now() < silence_end) return Piece{};
     return std::unexpected(failure(fmt::format("the stream was silent for {:g} seconds",
                                                std::chrono::duration<double>(silence_).count())));
@@ -99,7 +99,9 @@ class HttpExchange : public BodyReader {
 
   bool is_complete() const { return is_complete_; }
   bool has_head_of_200() const { return parser_.has_head() && parser_.head().status == 200; }
-  bool awaits_unreachable_machine() { return !unsent_ && channel_.note_outage().has_value(); }
+  bool awaits_unreachable_machine() {
+    return sent_.has_value() && channel_.note_outage().has_value();
+  }
   void wait_out_outages() { channel_.wait_out_outages(true); }
   http::ResponseParser& parser() { return parser_; }
 
@@ -107,7 +109,8 @@ class HttpExchange : public BodyReader {
     // A server that refuses our certificate says so behind our handshake, and reads no request.
     return {.kind = channel_.refused() ? ConnectionError::Kind::not_reachable
                                        : ConnectionError::Kind::no_answer,
-            .message = fmt::format("no answer from {}: {}", server_, unsent_.value_or(reason)),
+            .message = fmt::format("no answer from {}: {}", server_,
+                                   sent_.has_value() ? reason : sent_.error().text),
             .outage = channel_.note_outage()};
   }
 
@@ -117,7 +120,7 @@ class HttpExchange : public BodyReader {
   http::ResponseParser parser_;
   const std::chrono::milliseconds silence_;
   Clock::time_point heard_ = Clock::now();
-  std::optional<std::string> unsent_;  // Why the request was not sent completely.
+  IoResult<> sent_;  // It has an error if the request was not sent completely.
   bool has_received_ = false;
   bool is_complete_ = false;
 };
@@ -135,7 +138,7 @@ std::optional<Channel> IdleChannel::take(WaitLimits limits) {
   // A host that has closed the connection, or has sent something unrequested, makes it readable.
   std::array<char, 1> byte{};
   const auto received = channel->receive(byte, std::chrono::milliseconds(0));
-  if (received || received.error() != wait_timed_out) return std::nullopt;
+  if (!has_timed_out(received)) return std::nullopt;
   return channel;
 }
 
@@ -187,12 +190,12 @@ std::expected<http::Response, ConnectionError> HttpConnection::exchange(
     // A server that sends without a pause causes no wait that would notice the deadline.
     if (WaitLimits::Clock::now() >= limits_.deadline)
       return std::unexpected(current.failure(std::string(deadline_passed)));
-    const auto reason = current.receive(idle);
+    const auto received = current.receive(idle);
     // The idle timeout is meant for a stuck server. The liveness checks limit an outage.
-    if (reason == wait_timed_out && !has_deadline && current.awaits_unreachable_machine()) continue;
-    if (reason) {
-      ConnectionError error = current.failure(*reason);
-      error.lost_kept_connection = is_reused && reason != wait_timed_out && !error.outage;
+    if (has_timed_out(received) && !has_deadline && current.awaits_unreachable_machine()) continue;
+    if (!received) {
+      ConnectionError error = current.failure(received.error().text);
+      error.lost_kept_connection = is_reused && !has_timed_out(received) && !error.outage;
       return std::unexpected(std::move(error));
     }
     const bool kept_node = keeps_node_;
@@ -214,8 +217,8 @@ std::expected<OpenResponse, ConnectionError> HttpConnection::open(const http::Re
   if (!begun) return std::unexpected(begun.error());
   HttpExchange& current = **begun;
   while (!current.is_complete() && !current.has_head_of_200()) {
-    if (const auto reason = current.receive(timeouts_.idle))
-      return std::unexpected(current.failure(*reason));
+    if (auto checked = current.receive(timeouts_.idle); !checked)
+      return std::unexpected(current.failure(checked.error().text));
   }
   OpenResponse opened{current.parser().head(), nullptr};
   if (opened.head.status == 200) {

@@ -82,28 +82,28 @@ std::optional<std::chrono::milliseconds> measure_outage(int socket) {
   return queue->silence;
 }
 
-std::optional<std::string> wait_while_alive(int socket, short events, const WaitLimits& limits,
-                                            WaitLimits::Clock::time_point until) {
+IoResult<> wait_while_alive(int socket, short events, const WaitLimits& limits,
+                            WaitLimits::Clock::time_point until) {
   using Clock = WaitLimits::Clock;
   ASSERT(limits.grace.count() == 0);
   while (true) {
-    auto reason =
+    auto waited =
         limits.wait(socket, events, std::min(until, Clock::now() + liveness_check_interval));
-    if (reason != wait_timed_out) return reason;
+    if (!has_timed_out(waited)) return waited;
     const auto queue = read_send_queue(socket);
     if (!queue || queue->bytes == 0) return limits.wait(socket, events, until);
     if (is_silent_for(*queue, silent_seconds_max_of(socket))) {
       // Closing now discards the queue, so that a machine that returns gets no outdated request.
       const linger discard{.l_onoff = 1, .l_linger = 0};
       ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &discard, sizeof discard);
-      return std::strerror(ETIMEDOUT);
+      return io_failure(std::strerror(ETIMEDOUT));
     }
-    if (Clock::now() >= until) return reason;
+    if (Clock::now() >= until) return waited;
   }
 }
 
-std::expected<std::size_t, std::string> wait_for_window(int socket, const WaitLimits& limits,
-                                                        WaitLimits::Clock::time_point until) {
+IoResult<std::size_t> wait_for_window(int socket, const WaitLimits& limits,
+                                      WaitLimits::Clock::time_point until) {
   using Clock = WaitLimits::Clock;
   constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
   const Clock::time_point began = Clock::now();
@@ -112,13 +112,13 @@ std::expected<std::size_t, std::string> wait_for_window(int socket, const WaitLi
     if (!queue) return unlimited;
     if (queue->window_bytes > queue->bytes) return queue->window_bytes - queue->bytes;
     const Clock::time_point now = Clock::now();
-    if (now >= until) return std::unexpected(std::string(wait_timed_out));
+    if (now >= until) return io_timeout();
     // No event reports that a window has opened. These pauses lengthen a wait by about an eighth.
     const auto pause = std::clamp<Clock::duration>((now - began) / 8, std::chrono::milliseconds(1),
                                                    liveness_check_interval);
-    const auto reason = wait_while_alive(socket, POLLRDHUP, limits, now + pause);
-    if (!reason) return unlimited;  // The connection has ended, and send(2) will say why.
-    if (reason != wait_timed_out) return std::unexpected(*reason);
+    const auto waited = wait_while_alive(socket, POLLRDHUP, limits, now + pause);
+    if (waited) return unlimited;  // The connection has ended, and send(2) will say why.
+    if (!has_timed_out(waited)) return std::unexpected(waited.error());
   }
 }
 

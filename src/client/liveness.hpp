@@ -31,13 +31,13 @@ void enable_liveness_checks(int socket, int silent_seconds_max);
 std::optional<std::chrono::milliseconds> measure_outage(int socket);
 
 // Works like WaitLimits::wait(), but also fails if the machine no longer acknowledges our data.
-std::optional<std::string> wait_while_alive(int socket, short events, const WaitLimits& limits,
-                                            WaitLimits::Clock::time_point until);
+IoResult<> wait_while_alive(int socket, short events, const WaitLimits& limits,
+                            WaitLimits::Clock::time_point until);
 
 // Waits until the peer's receive window has room, and returns how many bytes may be sent. If more
 // were queued, the kernel would replace keepalive with window probes, whose interval grows to two
 // minutes.
-std::expected<std::size_t, std::string> wait_for_window(int socket, const WaitLimits& limits,
-                                                        WaitLimits::Clock::time_point until);
+IoResult<std::size_t> wait_for_window(int socket, const WaitLimits& limits,
+                                      WaitLimits::Clock::time_point until);
 
 }  // namespace client

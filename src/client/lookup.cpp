@@ -59,8 +59,8 @@ std::expected<HostAddresses, std::string> look_up_within(const Endpoint& endpoin
   } catch (const std::system_error& error) {
     return std::unexpected("cannot start a DNS lookup: " + error.code().message());
   }
-  if (const auto reason = limits.wait(lookup->done.get(), POLLIN, limits.deadline))
-    return std::unexpected("the DNS lookup did not finish: " + *reason);
+  if (auto waited = limits.wait(lookup->done.get(), POLLIN, limits.deadline); !waited)
+    return std::unexpected("the DNS lookup did not finish: " + waited.error().text);
   return result.get();
 }
 

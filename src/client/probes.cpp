@@ -50,7 +50,8 @@ class ProbeRace {
         next_start = started < nodes_.size() ? now + probe_head_start : limits.deadline;
       }
       eventfd_t count = 0;
-      if (!limits.wait(changed_.get(), POLLIN, next_start)) ::eventfd_read(changed_.get(), &count);
+      if (limits.wait(changed_.get(), POLLIN, next_start).has_value())
+        ::eventfd_read(changed_.get(), &count);
     }
   }
 

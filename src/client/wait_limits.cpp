@@ -9,28 +9,27 @@
 
 namespace client {
 
-std::optional<std::string> WaitLimits::wait(int descriptor, short events,
-                                            Clock::time_point until) const {
+IoResult<> WaitLimits::wait(int descriptor, short events, Clock::time_point until) const {
   // Limits one call of poll(2), whose timeout in milliseconds must fit in an int.
   constexpr std::chrono::hours poll_time_max{1};
   while (true) {
     const auto now = Clock::now();
-    if (now >= deadline) return std::string(deadline_passed);
+    if (now >= deadline) return io_failure(std::string(deadline_passed));
     const auto end = std::clamp<Clock::time_point>(std::min(until, deadline), now,
                                                    now + poll_time_max);
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - now);
     std::array<pollfd, 2> polled{{{descriptor, events, 0}, {interrupt, POLLIN, 0}}};
     const int ready = ::poll(polled.data(), polled.size(), static_cast<int>(left.count()));
-    if (ready < 0 && errno != EINTR) return std::strerror(errno);
+    if (ready < 0 && errno != EINTR) return io_failure(std::strerror(errno));
     if (polled[1].revents != 0) {
       const WaitLimits uninterrupted{.deadline = deadline};
       if (grace.count() > 0 && descriptor >= 0 &&
-          !uninterrupted.wait(descriptor, events, std::min(until, Clock::now() + grace)))
-        return std::nullopt;
-      return "interrupted by a signal";
+          uninterrupted.wait(descriptor, events, std::min(until, Clock::now() + grace)).has_value())
+        return {};
+      return io_failure("interrupted by a signal");
     }
-    if (ready > 0) return std::nullopt;
-    if (ready == 0 && Clock::now() >= until) return std::string(wait_timed_out);
+    if (ready > 0) return {};
+    if (ready == 0 && Clock::now() >= until) return io_timeout();
   }
 }
 

@@ -6,11 +6,10 @@
 #include <string>
 #include <string_view>
 
+#include "client/io_error.hpp"
+
 namespace client {
 
-// WaitLimits::wait() returns this string if the wait lasted until its `until` argument, and was not
-// ended by the deadline or an interrupt.
-inline constexpr std::string_view wait_timed_out = "timed out";
 inline constexpr std::string_view deadline_passed = "the deadline for the request has passed";
 
 struct WaitLimits {
@@ -23,11 +22,11 @@ struct WaitLimits {
   // flight can finish.
   std::chrono::milliseconds grace{0};
 
-  // Waits until `descriptor` is ready for the poll(2) `events`. Returns nullopt if it is ready, and
-  // otherwise the reason why the wait ended. If `descriptor` is -1, the function just sleeps.
-  std::optional<std::string> wait(int descriptor, short events, Clock::time_point until) const;
+  // Waits until `descriptor` is ready for the poll(2) `events`. The error is a timeout if the wait
+  // lasted until `until`. If `descriptor` is -1, the function just sleeps.
+  IoResult<> wait(int descriptor, short events, Clock::time_point until) const;
   // Returns false if the deadline or an interrupt ended the sleep.
-  bool sleep_until(Clock::time_point until) const { return wait(-1, 0, until) == wait_timed_out; }
+  bool sleep_until(Clock::time_point until) const { return has_timed_out(wait(-1, 0, until)); }
   bool are_reached() const { return !sleep_until(Clock::now()); }
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <tuple>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -19,7 +20,7 @@ std::expected<Reply, std::string> Connection::search(const Search& search) {
   return exchange(search_request(++last_id_, search), Message::Kind::search_done);
 }
 
-void Connection::unbind() { wire_.send(unbind_request(++last_id_)); }
+void Connection::unbind() { std::ignore = wire_.send(unbind_request(++last_id_)); }
 
 void Connection::forget_responses() { received_.erase(0, std::exchange(decoded_bytes_, 0)); }
 
@@ -32,7 +33,7 @@ std::expected<Reply, std::string> Connection::exchange(std::string_view request,
                                                        Message::Kind last_kind) {
   using enum Message::Kind;
   is_broken_ = true;
-  if (auto reason = wire_.send(request)) return std::unexpected(*reason);
+  TRY_VOID(wire_.send(request));
   std::vector<Entry> entries;
   bool has_references = false;
   while (true) {

@@ -20,8 +20,8 @@ inline constexpr std::size_t received_bytes_max = 4 << 20;
 class Wire {
  public:
   virtual ~Wire() = default;
-  // Returns the reason if it could not send all bytes.
-  virtual std::optional<std::string> send(std::string_view bytes) = 0;
+  // Fails if it could not send all bytes.
+  virtual std::expected<void, std::string> send(std::string_view bytes) = 0;
   // Returns an empty string at the end of the stream.
   virtual std::expected<std::string, std::string> receive() = 0;
 };

@@ -71,17 +71,20 @@ class Visit final : public Wire {
     if (channel_) connection_.unbind();
   }
 
-  std::optional<std::string> send(std::string_view bytes) override {
-    return channel_->send(bytes, directory_silence_seconds);
+  std::expected<void, std::string> send(std::string_view bytes) override {
+    return channel_->send(bytes, directory_silence_seconds).transform_error(text_of);
   }
 
   std::expected<std::string, std::string> receive() override {
     std::array<char, 16384> bytes{};
-    TRY(const std::size_t size, channel_->receive(bytes, directory_silence_seconds));
+    TRY(const std::size_t size,
+        channel_->receive(bytes, directory_silence_seconds).transform_error(text_of));
     return std::string(bytes.data(), size);
   }
 
  private:
+  static std::string text_of(const client::IoError& error) { return error.text; }
+
   const ServicePassword& secret_;
   LockoutGuard& guard_;
   std::optional<client::Channel> channel_;

@@ -229,8 +229,8 @@ void DnsConnection::send() {
     key_fresh_until_ = {};  // The server may have restarted.
   }
   active_at_ = std::chrono::steady_clock::now();
-  if (const auto reason = channel_->send(with_length(*message), dns_connect_timeout))
-    fail_transport(*reason);
+  if (auto sent = channel_->send(with_length(*message), dns_connect_timeout); !sent)
+    fail_transport(sent.error().text);
 }
 
 // Handles a transport error. If the connection was reused, the request is sent again on a new
@@ -270,8 +270,8 @@ std::optional<Response> DnsConnection::poll(std::chrono::milliseconds patience) 
       input_.append(bytes.data(), *received);
       take_buffered();
       if (is_send_due_) send();
-    } else if (received || received.error() != "timed out") {
-      fail_transport(received ? "the connection was closed" : received.error());
+    } else if (!client::has_timed_out(received)) {
+      fail_transport(received ? "the connection was closed" : received.error().text);
     } else if (steady_clock::now() - active_at_ > silence_max) {
       may_resend_ = false;
       fail_transport("timed out");

@@ -169,8 +169,8 @@ class OutputReceiver : public Receiver {
   Attempt deliver(const Batch& batch, client::WaitLimits limits) override {
     const std::string line = (is_inside_line_ ? "\n" : "") + batch.body() + "\n";
     for (std::size_t at = 0; at < line.size(); at += PIPE_BUF) {
-      if (auto reason = limits.wait(STDOUT_FILENO, POLLOUT, limits.deadline))
-        return {.text = *std::move(reason)};
+      if (auto waited = limits.wait(STDOUT_FILENO, POLLOUT, limits.deadline); !waited)
+        return {.text = waited.error().text};
       is_inside_line_ = true;
       const auto error =
           base::write_all(STDOUT_FILENO, std::string_view(line).substr(at, PIPE_BUF));

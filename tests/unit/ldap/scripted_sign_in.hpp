@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,7 +19,7 @@ class ScriptedWire final : public ldap::Wire {
   ScriptedWire(std::string_view responses, std::size_t piece_bytes)
       : responses_(responses), piece_bytes_(piece_bytes) {}
 
-  std::optional<std::string> send(std::string_view) override { return std::nullopt; }
+  std::expected<void, std::string> send(std::string_view) override { return {}; }
   std::expected<std::string, std::string> receive() override {
     std::string piece(responses_.substr(0, piece_bytes_));
     responses_.remove_prefix(piece.size());
