@@ -104,27 +104,29 @@ bool announces_overage(const Claims& claims, std::string_view name) {
          (name == "groups" && claims.contains("hasgroups"));
 }
 
-// Explains why a groups claim is unusable. A claim that is only absent needs no explanation,
+// Fails if a groups claim is unusable. A claim that is only absent needs no explanation,
 // because many providers omit an empty list.
-std::optional<std::string> why_unusable(const Claims& id_claims, const Claims& user_info,
-                                        std::string_view name) {
+std::expected<void, std::string> check_groups_claim(const Claims& id_claims,
+                                                    const Claims& user_info,
+                                                    std::string_view name) {
   if (announces_overage(id_claims, name))
-    return "The provider omitted the groups because there are too many, so this account's sessions "
-           "and personal tokens lack them. Use app roles with --oidc-groups-claim roles, or let "
-           "the provider send only the groups that are assigned to the application.";
+    return std::unexpected(
+        "The provider omitted the groups because there are too many, so this account's sessions "
+        "and personal tokens lack them. Use app roles with --oidc-groups-claim roles, or let "
+        "the provider send only the groups that are assigned to the application.");
   for (const Claims* source : {&user_info, &id_claims}) {
     if (configured_claim(*source, name).is_null()) continue;
     if (name == "email" && !is_email_verified(*source))
-      return fmt::format(
+      return std::unexpected(fmt::format(
           "The email address does not count as a group, because the claim email_verified is {}. "
           "Let the provider verify the address, or choose another claim with --oidc-groups-claim.",
-          source->contains("email_verified") ? "not true" : "missing");
-    return fmt::format(
+          source->contains("email_verified") ? "not true" : "missing"));
+    return std::unexpected(fmt::format(
         "The claim {} is neither a string nor a list. To use a nested list, give its path to "
         "--oidc-groups-claim, such as realm_access.roles.",
-        name);
+        name));
   }
-  return std::nullopt;
+  return {};
 }
 
 Outcome<void> check_audience(const Claims& claims, const std::string& client_id,
@@ -210,8 +212,8 @@ Person person_of(const Claims& id_claims, const Claims& user_info, const Setting
     const boost::json::value* value = find_groups_claim(id_claims, claim);
     if (value == nullptr) value = find_groups_claim(user_info, claim);
     if (value == nullptr) {
-      if (auto why = why_unusable(id_claims, user_info, claim))
-        person.group_problems.push_back(*std::move(why));
+      if (auto checked = check_groups_claim(id_claims, user_info, claim); !checked)
+        person.group_problems.push_back(checked.error());
       continue;
     }
     add_group(*value);

@@ -128,27 +128,31 @@ Format recognise(std::string_view text) {
   return candidates.size() == 1 ? candidates.front()->format : Format::automatic;
 }
 
-std::string unsupported_file(std::string_view bytes) {
+std::expected<void, std::string> check_file_type(std::string_view bytes) {
   for (const Signature& signature : unsupported_signatures)
-    if (bytes.starts_with(signature.bytes)) return std::string(signature.message);
+    if (bytes.starts_with(signature.bytes)) return std::unexpected(std::string(signature.message));
   const bool is_compound = bytes.starts_with(compound_file_signature);
   const bool is_zip = bytes.starts_with(zip_signature);
   if (is_compound && has_stream(bytes, "EncryptedPackage"))
-    return "this workbook is encrypted: open it, remove its password, and save it again";
+    return std::unexpected(
+        "this workbook is encrypted: open it, remove its password, and save it again");
   if ((is_compound && has_stream(bytes, "WordDocument") && !has_stream(bytes, "Workbook")) ||
       (is_zip && has_part(bytes, "word/document.xml") && !has_part(bytes, "xl/work")))
-    return "this is a Word document, which cannot be imported: copy its table into a spreadsheet";
+    return std::unexpected(
+        "this is a Word document, which cannot be imported: copy its table into a spreadsheet");
   if (is_zip && has_part(bytes, "Index/Document.iwa"))
-    return "this is a Numbers document, which cannot be imported: export it as an Excel workbook";
+    return std::unexpected(
+        "this is a Numbers document, which cannot be imported: export it as an Excel workbook");
   return {};
 }
 
-std::string unsupported_container(std::string_view bytes) {
+std::expected<void, std::string> check_container_type(std::string_view bytes) {
   if (bytes.starts_with(zip_signature))
-    return "this is a ZIP archive, but not an .xlsx or .ods workbook: unpack it, and import the "
-           "files in it";
+    return std::unexpected(
+        "this is a ZIP archive, but not an .xlsx or .ods workbook: unpack it, and import the "
+        "files in it");
   if (bytes.starts_with(compound_file_signature))
-    return "this is an Office document in an unsupported format: save it as .xlsx";
+    return std::unexpected("this is an Office document in an unsupported format: save it as .xlsx");
   return {};
 }
 

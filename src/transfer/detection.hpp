@@ -2,6 +2,7 @@
 // the file, and the best score wins. This code does no I/O.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <span>
 #include <string>
@@ -26,12 +27,12 @@ Candidates text_candidates(std::string_view text, FormatTable table);
 // Returns the format of a text, or `automatic` if no format is clearly the best.
 Format recognise(std::string_view text);
 
-// The next three functions return an error message that tells the user what to do. The first two
-// recognize known file types that cannot be imported, and return an empty string for any other
-// file. Call unsupported_file() before trying the binary formats.
-std::string unsupported_file(std::string_view bytes);
-// Call unsupported_container() if no binary format has matched.
-std::string unsupported_container(std::string_view bytes);
+// The next three functions give an error message that tells the user what to do. The first two
+// fail for known file types that cannot be imported, and succeed for any other file. Call
+// check_file_type() before trying the binary formats.
+std::expected<void, std::string> check_file_type(std::string_view bytes);
+// Call check_container_type() if no binary format has matched.
+std::expected<void, std::string> check_container_type(std::string_view bytes);
 std::string undecided_format(std::string_view text, const Candidates& candidates);
 
 // Returns whether the bytes have more control characters than a text would.

@@ -90,14 +90,13 @@ const FormatEntry& Reader::entry() const {
 void Reader::choose_input() {
   const std::string head = std::exchange(head_, {});
   input_ = Input::text;
-  if (std::string why = unsupported_file(head); !why.empty())
-    return findings_.stop(0, std::move(why));
+  if (auto checked = check_file_type(head); !checked) return findings_.stop(0, checked.error());
   if (format_ == Format::automatic || !entry().is_binary) {
     const Candidates candidates = binary_candidates(head, table_);
     if (candidates.size() > 1) return findings_.stop(0, undecided_format({}, candidates));
     if (candidates.empty()) {
-      if (std::string why = unsupported_container(head); !why.empty())
-        return findings_.stop(0, std::move(why));
+      if (auto checked = check_container_type(head); !checked)
+        return findings_.stop(0, checked.error());
       if (format_ == Format::automatic && !encoding_ && looks_binary(head))
         return findings_.stop(0, "this is a binary file of a kind that cannot be imported: export "
                                  "its data as CSV or .xlsx");

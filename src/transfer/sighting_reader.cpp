@@ -52,8 +52,8 @@ std::string decode_seen_file(std::string_view bytes, const Encoding* encoding, F
   if (bytes.size() > input_bytes_max) {
     findings.stop(0, fmt::format("the file is larger than {} MiB: split it",
                                  input_bytes_max >> 20));
-  } else if (std::string why = unsupported_file(bytes); !why.empty()) {
-    findings.stop(0, std::move(why));
+  } else if (auto checked = check_file_type(bytes); !checked) {
+    findings.stop(0, checked.error());
   } else if (encoding == nullptr && looks_binary(bytes)) {
     findings.stop(0, "this is a binary file, but a scan, a neighbor table or a lease file is text");
   } else {

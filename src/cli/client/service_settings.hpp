@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <ostream>
@@ -19,9 +20,9 @@ struct ServiceSettings {
   std::optional<std::string> name = {};
   std::optional<std::uint64_t> interval_seconds = {};
   bool is_dry_run = false;
-  // Calls its argument with a client that has its own connection, or returns why it cannot. Any
+  // Calls its argument with a client that has its own connection. Any
   // thread may call it.
-  std::function<std::optional<CommandError>(const UseClient&)> with_new_client = {};
+  std::function<std::expected<void, CommandError>(const UseClient&)> with_new_client = {};
 };
 
 }  // namespace cli

@@ -130,7 +130,7 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
                                boost::json::array& accepted) {
   const auto tried = post_adoptions(context, operations, true);
   if (tried) {
-    accepted.append_range(operations);
+    accepted.insert(accepted.end(), operations.begin(), operations.end());
     return {};
   }
   if (tried.error().status != 409) return std::unexpected(tried.error());
@@ -158,7 +158,7 @@ CommandResult adopt_batch(Context& context, Adoptions operations, boost::json::a
                                       context.arguments.has("dry-run")));
   name_new_records(context, body);
   TRY(const auto results, context.client.list(body));
-  adopted.append_range(results);
+  adopted.insert(adopted.end(), results.begin(), results.end());
   return {};
 }
 

@@ -57,8 +57,9 @@ void warn_of_localhost(Context& context, const boost::json::object& status) {
         text_of(*member, "node_id"), text_of(*member, "addr")));
 }
 
-// Returns an empty string unless the status lists the node as a learner.
-std::string why_not_voter(const boost::json::object& status, std::uint64_t id) {
+// Fails only if the status lists the node as a learner.
+std::expected<void, std::string> check_is_voter(const boost::json::object& status,
+                                                std::uint64_t id) {
   const boost::json::value& members = client::member(status, "members");
   for (const boost::json::value& node : client::elements_of(members)) {
     if (client::whole_number_of(client::member(node, "node_id")) != id ||
@@ -66,10 +67,12 @@ std::string why_not_voter(const boost::json::object& status, std::uint64_t id) {
       continue;
     const std::string error = client::string_of(client::member(node, "connection_error"));
     if (error.empty())
-      return "has not responded or is still catching up. Follow it with `ipam cluster status`";
-    return fmt::format("cannot be reached: {}. It joins automatically once it can be. To correct "
-                       "its address, run `ipam cluster set-address {} HOST:PORT`",
-                       error, id);
+      return std::unexpected(
+          "has not responded or is still catching up. Follow it with `ipam cluster status`");
+    return std::unexpected(
+        fmt::format("cannot be reached: {}. It joins automatically once it can be. To correct "
+                    "its address, run `ipam cluster set-address {} HOST:PORT`",
+                    error, id));
   }
   return {};
 }
@@ -83,12 +86,13 @@ void await_voter(Context& context, std::uint64_t id) {
   boost::json::object status;
   while (const auto response = context.client.get("/cluster/status")) {
     if (const auto parsed = context.client.object(*response)) status = *parsed;
-    if (why_not_voter(status, id).empty() || clock.now() >= deadline) break;
+    if (check_is_voter(status, id).has_value() || clock.now() >= deadline) break;
     clock.wait_until({}, clock.now() + pause);
   }
   warn_of_localhost(context, status);
-  if (const std::string reason = why_not_voter(status, id); !reason.empty())
-    context.client.warn(fmt::format("node {} is not a voter yet, because it {}", id, reason));
+  if (auto checked = check_is_voter(status, id); !checked)
+    context.client.warn(
+        fmt::format("node {} is not a voter yet, because it {}", id, checked.error()));
 }
 
 CommandResult add_node(Context& context) {

@@ -107,8 +107,8 @@ Card cluster_card(const Context& context, const boost::json::object& status) {
   return card;
 }
 
-// Returns why no voter may be stopped, or an empty string if one can fail.
-std::string obstacle_to_a_stop(const boost::json::object& status) {
+// Succeeds if one voter can fail, so that it may be stopped.
+std::expected<void, std::string> check_voter_can_stop(const boost::json::object& status) {
   const boost::json::value& view = client::member(status, "view");
   const auto tolerated = base::parse_integer<std::uint64_t>(text_of(view, "failures_tolerated"));
   std::uint64_t voters = 0;
@@ -122,16 +122,20 @@ std::string obstacle_to_a_stop(const boost::json::object& status) {
   }
   if (tolerated.value_or(0) > unreported) return {};
   if (tolerated.value_or(0) > 0)
-    return "a voter has not reported its state yet, so it may still have to catch up. Check again "
-           "before you stop a node";
+    return std::unexpected(
+        "a voter has not reported its state yet, so it may still have to catch up. Check again "
+        "before you stop a node");
   if (voters < 3)
-    return "no voter can fail, because the cluster has fewer than three. Add nodes, or expect "
-           "changes to pause while one is stopped";
+    return std::unexpected(
+        "no voter can fail, because the cluster has fewer than three. Add nodes, or expect "
+        "changes to pause while one is stopped");
   if (!tolerated)
-    return "this node has no fresh view from a leader, so it cannot tell whether a voter can "
-           "fail. Check again before you stop a node";
-  return "no voter can fail now. Start or repair any voter that is down, wait until all have "
-         "caught up, and check again before you stop a node";
+    return std::unexpected(
+        "this node has no fresh view from a leader, so it cannot tell whether a voter can "
+        "fail. Check again before you stop a node");
+  return std::unexpected(
+      "no voter can fail now. Start or repair any voter that is down, wait until all have "
+      "caught up, and check again before you stop a node");
 }
 
 }  // namespace
@@ -145,10 +149,10 @@ CommandResult show_cluster_status(Context& context) {
                            .piped = piped::cluster_status(status),
                            .for_people = cluster_card(context, status)}));
   if (!context.arguments.has("check")) return {};
-  const std::string obstacle = obstacle_to_a_stop(status);
-  if (obstacle.empty()) return {};
+  const auto checked = check_voter_can_stop(status);
+  if (checked) return {};
   context.io.out.flush();
-  return std::unexpected(failed(obstacle));
+  return std::unexpected(failed(checked.error()));
 }
 
 }  // namespace cli

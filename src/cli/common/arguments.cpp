@@ -8,6 +8,7 @@
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "cli/common/date.hpp"
 #include "cli/common/duration.hpp"
 
@@ -165,16 +166,17 @@ void read_slash_as_prefix_length(const CommandSpec& spec, po::option& given) {
   given.position_key = -1;
 }
 
-// Why the positionals do not fit, or nullopt.
-std::optional<UsageError> check_positionals(const CommandSpec& spec,
-                                            const std::vector<std::string>& given) {
+std::expected<void, UsageError> check_positionals(const CommandSpec& spec,
+                                                  const std::vector<std::string>& given) {
   const bool repeats = !spec.positionals.empty() && spec.positionals.back().repeats;
   if (given.size() > spec.positionals.size() && !repeats) {
     if (given[spec.positionals.size()].starts_with("ipam_invitation_"))
-      return UsageError{"an invitation is secret, so pass it in a file with --invitation FILE, or "
-                        "on standard input with --invitation -"};
-    return UsageError{fmt::format("unexpected argument '{}' for 'ipam {}'{}",
-                                  given[spec.positionals.size()], spec.words, see_help(spec))};
+      return std::unexpected(
+          UsageError{"an invitation is secret, so pass it in a file with --invitation FILE, or "
+                     "on standard input with --invitation -"});
+    return std::unexpected(
+        UsageError{fmt::format("unexpected argument '{}' for 'ipam {}'{}",
+                               given[spec.positionals.size()], spec.words, see_help(spec))});
   }
   if (given.size() < spec.positionals.size() && !spec.positionals[given.size()].is_optional) {
     // The user may have left out an earlier argument.
@@ -182,29 +184,34 @@ std::optional<UsageError> check_positionals(const CommandSpec& spec,
     for (std::size_t i = 1; i <= given.size(); ++i)
       if (spec.positionals[i].name != spec.positionals[i - 1].name)
         needed += fmt::format(" and {}", spec.positionals[i].name);
-    return UsageError{fmt::format("'ipam {}' needs {}{}", spec.words, needed, see_help(spec))};
+    return std::unexpected(
+        UsageError{fmt::format("'ipam {}' needs {}{}", spec.words, needed, see_help(spec))});
   }
   for (std::size_t i = 0; i < given.size(); ++i) {
     const std::size_t known = std::min(i, spec.positionals.size() - 1);
     if (given[i].empty())
-      return UsageError{fmt::format("{} must not be empty", spec.positionals[known].name)};
+      return std::unexpected(
+          UsageError{fmt::format("{} must not be empty", spec.positionals[known].name)});
   }
-  return std::nullopt;
+  return {};
 }
 
-// Why the options and the positionals do not fit together, or nullopt.
-std::optional<UsageError> check_combination(const CommandSpec& spec, const Arguments& arguments) {
+// Checks that the options and the positionals fit together.
+std::expected<void, UsageError> check_combination(const CommandSpec& spec,
+                                                  const Arguments& arguments) {
   bool has_positionals = true;
   for (const OptionSpec& option : spec.options) {
     if (!arguments.has(option.name)) continue;
     if (!option.needs.empty() && !arguments.has(option.needs))
-      return UsageError{fmt::format("--{} requires --{}", option.name, option.needs)};
+      return std::unexpected(
+          UsageError{fmt::format("--{} requires --{}", option.name, option.needs)});
     if (option.replaces_positionals && !arguments.positionals().empty())
-      return UsageError{fmt::format("--{} cannot be combined with the argument '{}'", option.name,
-                                    arguments.positional(0))};
+      return std::unexpected(UsageError{fmt::format(
+          "--{} cannot be combined with the argument '{}'", option.name, arguments.positional(0))});
     if (option.replaces_positionals) has_positionals = false;
   }
-  return has_positionals ? check_positionals(spec, arguments.positionals()) : std::nullopt;
+  return has_positionals ? check_positionals(spec, arguments.positionals())
+                         : std::expected<void, UsageError>();
 }
 
 }  // namespace
@@ -244,7 +251,7 @@ std::expected<Arguments, UsageError> parse_arguments(const CommandSpec& spec,
     return std::unexpected(UsageError{error.what() + see_help(spec)});
   }
   if (arguments.has("help")) return arguments;  // whatever is missing
-  if (const auto wrong = check_combination(spec, arguments)) return std::unexpected(*wrong);
+  TRY_VOID(check_combination(spec, arguments));
   for (std::size_t i = 0; i < std::min(spec.positionals.size(), arguments.positionals_.size());
        ++i) {
     const PositionalSpec& positional = spec.positionals[i];

@@ -56,17 +56,17 @@ ServiceSettings service_settings(Context& context) {
   if (arguments.has("expect-every"))
     settings.interval_seconds = *expected_interval_seconds(arguments);
   settings.with_new_client =
-      [&context](const ServiceSettings::UseClient& use) -> std::optional<CommandError> {
+      [&context](const ServiceSettings::UseClient& use) -> std::expected<void, CommandError> {
     auto target =
         choose_target(context.arguments, context.environment, context.hooks, context.login,
                       /*cluster_command=*/false, /*needs_server=*/true, DataUse::read);
-    if (!target) return target.error();
+    if (!target) return std::unexpected(target.error());
     target->connection->keep_open(false);
     const auto token = choose_token(context.arguments, context.environment);
     Client client(*target->connection, target->name,
                   token && !token->empty() ? *token : target->token);
     use(client);
-    return std::nullopt;
+    return {};
   };
   return settings;
 }

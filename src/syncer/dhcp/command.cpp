@@ -158,12 +158,13 @@ class Synchronizer {
   // Shows what a round would change, and whether a guard would stop it.
   cli::CommandResult run_dry() {
     TRY(auto proposal, propose());
-    auto refusal =
+    auto allowed =
         installer_.rehearse(proposal.text, guard_for(proposal), pool_guard_for(proposal.text));
-    if (objection_to(proposal))
-      refusal = fmt::format("{}ipam did not write the file, and would change what clients get. {}",
-                            refusal ? *refusal + ". In addition, " : "",
-                            takeover_advice(server_.format));
+    if (!check_proposal(proposal))
+      allowed = std::unexpected(
+          fmt::format("{}ipam did not write the file, and would change what clients get. {}",
+                      allowed.has_value() ? "" : allowed.error() + ". In addition, ",
+                      takeover_advice(server_.format)));
     if (!proposal.unserved.empty()) warn(proposal.unserved);
     warn_of_new_omissions(std::move(proposal.warnings));
     if (context_.format == cli::OutputFormat::json) {
@@ -171,10 +172,9 @@ class Synchronizer {
       for (const Difference& one : proposal.differences)
         list.push_back(boost::json::object{
             {"object", one.object}, {"change", one.change}, {"loss", one.is_loss}});
-      boost::json::object line{{"file", server_.file},
-                               {"revision", revision_.value_or(0)},
-                               {"would_stop", refusal.has_value()}};
-      if (refusal) line["reason"] = *refusal;
+      boost::json::object line{
+          {"file", server_.file}, {"revision", revision_.value_or(0)}, {"would_stop", !allowed}};
+      if (!allowed) line["reason"] = allowed.error();
       line["differences"] = std::move(list);
       cli::print_json(context_.io, boost::json::serialize(line));
       return {};
@@ -182,7 +182,9 @@ class Synchronizer {
     print_differences(context_.io.out, proposal.differences);
     if (proposal.differences.empty()) context_.io.out << "No host, pool or subnet would change.\n";
     context_.io.out << "The synchronization would "
-                    << (refusal ? "stop: " + cli::printable(*refusal) : "proceed") << ".\n";
+                    << (allowed.has_value() ? "proceed"
+                                            : "stop: " + cli::printable(allowed.error()))
+                    << ".\n";
     return {};
   }
 
@@ -296,7 +298,7 @@ class Synchronizer {
   Outcome round() {
     TRY(auto proposal, propose());
     auto installed = installer_.install(proposal.text, guard_for(proposal),
-                                        pool_guard_for(proposal.text), objection_to(proposal));
+                                        pool_guard_for(proposal.text), check_proposal(proposal));
     warn_of_new_omissions(std::move(proposal.warnings));
     log_losses(proposal);
     if (installed || is_in_file(proposal)) log_changes(proposal);
@@ -325,15 +327,15 @@ class Synchronizer {
     return !proposal.is_takeover && text && *text == proposal.text;
   }
 
-  std::optional<std::string> objection_to(const Proposal& proposal) const {
-    if (!proposal.is_takeover || arguments_.has("force")) return std::nullopt;
+  std::expected<void, std::string> check_proposal(const Proposal& proposal) const {
+    if (!proposal.is_takeover || arguments_.has("force")) return {};
     return check_takeover(server_.format, proposal.differences);
   }
 
   // Logs the losses that stop a first synchronization, unless the last round had the same ones.
   void log_losses(const Proposal& proposal) {
     std::vector<Difference> losses;
-    if (objection_to(proposal))
+    if (!check_proposal(proposal))
       std::ranges::copy_if(proposal.differences, std::back_inserter(losses), &Difference::is_loss);
     if (std::exchange(losses_, losses) != losses) print_differences(context_.io.err, losses);
   }
@@ -342,7 +344,7 @@ class Synchronizer {
   Installer::Guard guard_for(const Proposal& proposal) {
     if (arguments_.has("force")) return nullptr;
     return [this, &proposal](const std::string& present) {
-      return refusal_of(present, proposal, revision_.value_or(0));
+      return run_guards(present, proposal, revision_.value_or(0));
     };
   }
   Installer::Guard pool_guard_for(const std::string& wanted) {
@@ -351,15 +353,14 @@ class Synchronizer {
     };
   }
 
-  std::optional<std::string> refusal_of(const std::string& present, const Proposal& proposal,
-                                        std::uint64_t revision) {
+  std::expected<void, std::string> run_guards(const std::string& present, const Proposal& proposal,
+                                              std::uint64_t revision) {
     const std::string& wanted = proposal.text;
     // In a takeover, a bookmark is left from a former file and says nothing about the present one.
     const auto bookmark = read_sync_state(server_.file).bookmark;
-    if (bookmark && !proposal.is_takeover)
-      if (auto refusal = plan_.check_history(*bookmark, revision)) return refusal;
-    if (auto refusal = check_hosts(present, wanted, plan_.questions())) return refusal;
-    if (server_.format != transfer::ExportFormat::kea) return std::nullopt;
+    if (bookmark && !proposal.is_takeover) TRY_VOID(plan_.check_history(*bookmark, revision));
+    TRY_VOID(check_hosts(present, wanted, plan_.questions()));
+    if (server_.format != transfer::ExportFormat::kea) return {};
     return check_subnets(present, wanted, plan_.questions());
   }
 

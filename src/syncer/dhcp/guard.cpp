@@ -117,96 +117,97 @@ transfer::RangeSet offered_by_dnsmasq(std::string_view text) {
 
 }  // namespace
 
-std::optional<std::string> check_hosts(std::string_view present, std::string_view wanted,
-                                       const PlanQuestions& plan) {
+std::expected<void, std::string> check_hosts(std::string_view present, std::string_view wanted,
+                                             const PlanQuestions& plan) {
   const std::vector<FileHost> hosts = hosts_in(present);
   const std::vector<FileHost> removed = removed_hosts(hosts, hosts_in(wanted));
-  if (!are_too_many_hosts(removed.size(), hosts.size())) return std::nullopt;
+  if (!are_too_many_hosts(removed.size(), hosts.size())) return {};
   const auto ended = plan.ended_leases(removed);
-  if (!ended) return ended.error();
+  if (!ended) return std::unexpected(ended.error());
   const auto leases = static_cast<std::size_t>(std::ranges::count_if(
       removed, [&ended](const FileHost& host) { return ended->contains(host); }));
-  if (!are_too_many_hosts(removed.size() - leases, hosts.size() - leases)) return std::nullopt;
-  return with_force_advice(
+  if (!are_too_many_hosts(removed.size() - leases, hosts.size() - leases)) return {};
+  return std::unexpected(with_force_advice(
       fmt::format("the new file would remove {} of {} hosts. Check --vrf and --tag",
-                  removed.size() - leases, hosts.size() - leases));
+                  removed.size() - leases, hosts.size() - leases)));
 }
 
-std::optional<std::string> check_subnets(std::string_view present, std::string_view wanted,
-                                         const PlanQuestions& plan) {
+std::expected<void, std::string> check_subnets(std::string_view present, std::string_view wanted,
+                                               const PlanQuestions& plan) {
   const auto before = subnet_services_in(present);
   const auto after = subnet_services_in(wanted);
-  if (!before || !after) return std::nullopt;
+  if (!before || !after) return {};
   const SubnetChanges changes = subnet_changes(*before, *after);
   for (const auto& [parent, children] : changes.swallowed) {
     const auto networks = plan.networks_within(parent);
-    if (!networks) return networks.error();
+    if (!networks) return std::unexpected(networks.error());
     for (const ipam::Prefix& child : children)
       if (networks->contains(child))
-        return with_force_advice(fmt::format(
+        return std::unexpected(with_force_advice(fmt::format(
             "the subnet {0} would replace {1} and every other subnet inside it, so their clients "
             "would get its mask and router. If {0} was enlarged by mistake, undo that. Otherwise, "
             "remove the tag from {0}",
-            ipam::to_string(parent), ipam::to_string(child)));
+            ipam::to_string(parent), ipam::to_string(child))));
   }
   for (const auto& [parent, child] : changes.unrouted) {
     const auto networks = plan.networks_within(parent);
-    if (!networks) return networks.error();
+    if (!networks) return std::unexpected(networks.error());
     if (networks->contains(parent))
-      return with_force_advice(fmt::format(
+      return std::unexpected(with_force_advice(fmt::format(
           "the subnet {1}, which has no router, would replace {0}. Tag {0} again, or give {1} a "
           "gateway",
-          ipam::to_string(parent), ipam::to_string(child)));
+          ipam::to_string(parent), ipam::to_string(child))));
   }
   const std::size_t lost = changes.lost.size();
-  if (lost <= 1 || (lost <= unguarded_subnets_max && lost * 2 <= before->size()))
-    return std::nullopt;
-  return with_force_advice(
+  if (lost <= 1 || (lost <= unguarded_subnets_max && lost * 2 <= before->size())) return {};
+  return std::unexpected(with_force_advice(
       fmt::format("{} of {} subnets, such as {}, would disappear or lose their router or all their "
                   "pools. Check --vrf, --tag and the tags of the networks",
-                  lost, before->size(), ipam::to_string(changes.lost.front())));
+                  lost, before->size(), ipam::to_string(changes.lost.front()))));
 }
 
-std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
-                                               std::string_view present, std::string_view wanted,
-                                               const PlanQuestions& plan) {
-  if (format == transfer::ExportFormat::dhcpd) return std::nullopt;
+std::expected<void, std::string> check_emptied_pools(transfer::ExportFormat format,
+                                                     std::string_view present,
+                                                     std::string_view wanted,
+                                                     const PlanQuestions& plan) {
+  if (format == transfer::ExportFormat::dhcpd) return {};
   const auto offered = format == transfer::ExportFormat::kea ? offered_by_kea : offered_by_dnsmasq;
   transfer::RangeSet remaining = offered(wanted);
   transfer::RangeSet lost = offered(present);
   lost.remove(remaining);
-  if (lost.empty()) return std::nullopt;
+  if (lost.empty()) return {};
   // A host can have a pool of its own address, which no other client gets.
   for (const FileHost& host : hosts_in(wanted))
     if (const auto address = ipam::parse_address(host.address))
       for (transfer::RangeSet* const set : {&lost, &remaining})
         set->remove(transfer::Range{*address, *address});
-  if (lost.empty()) return std::nullopt;
+  if (lost.empty()) return {};
   const auto pools = plan.pools_with(lost);
-  if (!pools) return pools.error();
+  if (!pools) return std::unexpected(pools.error());
   for (const PlannedPool& pool : *pools) {
     if (remaining.overlaps(pool.range)) continue;
     const auto allocated = plan.allocated_in(pool);
-    if (!allocated) return allocated.error();
+    if (!allocated) return std::unexpected(allocated.error());
     for (const transfer::Range& host : *allocated)
       if (lost.overlaps(host))
-        return with_force_advice(fmt::format(
+        return std::unexpected(with_force_advice(fmt::format(
             "the pool {}-{} would lose all its addresses to hosts without MAC addresses, such as "
             "{}, so its clients would get no lease. Undo the import that added these hosts, or "
             "release them",
             ipam::to_string(pool.range.first), ipam::to_string(pool.range.last),
-            ipam::to_string(host.first)));
+            ipam::to_string(host.first))));
   }
-  return std::nullopt;
+  return {};
 }
 
-std::optional<std::string> check_takeover(transfer::ExportFormat format,
-                                          const std::vector<Difference>& differences) {
+std::expected<void, std::string> check_takeover(transfer::ExportFormat format,
+                                                const std::vector<Difference>& differences) {
   const auto losses = std::ranges::count_if(differences, &Difference::is_loss);
-  if (losses == 0) return std::nullopt;
-  return fmt::format("the first synchronization would change what clients get. Review {} "
-                     "difference{} with --dry-run. {}",
-                     losses, losses == 1 ? "" : "s", takeover_advice(format));
+  if (losses == 0) return {};
+  return std::unexpected(
+      fmt::format("the first synchronization would change what clients get. Review {} "
+                  "difference{} with --dry-run. {}",
+                  losses, losses == 1 ? "" : "s", takeover_advice(format)));
 }
 
 std::string takeover_advice(transfer::ExportFormat format) {

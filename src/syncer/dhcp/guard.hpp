@@ -54,8 +54,8 @@ struct PlanQuestions {
 
 // Refuses the change if it removes more than half of the hosts. Hosts whose lease has ended are not
 // counted. Hosts are identified by MAC address, so a changed IP address is not a removal.
-std::optional<std::string> check_hosts(std::string_view present, std::string_view wanted,
-                                       const PlanQuestions& plan);
+std::expected<void, std::string> check_hosts(std::string_view present, std::string_view wanted,
+                                             const PlanQuestions& plan);
 
 // Refuses a new Kea file in these cases:
 // - A change of tags replaces subnets with their parent network.
@@ -63,19 +63,20 @@ std::optional<std::string> check_hosts(std::string_view present, std::string_vie
 // - Many subnets disappear, or lose their router or all their pools.
 // Resizing, splitting or merging a network is accepted. These changes are recognized because the
 // old network no longer exists in the address plan.
-std::optional<std::string> check_subnets(std::string_view present, std::string_view wanted,
-                                         const PlanQuestions& plan);
+std::expected<void, std::string> check_subnets(std::string_view present, std::string_view wanted,
+                                               const PlanQuestions& plan);
 
 // Refuses the change if hosts without MAC addresses take the last addresses of a pool that is still
 // planned. The file for dhcpd cannot take addresses out of a pool, so it always passes.
-std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
-                                               std::string_view present, std::string_view wanted,
-                                               const PlanQuestions& plan);
+std::expected<void, std::string> check_emptied_pools(transfer::ExportFormat format,
+                                                     std::string_view present,
+                                                     std::string_view wanted,
+                                                     const PlanQuestions& plan);
 
 // Refuses to replace a file that ipam did not write if any difference is a loss. The reason only
 // counts the losses, because viewers can read it in the status report and options can hold secrets.
-std::optional<std::string> check_takeover(transfer::ExportFormat format,
-                                          const std::vector<Difference>& differences);
+std::expected<void, std::string> check_takeover(transfer::ExportFormat format,
+                                                const std::vector<Difference>& differences);
 // Says how to avoid such losses.
 std::string takeover_advice(transfer::ExportFormat format);
 

@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "base/file.hpp"
+#include "base/try.hpp"
 #include "cli/common/draft_file.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/kea_comparison.hpp"
@@ -144,8 +145,13 @@ std::string not_changed(const Server& server, std::string_view reason) {
   return fmt::format("{} was not changed: {}", server.file, reason);
 }
 
-void add_refusal(std::optional<std::string>& refusal, const std::optional<std::string>& more) {
-  if (more) refusal = refusal ? fmt::format("{}. In addition, {}", *refusal, *more) : *more;
+void add_refusal(std::expected<void, std::string>& allowed,
+                 const std::expected<void, std::string>& more) {
+  if (more) return;
+  allowed =
+      allowed.has_value()
+          ? more
+          : std::unexpected(fmt::format("{}. In addition, {}", allowed.error(), more.error()));
 }
 
 constexpr std::string_view still_pending = "The reload is still pending";
@@ -172,14 +178,14 @@ struct Installer::Work {
 
 Installer::Outcome Installer::install(const std::string& text, const Guard& guard,
                                       const Guard& pool_guard,
-                                      const std::optional<std::string>& objection) {
+                                      const std::expected<void, std::string>& own_check) {
   const auto refuse = [this](std::string_view reason) {
     return std::unexpected(not_changed(server_, reason));
   };
   Work work{text};
-  std::optional<std::string> refusal = examine(work, guard, pool_guard);
-  add_refusal(refusal, objection);
-  if (refusal) return refuse(*refusal);
+  auto allowed = examine(work, guard, pool_guard);
+  add_refusal(allowed, own_check);
+  if (!allowed) return refuse(allowed.error());
   if (!work.is_new) return apply(work);
 
   cli::DraftFile draft(server_.file);
@@ -195,34 +201,34 @@ Installer::Outcome Installer::install(const std::string& text, const Guard& guar
   return apply(work);
 }
 
-std::optional<std::string> Installer::rehearse(const std::string& text, const Guard& guard,
-                                               const Guard& pool_guard) {
+std::expected<void, std::string> Installer::rehearse(const std::string& text, const Guard& guard,
+                                                     const Guard& pool_guard) {
   Work work{text};
   return examine(work, guard, pool_guard);
 }
 
-std::optional<std::string> Installer::examine(Work& work, const Guard& guard,
-                                              const Guard& pool_guard) {
-  if (auto problem = prepare(work)) return problem;
+std::expected<void, std::string> Installer::examine(Work& work, const Guard& guard,
+                                                    const Guard& pool_guard) {
+  TRY_VOID(prepare(work));
   ask_kea(work);
   settings_.needs_unlimited_rejections = needs_unlimited_rejections(work);
-  return refusal_of(work, guard, pool_guard);
+  return run_guards(work, guard, pool_guard);
 }
 
-// Reads the file, the marker and Kea's settings. Returns the problem if that fails.
-std::optional<std::string> Installer::prepare(Work& work) {
+// Reads the file, the marker and Kea's settings.
+std::expected<void, std::string> Installer::prepare(Work& work) {
   if (!is_missing(server_.file)) {
     auto present = read_file(server_.file);
-    if (!present) return present.error();
+    if (!present) return std::unexpected(present.error());
     work.previous = *std::move(present);
   }
   work.is_new = work.previous != work.text;
   const bool is_marked = !is_missing(marker_of(server_));
   work.needs_reload = !uses_socket() && (work.is_new || is_marked);
-  if (server_.format != transfer::ExportFormat::kea) return std::nullopt;
+  if (server_.format != transfer::ExportFormat::kea) return {};
 
   auto wanted = parse_kea_subnets(work.text);
-  if (!wanted) return "the export cannot be read as a list of subnets";
+  if (!wanted) return std::unexpected("the export cannot be read as a list of subnets");
   work.wanted = *std::move(wanted);
   const auto list_in = [&work](std::string_view text) {
     auto list = parse_kea_subnets(text);
@@ -231,7 +237,7 @@ std::optional<std::string> Installer::prepare(Work& work) {
   };
   if (is_marked) {
     const auto marker = read_file(marker_of(server_));
-    if (!marker) return marker.error();
+    if (!marker) return std::unexpected(marker.error());
     work.former = list_in(*marker);
   }
   if (work.is_new && work.previous) work.replaced = list_in(*work.previous);
@@ -264,8 +270,8 @@ void Installer::ask_kea(Work& work) {
     work.error = running.error();
     return;
   }
-  if (const auto bad = bad_settings(Purpose::serving, *running, settings_))
-    work.outage = Outage{*bad};
+  if (auto checked = check_settings(Purpose::serving, *running, settings_); !checked)
+    work.outage = Outage{checked.error()};
   work.has_hooks = has_command_hooks(*running);
   work.served = served_subnets(*running, work.wanted, work.former, settings_.other_subnets);
   if (const auto subnet = first_difference(*work.served, work.wanted))
@@ -285,21 +291,22 @@ bool Installer::needs_unlimited_rejections(const Work& work) const {
 std::vector<std::string> Installer::setting_warnings() const {
   std::vector<std::string> warnings;
   if (uses_socket() && !status_)
-    if (auto bad = bad_settings(Purpose::controlling, settings_.configured, settings_))
-      warnings.push_back(*std::move(bad));
+    if (auto checked = check_settings(Purpose::controlling, settings_.configured, settings_);
+        !checked)
+      warnings.push_back(checked.error());
   for (const Purpose purpose : {Purpose::reloading, Purpose::changing_subnets})
-    if (auto bad = bad_settings(purpose, settings_.configured, settings_))
-      warnings.push_back(*std::move(bad));
+    if (auto checked = check_settings(purpose, settings_.configured, settings_); !checked)
+      warnings.push_back(checked.error());
   return warnings;
 }
 
 // The guards are reported together, because one --force confirms all of them.
-std::optional<std::string> Installer::refusal_of(const Work& work, const Guard& guard,
-                                                 const Guard& pool_guard) const {
-  if (auto refusal = check_pools(work.wanted, settings_)) return refusal;
-  if (!guard) return std::nullopt;
-  std::optional<std::string> refusal;
-  const auto add = [&refusal](const auto& more) { add_refusal(refusal, more); };
+std::expected<void, std::string> Installer::run_guards(const Work& work, const Guard& guard,
+                                                       const Guard& pool_guard) const {
+  TRY_VOID(check_pools(work.wanted, settings_));
+  if (!guard) return {};
+  std::expected<void, std::string> allowed;
+  const auto add = [&allowed](const auto& more) { add_refusal(allowed, more); };
   if (work.is_new && work.previous) add(guard(*work.previous));
   if (pool_guard && work.served && !work.fault.empty())
     add(pool_guard(boost::json::serialize(*work.served)));
@@ -308,11 +315,11 @@ std::optional<std::string> Installer::refusal_of(const Work& work, const Guard& 
   // Without Kea's response or an earlier file, no change of subnets is known.
   const auto& on_disk = work.is_new && work.previous ? work.replaced : work.wanted;
   const auto& present = work.served ? *work.served : on_disk;
-  auto danger = check_subnet_ids(present, work.wanted, settings_);
+  auto safe = check_subnet_ids(present, work.wanted, settings_);
   // A change of IDs stops both members, so they cannot disagree about the subnets.
-  if (!danger) danger = check_partnership(present, work.wanted, settings_);
-  add(danger);
-  return refusal;
+  if (safe) safe = check_partnership(present, work.wanted, settings_);
+  add(safe);
+  return allowed;
 }
 
 // Makes the DHCP server use the file, which is in place.
@@ -425,16 +432,17 @@ std::string Installer::socket() const {
   return server_.socket.empty() ? configured_socket(settings_) : server_.socket;
 }
 
-// Returns an error message if --socket is wrong. The option may differ from the path in Kea's
+// Fails if --socket is wrong. The option may differ from the path in Kea's
 // configuration, for example if Kea runs in a container. It is therefore wrong only if Kea responds
 // at the configured path but not at the --socket path.
-std::optional<std::string> Installer::check_socket() const {
+std::expected<void, std::string> Installer::check_socket() const {
   const std::string configured = configured_socket(settings_);
   if (settings_.socket.empty() || socket() == configured || send_to_kea(socket(), "version-get") ||
       !send_to_kea(configured, "version-get"))
-    return std::nullopt;
-  return fmt::format("Kea does not respond on {}, but on {}, which {} names. Omit --socket",
-                     socket(), configured, server_.configuration);
+    return {};
+  return std::unexpected(
+      fmt::format("Kea does not respond on {}, but on {}, which {} names. Omit --socket", socket(),
+                  configured, server_.configuration));
 }
 
 std::expected<std::optional<Installed>, std::string> Installer::reason_to_wait() {

@@ -64,23 +64,23 @@ class Installer {
  public:
   using Warn = std::function<void(const std::string&)>;
   // A callback that can veto the replacement of the file. It receives the file's current content,
-  // and returns the reason for refusing the change, or nullopt to allow it.
-  using Guard = std::function<std::optional<std::string>(const std::string&)>;
+  // and fails with the reason if it refuses the change.
+  using Guard = std::function<std::expected<void, std::string>(const std::string&)>;
 
   Installer(Server server, Warn warn) : server_(std::move(server)), warn_(std::move(warn)) {}
 
   // Installs `text` as the new file and makes the DHCP server use it. A null `guard` also
   // confirms dangerous changes of subnets. The error says what failed and in which state the file
   // and the server are. `pool_guard` receives what Kea serves instead of the file, if that is
-  // known, because Kea may still run with its former configuration. `objection` is a
-  // refusal that the caller has already found, and is reported together with those of the guards.
-  std::expected<Installed, std::string> install(const std::string& text, const Guard& guard,
-                                                const Guard& pool_guard = nullptr,
-                                                const std::optional<std::string>& objection = {});
+  // known, because Kea may still run with its former configuration. `own_check` is a check
+  // that the caller has already made. Its error is reported together with those of the guards.
+  std::expected<Installed, std::string> install(
+      const std::string& text, const Guard& guard, const Guard& pool_guard = nullptr,
+      const std::expected<void, std::string>& own_check = {});
 
-  // Returns the reason why a guard would stop install(). This changes nothing.
-  std::optional<std::string> rehearse(const std::string& text, const Guard& guard,
-                                      const Guard& pool_guard);
+  // Fails if a guard would stop install(). This changes nothing.
+  std::expected<void, std::string> rehearse(const std::string& text, const Guard& guard,
+                                            const Guard& pool_guard);
 
   // Checks whether the reload that install() postponed must still wait. Returns the reason as an
   // Installed value if so, and otherwise nullopt. This is much cheaper than install(). Call it
@@ -104,13 +104,13 @@ class Installer {
            (uses_socket() || !settings_.socket.empty());
   }
   std::string socket() const;
-  std::optional<std::string> check_socket() const;
-  std::optional<std::string> prepare(Work& work);
-  std::optional<std::string> examine(Work& work, const Guard& guard, const Guard& pool_guard);
+  std::expected<void, std::string> check_socket() const;
+  std::expected<void, std::string> prepare(Work& work);
+  std::expected<void, std::string> examine(Work& work, const Guard& guard, const Guard& pool_guard);
   void ask_kea(Work& work);
   bool needs_unlimited_rejections(const Work& work) const;
-  std::optional<std::string> refusal_of(const Work& work, const Guard& guard,
-                                        const Guard& pool_guard) const;
+  std::expected<void, std::string> run_guards(const Work& work, const Guard& guard,
+                                              const Guard& pool_guard) const;
   Outcome apply(Work& work);
   Outcome reload_when_due(Work& work);
   std::optional<ReloadNeeded> send_commands(Work& work, const std::vector<KeaCommand>& commands);

@@ -110,14 +110,14 @@ constexpr std::array<Requirement, 7> kea_requirements{{
 
 }  // namespace
 
-std::optional<std::string> bad_settings(Purpose purpose, const boost::json::value& server,
-                                        const KeaSettings& settings) {
+std::expected<void, std::string> check_settings(Purpose purpose, const boost::json::value& server,
+                                                const KeaSettings& settings) {
   std::string text;
   for (const Requirement& requirement : kea_requirements)
     if (requirement.purpose == purpose && !requirement.is_met(server, settings))
       text.append(text.empty() ? "" : ". ").append(requirement.message);
-  if (text.empty()) return std::nullopt;
-  return text;
+  if (text.empty()) return {};
+  return std::unexpected(text);
 }
 
 std::vector<RivalReservation> rival_reservations(std::string_view file,

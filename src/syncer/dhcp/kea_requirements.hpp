@@ -4,6 +4,7 @@
 
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,11 +23,11 @@ enum class Purpose : std::uint8_t {
   changing_ids,
 };
 
-// Describes the bad settings for one purpose, with their remedies. `server` is a value of "Dhcp4".
-// For `serving`, pass that of the running Kea. Otherwise pass the one on disk, which a reload
-// applies together with the change.
-std::optional<std::string> bad_settings(Purpose purpose, const boost::json::value& server,
-                                        const KeaSettings& settings);
+// The error describes the bad settings for one purpose, with their remedies. `server` is a value of
+// "Dhcp4". For `serving`, pass that of the running Kea. Otherwise pass the one on disk, which a
+// reload applies together with the change.
+std::expected<void, std::string> check_settings(Purpose purpose, const boost::json::value& server,
+                                                const KeaSettings& settings);
 
 struct RivalReservation {
   std::string name;

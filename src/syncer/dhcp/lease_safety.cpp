@@ -27,9 +27,9 @@ std::optional<ipam::Prefix> subnet_outside(const boost::json::array& subnets,
 
 }  // namespace
 
-std::optional<std::string> check_pools(const boost::json::array& wanted,
-                                       const KeaSettings& settings) {
-  if (!settings.balances_load) return std::nullopt;
+std::expected<void, std::string> check_pools(const boost::json::array& wanted,
+                                             const KeaSettings& settings) {
+  if (!settings.balances_load) return {};
   // A list of several classes admits the clients of any of them.
   const auto has_one_member = [&settings](const boost::json::value& owner) {
     const auto classes = client_classes_of(owner);
@@ -38,12 +38,12 @@ std::optional<std::string> check_pools(const boost::json::array& wanted,
   for (const auto& subnet : wanted)
     for (const auto& pool : list_at(subnet, "pools"))
       if (!has_one_member(pool) && !has_one_member(subnet))
-        return fmt::format(
+        return std::unexpected(fmt::format(
             "both members of the load-balancing pair would use the pool {}, and could lease one "
             "address to two clients. Use the mode hot-standby, or create one pool for each member "
             "and give it \"client-class\": \"HA_<name of the member>\" in a --base file",
-            string_at(pool, "pool"));
-  return std::nullopt;
+            string_at(pool, "pool")));
+  return {};
 }
 
 std::optional<std::string> changed_subnet_id(const boost::json::array& present,
@@ -72,37 +72,40 @@ std::optional<std::string> changed_subnet_id(const boost::json::array& present,
   return std::nullopt;
 }
 
-std::optional<std::string> check_subnet_ids(const boost::json::array& present,
-                                            const boost::json::array& wanted,
-                                            const KeaSettings& settings) {
-  const auto bad = bad_settings(Purpose::changing_ids, settings.configured, settings);
+std::expected<void, std::string> check_subnet_ids(const boost::json::array& present,
+                                                  const boost::json::array& wanted,
+                                                  const KeaSettings& settings) {
+  const auto settings_fit = check_settings(Purpose::changing_ids, settings.configured, settings);
   // A reload is not enough for a pair. The reloaded member copies leases with the former ID from
   // its partner, and each member rejects the other's updates.
-  if (settings.has_lease_file && !bad && !settings.is_paired) return std::nullopt;
+  if (settings.has_lease_file && settings_fit.has_value() && !settings.is_paired) return {};
   const auto change = changed_subnet_id(present, wanted);
-  if (!change) return std::nullopt;
-  std::string remedy = bad.value_or("A reload cannot correct the leases of a pair");
+  if (!change) return {};
+  std::string remedy = settings_fit.error_or("A reload cannot correct the leases of a pair");
   if (!settings.has_lease_file)
     remedy = "Stop Kea, run the command with --once --force, correct subnet_id in the table "
              "lease4, and start Kea";
   else if (settings.is_paired)
     remedy += ". To apply the change, stop both members of the pair, run the command with --once "
               "--force on each, and start them";
-  return fmt::format("{}, so its clients would lose their leases, even of reserved addresses. {}",
-                     *change, remedy);
+  return std::unexpected(
+      fmt::format("{}, so its clients would lose their leases, even of reserved addresses. {}",
+                  *change, remedy));
 }
 
-std::optional<std::string> check_partnership(const boost::json::array& present,
-                                             const boost::json::array& wanted,
-                                             const KeaSettings& settings) {
-  const auto bad = bad_settings(Purpose::changing_subnets, settings.configured, settings);
-  if (!bad) return std::nullopt;
+std::expected<void, std::string> check_partnership(const boost::json::array& present,
+                                                   const boost::json::array& wanted,
+                                                   const KeaSettings& settings) {
+  const auto settings_fit =
+      check_settings(Purpose::changing_subnets, settings.configured, settings);
+  if (settings_fit) return {};
   auto subnet = subnet_outside(wanted, present);
   // The primary reloads first, so a removed subnet matters only if its partner also grants leases.
   if (!subnet && settings.balances_load) subnet = subnet_outside(present, wanted);
-  if (!subnet) return std::nullopt;
-  return fmt::format("the members of the pair would change the subnet {} at different times. {}",
-                     ipam::to_string(*subnet), *bad);
+  if (!subnet) return {};
+  return std::unexpected(
+      fmt::format("the members of the pair would change the subnet {} at different times. {}",
+                  ipam::to_string(*subnet), settings_fit.error()));
 }
 
 }  // namespace syncer::dhcp

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/json/array.hpp>
+#include <expected>
 #include <optional>
 #include <string>
 
@@ -9,11 +10,11 @@
 
 namespace syncer::dhcp {
 
-// Returns the reason for refusing a pool from which both members of a load-balancing pair lease.
+// Refuses a pool from which both members of a load-balancing pair lease.
 // ipam does not divide pools itself, because the boundary would move with every resize, and the
 // members learn of a change at different times.
-std::optional<std::string> check_pools(const boost::json::array& wanted,
-                                       const KeaSettings& settings);
+std::expected<void, std::string> check_pools(const boost::json::array& wanted,
+                                             const KeaSettings& settings);
 
 // Describes the first subnet with pools or hosts whose addresses get another subnet ID. Kea stores
 // that ID with each lease, and does not renew a lease that has another one.
@@ -23,15 +24,15 @@ std::optional<std::string> check_pools(const boost::json::array& wanted,
 std::optional<std::string> changed_subnet_id(const boost::json::array& present,
                                              const boost::json::array& wanted);
 
-// Returns the reason for refusing such a change, unless a reload keeps the leases valid.
-std::optional<std::string> check_subnet_ids(const boost::json::array& present,
-                                            const boost::json::array& wanted,
-                                            const KeaSettings& settings);
+// Refuses such a change, unless a reload keeps the leases valid.
+std::expected<void, std::string> check_subnet_ids(const boost::json::array& present,
+                                                  const boost::json::array& wanted,
+                                                  const KeaSettings& settings);
 
-// Returns the reason for refusing a change after which one member of a pair would reject the
+// Refuses a change after which one member of a pair would reject the
 // other's leases until its own reload, if that can end the partnership.
-std::optional<std::string> check_partnership(const boost::json::array& present,
-                                             const boost::json::array& wanted,
-                                             const KeaSettings& settings);
+std::expected<void, std::string> check_partnership(const boost::json::array& present,
+                                                   const boost::json::array& wanted,
+                                                   const KeaSettings& settings);
 
 }  // namespace syncer::dhcp

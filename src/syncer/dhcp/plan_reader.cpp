@@ -45,7 +45,7 @@ FindAllocations PlanReader::allocation_finder() {
       const auto allocations = list("/allocations", std::move(query));
       if (!allocations) return std::unexpected(allocations.error().message);
       client_.take_warnings(false);  // It is no mistake if no allocation has the key.
-      found.append_range(*allocations);
+      found.insert(found.end(), allocations->begin(), allocations->end());
     }
     return found;
   };
@@ -119,21 +119,22 @@ std::expected<std::string, cli::CommandError> PlanReader::newest_allocation_at(
   return std::string(id);
 }
 
-std::optional<std::string> PlanReader::check_history(const PlanBookmark& bookmark,
-                                                     std::uint64_t revision) {
+std::expected<void, std::string> PlanReader::check_history(const PlanBookmark& bookmark,
+                                                           std::uint64_t revision) {
   const auto is_same_database = accepts_cursor(client_, bookmark.cursor);
-  if (!is_same_database) return is_same_database.error().message;
+  if (!is_same_database) return std::unexpected(is_same_database.error().message);
   if (*is_same_database && bookmark.revision <= revision) {
     const auto found = newest_allocation_at(bookmark.revision);
-    if (found && *found == bookmark.newest_allocation) return std::nullopt;
-    if (!found && found.error().status != history_gone_status) return found.error().message;
+    if (found && *found == bookmark.newest_allocation) return {};
+    if (!found && found.error().status != history_gone_status)
+      return std::unexpected(found.error().message);
   }
-  return with_force_advice(fmt::format(
+  return std::unexpected(with_force_advice(fmt::format(
       "the file comes from revision {}, which is not in the history of this address plan. This "
       "happens after a restore, with another --server or --vrf, and after a pause that is longer "
       "than the history. The file may be the last record of some hosts, so list them with "
       "--dry-run, and import the DHCP server's main configuration to get them back",
-      bookmark.revision));
+      bookmark.revision)));
 }
 
 std::expected<boost::json::array, cli::CommandError> PlanReader::list(std::string_view path,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,10 +29,11 @@ class PlanReader {
 
   std::expected<PlanBookmark, cli::CommandError> bookmark_at(std::uint64_t revision);
 
-  // Checks that the bookmarked state is still in the ipam server's history. If it is not, returns
-  // the reason for refusing the export. This happens after a restore, because the revisions after
+  // Checks that the bookmarked state is still in the ipam server's history. If it is not, the
+  // export is refused. This happens after a restore, because the revisions after
   // the backup are lost. `revision` is the revision of the new export.
-  std::optional<std::string> check_history(const PlanBookmark& bookmark, std::uint64_t revision);
+  std::expected<void, std::string> check_history(const PlanBookmark& bookmark,
+                                                 std::uint64_t revision);
 
   std::expected<std::set<ipam::Prefix>, std::string> ipv6_networks(const std::string& tag);
 

@@ -80,7 +80,7 @@ std::expected<ApiSource::Page, SourceError> ApiSource::get(std::string_view path
   return page;
 }
 
-std::optional<SourceError> ApiSource::read_list(
+std::expected<void, SourceError> ApiSource::read_list(
     std::string_view path, const cli::Query& filter, const Plan& plan, bool& may_be_current,
     const std::function<bool(const boost::json::value&)>& take) {
   std::string cursor;
@@ -96,13 +96,14 @@ std::optional<SourceError> ApiSource::read_list(
     may_be_current = current && (!*current || (*current)->revision == plan.revision());
     query.emplace_back("at", std::to_string(plan.revision()));
     const auto page = may_be_current ? *std::move(current) : get(path, query);
-    if (!page) return page.error();
-    if (!page->body.is_array() || page->revision != plan.revision()) return malformed_response();
+    if (!page) return std::unexpected(page.error());
+    if (!page->body.is_array() || page->revision != plan.revision())
+      return std::unexpected(malformed_response());
     for (const boost::json::value& object : page->body.get_array())
-      if (!take(object)) return malformed_response();
+      if (!take(object)) return std::unexpected(malformed_response());
     cursor = page->cursor;
   } while (!cursor.empty());
-  return std::nullopt;
+  return {};
 }
 
 std::expected<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current) {
@@ -124,16 +125,14 @@ std::expected<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current)
       parts.emplace_back().emplace_back("network_id", client::view_of(client::member(one, "id")));
     return load(network);
   };
-  if (auto error = read_list("/networks", of_vrf, plan, may_be_current, take_network))
-    return std::unexpected(*std::move(error));
+  TRY_VOID(read_list("/networks", of_vrf, plan, may_be_current, take_network));
   if (ranges_.empty() || parts.size() > std::min(single_networks_max, networks / 2))
     parts.assign(1, of_vrf);
   else
     may_be_current = false;  // One of the networks may have been deleted by now.
   const auto take_host = [&](const boost::json::value& one) { return load(read_allocation(one)); };
   for (const cli::Query& part : parts)
-    if (auto error = read_list("/allocations", part, plan, may_be_current, take_host))
-      return std::unexpected(*std::move(error));
+    TRY_VOID(read_list("/allocations", part, plan, may_be_current, take_host));
   return plan;
 }
 

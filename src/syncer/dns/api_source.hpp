@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -36,9 +37,9 @@ class ApiSource : public PlanSource {
   std::expected<Page, SourceError> get(std::string_view path, const cli::Query& query);
   // Reads all pages of a list and passes each object to `take`, which returns false for a malformed
   // object. `may_be_current` is cleared once the server has moved past the plan's revision.
-  std::optional<SourceError> read_list(std::string_view path, const cli::Query& filter,
-                                       const Plan& plan, bool& may_be_current,
-                                       const std::function<bool(const boost::json::value&)>& take);
+  std::expected<void, SourceError> read_list(
+      std::string_view path, const cli::Query& filter, const Plan& plan, bool& may_be_current,
+      const std::function<bool(const boost::json::value&)>& take);
   std::expected<Plan, SourceError> fill(Plan plan, bool may_be_current);
 
   cli::Client& client_;

@@ -36,12 +36,13 @@ Now read_clocks() {
   return {milliseconds(Clock::now()), milliseconds(std::chrono::system_clock::now())};
 }
 
-// Replaces the metrics file, or returns an error message. The file is not synced to disk, because
+// Replaces the metrics file. The file is not synced to disk, because
 // it is rewritten after every change.
-std::optional<std::string> replace_metrics(const std::string& file, const std::string& text) {
+std::expected<void, std::string> replace_metrics(const std::string& file, const std::string& text) {
   const std::error_code error = base::replace_file(file, text, base::Durability::unsynced);
-  if (!error) return std::nullopt;
-  return fmt::format("cannot write {}: {}. Check --metrics-file", file, error.message());
+  if (!error) return {};
+  return std::unexpected(
+      fmt::format("cannot write {}: {}. Check --metrics-file", file, error.message()));
 }
 
 class Runner {
@@ -191,9 +192,9 @@ class Runner {
     if (configuration_.metrics_file.empty() || follower_.is_stopping()) return;
     const std::vector<ZoneStatus> statuses = synchronizer_.statuses();
     if (!std::exchange(has_new_error_, false) && statuses == written_) return;
-    const auto error = replace_metrics(configuration_.metrics_file, metrics_text(statuses));
-    if (error && !has_metrics_error_) note_error(*error);
-    has_metrics_error_ = error.has_value();
+    const auto replaced = replace_metrics(configuration_.metrics_file, metrics_text(statuses));
+    if (!replaced && !has_metrics_error_) note_error(replaced.error());
+    has_metrics_error_ = !replaced;
     written_ = statuses;
   }
 

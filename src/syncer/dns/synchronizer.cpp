@@ -60,8 +60,9 @@ void Synchronizer::take(std::size_t zone, Response response, Now now) {
   }
   const Past past{[this](std::uint64_t at, bool is_needed) { return past_plan(at, is_needed); },
                   [this](const Host& host) { return ending_of(host); }};
-  const auto error = sync.compare(std::move(response.records), *plan_, past, now);
-  if (error && error->kind == SourceError::Kind::not_reachable) was_unreachable_ = true;
+  const auto compared = sync.compare(std::move(response.records), *plan_, past, now);
+  if (!compared && compared.error().kind == SourceError::Kind::not_reachable)
+    was_unreachable_ = true;
   check_across_zones();
 }
 

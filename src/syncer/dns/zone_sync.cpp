@@ -8,6 +8,7 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
@@ -131,8 +132,8 @@ std::optional<std::uint64_t> ZoneSync::revision_in(const std::vector<Record>& re
   return bookmark->revision;
 }
 
-std::optional<SourceError> ZoneSync::compare(std::vector<Record> records, const Plan& plan,
-                                             const Past& past, Now now) {
+std::expected<void, SourceError> ZoneSync::compare(std::vector<Record> records, const Plan& plan,
+                                                   const Past& past, Now now) {
   bookmark_name_ = bookmark_name(plan.vrf(), scope_.zone());
   bookmark_rdata_ = bookmarks_in(records, plan.vrf());
   bookmark_ = bookmark_rdata_.size() == 1 ? parse_bookmark(bookmark_rdata_.front()) : std::nullopt;
@@ -152,11 +153,12 @@ std::optional<SourceError> ZoneSync::compare(std::vector<Record> records, const 
         skipped.push_back(std::move(row));
     }
   });
-  if (auto error = find_owned(plan, past)) {
-    const bool needs_reset = error->kind == SourceError::Kind::no_such_revision;
+  if (auto found = find_owned(plan, past); !found) {
+    const SourceError& error = found.error();
+    const bool needs_reset = error.kind == SourceError::Kind::no_such_revision;
     const std::string_view advice = plan.has_domain() ? reset_advice : domain_advice;
-    fail(needs_reset ? fmt::format("{}. {}", error->message, advice) : error->message, now);
-    return error;
+    fail(needs_reset ? fmt::format("{}. {}", error.message, advice) : error.message, now);
+    return found;
   }
   if (summary_) {
     const Summary counts = zone_->count();
@@ -170,30 +172,35 @@ std::optional<SourceError> ZoneSync::compare(std::vector<Record> records, const 
   records_max_ = batch_records_max;
   is_probed_ = is_probe_due_ = contradicts_transfer_ = was_unserved_ = false;
   if (review() && options_.mode == Mode::dry_run) preview(plan, now);
-  return std::nullopt;
+  return {};
 }
 
-std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const Past& past) {
+std::expected<void, SourceError> ZoneSync::find_owned(const Plan& plan, const Past& past) {
   const auto unusable = [this](const std::string& why) {
     return SourceError{SourceError::Kind::no_such_revision,
                        fmt::format("the bookmark {} {}", bookmark_name_, why)};
   };
   if (zone_->is_redirected(bookmark_name_))
-    return SourceError{SourceError::Kind::failed,
-                       fmt::format("a CNAME, DNAME or delegation hides the bookmark {}, so nothing "
-                                   "was written. Remove that record", bookmark_name_)};
+    return std::unexpected(
+        SourceError{SourceError::Kind::failed,
+                    fmt::format("a CNAME, DNAME or delegation hides the bookmark {}, so nothing "
+                                "was written. Remove that record",
+                                bookmark_name_)});
   needs_bookmark_ = !bookmark_;
-  if (bookmark_rdata_.empty()) return std::nullopt;
+  if (bookmark_rdata_.empty()) return {};
   if (options_.resets) {
     needs_bookmark_ = !bookmark_ || bookmark_->revision != plan.revision() ||
                       bookmark_->sum != zone_->implied_sum();
     if (!needs_bookmark_) zone_->own_implied();
-    return std::nullopt;
+    return {};
   }
-  if (!bookmark_) return unusable("is not a single TXT record in a format that this version knows");
+  if (!bookmark_)
+    return std::unexpected(
+        unusable("is not a single TXT record in a format that this version knows"));
   const std::uint64_t revision = bookmark_->revision;
   if (revision > plan.revision())
-    return unusable(fmt::format("has revision {}, which this database has not reached", revision));
+    return std::unexpected(
+        unusable(fmt::format("has revision {}, which this database has not reached", revision)));
   // Equal checksums mean that the address plan requires the same records now as it did at the
   // bookmark's revision.
   const bool is_unchanged = bookmark_->sum == zone_->implied_sum();
@@ -202,26 +209,29 @@ std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const Past& pa
   const bool is_known = is_unchanged || bookmark_->sum == zone_->owned_sum();
   const auto earlier = past.plan_at(revision, !is_known);
   if (!earlier && earlier.error().kind != SourceError::Kind::no_such_revision)
-    return earlier.error();
+    return std::unexpected(earlier.error());
   if (!earlier)
-    return unusable(fmt::format("has revision {}, whose history was compacted or lost", revision));
+    return std::unexpected(
+        unusable(fmt::format("has revision {}, whose history was compacted or lost", revision)));
   if (is_unchanged) zone_->own_implied();
-  if (is_known) return std::nullopt;
+  if (is_known) return {};
   for (const bool by_former_rules : {false, true}) {
     zone_->own_nothing();
-    if (auto error = own_hosts(**earlier, past, by_former_rules)) return error;
-    if (bookmark_->sum == zone_->owned_sum()) return std::nullopt;
+    TRY_VOID(own_hosts(**earlier, past, by_former_rules));
+    if (bookmark_->sum == zone_->owned_sum()) return {};
   }
-  return unusable(fmt::format("does not match the address plan at revision {}, so it was written "
-                              "for another database or another domain", revision));
+  return std::unexpected(
+      unusable(fmt::format("does not match the address plan at revision {}, so it was written "
+                           "for another database or another domain",
+                           revision)));
 }
 
-std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& past,
-                                               bool by_former_rules) {
-  std::optional<SourceError> error;
+std::expected<void, SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& past,
+                                                     bool by_former_rules) {
+  std::expected<void, SourceError> owned;
   std::vector<Row> rows;
   const auto own = [&](const Host& host) {
-    if (error || !host.is_published()) return;
+    if (!owned || !host.is_published()) return;
     scope_.find_rows(host, rows);
     for (const Row& row : rows) {
       if (row.action != "add") continue;
@@ -231,14 +241,14 @@ std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& 
         if (latest)
           ending = *latest;
         else
-          error = latest.error();
+          owned = std::unexpected(latest.error());
       }
       zone_->own(row.record, host, ending);
     }
   };
   if (!by_former_rules) {
     scope_.for_each_host(earlier, own);
-    return error;
+    return owned;
   }
   // Mark the records that ipam 1.1.0 would have created as owned. For a forward zone, all hosts
   // must be visited, because 1.1.0 may have put a pod with a dot in its name into a different zone.
@@ -247,7 +257,7 @@ std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& 
     scope_.for_each_host(earlier, own_former);
   else
     earlier.for_each_host(own_former);
-  return error;
+  return owned;
 }
 
 // A host outside the listed zones cannot be checked, so its aliases are published.

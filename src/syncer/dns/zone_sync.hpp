@@ -69,8 +69,8 @@ class ZoneSync {
                                            std::uint64_t vrf) const;
   // Compares the transferred records with the address plan. If ipam cannot be read, this marks the
   // zone as failed and returns the error.
-  std::optional<SourceError> compare(std::vector<Record> records, const Plan& plan,
-                                     const Past& past, Now now);
+  std::expected<void, SourceError> compare(std::vector<Record> records, const Plan& plan,
+                                           const Past& past, Now now);
 
   // Updates the conflicts of a zone that is in sync. Another zone may have changed their targets.
   void count_conflicts(const Plan& plan);
@@ -92,8 +92,9 @@ class ZoneSync {
   bool is_finished() const { return options_.mode != Mode::follow && has_result_; }
   std::vector<std::string> bookmarks_in(const std::vector<Record>& records,
                                         std::uint64_t vrf) const;
-  std::optional<SourceError> find_owned(const Plan& plan, const Past& past);
-  std::optional<SourceError> own_hosts(const Plan& earlier, const Past& past, bool by_former_rules);
+  std::expected<void, SourceError> find_owned(const Plan& plan, const Past& past);
+  std::expected<void, SourceError> own_hosts(const Plan& earlier, const Past& past,
+                                             bool by_former_rules);
   NameAccess look_up(const Record& address);
   bool has_changed_neighbor() const;
   bool review();

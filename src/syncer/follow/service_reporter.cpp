@@ -87,9 +87,9 @@ class ServiceReporter::Sender {
 
   // This is the reporting thread.
   void run() {
-    const auto error =
+    const auto reported =
         settings_.with_new_client([this](cli::Client& client) { report_until_stopped(client); });
-    if (error) warn(*error);
+    if (!reported) warn(reported.error());
   }
 
   void report_until_stopped(cli::Client& client) {

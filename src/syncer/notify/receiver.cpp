@@ -13,6 +13,7 @@
 
 #include "base/file.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "client/http_connection.hpp"
 #include "syncer/follow/program.hpp"
 #include "syncer/notify/webhook.hpp"
@@ -30,22 +31,26 @@ class SettingFile {
   SettingFile(std::string_view option, std::string path)
       : option_(option), path_(std::move(path)) {}
 
-  // Reads the file and parses it into `value`. Returns an error message on failure. Does nothing if
+  // Reads the file and parses it into `value`. Does nothing if
   // no file was configured.
   template <class Value>
-  std::optional<std::string> read_into(
+  std::expected<void, std::string> read_into(
       Value& value, std::expected<Value, std::string> (&parse)(std::string_view)) {
-    if (path_.empty() || is_pipe_) return std::nullopt;
+    if (path_.empty() || is_pipe_) return {};
     auto text = base::read_file(path_, setting_file_bytes_max);
-    if (!text) return fmt::format("cannot read {} {}: {}", option_, path_, text.error().message());
-    if (text_ == *text) return std::nullopt;
+    if (!text)
+      return std::unexpected(
+          fmt::format("cannot read {} {}: {}", option_, path_, text.error().message()));
+    if (text_ == *text) return {};
     auto parsed = parse(*text);
-    if (!parsed) return fmt::format("the content of {} {} {}", option_, path_, parsed.error());
+    if (!parsed)
+      return std::unexpected(
+          fmt::format("the content of {} {} {}", option_, path_, parsed.error()));
     value = *std::move(parsed);
     text_ = *std::move(text);
     std::error_code ignored;
     is_pipe_ = std::filesystem::is_fifo(path_, ignored);
-    return std::nullopt;
+    return {};
   }
 
  private:
@@ -68,13 +73,13 @@ class UrlReceiver : public Receiver {
     if (!options.url.empty()) webhook_.url = *parse_receiver_url(options.url);
   }
 
-  // Reads the files and sets up the connection, or returns why it cannot. It sends nothing.
-  std::optional<std::string> prepare() {
-    if (auto error = url_file_.read_into(webhook_.url, parse_receiver_url)) return error;
-    if (auto error = secret_file_.read_into(webhook_.keys, parse_secrets)) return error;
-    if (auto error = header_file_.read_into(webhook_.headers, parse_headers)) return error;
+  // Reads the files and sets up the connection. It sends nothing.
+  std::expected<void, std::string> prepare() {
+    TRY_VOID(url_file_.read_into(webhook_.url, parse_receiver_url));
+    TRY_VOID(secret_file_.read_into(webhook_.keys, parse_secrets));
+    TRY_VOID(header_file_.read_into(webhook_.headers, parse_headers));
     const client::ServerUrl& server = webhook_.url.server;
-    if (connection_ && server == connected_server_) return std::nullopt;
+    if (connection_ && server == connected_server_) return {};
     net::TlsContext::Pointer tls;
     client::Dialing dialing{.limits_lookup = true};
     if (server.tls) {
@@ -82,23 +87,23 @@ class UrlReceiver : public Receiver {
       trust.ca_file = ca_file_;
       trust.protocol = "http/1.1";
       auto context = net::TlsContext::client(trust);
-      if (!context) return context.error();
+      if (!context) return std::unexpected(context.error());
       tls = *std::move(context);
       auto proxy = client::choose_proxy(https_proxy_, no_proxy_, server.endpoint);
-      if (!proxy) return proxy.error();
+      if (!proxy) return std::unexpected(proxy.error());
       dialing.proxy = *std::move(proxy);
     }
     const client::TlsSettingNames names{.authority = "--receiver-ca-file"};
     connection_ = std::make_unique<client::PersistentConnection>(server, std::move(tls), names,
                                                                  std::move(dialing));
     connected_server_ = server;
-    return std::nullopt;
+    return {};
   }
 
   std::string name() const override { return client::authority_of(webhook_.url.server); }
 
   Attempt deliver(const Batch& batch, client::WaitLimits limits) override {
-    if (auto error = prepare()) return {.text = *std::move(error)};
+    if (auto checked = prepare(); !checked) return {.text = checked.error()};
     limits.deadline = client::WaitLimits::Clock::now() + delivery_time_max;
     auto response = connection_->perform(webhook_request(webhook_, batch, wall_time_ms()), limits);
     if (response) return attempt_of(*std::move(response));
@@ -213,7 +218,8 @@ std::expected<std::unique_ptr<Receiver>, cli::CommandError> Receiver::open(
   using Pointer = std::unique_ptr<Receiver>;
   if (options.has_url()) {
     auto receiver = std::make_unique<UrlReceiver>(options, environment);
-    if (auto error = receiver->prepare()) return std::unexpected(cli::usage(*std::move(error)));
+    if (auto checked = receiver->prepare(); !checked)
+      return std::unexpected(cli::usage(checked.error()));
     return Pointer(std::move(receiver));
   }
   if (options.program.empty()) return Pointer(std::make_unique<OutputReceiver>());

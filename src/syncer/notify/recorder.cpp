@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include "base/file.hpp"
@@ -101,12 +102,12 @@ void Recorder::run() {
     lock.unlock();
     // The result is ignored here, because the main thread reports a failure before its next
     // delivery.
-    save();
+    std::ignore = save();
     lock.lock();
   }
 }
 
-std::optional<std::string> Recorder::save() {
+std::expected<void, std::string> Recorder::save() {
   const std::scoped_lock files_lock(files_mutex_);
   std::unique_lock lock(mutex_);
   const Progress progress = progress_;
@@ -119,8 +120,9 @@ std::optional<std::string> Recorder::save() {
   write_metrics(progress);
   lock.lock();
   is_failing_ = static_cast<bool>(error);
-  if (!error) return std::nullopt;
-  return fmt::format("cannot save the state file {}: {}", state_.path, error.message());
+  if (!error) return {};
+  return std::unexpected(
+      fmt::format("cannot save the state file {}: {}", state_.path, error.message()));
 }
 
 void Recorder::write_metrics(const Progress& progress) {

@@ -53,8 +53,8 @@ class Recorder {
   // Records the time of the oldest undelivered event. Pass nullopt if no event is waiting.
   void note_waiting(std::optional<ipam::TimeMs> time);
 
-  // Writes whatever has changed. Returns an error message if the state file could not be written.
-  std::optional<std::string> save();
+  // Writes whatever has changed. Fails if the state file could not be written.
+  std::expected<void, std::string> save();
   // Returns whether the latest attempt to write the state file has failed.
   bool is_failing() const;
 

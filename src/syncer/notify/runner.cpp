@@ -120,8 +120,8 @@ class Notifier {
   cli::CommandResult run() {
     while (wait_until(std::max(next_read_, next_message_)) && read_and_deliver()) {
     }
-    if (const auto error = recorder_.save(); error && !result_)
-      end_with(cli::failed(*error + ". The latest events will be delivered again"));
+    if (const auto saved = recorder_.save(); !saved && !result_)
+      end_with(cli::failed(saved.error() + ". The latest events will be delivered again"));
     if (result_) return std::unexpected(*result_);
     return {};
   }
@@ -236,9 +236,9 @@ class Notifier {
   // Saves the state file, and retries until that succeeds. With --once, it fails instead of
   // retrying.
   bool save() {
-    while (const auto error = recorder_.save()) {
-      if (options_.is_single_run) return end_with(cli::failed(*error));
-      note_failure(*error, ". Delivery is paused until the file can be saved");
+    for (auto saved = recorder_.save(); !saved; saved = recorder_.save()) {
+      if (options_.is_single_run) return end_with(cli::failed(saved.error()));
+      note_failure(saved.error(), ". Delivery is paused until the file can be saved");
       if (!wait_until(Steady::now() + poll_interval)) return false;
     }
     return true;

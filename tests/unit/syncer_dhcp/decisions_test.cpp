@@ -75,7 +75,7 @@ TEST_CASE("a lease database that is only in memory is found, also in an included
           if (path == "leases") return std::string(R"({"type":"memfile","persist":false})");
           return std::unexpected(std::string("missing"));
         });
-    return bad_settings(Purpose::reloading, settings.configured, settings).has_value();
+    return !check_settings(Purpose::reloading, settings.configured, settings);
   };
   CHECK(forgets(R"({"type": "memfile", "persist": false})"));
   CHECK(forgets(R"(<?include "leases"?>)"));

@@ -24,14 +24,14 @@ std::string host_refusal(const std::string& present, const std::string& wanted,
   const std::vector<FileHost> leases = hosts_in(ended);
   const PlanQuestions plan{
       [&](const auto&) { return std::set<FileHost>(leases.begin(), leases.end()); }, nullptr};
-  return check_hosts(present, wanted, plan).value_or("");
+  return check_hosts(present, wanted, plan).error_or("");
 }
 
 std::string subnet_refusal(const std::string& present, const std::string& wanted,
                            std::string_view network = "192.0.2.0/24") {
   const PlanQuestions plan{
       nullptr, [&](const auto&) { return std::set<ipam::Prefix>{*ipam::parse_prefix(network)}; }};
-  return check_subnets('[' + present + ']', '[' + wanted + ']', plan).value_or("");
+  return check_subnets('[' + present + ']', '[' + wanted + ']', plan).error_or("");
 }
 
 constexpr std::string_view with_router = R"("option-data": [{"name": "routers"}])";

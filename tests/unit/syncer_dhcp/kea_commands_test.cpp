@@ -149,7 +149,7 @@ TEST_CASE("each pool of a load-balancing pair must belong to one member") {
     const auto settings = settings_of(pair_in_mode(mode) + R"json("client-classes": [
         {"name": "phones"}, {"name": "phones_a", "test": "member('HA_a')"}])json");
     const std::string pools = R"("pools": [{"pool": "10.0.0.8/29", )" + classes + "}]";
-    return check_pools(subnet_with("", pools), settings).has_value();
+    return !check_pools(subnet_with("", pools), settings);
   };
   CHECK_FALSE(is_refused("hot-standby", ""));
   for (const char* const shared : {"", R"("client-class": "phones")", R"("client-class": "HA_c")",
@@ -164,7 +164,7 @@ TEST_CASE("a subnet ID may change only if a reload corrects the leases") {
   for (const int length : {23, 24, 25}) {
     const auto renumbered = subnet_with("11", R"("id": 2)", length);
     const auto refusal = [&renumbered](const std::string& members) {
-      return check_subnet_ids(subnet_with("11"), renumbered, settings_of(members)).value_or("");
+      return check_subnet_ids(subnet_with("11"), renumbered, settings_of(members)).error_or("");
     };
     CHECK(refusal("").ends_with(R"({"lease-checks": "fix"})"));
     CHECK(refusal(fix).empty());

@@ -17,7 +17,7 @@ TEST_CASE("the innermost reservations-in-subnet decides for a subnet with hosts"
         R"({"interfaces-config": {"interfaces": ["*"]}, "reservations-in-subnet": false,
             "shared-networks": [{)" +
         shared + R"("subnet4": [{)" + subnet + R"("subnet": "10.0.0.0/24"}]}]})");
-    return bad_settings(Purpose::serving, server, {}).has_value();
+    return !check_settings(Purpose::serving, server, {});
   };
   const std::string hosts = R"("reservations": [{}],)";
   const std::string on = R"("reservations-in-subnet": true,)";
@@ -34,9 +34,8 @@ TEST_CASE("a limit on rejected leases stops only the changes that cause rejectio
   settings.configured = client::parse_or_null(
       R"({"hooks-libraries": [{"parameters": {"high-availability": [{}]}}]})");
   const auto is_refused = [&settings](const std::string& prefix) {
-    return check_partnership(*parse_kea_subnets(R"([{"subnet": "10.0.0.0/24"}])"),
-                             *parse_kea_subnets(R"([{"subnet": ")" + prefix + R"("}])"), settings)
-        .has_value();
+    return !check_partnership(*parse_kea_subnets(R"([{"subnet": "10.0.0.0/24"}])"),
+                              *parse_kea_subnets(R"([{"subnet": ")" + prefix + R"("}])"), settings);
   };
   for (const bool balances_load : {false, true}) {
     settings.balances_load = balances_load;

@@ -154,21 +154,24 @@ void warn_of_invalid_overrides(Decision& decision, const GivenValues& given) {
 
 // ---- after the decision ----
 
-// Returns how the write has broken the field's rules, or an empty string.
+// The error says how the write has broken the field's rules.
 template <class Object>
-std::string broken_rule(const AddressPlan& plan, const CustomField& field,
-                        const std::optional<PlanObject>& held, const Object& written) {
+std::expected<void, std::string> check_field_rules(const AddressPlan& plan,
+                                                   const CustomField& field,
+                                                   const std::optional<PlanObject>& held,
+                                                   const Object& written) {
   const std::string_view value = value_of_field(field, written);
-  if (held && value == held_value(field, held)) return "";
+  if (held && value == held_value(field, held)) return {};
   if (!is_normal_value(field, value))
-    return fmt::format(R"(the field "{}" must be {}, not "{:.100}")", field.key,
-                       allowed_values(field), value);
+    return std::unexpected(fmt::format(R"(the field "{}" must be {}, not "{:.100}")", field.key,
+                                       allowed_values(field), value));
   const Network* network = nullptr;
   if constexpr (requires { written.network_id; })
     network = &plan.network(written.network_id)->network;
-  if (!lacks_value(field, written, network)) return "";
-  return fmt::format("the field \"{}\" is required{}", field.key,
-                     field.type == FieldType::text ? "" : " and must be " + allowed_values(field));
+  if (!lacks_value(field, written, network)) return {};
+  return std::unexpected(
+      fmt::format("the field \"{}\" is required{}", field.key,
+                  field.type == FieldType::text ? "" : " and must be " + allowed_values(field)));
 }
 
 std::string name_in_request(const CustomField& field, ObjectKind kind) {
@@ -212,8 +215,8 @@ struct WrittenObjectCheck {
     if constexpr (HasCustomFields<Object>) {
       const AddressPlan& plan = decision.plan;
       for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>())) {
-        const std::string broken = broken_rule(plan, *field, held, written);
-        if (broken.empty()) continue;
+        const auto checked = check_field_rules(plan, *field, held, written);
+        if (checked) continue;
         if constexpr (base::OneOf<Object, Allocation>)
           if (value_of_field(*field, written).empty() && is_adoption(decision, body, written)) {
             warn_of_guessed_adoption(decision, std::get<Allocate>(body), *field);
@@ -223,7 +226,7 @@ struct WrittenObjectCheck {
         if constexpr (base::OneOf<Object, Network>)
           if (!held && has_value_of_parent(plan, *field, written)) continue;
         return std::unexpected(Error{.code = ErrorCode::invalid_field,
-                                     .detail = "nothing was changed, because " + broken,
+                                     .detail = "nothing was changed, because " + checked.error(),
                                      .field = name_in_request(*field, object_kind<Object>())});
       }
     }
@@ -374,8 +377,8 @@ void warn_of_row_values(const Decision& decision, const std::optional<PlanObject
   const auto warn = [&]<class Object>([[maybe_unused]] const Object& object) {
     if constexpr (HasCustomFields<Object>)
       for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>())) {
-        const std::string broken = broken_rule(plan, *field, held, object);
-        if (broken.empty()) continue;
+        const auto checked = check_field_rules(plan, *field, held, object);
+        if (checked) continue;
         // A default exists so that scripts can omit the field.
         const bool may_lack = decision.rules.imports_name_every_loss &&
                               !field->default_value.empty() &&
@@ -384,7 +387,8 @@ void warn_of_row_values(const Decision& decision, const std::optional<PlanObject
         const bool stops = has_concern && !may_lack;
         report.warnings.push_back(
             {.row = static_cast<std::uint32_t>(row),
-             .detail = (stops && is_strict ? "" : "the row is imported, although ") + broken,
+             .detail =
+                 (stops && is_strict ? "" : "the row is imported, although ") + checked.error(),
              .concern = stops ? RowConcern::invalid_value : RowConcern::none,
              .invalid_field = field->key});
       }
