@@ -16,6 +16,6 @@ node_simulation_mutants = declare_dependency(link_with: node_mutants_lib,
 test('simulation of nodes', executable('test_node_simulation', 'node_simulation_test.cpp',
   'migration_test.cpp', 'allocation_ends_test.cpp',
   'simulated_disk_test.cpp', 'busy_commits_test.cpp', 'paced_writes_test.cpp',
-  'free_pages_test.cpp',
+  'free_pages_test.cpp', 'cut_off_entries_test.cpp',
   dependencies: [usual, unit, node_simulation]),
   timeout: 300, priority: 1)

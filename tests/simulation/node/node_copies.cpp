@@ -16,6 +16,7 @@ SimulatedNode::SimulatedNode(NodeWorld& world, const SimulatedNode& original, co
     : SimulatedNode(world, original.id_, place, original.settings_, original.founders_, &other) {
   disk_.set_back(*copy.image);
   model_ = copy.model;
+  cut_off_ = copy.cut_off;
   in_flight_ = copy.in_flight;
   lost_ = copy.lost;
   installed = original.installed;
@@ -40,7 +41,8 @@ std::optional<DiskCopy> SimulatedNode::copy_disk() const {
   if (suspect || damaged_ || removed_ || disk_.off() || disk_.lies() || recovering() ||
       generation_ == 0)
     return std::nullopt;
-  return DiskCopy{disk_.durable_image(), model_, in_flight_, lost_, !clock_was_set_, clock_sets_};
+  return DiskCopy{disk_.durable_image(), model_,     cut_off_, in_flight_, lost_,
+                  !clock_was_set_,       clock_sets_};
 }
 
 void SimulatedNode::set_back(const DiskCopy& copy) {
@@ -49,6 +51,7 @@ void SimulatedNode::set_back(const DiskCopy& copy) {
   lost_ = model_.last();
   disk_.set_back(*copy.image);
   model_ = copy.model;
+  cut_off_ = copy.cut_off;
   in_flight_ = copy.in_flight;
   clock_was_set_ = clock_was_set_ || !has_clock_of(copy);
 }

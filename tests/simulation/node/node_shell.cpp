@@ -126,6 +126,8 @@ void SimulatedNode::on_write_done() {
     return;
   }
   const raft::PersistBatch batch = *std::exchange(process_->writing, std::nullopt);
+  // A disk that lies may lose this write, and still have the frames that it replaced.
+  if (!disk_.lies()) cut_off_.note_write(model_, batch);
   model_.write(batch_for_model(batch));
   if (batch.snapshot) process_->installing = false;
   if (batch.clock_offset_ms && process_->writing_known_time &&
@@ -161,7 +163,7 @@ void SimulatedNode::check_platter() {
   if (suspect || disk_.off()) return;
   const auto found = durable_log(disk_);
   const std::string loss =
-      found.has_value() ? differs(model_, std::nullopt, without_regained(*found, model_, cut_off_),
+      found.has_value() ? differs(model_, std::nullopt, cut_off_.without_regained(*found, model_),
                                   invariants(), true)
                         : found.error();
   if (!loss.empty())

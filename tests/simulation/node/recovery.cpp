@@ -75,14 +75,6 @@ std::string differs(const Disk& model, const std::optional<raft::PersistBatch>& 
   return with_it.empty() ? with_it : text + "; with the last write: " + with_it;
 }
 
-raft::DurableState without_regained(raft::DurableState found, const Disk& model,
-                                    const std::vector<raft::Entry>& cut_off) {
-  while (!found.entries.empty() && found.entries.back().index > model.last_index() &&
-         std::ranges::contains(cut_off, found.entries.back()))
-    found.entries.pop_back();
-  return found;
-}
-
 Disk model_of(const raft::DurableState& found) {
   Disk model(State{found.compacted, found.applied.configuration, 0});
   Batch batch;

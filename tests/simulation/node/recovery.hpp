@@ -26,12 +26,6 @@ Batch batch_for_model(const raft::PersistBatch& batch);
 std::string differs(const Disk& model, const std::optional<raft::PersistBatch>& in_flight,
                     const raft::DurableState& found, const Invariants& invariants, bool hints);
 
-// SQLite ends a write-ahead log at a damaged frame. If the node writes the same frame again, the
-// frames behind it are valid again, and a later start finds entries that the node had lost.
-// Returns `found` without those of the `cut_off` entries that follow the end of `model`.
-raft::DurableState without_regained(raft::DurableState found, const Disk& model,
-                                    const std::vector<raft::Entry>& cut_off);
-
 // A model of what was found.
 Disk model_of(const raft::DurableState& found);
 

@@ -148,8 +148,8 @@ void SimulatedNode::start() {
 void SimulatedNode::accept(server::NodeFiles& files) {
   const raft::DurableState& found = files.durable;
   const bool knows = found.lost.index > Index();
-  const std::string loss = differs(model_, in_flight_, without_regained(found, model_, cut_off_),
-                                   invariants(), !suspect);
+  const std::string loss =
+      differs(model_, in_flight_, cut_off_.without_regained(found, model_), invariants(), !suspect);
   if (!loss.empty() && !suspect)
     throw Violation("recovered_contains_acknowledged",
                     fmt::format("node {}: {}", id_.value(), loss));
@@ -174,10 +174,7 @@ void SimulatedNode::accept(server::NodeFiles& files) {
   // Also a write that was not reported any more may be known to the side file.
   if (knows && !raft::up_to_date(lost_, found.lost)) lost_ = found.lost;
   if (knows) invariants().lost_tail(id_, lost_.index);
-  const raft::Index end = found.compacted.index + found.entries.size();
-  for (auto index = std::max(end, model_.compacted().index) + 1; index <= model_.last_index();
-       ++index)
-    cut_off_.push_back(model_.at(index));
+  cut_off_.note_start(model_, found);
   model_ = model_of(found);
   in_flight_.reset();
   // Everything that counts has been read.

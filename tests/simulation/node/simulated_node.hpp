@@ -25,6 +25,7 @@
 #include <set>
 #include <string>
 
+#include "cut_off_entries.hpp"
 #include "oracle.hpp"
 #include "raft/node/host_loop.hpp"
 #include "raft/transport/handshake.hpp"
@@ -81,6 +82,7 @@ enum class Stop : std::uint8_t { power_cut, killed, gracefully };
 struct DiskCopy {
   std::shared_ptr<const SimulatedDisk> image;
   Disk model;
+  CutOffEntries cut_off;
   std::optional<raft::PersistBatch> in_flight;  // perhaps written
   raft::LogPosition lost;
   bool clock_is_written = false;  // how far it is off, since it was set last
@@ -307,7 +309,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   Time started_at_ = 0, ended_at_ = 0;  // the process
   bool clock_was_set_ = false;  // since raft.db was last told how far it is off
   raft::LogPosition lost_;
-  std::vector<raft::Entry> cut_off_;  // These entries were durable, and a start did not find them.
+  CutOffEntries cut_off_;
   std::unique_ptr<Process> process_;
 };
 
