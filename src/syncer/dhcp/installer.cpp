@@ -11,6 +11,7 @@
 #include <limits>
 #include <map>
 #include <system_error>
+#include <tuple>
 
 #include "base/file.hpp"
 #include "base/try.hpp"
@@ -388,7 +389,7 @@ Installer::Outcome Installer::reload_when_due(Work& work) {
 // Ends a round that has nothing more to try, and reports what Kea last said.
 Installed Installer::finish(const Work& work, Installed::Kind kind) {
   timing_.reset();
-  static_cast<void>(remove_file(marker_of(server_)));
+  std::ignore = remove_file(marker_of(server_));
   lasting_fault_ = work.fault;
   Installed installed{.kind = kind, .is_verified = work.served.has_value()};
   if (work.error && uses_socket())
@@ -497,7 +498,7 @@ Installer::Outcome Installer::reload() {
     return std::unexpected(fmt::format("`{}` {}", server_.reload_command, ran.error()));
   }
   // A failure to remove the marker is ignored, because it only causes one more reload.
-  static_cast<void>(remove_file(marker_of(server_)));
+  std::ignore = remove_file(marker_of(server_));
   return Installed{Installed::Kind::reloaded};
 }
 
