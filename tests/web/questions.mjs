@@ -31,11 +31,11 @@ function countSubmits() {
   return counter;
 }
 
-/** Stops the page's clock, so that no time passes between the two halves of a gesture. */
-async function freeze(page) {
-  await page.clock.install();
-  await page.clock.pauseAt(Date.now() + 60_000);
-}
+/**
+ * Stops the page's clock, so that no time passes between the two halves of a gesture. Install the
+ * clock before any form opens, because a timer that has started earlier would still fire.
+ */
+const freeze = (page) => page.clock.pauseAt(Date.now() + 60_000);
 
 async function clickAt(page, button, clickCount) {
   const {x, y, width, height} = await boxOf(button);
@@ -59,6 +59,7 @@ for (const [index, [name, gesture]] of Object.entries(gestures).entries()) {
   const host = 10 + index;
   const edited = await allocate(host);
   await flow(`the conflict notice is not skipped by ${name}`, async (page) => {
+    await page.clock.install();
     await press(sheet(page), 'Edit');
     await enter(sheet(page), {Description: 'mine'});
     await api(`allocations/${edited.id}`, {description: 'theirs'}, 'PATCH');
@@ -76,6 +77,7 @@ for (const [index, [name, gesture]] of Object.entries(gestures).entries()) {
 }
 
 await flow('a double Enter does not submit the dialog that it opens', async (page) => {
+  await page.clock.install();
   await openAllocate(page, {});
   await submit(page, 'Cancel');
   await freeze(page);
