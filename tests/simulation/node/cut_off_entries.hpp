@@ -1,7 +1,7 @@
 // The entries that were durable, that a start did not find, and that a later start may find again.
 //
 // SQLite ends a write-ahead log at a damaged frame. If the node writes the same frame again, the
-// frames behind it are valid again. Any other frame breaks their chain of checksums for good.
+// frames behind it are valid again. Any other frame breaks their chain of checksums permanently.
 #pragma once
 
 #include <algorithm>
